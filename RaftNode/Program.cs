@@ -23,7 +23,7 @@ if (args is ["--version" or "-v"])
 // SIGXFSZ, a file has reached the limit of its length, would end the process: the write fails as well, which is dealt with where it was made.
 // It is kept to the end: a signal that is on its way to a handler which is gone ends the process after all.
 const PosixSignal FileLimitSignal = (PosixSignal)25;
-var fileLimit = PosixSignalRegistration.Create(FileLimitSignal, static signal => signal.Cancel = true);
+var fileLimit = OperatingSystem.IsWindows() ? null : PosixSignalRegistration.Create(FileLimitSignal, static signal => signal.Cancel = true);
 
 ServerLogger? log = null;
 try
@@ -52,6 +52,9 @@ try
     server.Open();
     using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
     using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
+
+    // Ctrl+Break is the only signal that Windows delivers to a single process group, so supervisors end a program with it.
+    using var quit = OperatingSystem.IsWindows() ? PosixSignalRegistration.Create(PosixSignal.SIGQUIT, Stop) : null;
     server.Run();
     return 0;
 

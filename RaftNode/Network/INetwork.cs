@@ -9,7 +9,7 @@ namespace RaftNode.Network;
 internal interface INetwork
 {
     /// <summary>The fastest way that this system has.</summary>
-    static INetwork OfThisSystem => OperatingSystem.IsLinux() ? new LinuxNetwork() : new PortableNetwork();
+    static INetwork OfThisSystem => Platform.UsesLinuxCalls ? new LinuxNetwork() : new PortableNetwork();
 
     IPoller CreatePoller();
 

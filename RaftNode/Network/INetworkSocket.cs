@@ -6,6 +6,9 @@ internal interface INetworkSocket : IPollable
     /// <summary>The address of a client that has hung up before anybody asked for it.</summary>
     const string Gone = "?:0";
 
+    /// <summary>Probes that stay unanswered until a connection counts as broken.</summary>
+    const int KeepAliveProbes = 3;
+
     /// <summary>The address of the client: <c>127.0.0.1:50000</c>, <c>[::1]:50000</c>, or the path of the Unix socket and <c>:0</c>.</summary>
     string RemoteAddress { get; }
 

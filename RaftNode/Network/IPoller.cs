@@ -21,7 +21,7 @@ internal interface IPoller : IDisposable
     /// <param name="token">The number that <see cref="Wait"/> answers for the socket, above 0.</param>
     void Add(IPollable socket, int token);
 
-    /// <summary>Watches a socket for bytes, for room, for both or for nothing but its end.</summary>
+    /// <summary>Watches a socket for bytes, for room, for both or for neither. Only epoll reports a broken connection in the last case.</summary>
     void Watch(IPollable socket, int token, Readiness readiness);
 
     /// <summary>Forgets a socket, which is not closed yet.</summary>

@@ -16,7 +16,9 @@ internal sealed record Variant(string Name, Func<int, Task> RunAsync)
 
     public static IReadOnlyList<Variant> All { get; } =
     [
-        new("epoll", port => PollingServer.RunAsync(new LinuxNetwork(), port)),
+        new("epoll", port => OperatingSystem.IsLinux()
+            ? PollingServer.RunAsync(new LinuxNetwork(), port)
+            : throw new PlatformNotSupportedException("Only Linux has epoll.")),
         new("select", port => PollingServer.RunAsync(new PortableNetwork(), port)),
         new("async", AsynchronousServer.RunAsync),
         new("inline", AsynchronousServer.RunAsync) { Environment = new Dictionary<string, string> { [InlineCompletions] = "1" } },

@@ -1,9 +1,11 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace RaftNode.Network.Linux;
 
 /// <summary>Waits with Linux's epoll.</summary>
+[SupportedOSPlatform("linux")]
 internal sealed unsafe class EpollPoller : IPoller
 {
     /// <summary>The most ready sockets that one wait answers; the others come with the next.</summary>

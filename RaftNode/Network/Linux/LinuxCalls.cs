@@ -1,8 +1,10 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace RaftNode.Network.Linux;
 
 /// <summary>The calls of Linux that the reactor makes itself: each saves what the runtime's asynchronous sockets cost in hops between threads.</summary>
+[SupportedOSPlatform("linux")]
 internal static unsafe partial class LinuxCalls
 {
     public const int EventIn = 0x001;

@@ -1,9 +1,11 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace RaftNode.Network.Linux;
 
 /// <summary>Accepts the connections that come in, by TCP or a Unix socket.</summary>
+[SupportedOSPlatform("linux")]
 internal sealed unsafe class LinuxListener(Socket listener, string? path) : IListener
 {
     public int Descriptor => (int)listener.Handle;

@@ -1,10 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace RaftNode.Network.Linux;
 
 /// <summary>Linux's own calls, without the runtime in between.</summary>
+[SupportedOSPlatform("linux")]
 internal sealed unsafe class LinuxNetwork : INetwork
 {
     public IPoller CreatePoller() => new EpollPoller();

@@ -1,15 +1,14 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace RaftNode.Network.Linux;
 
 /// <summary>A connection by its descriptor.</summary>
 /// <param name="descriptor">The descriptor, which is closed with this.</param>
 /// <param name="path">The path of the Unix socket that it came by, or null.</param>
+[SupportedOSPlatform("linux")]
 internal sealed unsafe class LinuxSocket(int descriptor, string? path) : INetworkSocket
 {
-    /// <summary>Probes that stay unanswered until a connection counts as broken.</summary>
-    private const int KeepAliveProbes = 3;
-
     public int Descriptor { get; } = descriptor;
 
     public bool IsUnix => path is not null;
@@ -51,8 +50,8 @@ internal sealed unsafe class LinuxSocket(int descriptor, string? path) : INetwor
     {
         Set(LinuxCalls.LevelSocket, LinuxCalls.OptionKeepAlive, 1);
         Set(LinuxCalls.LevelTcp, LinuxCalls.OptionKeepAliveIdle, seconds);
-        Set(LinuxCalls.LevelTcp, LinuxCalls.OptionKeepAliveInterval, Math.Max(1, seconds / KeepAliveProbes));
-        Set(LinuxCalls.LevelTcp, LinuxCalls.OptionKeepAliveCount, KeepAliveProbes);
+        Set(LinuxCalls.LevelTcp, LinuxCalls.OptionKeepAliveInterval, Math.Max(1, seconds / INetworkSocket.KeepAliveProbes));
+        Set(LinuxCalls.LevelTcp, LinuxCalls.OptionKeepAliveCount, INetworkSocket.KeepAliveProbes);
     }
 
     public void LimitUnsent(int bytes) => Set(LinuxCalls.LevelTcp, LinuxCalls.OptionUnsentLimit, bytes);

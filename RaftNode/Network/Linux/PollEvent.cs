@@ -1,10 +1,12 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace RaftNode.Network.Linux;
 
 /// <summary><c>struct epoll_event</c>, which x64 alone packs: elsewhere the data begins at 8.</summary>
 /// <remarks>Sixteen bytes hold either; <see cref="Size"/> is the distance of two in an array.</remarks>
 [StructLayout(LayoutKind.Sequential)]
+[SupportedOSPlatform("linux")]
 internal unsafe struct PollEvent
 {
     private static readonly int DataOffset = RuntimeInformation.ProcessArchitecture == Architecture.X64 ? 4 : 8;

@@ -1,9 +1,11 @@
 using System.Buffers.Binary;
 using System.Net;
+using System.Runtime.Versioning;
 
 namespace RaftNode.Network.Linux;
 
 /// <summary>The addresses of a connection, read from the <c>struct sockaddr</c> that Linux gives.</summary>
+[SupportedOSPlatform("linux")]
 internal static unsafe class SocketName
 {
     private const int FamilyInternet = 2;

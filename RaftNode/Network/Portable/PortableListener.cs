@@ -19,20 +19,21 @@ internal sealed class PortableListener(Socket listener, string? path) : IListene
 
         try
         {
-            var accepted = listener.Accept();
-            accepted.Blocking = false;
+            var accepted = new PortableSocket(listener.Accept(), path);
+            accepted.Socket.Blocking = false;
             if (path is null)
             {
-                accepted.NoDelay = true;
+                accepted.NoDelay();
             }
 
-            socket = new PortableSocket(accepted, path);
+            socket = accepted;
             return AcceptOutcome.Accepted;
         }
         catch (SocketException problem)
         {
             // A client that is gone already is no reason to rest.
-            return problem.SocketErrorCode is SocketError.WouldBlock or SocketError.Interrupted or SocketError.ConnectionAborted
+            return problem.SocketErrorCode
+                is SocketError.WouldBlock or SocketError.Interrupted or SocketError.ConnectionAborted or SocketError.ConnectionReset
                 ? AcceptOutcome.Nothing
                 : AcceptOutcome.Exhausted;
         }

@@ -28,6 +28,8 @@ internal sealed class PortableNetwork : INetwork
     {
         try
         {
+            // The runtime lets a listener take the port of a socket that it has bound. The port may be that of a member that starts later.
+            socket.Bind(new IPEndPoint(endpoint.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any : IPAddress.Any, 0));
             socket.Connect(endpoint);
         }
         catch (SocketException problem) when (problem.SocketErrorCode is SocketError.WouldBlock or SocketError.InProgress)

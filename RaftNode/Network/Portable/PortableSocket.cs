@@ -8,25 +8,32 @@ namespace RaftNode.Network.Portable;
 /// <param name="path">The path of the Unix socket that it came by, or null.</param>
 internal sealed class PortableSocket(Socket socket, string? path) : INetworkSocket, IPortablePollable
 {
+    private bool _wasAwaited;
+
     public Socket Socket { get; } = socket;
 
     public int Descriptor => (int)Socket.Handle;
 
     public bool IsUnix => path is not null;
 
-    public bool IsLoopback => IsUnix || Socket.RemoteEndPoint is IPEndPoint endpoint && IPAddress.IsLoopback(endpoint.Address);
+    public bool IsLoopback => IsUnix || EndpointOf(isRemote: true) is IPEndPoint endpoint && IPAddress.IsLoopback(endpoint.Address);
 
-    public string RemoteAddress => NameOf(Socket.RemoteEndPoint);
+    public string RemoteAddress => NameOf(EndpointOf(isRemote: true));
 
-    public string LocalAddress => NameOf(Socket.LocalEndPoint);
+    public string LocalAddress => NameOf(EndpointOf(isRemote: false));
+
+    /// <summary>Sends small replies at once.</summary>
+    public void NoDelay() => Set(SocketOptionLevel.Tcp, SocketOptionName.NoDelay, 1);
 
     public void KeepAlive(int seconds)
     {
-        Socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, optionValue: true);
-        Socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, seconds);
+        Set(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, 1);
+        Set(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, seconds);
+        Set(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, Math.Max(1, seconds / INetworkSocket.KeepAliveProbes));
+        Set(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, INetworkSocket.KeepAliveProbes);
     }
 
-    public void LimitUnsent(int bytes) => Socket.SendBufferSize = bytes;
+    public void LimitUnsent(int bytes) => Set(SocketOptionLevel.Socket, SocketOptionName.SendBuffer, bytes);
 
     public ConnectProblem? ConnectProblem()
     {
@@ -46,9 +53,64 @@ internal sealed class PortableSocket(Socket socket, string? path) : INetworkSock
         return error == SocketError.Success ? count : IsTransient(error) ? 0 : -1;
     }
 
-    public void Dispose() => Socket.Dispose();
+    /// <summary>Completes when there are bytes, or when the connection has ended in any way. It takes no bytes.</summary>
+    public async Task WaitUntilReadableAsync()
+    {
+        _wasAwaited = true;
+        try
+        {
+            await Socket.ReceiveAsync(Memory<byte>.Empty).ConfigureAwait(false);
+        }
+        catch (Exception problem) when (problem is SocketException or ObjectDisposedException)
+        {
+            // The next receive reports the end.
+        }
+    }
+
+    public void Dispose()
+    {
+        try
+        {
+            // Without this the runtime resets a connection that has a pending receive, and the client loses the last reply.
+            if (_wasAwaited)
+            {
+                Socket.Shutdown(SocketShutdown.Send);
+            }
+        }
+        catch (Exception problem) when (problem is SocketException or ObjectDisposedException)
+        {
+            // The connection has ended already.
+        }
+
+        Socket.Dispose();
+    }
+
+    private static bool IsTransient(SocketError error) =>
+        error is SocketError.WouldBlock or SocketError.Interrupted or SocketError.NoBufferSpaceAvailable;
 
     private string NameOf(EndPoint? endpoint) => path is null ? endpoint?.ToString() ?? INetworkSocket.Gone : $"{path}:0";
 
-    private static bool IsTransient(SocketError error) => error is SocketError.WouldBlock or SocketError.Interrupted;
+    private EndPoint? EndpointOf(bool isRemote)
+    {
+        try
+        {
+            return isRemote ? Socket.RemoteEndPoint : Socket.LocalEndPoint;
+        }
+        catch (Exception problem) when (problem is SocketException or ObjectDisposedException)
+        {
+            return null;
+        }
+    }
+
+    private void Set(SocketOptionLevel level, SocketOptionName option, int value)
+    {
+        try
+        {
+            Socket.SetSocketOption(level, option, value);
+        }
+        catch (SocketException)
+        {
+            // A connection works without the option. Systems differ in their ranges, and macOS refuses all options after a reset.
+        }
+    }
 }

@@ -1,99 +1,188 @@
-using System.Net;
+using System.Collections.Concurrent;
 using System.Net.Sockets;
 
 namespace RaftNode.Network.Portable;
 
-/// <summary>
-/// Waits with the runtime's own select, on any system. Each wait looks at every socket, so it is for systems without epoll, and for
-/// some hundred connections.
-/// </summary>
+/// <summary>Waits with the runtime's select, on any system.</summary>
+/// <remarks>
+/// A select takes time for every socket in it, so silent connections are parked. A receive of zero bytes leaves such a connection to the
+/// runtime (completion ports on Windows, kqueue on macOS), and its completion brings the connection back into the select.
+/// </remarks>
 internal sealed class SelectPoller : IPoller
 {
-    private readonly Dictionary<Socket, (int Token, Readiness Wanted)> _watched = [];
+    /// <summary>The selects that a connection stays silent in before it is parked. Together they cost about as much as parking.</summary>
+    public const int MaxSilentSelects = 256;
+
+    /// <summary>Up to this many sockets none is parked: a select of them all is as quick as a hop between threads.</summary>
+    private const int FewSockets = 128;
+
+    private readonly Dictionary<Socket, Entry> _entries = [];
+    private readonly HashSet<Entry> _selected = [];
+
+    // Each queue has a socket at most once.
+    private readonly Queue<Entry> _ready = [];
+    private readonly ConcurrentQueue<Entry> _received = [];
+
     private readonly List<Socket> _readable = [];
     private readonly List<Socket> _writable = [];
     private readonly List<Socket> _failed = [];
-    private readonly Socket _wake = SocketToItself();
+    private readonly WakeSocket _wake = new();
 
-    public void Add(IPollable socket, int token) => _watched.Add(SocketOf(socket), (token, Readiness.Read));
+    /// <summary>The number of sockets that the next select looks at.</summary>
+    public int SelectedCount => _selected.Count;
 
-    public void Watch(IPollable socket, int token, Readiness readiness) => _watched[SocketOf(socket)] = (token, readiness);
+    public void Add(IPollable socket, int token)
+    {
+        _entries.Add(SocketOf(socket), new Entry(SocketOf(socket), socket as PortableSocket));
+        Watch(socket, token, Readiness.Read);
+    }
 
-    public void Remove(IPollable socket, int token) => _watched.Remove(SocketOf(socket));
+    public void Watch(IPollable socket, int token, Readiness readiness)
+    {
+        var entry = _entries[SocketOf(socket)];
+        (entry.Token, entry.Wanted) = (token, readiness);
+        Refresh(entry);
+    }
+
+    public void Remove(IPollable socket, int token)
+    {
+        Watch(socket, token, Readiness.None);
+        _entries.Remove(SocketOf(socket));
+    }
 
     public int Wait(Span<(int Token, Readiness Readiness)> ready, int milliseconds)
     {
-        _readable.Clear();
-        _readable.Add(_wake);
-        _writable.Clear();
-        _failed.Clear();
-        foreach (var (socket, (_, wanted)) in _watched)
+        // All sockets of one select are served before the next, so busy connections cannot starve the others.
+        if (_ready.Count == 0)
         {
-            if (wanted.HasFlag(Readiness.Read))
-            {
-                _readable.Add(socket);
-            }
-
-            if (wanted.HasFlag(Readiness.Write))
-            {
-                _writable.Add(socket);
-                _failed.Add(socket);
-            }
+            FillLists();
+            Select(milliseconds);
         }
 
-        Socket.Select(_readable, _writable, _failed, TimeSpan.FromMilliseconds(milliseconds));
-        if (_readable.Remove(_wake))
-        {
-            ForgetWake();
-        }
-
-        // Where an attempt to connect has failed, Windows says so here and nowhere else; who tries to send is told.
-        if (_failed.Count > 0)
-        {
-            _writable.AddRange(_failed.Except(_writable).ToList());
-        }
-
-        // What is beyond the room stays ready, and comes with the next wait.
         var count = 0;
-        foreach (var socket in _writable.Take(ready.Length))
+        while (count < ready.Length && _ready.TryDequeue(out var entry))
         {
-            ready[count++] = (_watched[socket].Token, Readiness.Write);
-        }
+            if ((entry.Found & entry.Wanted) is var readiness and not Readiness.None)
+            {
+                ready[count++] = (entry.Token, readiness);
+            }
 
-        foreach (var socket in _readable.Take(ready.Length - count))
-        {
-            ready[count++] = (_watched[socket].Token, Readiness.Read);
+            entry.Found = Readiness.None;
         }
 
         return count;
     }
 
-    public void Wake()
-    {
-        Span<byte> one = [1];
-        _wake.Send(one);
-    }
+    public void Wake() => _wake.Set();
 
     public void Dispose() => _wake.Dispose();
 
     private static Socket SocketOf(IPollable socket) => ((IPortablePollable)socket).Socket;
 
-    /// <summary>A socket that nobody else can send to, since it is connected to its own address.</summary>
-    private static Socket SocketToItself()
+    private void Refresh(Entry entry)
     {
-        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
-        socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        socket.Connect(socket.LocalEndPoint!);
-        socket.Blocking = false;
-        return socket;
+        entry.SilentSelects = 0;
+        _ = entry.Wanted == Readiness.None ? _selected.Remove(entry) : _selected.Add(entry);
     }
 
-    private void ForgetWake()
+    private void FillLists()
     {
-        Span<byte> wakes = stackalloc byte[1];
-        while (_wake.Available > 0)
+        while (_received.TryDequeue(out var entry))
         {
-            _wake.Receive(wakes);
+            entry.IsReceiving = false;
+            Refresh(entry);
         }
+
+        _readable.Clear();
+        _writable.Clear();
+        _failed.Clear();
+        _readable.Add(_wake.Socket);
+        foreach (var entry in _selected)
+        {
+            if (entry.Wanted.HasFlag(Readiness.Write))
+            {
+                _writable.Add(entry.Socket);
+                _failed.Add(entry.Socket);
+            }
+            else if (_entries.Count > FewSockets && entry.Connection is { } connection && ++entry.SilentSelects > MaxSilentSelects)
+            {
+                _ = ParkAsync(entry, connection);
+                continue;
+            }
+
+            if (entry.Wanted.HasFlag(Readiness.Read))
+            {
+                _readable.Add(entry.Socket);
+            }
+        }
+    }
+
+    private async Task ParkAsync(Entry entry, PortableSocket connection)
+    {
+        _selected.Remove(entry);
+        if (!entry.IsReceiving)
+        {
+            entry.IsReceiving = true;
+            await connection.WaitUntilReadableAsync().ConfigureAwait(false);
+            _received.Enqueue(entry);
+            Wake();
+        }
+    }
+
+    private void Select(int milliseconds)
+    {
+        try
+        {
+            Socket.Select(_readable, _writable, _failed, TimeSpan.FromMilliseconds(milliseconds));
+        }
+        catch (SocketException problem) when (problem.SocketErrorCode == SocketError.Interrupted)
+        {
+            return;
+        }
+
+        if (_readable.Remove(_wake.Socket))
+        {
+            _wake.Reset();
+        }
+
+        // Windows reports a failed attempt to connect only in the list of errors.
+        Enqueue(_failed, Readiness.Write);
+        Enqueue(_writable, Readiness.Write);
+        Enqueue(_readable, Readiness.Read);
+    }
+
+    private void Enqueue(List<Socket> sockets, Readiness readiness)
+    {
+        foreach (var socket in sockets)
+        {
+            var entry = _entries[socket];
+            if (entry.Found == Readiness.None)
+            {
+                _ready.Enqueue(entry);
+            }
+
+            entry.Found |= readiness;
+            entry.SilentSelects = 0;
+        }
+    }
+
+    private sealed class Entry(Socket socket, PortableSocket? connection)
+    {
+        public Socket Socket => socket;
+
+        /// <summary>Null for a listener, which is never parked.</summary>
+        public PortableSocket? Connection => connection;
+
+        public int Token { get; set; }
+
+        public Readiness Wanted { get; set; }
+
+        /// <summary>The readiness that the last select found and no wait has reported yet.</summary>
+        public Readiness Found { get; set; }
+
+        public int SilentSelects { get; set; }
+
+        /// <summary>Whether a receive of zero bytes is pending. It stays so when a change of the watch ends the parking.</summary>
+        public bool IsReceiving { get; set; }
     }
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.Versioning;
 using RaftNode.Network;
 using RaftNode.Network.Linux;
 using RaftNode.Network.Portable;
@@ -7,6 +8,7 @@ using RaftNode.Network.Portable;
 namespace RaftNode.Tests.Network;
 
 /// <summary>Both ways to wait for sockets, with real ones.</summary>
+[SupportedOSPlatform("linux")]
 public sealed class PollerTests
 {
     /// <summary>Far more than it takes: a wait that is over only by this has failed.</summary>
@@ -171,6 +173,7 @@ public sealed class PollerTests
             Assert.True(near.IsLoopback);
             Assert.False(near.IsUnix);
             near.KeepAlive(60);
+            near.KeepAlive(int.MaxValue);
         }
     }
 
@@ -239,11 +242,12 @@ public sealed class PollerTests
     }
 
     /// <summary>The system draws the port of a connection, and may draw that of a member which starts later.</summary>
-    [Fact]
-    public void A_server_may_listen_on_the_port_that_a_connection_goes_out_from()
+    [Theory]
+    [MemberData(nameof(Networks))]
+    public void A_server_may_listen_on_the_port_that_a_connection_goes_out_from(string name)
     {
         using var other = ListeningSocket.OfTcp(new IPEndPoint(IPAddress.Loopback, 0), backlog: 1);
-        using var near = new LinuxNetwork().Connecting((IPEndPoint)other.LocalEndPoint!);
+        using var near = NetworkOf(name).Connecting((IPEndPoint)other.LocalEndPoint!);
 
         using var listener = ListeningSocket.OfTcp(IPEndPoint.Parse(near.LocalAddress), backlog: 1);
 
@@ -252,7 +256,7 @@ public sealed class PollerTests
 
     private static INetwork NetworkOf(string name) => name == nameof(LinuxNetwork) ? new LinuxNetwork() : new PortableNetwork();
 
-    private static (INetworkSocket Near, Socket Far) Connect(INetwork network)
+    internal static (INetworkSocket Near, Socket Far) Connect(INetwork network)
     {
         var socket = ListeningSocket.OfTcp(new IPEndPoint(IPAddress.Loopback, 0), backlog: 1);
         using var listener = network.Accepting(socket, path: null);

@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using RaftNode.Network;
 using RaftNode.Network.Linux;
 using RaftNode.Network.Portable;
@@ -12,6 +13,7 @@ using TestServers;
 namespace RaftNode.Tests.Transport;
 
 /// <summary>Messages between nodes over real sockets.</summary>
+[SupportedOSPlatform("linux")]
 public sealed class PeerTransportTests
 {
     [Theory]
