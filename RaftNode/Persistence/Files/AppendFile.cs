@@ -1,16 +1,10 @@
-using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
 namespace RaftNode.Persistence.Files;
 
-/// <summary>A file of the system that only grows at its end.</summary>
-internal sealed unsafe partial class AppendFile : IAppendFile
+/// <summary>A file of the system that only grows at its end. Clients read the messages of its failures, so those name no path.</summary>
+internal sealed class AppendFile : IAppendFile
 {
-    private const string Library = "libc";
-
-    /// <summary>EINTR: a signal came first, and nothing is wrong.</summary>
-    private const int Interrupted = 4;
-
     private readonly SafeFileHandle _handle;
 
     /// <summary>Opens a file, which is made if it is not there.</summary>
@@ -25,17 +19,14 @@ internal sealed unsafe partial class AppendFile : IAppendFile
 
     public void Append(ReadOnlySpan<byte> bytes)
     {
-        for (var written = 0; written < bytes.Length;)
+        try
         {
-            var count = Write(bytes[written..], Length + written);
-            if (count < 0 && Marshal.GetLastPInvokeError() != Interrupted)
-            {
-                var problem = LastProblem();
-                RemoveTail();
-                throw problem;
-            }
-
-            written += Math.Max(0, count);
+            RandomAccess.Write(_handle, bytes, Length);
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or ArgumentOutOfRangeException)
+        {
+            RemoveTail();
+            throw new IOException(FileErrors.Describe(problem), problem);
         }
 
         Length += bytes.Length;
@@ -43,24 +34,17 @@ internal sealed unsafe partial class AppendFile : IAppendFile
 
     public void Flush()
     {
-        if (SynchronizeData(_handle) < 0)
+        try
         {
-            throw LastProblem();
+            FileSync.FlushData(_handle);
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        {
+            throw new IOException(FileErrors.Describe(problem), problem);
         }
     }
 
     public void Dispose() => _handle.Dispose();
-
-    /// <summary>In the system's words, which clients get to read: without the path that the framework adds.</summary>
-    private static IOException LastProblem() => new(Marshal.GetLastPInvokeErrorMessage());
-
-    private int Write(ReadOnlySpan<byte> bytes, long position)
-    {
-        fixed (byte* first = bytes)
-        {
-            return (int)WriteAt(_handle, first, (nuint)bytes.Length, position);
-        }
-    }
 
     /// <summary>Removes the bytes of an append that failed. If that fails too, the next append is written over them.</summary>
     private void RemoveTail()
@@ -74,11 +58,4 @@ internal sealed unsafe partial class AppendFile : IAppendFile
             // A server that ends before that leaves a request that is not complete, which the next start cuts off.
         }
     }
-
-    [LibraryImport(Library, EntryPoint = "pwrite", SetLastError = true)]
-    private static partial nint WriteAt(SafeFileHandle file, byte* bytes, nuint count, long position);
-
-    /// <summary>Brings the data to the disk and what is needed to find it, but not when it was changed last.</summary>
-    [LibraryImport(Library, EntryPoint = "fdatasync", SetLastError = true)]
-    private static partial int SynchronizeData(SafeFileHandle file);
 }

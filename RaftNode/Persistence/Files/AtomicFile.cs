@@ -47,6 +47,8 @@ internal sealed class AtomicFile : ISnapshotTarget
             Complete();
         }
 
+        // Windows replaces no file that is open, and the next one may come before this one is disposed of.
+        _file.Dispose();
         DataFiles.Move(_temporaryPath, _path, overwrites: true);
         _isInPlace = true;
     }

@@ -8,6 +8,9 @@ namespace RaftNode.Persistence.Files;
 /// </summary>
 internal static class DataFiles
 {
+    /// <summary>The wait for a file that another program has open on Windows. Virus scanners hold each new file for a moment.</summary>
+    private static readonly TimeSpan InUsePatience = TimeSpan.FromSeconds(1);
+
     /// <summary>Opens a file to read it from its beginning to its end; others may write it meanwhile, or move it away.</summary>
     /// <exception cref="IOException">It cannot be read.</exception>
     public static FileStream OpenRead(string path) => Try(() => new FileStream(
@@ -29,7 +32,7 @@ internal static class DataFiles
     {
         using var file = new FileStream(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
         file.SetLength(length);
-        file.Flush(flushToDisk: true);
+        FileSync.Flush(file.SafeFileHandle);
     });
 
     /// <summary>All of a file as text.</summary>
@@ -45,7 +48,7 @@ internal static class DataFiles
     /// <param name="to">The new path of the file.</param>
     /// <param name="overwrites">Whether it takes the place of what may be there.</param>
     /// <exception cref="IOException">It is where it was.</exception>
-    public static void Move(string path, string to, bool overwrites) => Try(() => File.Move(path, to, overwrites));
+    public static void Move(string path, string to, bool overwrites) => TryWhenFree(() => File.Move(path, to, overwrites));
 
     /// <summary>Renames a file or a folder to its name with <c>.old</c> and the first number that is free, such as <c>appendonlydir.old.1</c>.</summary>
     /// <returns>The new name, without the folder that it is in.</returns>
@@ -53,13 +56,13 @@ internal static class DataFiles
     public static string SetAside(string path) => Try(() =>
     {
         var free = Enumerable.Range(1, int.MaxValue).Select(number => $"{path}.old.{number}").First(name => !Path.Exists(name));
-        Directory.Move(path, free);
+        TryWhenFree(() => Directory.Move(path, free));
         return Path.GetFileName(free);
     });
 
     /// <summary>Removes a file, if it is there.</summary>
     /// <exception cref="IOException">It is still there.</exception>
-    public static void Delete(string path) => Try(() => File.Delete(path));
+    public static void Delete(string path) => TryWhenFree(() => File.Delete(path));
 
     /// <summary>Makes a folder.</summary>
     /// <exception cref="IOException">It cannot be made.</exception>
@@ -68,6 +71,27 @@ internal static class DataFiles
     /// <summary>The files of a folder whose names are of a form with <c>*</c>.</summary>
     /// <exception cref="IOException">The folder cannot be read.</exception>
     public static IReadOnlyList<string> In(string folder, string form) => Try(() => Directory.GetFiles(folder, form));
+
+    private static void TryWhenFree(Action action) => Try(() =>
+    {
+        if (!SpinWait.SpinUntil(() => RunUnlessInUse(action), InUsePatience))
+        {
+            action();
+        }
+    });
+
+    private static bool RunUnlessInUse(Action action)
+    {
+        try
+        {
+            action();
+            return true;
+        }
+        catch (Exception problem) when (FileErrors.IsInUse(problem))
+        {
+            return false;
+        }
+    }
 
     private static void Try(Action action) => Try(() =>
     {

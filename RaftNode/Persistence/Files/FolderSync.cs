@@ -1,5 +1,6 @@
-using System.ComponentModel;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
+using Microsoft.Win32.SafeHandles;
 
 namespace RaftNode.Persistence.Files;
 
@@ -7,49 +8,41 @@ namespace RaftNode.Persistence.Files;
 internal static partial class FolderSync
 {
     private const int ReadOnly = 0;
-    private const string Library = "libc";
 
-    // What file systems answer that know no such call for folders (errno of Linux): their names are as safe as they get.
-    private const int BadDescriptor = 9;
-    private const int IsFolder = 21;
-    private const int InvalidArgument = 22;
+    /// <summary>FILE_FLAG_BACKUP_SEMANTICS, without which Windows opens no folder.</summary>
+    private const FileOptions BackupSemantics = (FileOptions)0x02000000;
 
     /// <summary>Returns when all names are there, as far as the file system can be asked for that.</summary>
     /// <exception cref="IOException">They are not.</exception>
     public static void Flush(string folder)
     {
+        try
+        {
+            using var handle = Open(folder);
+            FileSync.Flush(handle);
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        {
+            // The names are as safe as they get where the file system does not offer the call.
+            if (!FileErrors.IsUnsupported(problem) && !FileErrors.IsInUse(problem))
+            {
+                throw new IOException($"The folder {folder} cannot be brought to the disk: {FileErrors.Describe(problem)}", problem);
+            }
+        }
+    }
+
+    private static SafeFileHandle Open(string folder)
+    {
         if (OperatingSystem.IsWindows())
         {
-            // Its file system keeps names in a journal, and knows no such call.
-            return;
+            return File.OpenHandle(folder, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete, BackupSemantics);
         }
 
-        if (Bring(folder) is var error and not 0)
-        {
-            throw new IOException($"The folder {folder} cannot be brought to the disk: {new Win32Exception(error).Message}");
-        }
-    }
-
-    /// <summary>Answers what is wrong, or 0.</summary>
-    private static int Bring(string folder)
-    {
         var descriptor = Open(folder, ReadOnly);
-        if (descriptor < 0)
-        {
-            return Marshal.GetLastPInvokeError() is var problem and not IsFolder ? problem : 0;
-        }
-
-        var error = Synchronize(descriptor) < 0 ? Marshal.GetLastPInvokeError() : 0;
-        _ = Close(descriptor);
-        return error is BadDescriptor or InvalidArgument ? 0 : error;
+        return descriptor >= 0 ? new SafeFileHandle(descriptor, ownsHandle: true) : throw FileErrors.Last();
     }
 
-    [LibraryImport(Library, EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    [UnsupportedOSPlatform("windows")]
+    [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Open(string path, int flags);
-
-    [LibraryImport(Library, EntryPoint = "fsync", SetLastError = true)]
-    private static partial int Synchronize(int descriptor);
-
-    [LibraryImport(Library, EntryPoint = "close")]
-    private static partial int Close(int descriptor);
 }

@@ -31,11 +31,12 @@ internal sealed class FolderDisk : IDisk, IDisposable
     /// <param name="folder">The folder, which is made if it is not there.</param>
     /// <param name="patience">The longest time to wait.</param>
     /// <param name="tell">Is told once that the folder is waited for, and why.</param>
+    /// <param name="flushFolder">Takes the place of <see cref="FolderSync.Flush"/> while the folder is made.</param>
     /// <exception cref="DiskException">It cannot be made, or another process still has it.</exception>
-    public FolderDisk(string folder, TimeSpan patience, Action<string> tell)
+    public FolderDisk(string folder, TimeSpan patience, Action<string> tell, Action<string>? flushFolder = null)
     {
         _folder = Path.GetFullPath(folder);
-        Try(() => DataFiles.CreateFolder(_folder));
+        Try(() => CreateDurably(new DirectoryInfo(_folder), flushFolder ?? FolderSync.Flush));
         _lock = Try(() => Lock(patience, tell));
     }
 
@@ -52,6 +53,26 @@ internal sealed class FolderDisk : IDisk, IDisposable
     public void SyncFolder() => Try(() => FolderSync.Flush(_folder));
 
     public void Dispose() => _lock.Dispose();
+
+    /// <summary>
+    /// Makes a folder and brings its name to the disk: a loss of power could otherwise take the whole log along. A folder that exists is
+    /// treated alike, since the process that made it may have been killed before the sync.
+    /// </summary>
+    private static void CreateDurably(DirectoryInfo folder, Action<string> flushFolder)
+    {
+        if (folder.Parent is not { } parent)
+        {
+            return;
+        }
+
+        if (!parent.Exists)
+        {
+            CreateDurably(parent, flushFolder);
+        }
+
+        folder.Create();
+        flushFolder(parent.FullName);
+    }
 
     private static void Try(Action action) => Try(() =>
     {

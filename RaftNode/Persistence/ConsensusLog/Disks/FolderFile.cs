@@ -1,16 +1,11 @@
-using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using RaftNode.Persistence.Files;
 
 namespace RaftNode.Persistence.ConsensusLog.Disks;
 
 /// <summary>A file of the system.</summary>
-internal sealed partial class FolderFile : IDiskFile
+internal sealed class FolderFile : IDiskFile
 {
-    // What systems answer when a disk has no room, or none that this user may have: errno of Linux, and an error of Windows.
-    private const int NoSpace = 28;
-    private const int QuotaExceeded = 122;
-    private const int WindowsDiskFull = unchecked((int)0x80070070);
-
     private readonly SafeFileHandle _handle;
     private readonly string _path;
 
@@ -49,7 +44,7 @@ internal sealed partial class FolderFile : IDiskFile
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
-            throw new DiskException(problem.Message, problem.HResult is NoSpace or QuotaExceeded or WindowsDiskFull);
+            throw new DiskException(problem.Message, FileErrors.IsFull(problem));
         }
         catch (ArgumentOutOfRangeException)
         {
@@ -65,18 +60,13 @@ internal sealed partial class FolderFile : IDiskFile
 
     public void Sync()
     {
-        if (!OperatingSystem.IsLinux())
+        try
         {
-            Try(() =>
-            {
-                RandomAccess.FlushToDisk(_handle);
-                return true;
-            });
+            FileSync.FlushData(_handle);
         }
-        else if (SynchronizeData(_handle) < 0)
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
-            var error = Marshal.GetLastPInvokeError();
-            throw new DiskException($"{_path} cannot be brought to the disk: {Marshal.GetPInvokeErrorMessage(error)}", error is NoSpace or QuotaExceeded);
+            throw new DiskException($"{_path} cannot be brought to the disk: {FileErrors.Describe(problem)}", FileErrors.IsFull(problem));
         }
     }
 
@@ -93,8 +83,4 @@ internal sealed partial class FolderFile : IDiskFile
             throw new DiskException(problem.Message, problem);
         }
     }
-
-    /// <summary>Brings the data to the disk and what is needed to find it, its length too, but not when it was changed last.</summary>
-    [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
-    private static partial int SynchronizeData(SafeFileHandle file);
 }

@@ -104,6 +104,18 @@ public sealed class FolderDiskTests : IDisposable
     }
 
     [Fact]
+    public void The_name_of_each_new_folder_is_brought_to_the_disk_in_the_folder_above_it()
+    {
+        var data = Path.Combine(_folder.Path, "data");
+        var raft = Path.Combine(data, "raft");
+        var names = new List<string>();
+
+        using var disk = new FolderDisk(raft, TimeSpan.Zero, Assert.Fail, folder => names.AddRange(Directory.GetDirectories(folder)));
+
+        Assert.Equal([data, raft], names);
+    }
+
+    [Fact]
     public void A_folder_is_used_by_one_at_a_time()
     {
         using (new FolderDisk(_folder.Path))
