@@ -15,7 +15,7 @@ namespace RaftNode.Transport;
 /// for the tokens that are its own, then <see cref="Advance"/>, <see cref="Send"/> as often as there is something to say, and
 /// <see cref="Flush"/> in the end. Nothing of it waits. Times are of one clock that only goes forward.
 /// </summary>
-internal sealed class PeerTransport : IConnectionOwner, IDisposable
+internal sealed class PeerTransport : IDisposable
 {
     /// <summary>The first of its tokens; those below are clients', those above the server's listeners'.</summary>
     public const int FirstToken = 1 << 29;
@@ -25,11 +25,9 @@ internal sealed class PeerTransport : IConnectionOwner, IDisposable
 
     private readonly TransportSettings _settings;
     private readonly IPeerEvents _events;
-    private readonly TransportJournal _journal;
     private readonly PeerTable _peers;
     private readonly ConnectionTable _connections;
     private readonly ConnectionService _service;
-    private readonly ConnectionClock _clock;
     private readonly NameResolver _resolver;
     private readonly PeerDialer _dialer;
     private readonly PeerListeners _listeners;
@@ -47,14 +45,13 @@ internal sealed class PeerTransport : IConnectionOwner, IDisposable
         var self = new HandshakeSelf(settings.Cluster, new PeerIdentity(settings.Id, settings.Instance), settings.Secret);
         _settings = settings;
         _events = events;
-        _journal = new TransportJournal(log);
+        var journal = new TransportJournal(log);
         _peers = new PeerTable(settings);
         _connections = new ConnectionTable(poller, FirstToken + PeerListeners.MaxListeners, TokenCount - PeerListeners.MaxListeners);
-        _service = new ConnectionService(_connections, _peers, settings, _journal);
-        _clock = new ConnectionClock(_service, settings);
+        _service = new ConnectionService(_connections, _peers, settings, self, events, journal);
         _resolver = new NameResolver(poller.Wake);
-        _dialer = new PeerDialer(network, _resolver, settings, self, _connections, _peers, _journal);
-        _listeners = new PeerListeners(network, poller, FirstToken, settings, self, _connections, _service, _peers, _journal);
+        _dialer = new PeerDialer(network, _resolver, _service, journal);
+        _listeners = new PeerListeners(network, poller, FirstToken, settings, _connections, _service, journal);
     }
 
     /// <summary>The time at which <see cref="Advance"/> is to be called next, if nothing else happens; null for never.</summary>
@@ -70,7 +67,7 @@ internal sealed class PeerTransport : IConnectionOwner, IDisposable
 
             foreach (var connection in _connections.All)
             {
-                next = Earlier(next, _clock.DeadlineOf(connection));
+                next = Earlier(next, _service.DeadlineOf(connection));
             }
 
             return next;
@@ -180,7 +177,7 @@ internal sealed class PeerTransport : IConnectionOwner, IDisposable
         _now = now;
         if (_listeners.Owns(token))
         {
-            _listeners.Accept(token, this, now);
+            _listeners.Accept(token, now);
             return;
         }
 
@@ -213,13 +210,13 @@ internal sealed class PeerTransport : IConnectionOwner, IDisposable
         _listeners.Advance(now);
         foreach (var connection in _connections.All)
         {
-            _clock.Advance(connection, now);
+            _service.Advance(connection, now);
         }
 
         foreach (var peer in _peers.All)
         {
             EndLeaving(peer, now);
-            _dialer.Advance(peer, this, now);
+            _dialer.Advance(peer, now);
             if (peer.IsUnreachable)
             {
                 peer.IsUnreachable = false;
@@ -258,55 +255,7 @@ internal sealed class PeerTransport : IConnectionOwner, IDisposable
         }
     }
 
-    void IConnectionOwner.Established(PeerConnection connection)
-    {
-        var peer = connection.Peer ?? _peers.Meet(connection.Protocol.Peer.Id);
-        if (connection.IsDialed)
-        {
-            peer.Backoff.Reset();
-        }
-        else
-        {
-            // The same process connects again: it knows better than this end whether the earlier connection is broken.
-            if (peer.Accepted is { } earlier)
-            {
-                LoseBy(earlier, peer);
-                peer.Accepted = connection;
-                _service.Close(earlier, _now);
-            }
-
-            peer.Accepted = connection;
-            connection.Peer = peer;
-        }
-
-        peer.Version = connection.Protocol.Version;
-        peer.Refusal = null;
-        connection.Enter(ConnectionPhase.Established, _now);
-        _journal.Connected(connection, peer, _now);
-    }
-
-    void IConnectionOwner.Received(PeerConnection connection, ReadOnlyMemory<byte> message)
-    {
-        var decoded = MessageCodec.Decode(message);
-        if (connection.Peer is not { } peer || decoded.From != peer.Id || decoded.To != _settings.Id)
-        {
-            throw new PeerProtocolException($"a message is from member {decoded.From} to member {decoded.To}");
-        }
-
-        peer.Counters.ReceivedMessages++;
-        peer.Counters.HeardAt = _now;
-        _events.Received(decoded);
-    }
-
     private static TimeSpan? Earlier(TimeSpan? one, TimeSpan? other) => one is null || other < one ? other : one;
-
-    private static void LoseBy(PeerConnection connection, Peer peer)
-    {
-        if (peer.Active == connection)
-        {
-            peer.Lose();
-        }
-    }
 
     private void EndLeaving(Peer peer, TimeSpan now)
     {
@@ -334,27 +283,14 @@ internal sealed class PeerTransport : IConnectionOwner, IDisposable
         }
     }
 
-    private PeerStatistics StatisticsOf(Peer peer)
+    private PeerStatistics StatisticsOf(Peer peer) => peer.Counters with
     {
-        var counters = peer.Counters;
-        var state = peer.Active is not null ? PeerState.Connected
+        Address = peer.Address,
+        State = peer.Active is not null ? PeerState.Connected
             : peer.Dialed is not null ? PeerState.Connecting
             : _dialer.IsResolving(peer) ? PeerState.Resolving
-            : PeerState.Disconnected;
-        return new PeerStatistics(
-            peer.Id,
-            peer.Address,
-            state,
-            counters.HeardAt,
-            counters.Connects,
-            counters.Errors,
-            counters.Refusals,
-            peer.Queue.Bytes + (peer.Dialed?.Protocol.UnsentBytes ?? 0) + (peer.Accepted?.Protocol.UnsentBytes ?? 0),
-            counters.SentMessages,
-            counters.SentBytes,
-            counters.ReceivedMessages,
-            counters.ReceivedBytes,
-            peer.Queue.Dropped,
-            counters.LastProblem);
-    }
+            : PeerState.Disconnected,
+        WaitingBytes = peer.Queue.Bytes + (peer.Dialed?.Protocol.UnsentBytes ?? 0) + (peer.Accepted?.Protocol.UnsentBytes ?? 0),
+        DroppedMessages = peer.Queue.Dropped,
+    };
 }

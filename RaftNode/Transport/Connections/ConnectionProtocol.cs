@@ -5,48 +5,23 @@ using RaftNode.Transport.Sending;
 
 namespace RaftNode.Transport.Connections;
 
-/// <summary>The protocol of a connection, without the connection: bytes in, messages out; messages in, bytes out.</summary>
-internal sealed class ConnectionProtocol : IMessageTarget
+/// <summary>The protocol of a connection, without a socket: bytes in, messages out; messages in, bytes out.</summary>
+internal sealed class ConnectionProtocol(Handshake handshake, int maxMessageBytes)
 {
-    private readonly IHandshake _handshake;
-    private readonly IProtocolTarget _target;
-    private readonly FrameDecoder _decoder;
+    private readonly FrameDecoder _decoder = new(maxMessageBytes);
     private readonly SendBuffer _output = new();
-    private Refusal? _refusal;
-    private bool _isRefusedByPeer;
     private MessageCursor? _parts;
-    private bool _isClosed;
 
-    /// <summary>Makes it.</summary>
-    /// <param name="handshake">This end of the handshake.</param>
-    /// <param name="target">Takes what it comes to.</param>
-    /// <param name="maxMessageBytes">A longer message is refused when it is announced.</param>
-    public ConnectionProtocol(IHandshake handshake, IProtocolTarget target, int maxMessageBytes)
-    {
-        _handshake = handshake;
-        _target = target;
-        _decoder = new FrameDecoder(new MessageCollector(this, maxMessageBytes));
-    }
+    public PeerIdentity Peer => handshake.Peer;
 
-    /// <summary>The identity of the other end, which is only claimed as long as the connection is not established.</summary>
-    public PeerIdentity Peer => _handshake.Peer;
+    public int Version => handshake.Version;
 
-    /// <summary>The version of the protocol that both ends speak.</summary>
-    public int Version => _handshake.Version;
+    public Refusal? Refusal { get; private set; }
 
-    /// <summary>Why one end has refused the other, or null.</summary>
-    public Refusal? Refusal => _refusal ?? _handshake.Refusal;
+    public bool IsRefusedByPeer { get; private set; }
 
-    /// <summary>Whether it was the other end that has refused.</summary>
-    public bool IsRefusedByPeer => _isRefusedByPeer || _handshake.IsRefusedByPeer;
-
-    /// <summary>Whether both ends have proved who they are, and neither has refused the other.</summary>
-    public bool IsEstablished => _handshake.State == HandshakeState.Done && _refusal is null;
-
-    public bool TakesMessages => IsEstablished;
-
-    /// <summary>Whether one end has refused the other, or the connection was closed.</summary>
-    public bool IsOver => _isClosed || Refusal is not null;
+    /// <summary>Whether both ends are authenticated, and neither has refused the other.</summary>
+    public bool IsEstablished => handshake.Expected is null && Refusal is null;
 
     /// <summary>Whether a message has been sent in part.</summary>
     public bool IsWithinMessage => _parts is not null;
@@ -60,12 +35,40 @@ internal sealed class ConnectionProtocol : IMessageTarget
     /// <summary>The first bytes of what is to be sent have been sent.</summary>
     public void Sent(int count) => _output.Sent(count);
 
-    /// <summary>Says what is to be said before the other end has said anything.</summary>
-    public void Begin() => _handshake.Begin(_output);
+    public void Begin() => handshake.Begin(_output);
 
-    /// <summary>Takes in what has arrived; nothing more is, once one end has refused the other.</summary>
-    /// <exception cref="PeerProtocolException">It is not what members tell each other.</exception>
-    public void Feed(ReadOnlySpan<byte> bytes) => _decoder.Feed(bytes);
+    /// <summary>Consumes bytes up to the next message or the handshake's last frame; null at their end and after a refusal.</summary>
+    /// <exception cref="PeerProtocolException">The bytes break the protocol.</exception>
+    public Frame? Read(ref ReadOnlySpan<byte> bytes)
+    {
+        while (Refusal is null && _decoder.Read(ref bytes) is { } frame)
+        {
+            switch (frame.Kind)
+            {
+                case FrameKind.Message:
+                    return frame;
+                case FrameKind.Ping when IsEstablished:
+                    continue;
+                case FrameKind.Refusal when handshake.Expected != FrameKind.Hello:
+                    Refusal = Refusal.Decode(frame.Payload.Span);
+                    IsRefusedByPeer = true;
+                    return null;
+            }
+
+            if (handshake.Answer(frame, _output) is { } refusal)
+            {
+                Refuse(refusal);
+            }
+            else if (IsEstablished)
+            {
+                _output.Expand();
+                _decoder.AllowsMessages = true;
+                return frame;
+            }
+        }
+
+        return null;
+    }
 
     /// <summary>Moves on what waits, as much as there is room for: what is urgent first, and between the parts of what is long.</summary>
     /// <param name="queue">The messages that wait, or null when only what has been begun is to be finished.</param>
@@ -96,40 +99,13 @@ internal sealed class ConnectionProtocol : IMessageTarget
     /// <summary>Refuses an established connection, and tells the other end why.</summary>
     public void Refuse(Refusal refusal)
     {
-        if (_output.HasRoom(MessageCollector.MaxControlBytes))
+        if (_output.HasRoom(FrameDecoder.MaxControlBytes))
         {
             _output.Write(FrameKind.Refusal, refusal.Encode());
         }
 
-        _refusal = refusal;
+        Refusal = refusal;
     }
-
-    /// <summary>Nothing more is taken in, should there be something left of what has arrived.</summary>
-    public void Close() => _isClosed = true;
-
-    void IMessageTarget.Control(FrameKind kind, ReadOnlySpan<byte> payload)
-    {
-        if (_handshake.State == HandshakeState.UnderWay)
-        {
-            _handshake.Receive(kind, payload, _output);
-            if (_handshake.State == HandshakeState.Done)
-            {
-                _output.Expand();
-                _target.Established();
-            }
-        }
-        else if (kind == FrameKind.Refusal)
-        {
-            _refusal ??= Refusal.Decode(payload);
-            _isRefusedByPeer = true;
-        }
-        else if (kind != FrameKind.Ping)
-        {
-            throw new PeerProtocolException($"a frame of kind {(byte)kind} may not come after the handshake");
-        }
-    }
-
-    void IMessageTarget.Message(ReadOnlyMemory<byte> bytes) => _target.Received(bytes);
 
     /// <summary>Writes the next part of what is long, or begins with it.</summary>
     /// <returns>Whether there was something to write.</returns>

@@ -1,17 +1,68 @@
+using System.Security.Cryptography;
 using RaftNode.Network;
+using RaftNode.Raft.Messages;
+using RaftNode.Transport.Codec;
+using RaftNode.Transport.Framing;
 using RaftNode.Transport.Handshakes;
 
 namespace RaftNode.Transport.Connections;
 
-/// <summary>Receives, sends and closes.</summary>
-internal sealed class ConnectionService(ConnectionTable connections, PeerTable peers, TransportSettings settings, TransportJournal journal)
+/// <summary>Drives a connection from its opening to its close.</summary>
+internal sealed class ConnectionService(
+    ConnectionTable connections,
+    PeerTable peers,
+    TransportSettings settings,
+    HandshakeSelf self,
+    IPeerEvents events,
+    TransportJournal journal)
 {
     /// <summary>All are received into one buffer, which stays in the processor's cache.</summary>
     private const int ReceiveBytes = 256 * 1024;
 
     private readonly byte[] _buffer = new byte[ReceiveBytes];
 
-    /// <summary>The system's attempt to connect is over.</summary>
+    public PeerConnection Open(INetworkSocket socket, Peer? dialed, TimeSpan now)
+    {
+        var handshake = new Handshake(self, dialed?.Id, RandomNumberGenerator.GetBytes(Hello.NonceBytes), peers.Judge);
+        var protocol = new ConnectionProtocol(handshake, settings.MaxMessageBytes);
+        var connection = new PeerConnection(connections.NextToken(), socket, protocol, dialed, now);
+        connections.Add(connection);
+        return connection;
+    }
+
+    /// <summary>The time of the next timeout or keep-alive. A blocked connection sends no keep-alives.</summary>
+    public TimeSpan? DeadlineOf(PeerConnection connection) => connection.Phase switch
+    {
+        ConnectionPhase.Connecting or ConnectionPhase.Handshaking => connection.PhaseAt + settings.ConnectTimeout,
+        ConnectionPhase.Established when connection.IsBlocked || IdleAt(connection) < PingAt(connection) => IdleAt(connection),
+        ConnectionPhase.Established => PingAt(connection),
+        ConnectionPhase.Ending => connection.PhaseAt + settings.LingerTime,
+        _ => null,
+    };
+
+    /// <summary>Closes a connection that has timed out, or sends a keep-alive that is due.</summary>
+    public void Advance(PeerConnection connection, TimeSpan now)
+    {
+        if (connection.IsClosed || now < DeadlineOf(connection))
+        {
+            return;
+        }
+
+        if (!connection.IsEstablished)
+        {
+            Close(connection, $"it was not complete after {settings.ConnectTimeout.TotalSeconds} seconds", now);
+        }
+        else if (now >= IdleAt(connection))
+        {
+            Close(connection, $"nothing came for {settings.IdleTimeout.TotalSeconds} seconds", now);
+        }
+        else
+        {
+            connection.Protocol.Ping();
+            Send(connection, now);
+        }
+    }
+
     public void FinishConnecting(PeerConnection connection, TimeSpan now)
     {
         if (connection.Socket.ConnectProblem() is { } problem)
@@ -21,7 +72,7 @@ internal sealed class ConnectionService(ConnectionTable connections, PeerTable p
             return;
         }
 
-        connection.Enter(ConnectionPhase.Handshaking, now);
+        connection.Phase = ConnectionPhase.Handshaking;
         connection.Socket.LimitUnsent(settings.MaxUnsentBytes);
         connection.Protocol.Begin();
         Send(connection, now);
@@ -87,10 +138,7 @@ internal sealed class ConnectionService(ConnectionTable connections, PeerTable p
             total += sent;
             protocol.Sent(sent);
             connection.SentAt = now;
-            if (connection.Peer is { } peer)
-            {
-                peer.Counters.SentBytes += sent;
-            }
+            connection.Peer?.Counters.SentBytes += sent;
         }
     }
 
@@ -126,14 +174,16 @@ internal sealed class ConnectionService(ConnectionTable connections, PeerTable p
         if (!connection.IsClosed)
         {
             Detach(connection, now);
-            connection.Protocol.Close();
-            connection.Enter(ConnectionPhase.Closed, now);
+            connection.Phase = ConnectionPhase.Closed;
             connections.Remove(connection);
         }
     }
 
-    /// <summary>Hands on what has arrived, and sees what it has come to.</summary>
-    /// <returns>Whether more may be received.</returns>
+    private TimeSpan IdleAt(PeerConnection connection) => connection.HeardAt + settings.IdleTimeout;
+
+    private TimeSpan PingAt(PeerConnection connection) => connection.SentAt + settings.PingInterval;
+
+    /// <summary>Processes received bytes, and returns whether the connection is still open.</summary>
     private bool TakeIn(PeerConnection connection, ReadOnlySpan<byte> bytes, TimeSpan now)
     {
         if (connection.Peer is { } peer)
@@ -144,7 +194,17 @@ internal sealed class ConnectionService(ConnectionTable connections, PeerTable p
 
         try
         {
-            connection.Protocol.Feed(bytes);
+            while (!connection.IsClosed && connection.Protocol.Read(ref bytes) is { } frame)
+            {
+                if (frame.Kind == FrameKind.Message)
+                {
+                    Deliver(connection.Peer, MessageCodec.Decode(frame.Payload), now);
+                }
+                else
+                {
+                    Establish(connection, now);
+                }
+            }
         }
         catch (PeerProtocolException problem)
         {
@@ -161,15 +221,42 @@ internal sealed class ConnectionService(ConnectionTable connections, PeerTable p
         return !connection.IsClosed;
     }
 
+    private void Deliver(Peer? peer, RaftMessage message, TimeSpan now)
+    {
+        if (peer is null || message.From != peer.Id || message.To != settings.Id)
+        {
+            throw new PeerProtocolException($"a message is from member {message.From} to member {message.To}");
+        }
+
+        peer.Counters.ReceivedMessages++;
+        peer.Counters.HeardAt = now;
+        events.Received(message);
+    }
+
+    private void Establish(PeerConnection connection, TimeSpan now)
+    {
+        var peer = connection.Peer ??= peers.Meet(connection.Protocol.Peer.Id);
+        if (connection.IsDialed)
+        {
+            peer.Backoff.Reset();
+        }
+        else if (peer.Accept(connection) is { } earlier)
+        {
+            // The same process has dialed again, so it has found the earlier connection broken.
+            Close(earlier, now);
+        }
+
+        peer.Version = connection.Protocol.Version;
+        peer.Refusal = null;
+        connection.Phase = ConnectionPhase.Established;
+        journal.Connected(connection, peer, now);
+    }
+
     private void EndRefused(PeerConnection connection, TimeSpan now)
     {
         var isByPeer = connection.Protocol.IsRefusedByPeer;
         journal.Refused(connection, connection.Peer ?? peers.Find(connection.Protocol.Peer.Id), connection.Protocol.Refusal!, isByPeer, now);
-        if (connection.Peer is { } peer)
-        {
-            peer.Refusal = connection.Protocol.Refusal;
-        }
-
+        connection.Peer?.Refusal = connection.Protocol.Refusal;
         if (isByPeer)
         {
             Close(connection, now);
@@ -177,7 +264,7 @@ internal sealed class ConnectionService(ConnectionTable connections, PeerTable p
         }
 
         Detach(connection, now);
-        connection.Enter(ConnectionPhase.Ending, now);
+        (connection.Phase, connection.PhaseAt) = (ConnectionPhase.Ending, now);
         Send(connection, now);
     }
 

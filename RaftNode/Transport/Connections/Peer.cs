@@ -52,7 +52,7 @@ internal sealed class Peer(ulong id, TransportSettings settings)
 
     public Backoff Backoff { get; } = new(settings.MinRedial, settings.MaxRedial);
 
-    public PeerCounters Counters { get; } = new();
+    public PeerStatistics Counters { get; } = new(id);
 
     /// <summary>The connection on which messages to the member go out, or null.</summary>
     public PeerConnection? Active => Dialed is { IsEstablished: true } ? Dialed : Accepted is { IsEstablished: true } ? Accepted : null;
@@ -80,6 +80,19 @@ internal sealed class Peer(ulong id, TransportSettings settings)
     {
         Address = null;
         LeavesAt ??= leavesAt;
+    }
+
+    /// <summary>Replaces the accepted connection, and returns the earlier one.</summary>
+    public PeerConnection? Accept(PeerConnection connection)
+    {
+        var earlier = Accepted;
+        if (earlier is not null && earlier == Active)
+        {
+            Lose();
+        }
+
+        Accepted = connection;
+        return earlier;
     }
 
     /// <summary>Whether another process is connected as this member.</summary>

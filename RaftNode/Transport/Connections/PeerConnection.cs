@@ -1,5 +1,4 @@
 using RaftNode.Network;
-using RaftNode.Transport.Handshakes;
 
 namespace RaftNode.Transport.Connections;
 
@@ -21,61 +20,35 @@ internal enum ConnectionPhase
     Closed,
 }
 
-/// <summary>A connection with another member, or with somebody who says so.</summary>
-internal sealed class PeerConnection : IProtocolTarget
+/// <summary>A socket with its protocol and its timers. <c>dialed</c> is null for an accepted one.</summary>
+internal sealed class PeerConnection(int token, INetworkSocket socket, ConnectionProtocol protocol, Peer? dialed, TimeSpan openedAt)
 {
-    private readonly IConnectionOwner _owner;
+    /// <summary>The poller's name for the connection.</summary>
+    public int Token => token;
 
-    /// <summary>Makes it.</summary>
-    /// <param name="owner">Is told what happens.</param>
-    /// <param name="token">The token by which the poller names the connection.</param>
-    /// <param name="socket">Its socket, which the system is connecting if it was dialed.</param>
-    /// <param name="handshake">This end of the handshake.</param>
-    /// <param name="dialed">The member that the connection was dialed for, or null when it was accepted.</param>
-    /// <param name="maxMessageBytes">A longer message is refused when it is announced.</param>
-    /// <param name="now">The time.</param>
-    public PeerConnection(
-        IConnectionOwner owner, int token, INetworkSocket socket, IHandshake handshake, Peer? dialed, int maxMessageBytes, TimeSpan now)
-    {
-        _owner = owner;
-        Token = token;
-        Socket = socket;
-        Peer = dialed;
-        IsDialed = dialed is not null;
-        Phase = IsDialed ? ConnectionPhase.Connecting : ConnectionPhase.Handshaking;
-        Protocol = new ConnectionProtocol(handshake, this, maxMessageBytes);
-        PhaseAt = now;
-        HeardAt = now;
-        SentAt = now;
-    }
+    public INetworkSocket Socket => socket;
 
-    /// <summary>The token by which the poller names the connection.</summary>
-    public int Token { get; }
+    public ConnectionProtocol Protocol => protocol;
 
-    public INetworkSocket Socket { get; }
+    public bool IsDialed { get; } = dialed is not null;
 
-    public ConnectionProtocol Protocol { get; }
+    /// <summary>The dialed or authenticated member; null once the connection ends.</summary>
+    public Peer? Peer { get; set; } = dialed;
 
-    /// <summary>Whether this end has connected.</summary>
-    public bool IsDialed { get; }
-
-    /// <summary>The member of the connection: the one that it was dialed for, or the one that has proved to be at the other end.</summary>
-    public Peer? Peer { get; set; }
-
-    public ConnectionPhase Phase { get; private set; }
+    public ConnectionPhase Phase { get; set; } = dialed is null ? ConnectionPhase.Handshaking : ConnectionPhase.Connecting;
 
     public bool IsEstablished => Phase == ConnectionPhase.Established;
 
     public bool IsClosed => Phase == ConnectionPhase.Closed;
 
     /// <summary>The time when the connection began, or began to end.</summary>
-    public TimeSpan PhaseAt { get; private set; }
+    public TimeSpan PhaseAt { get; set; } = openedAt;
 
     /// <summary>The time at which something came last.</summary>
-    public TimeSpan HeardAt { get; set; }
+    public TimeSpan HeardAt { get; set; } = openedAt;
 
     /// <summary>The time at which something was sent last.</summary>
-    public TimeSpan SentAt { get; set; }
+    public TimeSpan SentAt { get; set; } = openedAt;
 
     /// <summary>The operations for which the poller watches the socket.</summary>
     public Readiness Watched { get; set; } = Readiness.Read;
@@ -85,20 +58,4 @@ internal sealed class PeerConnection : IProtocolTarget
 
     /// <summary>The name of the other end, for the log.</summary>
     public string Name => Peer is null && Protocol.Peer.Id == 0 ? Socket.RemoteAddress : $"member {Peer?.Id ?? Protocol.Peer.Id}";
-
-    /// <summary>Goes on to the next phase.</summary>
-    public void Enter(ConnectionPhase phase, TimeSpan now)
-    {
-        Phase = phase;
-
-        // Connecting and proving have one time limit together.
-        if (phase == ConnectionPhase.Ending)
-        {
-            PhaseAt = now;
-        }
-    }
-
-    void IProtocolTarget.Established() => _owner.Established(this);
-
-    void IProtocolTarget.Received(ReadOnlyMemory<byte> message) => _owner.Received(this, message);
 }

@@ -1,20 +1,11 @@
 using System.Net;
-using System.Security.Cryptography;
 using RaftNode.Network;
 using RaftNode.Raft.Membership;
-using RaftNode.Transport.Handshakes;
 
 namespace RaftNode.Transport.Connections;
 
 /// <summary>Connects with other members.</summary>
-internal sealed class PeerDialer(
-    INetwork network,
-    NameResolver resolver,
-    TransportSettings settings,
-    HandshakeSelf self,
-    ConnectionTable connections,
-    PeerTable peers,
-    TransportJournal journal)
+internal sealed class PeerDialer(INetwork network, NameResolver resolver, ConnectionService service, TransportJournal journal)
 {
     private readonly Dictionary<Peer, (HostAndPort Place, Task<IPAddress[]> Addresses)> _resolving = [];
     private int _attempts;
@@ -29,7 +20,7 @@ internal sealed class PeerDialer(
         : peer.DialsAt;
 
     /// <summary>Goes on with connecting, if it is time.</summary>
-    public void Advance(Peer peer, IConnectionOwner owner, TimeSpan now)
+    public void Advance(Peer peer, TimeSpan now)
     {
         if (peer.Address is not { } address || peer.Dialed is not null || now < DeadlineOf(peer))
         {
@@ -46,7 +37,7 @@ internal sealed class PeerDialer(
         if (resolving.Addresses is { IsCompletedSuccessfully: true, Result: { Length: > 0 } found })
         {
             // A host may have several addresses of which some lead nowhere; each attempt tries another.
-            Connect(peer, new IPEndPoint(found[_attempts++ % found.Length], resolving.Place.Port), owner, now);
+            Connect(peer, new IPEndPoint(found[_attempts++ % found.Length], resolving.Place.Port), now);
         }
         else if (resolving.Addresses.IsCompleted)
         {
@@ -62,14 +53,11 @@ internal sealed class PeerDialer(
     /// <summary>Forgets the addresses that were asked for: they are not needed any more.</summary>
     public void Forget(Peer peer) => _resolving.Remove(peer);
 
-    private void Connect(Peer peer, IPEndPoint endpoint, IConnectionOwner owner, TimeSpan now)
+    private void Connect(Peer peer, IPEndPoint endpoint, TimeSpan now)
     {
         try
         {
-            var socket = network.Connecting(endpoint);
-            var handshake = new DialerHandshake(self, peer.Id, RandomNumberGenerator.GetBytes(Hello.NonceBytes), peers.Judge);
-            peer.Dialed = new PeerConnection(owner, connections.NextToken(), socket, handshake, peer, settings.MaxMessageBytes, now);
-            connections.Add(peer.Dialed);
+            peer.Dialed = service.Open(network.Connecting(endpoint), peer, now);
         }
         catch (IOException problem)
         {

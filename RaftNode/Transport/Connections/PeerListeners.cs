@@ -1,8 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Security.Cryptography;
 using RaftNode.Network;
-using RaftNode.Transport.Handshakes;
 
 namespace RaftNode.Transport.Connections;
 
@@ -12,10 +10,8 @@ internal sealed class PeerListeners(
     IPoller poller,
     int firstToken,
     TransportSettings settings,
-    HandshakeSelf self,
     ConnectionTable connections,
     ConnectionService service,
-    PeerTable peers,
     TransportJournal journal) : IDisposable
 {
     /// <summary>More addresses than a machine is reached by.</summary>
@@ -64,14 +60,14 @@ internal sealed class PeerListeners(
     public bool Owns(int token) => token >= firstToken && token < firstToken + _listeners.Count;
 
     /// <summary>Accepts those who wait at a listener.</summary>
-    public void Accept(int token, IConnectionOwner owner, TimeSpan now)
+    public void Accept(int token, TimeSpan now)
     {
         for (var i = 0; i < MaxAccepts; i++)
         {
             switch (_listeners[token - firstToken].TryAccept(out var socket))
             {
                 case AcceptOutcome.Accepted:
-                    Admit(socket!, owner, now);
+                    Admit(socket!, now);
                     break;
                 case AcceptOutcome.Exhausted:
                     journal.AcceptFailed(now);
@@ -113,17 +109,16 @@ internal sealed class PeerListeners(
         }
     }
 
-    private void Admit(INetworkSocket socket, IConnectionOwner owner, TimeSpan now)
+    private void Admit(INetworkSocket socket, TimeSpan now)
     {
         // Whoever connects and says nothing must not keep members out, so the oldest of those goes.
         var unproven = connections.All.Where(connection => connection is { IsDialed: false, Phase: ConnectionPhase.Handshaking }).ToList();
         if (unproven.Count >= settings.MaxUnproven)
         {
-            service.Close(unproven.MinBy(connection => (connection.PhaseAt, connection.Token))!, "there are too many connections of those who have proved nothing", now);
+            service.Close(unproven.MinBy(connection => (connection.PhaseAt, connection.Token))!, "too many are unauthenticated", now);
         }
 
         socket.LimitUnsent(settings.MaxUnsentBytes);
-        var handshake = new AcceptorHandshake(self, RandomNumberGenerator.GetBytes(Hello.NonceBytes), peers.Judge);
-        connections.Add(new PeerConnection(owner, connections.NextToken(), socket, handshake, dialed: null, settings.MaxMessageBytes, now));
+        service.Open(socket, dialed: null, now);
     }
 }

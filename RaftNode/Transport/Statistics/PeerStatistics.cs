@@ -2,33 +2,45 @@ using RaftNode.Raft.Membership;
 
 namespace RaftNode.Transport.Statistics;
 
-/// <summary>Statistics of a member.</summary>
-/// <param name="Id">Its id.</param>
-/// <param name="Address">The address at which it listens, or null when it is not known as a member.</param>
-/// <param name="State">Whether messages can be sent to it.</param>
-/// <param name="HeardAt">The time at which something came from it last, by the clock that the transport is told the time of; null when nothing did.</param>
-/// <param name="Connects">The number of connections that there were.</param>
-/// <param name="Errors">The number of connections that broke or could not be made.</param>
-/// <param name="Refusals">The number of times that one end refused the other.</param>
-/// <param name="WaitingBytes">The number of bytes that wait to be sent to it.</param>
-/// <param name="SentMessages">Messages that were handed in for it.</param>
-/// <param name="SentBytes">Bytes that were sent to it.</param>
-/// <param name="ReceivedMessages">Messages that came from it.</param>
-/// <param name="ReceivedBytes">Bytes that came from it.</param>
-/// <param name="DroppedMessages">Messages for it that were lost before they were sent.</param>
-/// <param name="LastProblem">The last problem, or null.</param>
-internal sealed record PeerStatistics(
-    ulong Id,
-    HostAndPort? Address,
-    PeerState State,
-    TimeSpan? HeardAt,
-    long Connects,
-    long Errors,
-    long Refusals,
-    long WaitingBytes,
-    long SentMessages,
-    long SentBytes,
-    long ReceivedMessages,
-    long ReceivedBytes,
-    long DroppedMessages,
-    string? LastProblem);
+/// <summary>The state of the connection with a member. <c>Connecting</c> includes the handshake.</summary>
+internal enum PeerState
+{
+    Disconnected,
+    Resolving,
+    Connecting,
+    Connected,
+}
+
+/// <summary>A member's counters. The transport hands out copies, to which it adds the current state.</summary>
+internal sealed record PeerStatistics(ulong Id)
+{
+    /// <summary>Null for a peer that is not known as a member.</summary>
+    public HostAndPort? Address { get; init; }
+
+    public PeerState State { get; init; }
+
+    public long WaitingBytes { get; init; }
+
+    public long DroppedMessages { get; init; }
+
+    /// <summary>The time of the last received bytes on the transport's clock, or null.</summary>
+    public TimeSpan? HeardAt { get; set; }
+
+    public long Connects { get; set; }
+
+    /// <summary>Connections that broke or could not be made.</summary>
+    public long Errors { get; set; }
+
+    public long Refusals { get; set; }
+
+    /// <summary>Queued messages, the dropped ones included.</summary>
+    public long SentMessages { get; set; }
+
+    public long SentBytes { get; set; }
+
+    public long ReceivedMessages { get; set; }
+
+    public long ReceivedBytes { get; set; }
+
+    public string? LastProblem { get; set; }
+}

@@ -14,7 +14,7 @@ internal sealed class RawPeer : IDisposable
     public RawPeer(int port, ulong id, ulong target, Guid? instance = null)
     {
         var self = new HandshakeSelf("tests", new PeerIdentity(id, instance ?? Guid.NewGuid()), Encoding.UTF8.GetBytes("a secret"));
-        _end = new ProtocolEnd(new DialerHandshake(self, target, new byte[Hello.NonceBytes], _ => null));
+        _end = new ProtocolEnd(new Handshake(self, target, new byte[Hello.NonceBytes], _ => null));
         Socket.ReceiveTimeout = 10_000;
         Socket.Connect(IPAddress.Loopback, port);
     }
@@ -52,7 +52,7 @@ internal sealed class RawPeer : IDisposable
     {
         var buffer = new byte[64 * 1024];
         var count = Socket.Receive(buffer);
-        _end.Protocol.Feed(buffer.AsSpan(0, count));
+        _end.Feed(buffer.AsSpan(0, count));
         return count;
     }
 

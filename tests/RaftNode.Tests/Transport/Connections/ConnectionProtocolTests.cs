@@ -93,7 +93,7 @@ public sealed class ConnectionProtocolTests
         Assert.True(_pair.Acceptor.Protocol.IsRefusedByPeer);
         Assert.Equal("it was removed", _pair.Acceptor.Protocol.Refusal!.Text);
         Assert.False(_pair.Acceptor.Protocol.IsEstablished);
-        _pair.Dialer.Protocol.Feed("anything at all"u8);
+        _pair.Dialer.Feed("anything at all"u8);
         Assert.Empty(_pair.Acceptor.Messages);
     }
 
@@ -109,7 +109,7 @@ public sealed class ConnectionProtocolTests
 
     [Fact]
     public void A_second_handshake_is_refused() => Assert.Throws<PeerProtocolException>(
-        () => _pair.Acceptor.Protocol.Feed(FrameStreams.Frame(FrameKind.Hello, 1, 2, 3)));
+        () => _pair.Acceptor.Feed(FrameStreams.Frame(FrameKind.Hello, 1, 2, 3)));
 
     [Fact]
     public void J21_F10_no_damage_to_a_stream_of_messages_brings_one_that_was_not_sent()
@@ -137,7 +137,7 @@ public sealed class ConnectionProtocolTests
             {
                 foreach (var piece in stream.Chunk(random.Next(1, 70_000)))
                 {
-                    pair.Acceptor.Protocol.Feed(piece);
+                    pair.Acceptor.Feed(piece);
                 }
             }
             catch (PeerProtocolException)

@@ -7,10 +7,7 @@ public sealed class FrameDecoderTests
 {
     private const int MaxMessageBytes = 1024 * 1024;
 
-    private readonly RecordedFrames _frames = new();
-    private readonly FrameDecoder _decoder;
-
-    public FrameDecoderTests() => _decoder = new FrameDecoder(new MessageCollector(_frames, MaxMessageBytes));
+    private readonly RecordedFrames _decoder = new(MaxMessageBytes);
 
     [Theory]
     [InlineData(1)]
@@ -38,8 +35,8 @@ public sealed class FrameDecoderTests
             _decoder.Feed(piece);
         }
 
-        Assert.Equal([small, small, large], _frames.Messages);
-        Assert.Equal(FrameKind.Ping, Assert.Single(_frames.Controls).Kind);
+        Assert.Equal([small, small, large], _decoder.Messages);
+        Assert.Equal(FrameKind.Ping, Assert.Single(_decoder.Controls).Kind);
     }
 
     [Fact]
@@ -59,11 +56,10 @@ public sealed class FrameDecoderTests
         {
             var flipped = stream.ToArray();
             flipped[bit / 8] ^= (byte)(1 << (bit % 8));
-            var frames = new RecordedFrames();
-            var decoder = new FrameDecoder(new MessageCollector(frames, MaxMessageBytes));
+            var decoder = new RecordedFrames(MaxMessageBytes);
 
             Assert.Throws<PeerProtocolException>(() => decoder.Feed(flipped));
-            Assert.Empty(frames.Messages);
+            Assert.Empty(decoder.Messages);
         }
     }
 
@@ -80,15 +76,15 @@ public sealed class FrameDecoderTests
     public void F10_a_message_that_is_longer_than_any_is_refused_when_it_is_announced()
     {
         _decoder.Feed(FrameStreams.Announcement(MaxMessageBytes));
-        Assert.Throws<PeerProtocolException>(() => new FrameDecoder(new MessageCollector(_frames, MaxMessageBytes)).Feed(FrameStreams.Announcement(MaxMessageBytes + 1)));
-        Assert.Throws<PeerProtocolException>(() => new FrameDecoder(new MessageCollector(_frames, MaxMessageBytes)).Feed(FrameStreams.Announcement(uint.MaxValue)));
-        Assert.Throws<PeerProtocolException>(() => new FrameDecoder(new MessageCollector(_frames, MaxMessageBytes)).Feed(FrameStreams.Announcement(0)));
+        Assert.Throws<PeerProtocolException>(() => new RecordedFrames(MaxMessageBytes).Feed(FrameStreams.Announcement(MaxMessageBytes + 1)));
+        Assert.Throws<PeerProtocolException>(() => new RecordedFrames(MaxMessageBytes).Feed(FrameStreams.Announcement(uint.MaxValue)));
+        Assert.Throws<PeerProtocolException>(() => new RecordedFrames(MaxMessageBytes).Feed(FrameStreams.Announcement(0)));
     }
 
     [Fact]
     public void F10_memory_follows_what_has_arrived_and_not_what_was_announced()
     {
-        var decoder = new FrameDecoder(new MessageCollector(_frames, int.MaxValue));
+        var decoder = new RecordedFrames(int.MaxValue);
         var part = FrameStreams.Frame(FrameKind.Part, new byte[1000]);
         var start = GC.GetAllocatedBytesForCurrentThread();
 
@@ -124,16 +120,14 @@ public sealed class FrameDecoderTests
         Refuses([.. FrameStreams.Announcement(2), .. FrameStreams.Frame(FrameKind.Part, 1, 2, 3)]);
         Refuses([.. FrameStreams.Announcement(2), .. FrameStreams.Frame(FrameKind.Part)]);
         Refuses([.. FrameStreams.Announcement(1), .. FrameStreams.Frame(FrameKind.Part, 1), .. FrameStreams.Frame(FrameKind.Part, 1)]);
-        Refuses(FrameStreams.Frame(FrameKind.Ping, new byte[MessageCollector.MaxControlBytes + 1]));
+        Refuses(FrameStreams.Frame(FrameKind.Ping, new byte[FrameDecoder.MaxControlBytes + 1]));
     }
 
     [Fact]
     public void F10_before_somebody_has_proved_who_it_is_no_message_is_taken()
     {
-        _frames.TakesMessages = false;
-
-        Refuses(FrameStreams.Frame(FrameKind.Message, 1));
-        Refuses(FrameStreams.Announcement(10));
+        Refuses(FrameStreams.Frame(FrameKind.Message, 1), allowsMessages: false);
+        Refuses(FrameStreams.Announcement(10), allowsMessages: false);
     }
 
     [Fact]
@@ -153,19 +147,9 @@ public sealed class FrameDecoderTests
         }
     }
 
-    [Fact]
-    public void What_follows_when_nothing_more_is_wanted_is_not_looked_at()
-    {
-        _frames.IsOver = true;
-
-        _decoder.Feed("anything at all"u8);
-
-        Assert.Empty(_frames.Controls);
-    }
-
     private static void FeedToTheEnd(byte[] stream, Random random)
     {
-        var decoder = new FrameDecoder(new MessageCollector(new RecordedFrames(), MaxMessageBytes));
+        var decoder = new RecordedFrames(MaxMessageBytes);
         try
         {
             foreach (var piece in stream.Chunk(random.Next(1, 200)))
@@ -179,9 +163,9 @@ public sealed class FrameDecoderTests
         }
     }
 
-    private void Refuses(byte[] stream)
+    private static void Refuses(byte[] stream, bool allowsMessages = true)
     {
-        var decoder = new FrameDecoder(new MessageCollector(_frames, MaxMessageBytes));
+        var decoder = new RecordedFrames(MaxMessageBytes, allowsMessages);
         Assert.Throws<PeerProtocolException>(() => decoder.Feed(stream));
     }
 }

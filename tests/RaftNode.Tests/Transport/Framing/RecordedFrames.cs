@@ -2,18 +2,27 @@ using RaftNode.Transport.Framing;
 
 namespace RaftNode.Tests.Transport.Framing;
 
-/// <summary>Keeps what frames come to.</summary>
-internal sealed class RecordedFrames : IMessageTarget
+/// <summary>A decoder and the frames that it has returned.</summary>
+internal sealed class RecordedFrames(int maxMessageBytes, bool allowsMessages = true)
 {
+    private readonly FrameDecoder _decoder = new(maxMessageBytes) { AllowsMessages = allowsMessages };
+
     public List<(FrameKind Kind, byte[] Payload)> Controls { get; } = [];
 
     public List<byte[]> Messages { get; } = [];
 
-    public bool TakesMessages { get; set; } = true;
-
-    public bool IsOver { get; set; }
-
-    public void Control(FrameKind kind, ReadOnlySpan<byte> payload) => Controls.Add((kind, payload.ToArray()));
-
-    public void Message(ReadOnlyMemory<byte> bytes) => Messages.Add(bytes.ToArray());
+    public void Feed(ReadOnlySpan<byte> bytes)
+    {
+        while (_decoder.Read(ref bytes) is { } frame)
+        {
+            if (frame.Kind == FrameKind.Message)
+            {
+                Messages.Add(frame.Payload.ToArray());
+            }
+            else
+            {
+                Controls.Add((frame.Kind, frame.Payload.ToArray()));
+            }
+        }
+    }
 }

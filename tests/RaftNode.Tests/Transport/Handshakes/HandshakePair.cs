@@ -1,5 +1,6 @@
 using System.Text;
 using RaftNode.Transport.Connections;
+using RaftNode.Transport.Framing;
 using RaftNode.Transport.Handshakes;
 
 namespace RaftNode.Tests.Transport.Handshakes;
@@ -13,8 +14,8 @@ internal sealed class HandshakePair
 
     public HandshakePair(HandshakeSelf? dialer = null, HandshakeSelf? acceptor = null, ulong target = 2, Func<PeerIdentity, Refusal?>? admit = null)
     {
-        Dialer = new ProtocolEnd(new DialerHandshake(dialer ?? Self(1), target, Nonce, _ => null));
-        Acceptor = new ProtocolEnd(new AcceptorHandshake(acceptor ?? Self(2), Nonce, admit ?? (_ => null)));
+        Dialer = new ProtocolEnd(new Handshake(dialer ?? Self(1), target, Nonce, _ => null));
+        Acceptor = new ProtocolEnd(new Handshake(acceptor ?? Self(2), target: null, Nonce, admit ?? (_ => null)));
         Dialer.Protocol.Begin();
         Acceptor.Protocol.Begin();
     }
@@ -38,19 +39,28 @@ internal sealed class HandshakePair
 }
 
 /// <summary>One end of a connection, and what has come out at it.</summary>
-internal sealed class ProtocolEnd : IProtocolTarget
+internal sealed class ProtocolEnd(Handshake handshake)
 {
-    public ProtocolEnd(IHandshake handshake, int maxMessageBytes = 100_000_000) => Protocol = new ConnectionProtocol(handshake, this, maxMessageBytes);
-
-    public ConnectionProtocol Protocol { get; }
+    public ConnectionProtocol Protocol { get; } = new(handshake, maxMessageBytes: 100_000_000);
 
     public List<byte[]> Messages { get; } = [];
 
     public int EstablishedCount { get; private set; }
 
-    public void Established() => EstablishedCount++;
-
-    public void Received(ReadOnlyMemory<byte> message) => Messages.Add(message.ToArray());
+    public void Feed(ReadOnlySpan<byte> bytes)
+    {
+        while (Protocol.Read(ref bytes) is { } frame)
+        {
+            if (frame.Kind == FrameKind.Message)
+            {
+                Messages.Add(frame.Payload.ToArray());
+            }
+            else
+            {
+                EstablishedCount++;
+            }
+        }
+    }
 
     /// <summary>Takes from what is to be sent.</summary>
     public byte[] Take(int maxBytes)
@@ -66,7 +76,7 @@ internal sealed class ProtocolEnd : IProtocolTarget
     public bool Pass(ProtocolEnd other, int maxBytes)
     {
         var taken = Take(maxBytes);
-        other.Protocol.Feed(taken);
+        other.Feed(taken);
         return taken.Length > 0;
     }
 }

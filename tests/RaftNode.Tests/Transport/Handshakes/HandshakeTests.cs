@@ -66,11 +66,11 @@ public sealed class HandshakeTests
         // It takes any proof, and has none itself.
         var pair = new HandshakePair();
         var hello = pair.Dialer.Take(int.MaxValue);
-        pair.Acceptor.Protocol.Feed(hello);
+        pair.Acceptor.Feed(hello);
         pair.Acceptor.Pass(pair.Dialer, int.MaxValue);
         pair.Dialer.Take(int.MaxValue);
 
-        pair.Dialer.Protocol.Feed(FrameStreams.Frame(FrameKind.Welcome, new byte[HandshakeProof.Bytes]));
+        pair.Dialer.Feed(FrameStreams.Frame(FrameKind.Welcome, new byte[Handshake.ProofBytes]));
 
         Assert.False(pair.Dialer.Protocol.IsEstablished);
         Assert.Equal(RefusalReason.Secret, pair.Dialer.Protocol.Refusal!.Reason);
@@ -87,7 +87,7 @@ public sealed class HandshakeTests
         pair.Acceptor.Pass(pair.Dialer, int.MaxValue);
         var proof = pair.Dialer.Take(int.MaxValue);
 
-        pair.Dialer.Protocol.Feed(FrameStreams.Frame(FrameKind.Welcome, proof.AsSpan(FrameHeader.Bytes)));
+        pair.Dialer.Feed(FrameStreams.Frame(FrameKind.Welcome, proof.AsSpan(FrameHeader.Bytes)));
 
         Assert.False(pair.Dialer.Protocol.IsEstablished);
     }
@@ -97,14 +97,14 @@ public sealed class HandshakeTests
     {
         var earlier = new HandshakePair();
         var said = earlier.Dialer.Take(int.MaxValue);
-        earlier.Acceptor.Protocol.Feed(said);
+        earlier.Acceptor.Feed(said);
         earlier.Acceptor.Pass(earlier.Dialer, int.MaxValue);
         said = [.. said, .. earlier.Dialer.Take(int.MaxValue)];
         var nonce = new byte[Hello.NonceBytes];
         nonce[0] = 1;
-        var later = new ProtocolEnd(new AcceptorHandshake(HandshakePair.Self(2), nonce, _ => null));
+        var later = new ProtocolEnd(new Handshake(HandshakePair.Self(2), target: null, nonce, _ => null));
 
-        later.Protocol.Feed(said);
+        later.Feed(said);
 
         Assert.False(later.Protocol.IsEstablished);
         Assert.Equal(RefusalReason.Secret, later.Protocol.Refusal!.Reason);
@@ -116,7 +116,7 @@ public sealed class HandshakeTests
         var hello = new Hello(HandshakeSelf.Version + 1, 9, HandshakePair.Self(1).Identity, 2, new byte[Hello.NonceBytes], HandshakePair.Self(1).Cluster);
         var pair = new HandshakePair();
 
-        pair.Acceptor.Protocol.Feed(FrameStreams.Frame(FrameKind.Hello, hello.Encode()));
+        pair.Acceptor.Feed(FrameStreams.Frame(FrameKind.Hello, hello.Encode()));
 
         Assert.Equal(RefusalReason.Version, pair.Acceptor.Protocol.Refusal!.Reason);
     }
@@ -127,7 +127,7 @@ public sealed class HandshakeTests
         var hello = new Hello(1, 9, HandshakePair.Self(1).Identity, 2, new byte[Hello.NonceBytes], HandshakePair.Self(1).Cluster);
         var pair = new HandshakePair();
 
-        pair.Acceptor.Protocol.Feed(FrameStreams.Frame(FrameKind.Hello, hello.Encode()));
+        pair.Acceptor.Feed(FrameStreams.Frame(FrameKind.Hello, hello.Encode()));
 
         Assert.Null(pair.Acceptor.Protocol.Refusal);
         Assert.Equal((byte)FrameKind.Challenge, pair.Acceptor.Take(int.MaxValue)[4]);
@@ -142,13 +142,13 @@ public sealed class HandshakeTests
 
         var old = new Hello(1, 1, HandshakePair.Self(1).Identity, 2, new byte[Hello.NonceBytes], HandshakePair.Self(1).Cluster);
         var acceptor = new HandshakePair().Acceptor;
-        acceptor.Protocol.Feed(FrameStreams.Frame(FrameKind.Hello, old.Encode()));
+        acceptor.Feed(FrameStreams.Frame(FrameKind.Hello, old.Encode()));
         Assert.Equal(1, Challenge.Decode(acceptor.Take(int.MaxValue).AsSpan(FrameHeader.Bytes)).Version);
         Assert.Equal(1, acceptor.Protocol.Version);
 
         var dialer = new HandshakePair().Dialer;
         dialer.Take(int.MaxValue);
-        dialer.Protocol.Feed(FrameStreams.Frame(FrameKind.Challenge, new Challenge(1, HandshakePair.Self(2).Identity, new byte[Hello.NonceBytes]).Encode()));
+        dialer.Feed(FrameStreams.Frame(FrameKind.Challenge, new Challenge(1, HandshakePair.Self(2).Identity, new byte[Hello.NonceBytes]).Encode()));
         Assert.Equal(1, dialer.Protocol.Version);
         Assert.Null(dialer.Protocol.Refusal);
     }
@@ -193,7 +193,7 @@ public sealed class HandshakeTests
             {
                 for (var i = 0; i < 6; i++)
                 {
-                    end.Protocol.Feed(FrameStreams.Frame((FrameKind)random.Next(12), FrameStreams.Random(random, random.Next(200))));
+                    end.Feed(FrameStreams.Frame((FrameKind)random.Next(12), FrameStreams.Random(random, random.Next(200))));
                 }
             }
             catch (PeerProtocolException)
@@ -210,7 +210,7 @@ public sealed class HandshakeTests
     {
         var pair = new HandshakePair();
 
-        Assert.Throws<PeerProtocolException>(() => pair.Acceptor.Protocol.Feed("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n"u8));
+        Assert.Throws<PeerProtocolException>(() => pair.Acceptor.Feed("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n"u8));
         Assert.Empty(pair.Acceptor.Take(int.MaxValue));
     }
 
@@ -261,7 +261,7 @@ public sealed class HandshakeTests
             }
 
             position += bytes.Length;
-            to.Protocol.Feed(bytes);
+            to.Feed(bytes);
         }
 
         return isMore;
