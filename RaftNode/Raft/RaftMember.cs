@@ -52,6 +52,9 @@ internal sealed class RaftMember
     /// <summary>Whether it leads and has committed an entry of its term: only then what it has applied is all that was ever committed.</summary>
     public bool IsEstablishedLeader => _roles.Leadership?.IsEstablished == true;
 
+    /// <summary>Whether the leader, this member or another one, is known to have committed an entry of its term.</summary>
+    public bool HasEstablishedLeader => Leader != 0 && Has(new LogPosition(Term, Commit));
+
     /// <summary>
     /// Whether it leads, and nobody else can have been elected until the time it was told last. That is a while ago: whether a read is right
     /// <see cref="Read(long, bool, TimeSpan)"/> says.

@@ -14,6 +14,9 @@ namespace RaftNode.Raft;
 /// </param>
 internal sealed record RecoveredState(HardState HardState, SnapshotContent Snapshot, LogPosition Start, IReadOnlyList<LogEntry> Entries)
 {
+    /// <summary>The term of a group's first entry. It has no leader: the first election begins the next one.</summary>
+    public const long FoundingTerm = 1;
+
     /// <summary>A member that joins a cluster: it knows nobody and waits until a leader writes to it.</summary>
     public static RecoveredState Empty { get; } = new(default, SnapshotContent.None, LogPosition.Origin, []);
 
@@ -22,8 +25,8 @@ internal sealed record RecoveredState(HardState HardState, SnapshotContent Snaps
     /// later learn of the first ones through the log alone.
     /// </summary>
     public static RecoveredState Founding(MemberSet members) => new(
-        new HardState(Term: 1, Vote: 0, LogPosition.Origin),
+        new HardState(FoundingTerm, Vote: 0, LogPosition.Origin),
         SnapshotContent.None,
         LogPosition.Origin,
-        [new LogEntry(new LogPosition(1, 1), EntryKind.Members, MemberSetCodec.Encode(members))]);
+        [new LogEntry(new LogPosition(FoundingTerm, 1), EntryKind.Members, MemberSetCodec.Encode(members))]);
 }

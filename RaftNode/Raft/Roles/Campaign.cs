@@ -9,6 +9,7 @@ internal sealed class Campaign
     private readonly RoleSwitch _roles;
     private readonly VoteCount _votes = new();
     private readonly long _ownVote;
+    private bool _hasYielded;
 
     private Campaign(MemberState state, RoleSwitch roles)
     {
@@ -51,9 +52,31 @@ internal sealed class Campaign
         return campaign;
     }
 
+    /// <summary>Settles which of two pre-candidates goes on: the one with the longer log, else the one with the lower id.</summary>
+    /// <param name="rival">The request of the other pre-candidate.</param>
+    /// <param name="isGranted">The answer that this member has given to it.</param>
+    public void Meet(PreVoteRequest rival, bool isGranted)
+    {
+        if (_state.Role != RaftRole.PreCandidate || !_state.Members.IsVoter(rival.From))
+        {
+            return;
+        }
+
+        if (rival.Last < _state.Log.Last)
+        {
+            // The rival may have refused this member out of loyalty to the former leader. Its campaign shows that the loyalty is over.
+            _state.Outbox.Send(new PreVoteRequest(_state.Id, rival.From, _state.Term + 1, _state.Log.Last));
+        }
+        else if (isGranted && (rival.Last > _state.Log.Last || rival.From < _state.Id))
+        {
+            // Two candidates would split the vote, and the next election is a whole timeout away.
+            _hasYielded = true;
+        }
+    }
+
     public void Receive(PreVoteReply reply)
     {
-        if (_state.Role == RaftRole.PreCandidate && reply.IsGranted && reply.Term == _state.Term + 1)
+        if (_state.Role == RaftRole.PreCandidate && !_hasYielded && reply.IsGranted && reply.Term == _state.Term + 1)
         {
             _votes.Grant(reply.From);
             Count();

@@ -5,16 +5,21 @@ internal sealed class InflightWindow(long maxBytes, int maxMessages)
 {
     private readonly Queue<(long LastIndex, long Bytes)> _messages = new();
     private long _bytes;
+    private bool _isDraining;
 
     public bool IsEmpty => _messages.Count == 0;
 
     /// <summary>Whether nothing more should be sent. One message always fits, however large.</summary>
-    public bool IsFull => _messages.Count >= maxMessages || _bytes >= maxBytes;
+    public bool IsFull => _messages.Count >= maxMessages || _bytes >= maxBytes || (_isDraining && !IsEmpty);
+
+    /// <summary>Closes the window until all messages in flight are acknowledged.</summary>
+    public void Drain() => _isDraining = true;
 
     public void Add(long lastIndex, long bytes)
     {
         _messages.Enqueue((lastIndex, bytes));
         _bytes += bytes;
+        _isDraining = false;
     }
 
     /// <summary>Everything up to this index has arrived.</summary>

@@ -32,8 +32,9 @@ internal sealed class MemberState
         RestartElectionTimer();
         if (Members.VoterCount == 1 && Members.IsVoter(id))
         {
-            // Nobody else can be elected; only a leader that is on its way out may still count on this one.
+            // No other member can be elected, but a removed leader may still hold a lease. A group in its first term never had a leader.
             HastenElection();
+            ElectionDeadline = Term == RecoveredState.FoundingTerm ? now : ElectionDeadline;
         }
     }
 

@@ -200,13 +200,20 @@ internal sealed class Replication(MemberState state)
                 return;
             }
 
-            Append(progress, progress.Next - 1, entries);
             if (progress.Mode == ProgressMode.Probe)
             {
+                // A probe is repeated with each heartbeat until it is answered, and a large entry takes longer than that to arrive.
+                Append(progress, progress.Next - 1, _batchBytes > state.Settings.AppendBytes ? [] : entries);
                 progress.ProbedAt = state.Now;
+            }
+            else if (entries.Length == 1 && _batchBytes > state.Settings.WindowBytes / 2 && !progress.Inflight.IsEmpty)
+            {
+                // Behind other messages a large entry would overflow the send queue, which then drops them.
+                progress.Inflight.Drain();
             }
             else
             {
+                Append(progress, progress.Next - 1, entries);
                 progress.Sent(progress.Next + entries.Length - 1, _batchBytes, state.Now);
             }
         }

@@ -11,6 +11,7 @@ internal sealed class Voting(MemberState state, RoleSwitch roles)
     {
         var isGranted = request.Term > state.Term && IsElectable(request.Last) && !HasLeader(request.From);
         state.Outbox.Send(new PreVoteReply(state.Id, request.From, isGranted ? request.Term : state.Term, isGranted));
+        roles.Current?.Meet(request, isGranted);
     }
 
     public void Answer(VoteRequest request)

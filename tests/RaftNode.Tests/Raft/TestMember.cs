@@ -6,7 +6,7 @@ using RaftNode.Raft.Messages;
 
 namespace RaftNode.Tests.Raft;
 
-/// <summary>One member that a test talks to by hand; its id is 1.</summary>
+/// <summary>One member that a test talks to by hand; its id is 1 by default.</summary>
 internal sealed class TestMember
 {
     public const ulong Id = 1;
@@ -19,10 +19,10 @@ internal sealed class TestMember
         SpareVoterDelay = TimeSpan.Zero,
     };
 
-    public TestMember(int voters = 3, RecoveredState? recovered = null, RaftSettings? settings = null, int seed = 1)
+    public TestMember(int voters = 3, RecoveredState? recovered = null, RaftSettings? settings = null, int seed = 1, ulong id = Id)
     {
         recovered ??= RecoveredState.Founding(Voters(voters));
-        Raft = new RaftMember(Id, settings ?? Impatient, new Random(seed), NoDisk.Instance, recovered, Now);
+        Raft = new RaftMember(id, settings ?? Impatient, new Random(seed), NoDisk.Instance, recovered, Now);
         Take();
     }
 

@@ -48,4 +48,53 @@ public sealed class GoneLeaderTests
 
         Assert.Equal(RaftRole.Follower, _member.Raft.Role);
     }
+
+    [Theory]
+    [InlineData(0, 0, 2)]
+    [InlineData(1, 0, 2)]
+    [InlineData(0, 1, 3)]
+    public void Two_members_that_campaign_at_the_same_moment_elect_one_at_once(int entriesOf2, int entriesOf3, ulong elected)
+    {
+        var (second, third) = (Survivor(2, entriesOf2), Survivor(3, entriesOf3));
+
+        second.Wait(400);
+        third.Wait(400);
+        Exchange(second, third);
+
+        Assert.Equal((elected, elected), (second.Raft.Leader, third.Raft.Leader));
+    }
+
+    [Fact]
+    public void The_member_with_the_longer_log_is_elected_as_soon_as_the_loyalty_of_the_other_ends()
+    {
+        var (ahead, behind) = (Survivor(2, entries: 1), Survivor(3, entries: 0));
+        ahead.Wait(400);
+        behind.Wait(290);
+        Exchange(ahead, behind);
+        Assert.Equal(RaftRole.PreCandidate, ahead.Raft.Role);
+
+        behind.Wait(110);
+        Exchange(ahead, behind);
+
+        Assert.Equal(RaftRole.Leader, ahead.Raft.Role);
+    }
+
+    /// <summary>A follower of member 1, whose process has just ended.</summary>
+    private static TestMember Survivor(ulong id, int entries)
+    {
+        var log = TestMember.Log(voters: 3, term: 5, [.. Enumerable.Repeat(5L, entries)]);
+        var member = new TestMember(recovered: log, settings: new RaftSettings(), id: id);
+        member.Receive(new HeartbeatRequest(1, id, 5, 0, 1));
+        member.Raft.Gone(1);
+        return member;
+    }
+
+    /// <summary>Delivers messages so that those of both directions cross on the way. No time passes.</summary>
+    private static void Exchange(params TestMember[] members)
+    {
+        while (members.SelectMany(member => member.TakeSent<RaftMessage>()).ToList() is { Count: > 0 } messages)
+        {
+            messages.ForEach(message => Array.Find(members, member => member.Raft.Id == message.To)?.Receive(message));
+        }
+    }
 }

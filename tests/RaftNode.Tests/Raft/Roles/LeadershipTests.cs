@@ -86,6 +86,38 @@ public sealed class LeadershipTests
     }
 
     [Fact]
+    public void An_entry_larger_than_the_window_waits_until_those_before_it_have_arrived()
+    {
+        var member = TestMember.Leading(settings: TestMember.Impatient with { WindowBytes = 3000 });
+        member.Acknowledge(2, 2);
+        member.Sent.Clear();
+        member.Propose();
+        member.Propose(new string('a', 10_000));
+
+        Assert.Equal(3, Assert.Single(member.TakeSent<AppendRequest>(), request => request.To == 2).LastIndex);
+        member.Acknowledge(2, 3);
+        Assert.Equal(4, Assert.Single(member.TakeSent<AppendRequest>(), request => request.To == 2).LastIndex);
+    }
+
+    [Fact]
+    public void A_large_entry_is_sent_once_however_often_the_member_is_probed()
+    {
+        var member = TestMember.Leading(settings: TestMember.Impatient with { AppendBytes = 500 });
+        member.Acknowledge(2, 2);
+        member.Raft.Unreachable(2);
+        member.Propose(new string('a', 10_000));
+        for (var i = 0; i < 3; i++)
+        {
+            member.Wait(70);
+            member.AnswerHeartbeats(2);
+        }
+
+        member.Acknowledge(2, 2);
+
+        Assert.Single(member.TakeSent<AppendRequest>(), request => request is { To: 2, Entries: [{ Index: 3 }] });
+    }
+
+    [Fact]
     public void The_window_is_one_of_bytes_too()
     {
         var member = TestMember.Leading(settings: TestMember.Impatient with { WindowBytes = 3000, AppendBytes = 100_000 });

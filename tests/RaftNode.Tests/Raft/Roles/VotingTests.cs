@@ -160,9 +160,19 @@ public sealed class VotingTests
     }
 
     [Fact]
+    public void The_sole_founder_of_a_group_leads_at_once()
+    {
+        var member = new TestMember(voters: 1);
+
+        member.Wait(0);
+
+        Assert.Equal(RaftRole.Leader, member.Raft.Role);
+    }
+
+    [Fact]
     public void A_member_without_others_leads_as_soon_as_no_lease_counts_on_it()
     {
-        var member = new TestMember(voters: 1, settings: new RaftSettings());
+        var member = new TestMember(recovered: TestMember.Log(voters: 1, term: 2), settings: new RaftSettings());
 
         member.Wait(290);
         Assert.Equal(RaftRole.Follower, member.Raft.Role);
