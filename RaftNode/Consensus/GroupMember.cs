@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net;
-using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using RaftNode.Network;
 using RaftNode.Observability;
@@ -88,6 +87,9 @@ internal sealed class GroupMember : IDisposable
     /// <summary>Whether this server is a replica to clients. One that is no member yet is one too: it takes no writes.</summary>
     public bool IsReplica => IsOn && !IsServing;
 
+    /// <summary>Whether the master takes writes and changes of members.</summary>
+    public bool HasReadyMaster => Master is not null && _active!.Core.HasEstablishedLeader;
+
     public long Term => _active?.Core.Term ?? 0;
 
     public long CommitIndex => _active?.Core.Commit ?? 0;
@@ -125,9 +127,6 @@ internal sealed class GroupMember : IDisposable
     private TimeSpan JoinLimit => TimeSpan.FromMilliseconds(_settings.JoinMilliseconds);
 
     private string Folder => Path.Combine(_dataFolder(), _settings.FolderName);
-
-    /// <summary>An id for a new group.</summary>
-    public static UInt128 NewClusterId() => new(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))), BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
 
     /// <summary>Whether a token of the poller is one of the connections with others.</summary>
     public static bool Owns(int token) => PeerTransport.Owns(token);
@@ -171,7 +170,7 @@ internal sealed class GroupMember : IDisposable
     {
         var endpoints = _endpoints();
         var command = RedisCommand.Create("RAFT.NODE", "ADD", _settings.Id, endpoints.Peer.ToString(), endpoints.Client.ToString());
-        var request = new GroupRequest<Joined>(endpoints.Password, command, Joined.Read);
+        var request = new GroupRequest<Joined>(endpoints.Password, command, Joined.Read) { RequiresSamePassword = true };
         _joining?.Cancel();
         var joining = _joining = CancellationTokenSource.CreateLinkedTokenSource(_ending.Token);
         _ = Task.Run(async () =>
@@ -215,23 +214,6 @@ internal sealed class GroupMember : IDisposable
 
     /// <inheritdoc cref="ActiveMember.Change"/>
     public ChangeRefusal Change(MembersChange change) => _active?.Change(change, _data.Now) ?? ChangeRefusal.NotLeader;
-
-    /// <summary>An id that no member has or had.</summary>
-    public ulong UnusedId()
-    {
-        var highest = Members.Members.Select(member => member.Id).Concat(Members.Retired).DefaultIfEmpty().Max();
-        return highest + 1;
-    }
-
-    /// <summary>
-    /// The member that was taken in at these addresses and has not been heard of yet, or null: a server that asks again because the answer got lost
-    /// is still that one. Another member beside it would be missing for ever.
-    /// </summary>
-    public Member? AwaitedAt(HostAndPort peer, HostAndPort client) =>
-        Members.Members.FirstOrDefault(member => member.Role == MemberRole.Learner && member.Peer == peer && member.Client == client && MatchOf(member.Id) == 0);
-
-    /// <summary>The member that was at the address of a newcomer, or null: it has lost its data, and would count in each majority as one that is always down.</summary>
-    public Member? FormerAt(HostAndPort peer) => Members.Members.FirstOrDefault(member => member.Peer == peer);
 
     /// <summary>Hands the lead over.</summary>
     /// <param name="target">To whom; 0 for the member that is furthest.</param>

@@ -8,7 +8,7 @@ internal static class GroupRefusals
     public const string TooMany = "ERR the group has as many members as it can have";
 
     /// <summary>How servers begin that do not know whoever asks, or are no servers of a group at all.</summary>
-    private static readonly string[] Beginnings = ["WRONGPASS ", "NOAUTH ", "NOPERM ", "ERR unknown command "];
+    private static readonly string[] Beginnings = ["WRONGPASS ", "NOAUTH ", "NOPERM ", "ERR AUTH ", "ERR unknown command "];
 
     /// <summary>Whether an error is one of them.</summary>
     public static bool IsLasting(string error) =>

@@ -43,6 +43,15 @@ internal sealed class GroupRequest<T>(string password, RedisCommand command, Fun
     /// <summary>More redirections than servers of a group can have reason to give.</summary>
     private const int MaxRedirections = 16;
 
+    /// <summary>
+    /// The time to connect. It begins short, since a redirection may name an address that a member has just left, and doubles with each
+    /// failure, for slow networks.
+    /// </summary>
+    private TimeSpan _connectTimeout = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>Whether a group without a password refuses a server that has one. HELLO accepts any password then; AUTH does not.</summary>
+    public bool RequiresSamePassword { get; init; }
+
     /// <summary>Asks until one agrees, all have refused for good, or the time is over.</summary>
     /// <param name="addresses">Client addresses of members.</param>
     /// <param name="limit">The time after which it gives up.</param>
@@ -97,7 +106,8 @@ internal sealed class GroupRequest<T>(string password, RedisCommand command, Fun
             {
                 Endpoint = new RedisEndpoint(address.Host, address.Port),
                 Password = password.Length > 0 ? password : null,
-                ConnectTimeout = timeout,
+                SetupCommands = RequiresSamePassword && password.Length > 0 ? [RedisCommand.Create("AUTH", password)] : [],
+                ConnectTimeout = _connectTimeout < timeout ? _connectTimeout : timeout,
                 CommandTimeout = timeout,
             };
             var connection = new NodeConnection(options);
@@ -118,6 +128,7 @@ internal sealed class GroupRequest<T>(string password, RedisCommand command, Fun
         }
         catch (Exception problem) when (problem is RedisException or FormatException or InvalidCastException or OverflowException)
         {
+            _connectTimeout = _connectTimeout < timeout ? 2 * _connectTimeout : timeout;
             return (null, null, problem.Message);
         }
     }

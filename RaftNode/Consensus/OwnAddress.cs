@@ -29,6 +29,7 @@ internal sealed class OwnAddress(GroupMember group, Func<MemberEndpoints> endpoi
     private string? _told;
     private bool _isRead;
     private TimeSpan _nextAt;
+    private long _checkedTerm;
     private bool _isTelling;
 
     /// <summary>Why it was not told last; the same is not logged each second.</summary>
@@ -58,6 +59,12 @@ internal sealed class OwnAddress(GroupMember group, Func<MemberEndpoints> endpoi
     /// <summary>Looks whether the group knows where this member is, if it is time.</summary>
     public void Step(TimeSpan now)
     {
+        // A new leader checks at once: the other members redirect to its address in the log.
+        if (group.HasReadyMaster && _checkedTerm != group.Term)
+        {
+            (_checkedTerm, _nextAt) = (group.Term, now);
+        }
+
         if (now < _nextAt || _isTelling || group.Members.Find(group.Id) is not { } known)
         {
             return;

@@ -1,4 +1,5 @@
 using RaftNode.Commands;
+using RaftNode.Commands.Blocking;
 using RaftNode.Server.Blocking;
 using RaftNode.Server.Sessions;
 using RedisLib.Resp;
@@ -18,7 +19,7 @@ internal sealed class GroupBlockedClients(BlockedClients blocked)
 
     /// <summary>Makes the client of a command wait.</summary>
     /// <param name="context">The command.</param>
-    /// <param name="deadline">The time at which it is answered in any case, as <see cref="Commands.Blocking.BlockingTimeout"/> has it.</param>
+    /// <param name="deadline">The time at which it is answered in any case, as <see cref="BlockingTimeout"/> has it.</param>
     /// <param name="isOver">Whether it need not wait any longer.</param>
     /// <param name="answer">Writes the reply, for one reason or the other.</param>
     public void Add(CommandContext context, long deadline, Func<bool> isOver, Action<RespWriter> answer)
@@ -26,6 +27,34 @@ internal sealed class GroupBlockedClients(BlockedClients blocked)
         context.Block(deadline, answer);
         var session = (Session)context.Client;
         _waits.Add((session, session.Blocked!, isOver));
+    }
+
+    /// <summary>Blocks a client until <paramref name="outcome"/> returns its reply: a status that begins with OK, or an error.</summary>
+    public void Await(CommandContext context, Func<string?> outcome) =>
+        Add(context, BlockingTimeout.Never, () => outcome() is not null, reply =>
+        {
+            ReadOnlySpan<byte> text = Errors.BytesOf(outcome() ?? "ERR unblocked before it was done; it goes on");
+            if (text.StartsWith("OK"u8))
+            {
+                reply.WriteSimpleString(text);
+            }
+            else
+            {
+                context.ErrorCounts.Add(text);
+                reply.WriteError(text);
+            }
+        });
+
+    /// <summary>Blocks a client until some work is done and has taken effect.</summary>
+    /// <param name="context">The command.</param>
+    /// <param name="begin">Begins the work, which calls back with null or an error.</param>
+    /// <param name="outcome">Gets the milliseconds since the work succeeded, and returns the reply, or null to wait longer.</param>
+    public void Await(CommandContext context, Action<Action<string?>> begin, Func<long, string?> outcome)
+    {
+        long? doneAt = null;
+        string? problem = null;
+        Await(context, () => doneAt is { } time ? problem ?? outcome(context.State.Now - time) : null);
+        begin(result => (problem, doneAt) = (result, context.State.Now));
     }
 
     /// <summary>Answers those who need not wait any longer, in the order in which they came.</summary>

@@ -2,6 +2,7 @@ using RaftNode.Commands;
 using RaftNode.Consensus;
 using RaftNode.Consensus.Retries;
 using RaftNode.Server.Configuration;
+using RaftNode.Server.Features.Group.Administration;
 using RaftNode.Server.Features.Group.Proxying;
 
 namespace RaftNode.Server.Features.Group;
@@ -33,12 +34,12 @@ internal sealed class GroupFeature : Feature
                 .. CommandGroup.Server.Of(new RoleCommand(group).Rows),
                 .. CommandGroup.Cluster.Of(new ClusterCommands(group, server.Databases).Rows),
                 .. group.IsOn ? CommandGroup.Cluster.Of(
-                    new RaftCommands(group, transfer, waits, section.Lines).Rows,
+                    [new FormationCommand(group, settings, waits, state).Row, new MembershipCommand(group).Row],
+                    new OperatorCommands(group, settings, transfer, waits, section).Rows,
                     new SentinelCommands(group, events).Rows,
                     new OnceCommands(retries, server).Rows,
                     ReadsCommand.Rows,
-                    new ProxyCommand(group).Rows,
-                    new GroupDebugging(group).Rows) : [],
+                    new ProxyCommand(group).Rows) : [],
             ],
             Info = [new ReplicationSection(group, server.Identity).Section, section.Section, new InfoSection("Cluster", () => [("cluster_enabled", group.IsOn ? 1 : 0)])],
             Guard = group.IsOn ? gate : null,

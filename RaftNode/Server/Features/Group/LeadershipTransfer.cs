@@ -9,6 +9,8 @@ namespace RaftNode.Server.Features.Group;
 /// </summary>
 internal sealed class LeadershipTransfer(GroupMember group, GroupSettings settings, StoreState state)
 {
+    public const string TimedOut = "ERR transfer timed out";
+
     /// <summary>Half of the ten seconds after which orchestrators kill a process that was asked to end, in milliseconds: the other half is for the rest.</summary>
     private const long LongestBeforeEnd = 5000;
 
@@ -76,7 +78,7 @@ internal sealed class LeadershipTransfer(GroupMember group, GroupSettings settin
         }
         else if (state.Now >= _giveUpAt || (!_isUnderWay && !group.IsServing))
         {
-            End("ERR transfer timed out");
+            End(TimedOut);
         }
     }
 

@@ -7,6 +7,59 @@ namespace RaftNode.Tests.Server.Features.Group;
 public sealed class JoinTests
 {
     [Fact]
+    public async Task Each_command_of_a_set_up_script_succeeds_right_after_the_OK_of_the_one_before()
+    {
+        await using var group = await RaftGroupServers.StartAsync(3);
+        using var first = new TestConnection(group.Servers[0].Endpoint.Port);
+        using var second = new TestConnection(group.Servers[1].Endpoint.Port);
+        using var third = new TestConnection(group.Servers[2].Endpoint.Port);
+        var join = $"RAFT.CLUSTER JOIN {group.Servers[0].Endpoint}";
+        first.SendAll([Commands.CommandRunner.Words("RAFT.CLUSTER INIT"), Commands.CommandRunner.Words("SET a 1")]);
+        Assert.Matches("^OK [0-9a-f]{32} OK$", $"{first.Receive()} {first.Receive()}");
+
+        (TestConnection Server, string Request)[] script =
+        [
+            (second, join), (third, join), (first, "RAFT.TRANSFER_LEADER 3"),
+            (third, "RAFT.NODE REMOVE 1"), (third, "RAFT.NODE REMOVE 2"), (third, "SET a 2"),
+        ];
+
+        Assert.All(script, step => Assert.Equal("OK", $"{step.Server.Ask(step.Request)}"));
+    }
+
+    [Fact]
+    public async Task The_founder_that_completes_a_majority_answers_once_there_is_a_leader()
+    {
+        await using var group = await RaftGroupServers.StartAsync(0);
+        var members = new List<string>();
+        foreach (var id in (string[])["1", "2"])
+        {
+            var port = FreePorts.Next();
+            members.AddRange(id, $"127.0.0.1:{port}", $"{(await group.AddServerAsync("--raft.port", $"{port}")).Endpoint}");
+        }
+
+        var cluster = new string('a', 32);
+        Assert.Equal($"OK {cluster}", await AskTextAsync(group.Servers[0], ["RAFT.CLUSTER", "CREATE", cluster, "1", .. members]));
+        Assert.Equal($"OK {cluster}", await AskTextAsync(group.Servers[1], ["RAFT.CLUSTER", "CREATE", cluster, "2", .. members]));
+
+        Assert.Matches("^(OK|MOVED )", await AskTextAsync(group.Servers[1], "SET", "a", "1"));
+    }
+
+    [Fact]
+    public async Task A_server_with_a_password_cannot_join_a_group_without_one()
+    {
+        await using var group = await RaftGroupServers.FormAsync(1);
+        var newcomer = await group.AddServerAsync("--requirepass", "its-own");
+        using var connection = new TestConnection(newcomer.Endpoint.Port);
+        connection.Ask("AUTH its-own");
+
+        var answer = $"{connection.Ask($"RAFT.CLUSTER JOIN {group.Servers[0].Endpoint}")}";
+
+        Assert.EndsWith("(requirepass has to be the same on all members)", answer, StringComparison.Ordinal);
+        Assert.DoesNotContain("its-own", answer, StringComparison.Ordinal);
+        Assert.Equal("1", await RaftGroupServers.InfoAsync(group.Servers[0], "raft_num_nodes"));
+    }
+
+    [Fact]
     public async Task A_server_with_another_secret_is_told_so_and_is_a_member_once_it_has_the_right_one()
     {
         await using var group = await RaftGroupServers.StartAsync(1);
