@@ -13,7 +13,7 @@ internal sealed record BenchSettings(string Measure)
     /// <summary>The one load to measure, or null for all; the program to measure the start of.</summary>
     public string? Only { get; init; }
 
-    /// <summary>The folder of another build of RaftNode, which takes the place of redis-server in throughput and group; or null.</summary>
+    /// <summary>The folder of another build of RaftNode, which replaces redis-server in throughput, memory and group; or null.</summary>
     public string? Against { get; init; }
 
     /// <summary>The number of members of the measured Raft group; the one of another build has three.</summary>

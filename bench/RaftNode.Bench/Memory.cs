@@ -21,13 +21,13 @@ internal static class Memory
     public static async Task RunAsync(BenchSettings settings)
     {
         Console.WriteLine("1,000,000 elements, 16-byte names, 32-byte values: resident memory in MB, the idle process included");
-        Console.WriteLine("data                        redis   ours  ratio    bar");
+        Console.WriteLine($"data                        {(settings.Against is null ? "redis" : "other")}   ours  ratio    bar");
         foreach (var data in All.Where(data => settings.Only is null || data.Name == settings.Only))
         {
             var megabytes = new List<double>();
-            foreach (var start in (Func<string[], Task<ServerUnderTest>>[])[ServerUnderTest.StartPeerAsync, ServerUnderTest.StartOursAsync])
+            foreach (var start in (Func<Task<ServerUnderTest>>[])[StartRivalAsync, StartOursAsync])
             {
-                await using var server = await start([]);
+                await using var server = await start();
                 await using var connection = await server.ConnectAsync();
                 await data.FillAsync(connection);
                 megabytes.Add(server.ResidentBytes / 1048576.0);
@@ -37,6 +37,10 @@ internal static class Memory
                 CultureInfo.InvariantCulture,
                 $"{data.Name,-26}{megabytes[0],7:F0}{megabytes[1],7:F0}{megabytes[1] / megabytes[0],7:F2}{data.Bar,7:F2}"));
         }
+
+        Task<ServerUnderTest> StartRivalAsync() => ServerUnderTest.StartRivalAsync(settings);
+
+        Task<ServerUnderTest> StartOursAsync() => ServerUnderTest.StartOursAsync(settings.Lines);
     }
 
     private sealed record Data(string Name, Func<RedisLib.Connections.NodeConnection, Task> FillAsync, double Bar);

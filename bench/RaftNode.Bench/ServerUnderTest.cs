@@ -28,19 +28,23 @@ internal sealed class ServerUnderTest : IAsyncDisposable
     /// <summary>The machine's memory that the server holds (VmRSS), in bytes.</summary>
     public long ResidentBytes => StatusBytes(ProcessId, "VmRSS:");
 
-    /// <summary>The processors' time that it has taken so far.</summary>
-    public TimeSpan ProcessorTime
+    /// <summary>The processor time so far, in the server's own code and in the kernel.</summary>
+    public (TimeSpan Own, TimeSpan System) ProcessorTime
     {
         get
         {
             using var process = Process.GetProcessById(ProcessId);
-            return process.TotalProcessorTime;
+            return (process.UserProcessorTime, process.PrivilegedProcessorTime);
         }
     }
 
     /// <summary>Both, with the same settings of redis.conf: redis-server first.</summary>
     public static async Task<IReadOnlyList<ServerUnderTest>> StartBothAsync(params string[] lines) =>
         [await StartPeerAsync(lines), await StartOursAsync(lines)];
+
+    /// <summary>The build that <c>--against</c> names, or else redis-server.</summary>
+    public static Task<ServerUnderTest> StartRivalAsync(BenchSettings settings) =>
+        settings.Against is { } build ? StartBuildAsync(build, settings.Lines) : StartPeerAsync(settings.Lines);
 
     /// <summary>redis-server as Debian has it.</summary>
     public static async Task<ServerUnderTest> StartPeerAsync(params string[] lines)

@@ -44,7 +44,7 @@ internal static class Throughput
     /// </summary>
     public static async Task RunAsync(BenchSettings settings)
     {
-        await using var peer = await (settings.Against is { } build ? ServerUnderTest.StartBuildAsync(build, settings.Lines) : ServerUnderTest.StartPeerAsync(settings.Lines));
+        await using var peer = await ServerUnderTest.StartRivalAsync(settings);
         await using var ours = await ServerUnderTest.StartOursAsync(settings.Lines);
         Console.WriteLine($"-c {Connections}, {settings.Rounds} rounds, {Environment.ProcessorCount} processors, {(settings.Lines.Length == 0 ? "no persistence" : string.Join("; ", settings.Lines))}");
         if (settings.Against is not null)
@@ -52,7 +52,8 @@ internal static class Throughput
             Console.WriteLine($"In place of redis-server: {settings.Against}");
         }
 
-        Console.WriteLine("test        -P    -d    redis/s     ours/s  ratio    min    max    bar  cpu ratio  p99 redis  p99 ours  p99 ratio");
+        Console.WriteLine("test        -P    -d    redis/s     ours/s  ratio    min    max    bar  cpu ratio  p99 redis  p99 ours  p99 ratio"
+            + "  µs a request, own+system: redis, ours");
         foreach (var bar in Bars.Where(bar => settings.Only is null || bar.Test == settings.Only))
         {
             foreach (var pipeline in (int[])[1, 16])
@@ -87,19 +88,26 @@ internal static class Throughput
                 await PrepareAsync(server, load);
                 var before = server.ProcessorTime;
                 var result = await RedisBenchmark.RunAsync(server.Endpoint, load);
-                (server == ours ? ofOurs : ofPeer).Add(new Measured(result.RequestsPerSecond, result.P99Milliseconds, server.ProcessorTime - before));
+                var after = server.ProcessorTime;
+                (server == ours ? ofOurs : ofPeer).Add(
+                    new Measured(result.RequestsPerSecond, result.P99Milliseconds, after.Own - before.Own, after.System - before.System));
             }
         }
 
         var ratios = ofOurs.Zip(ofPeer, (our, other) => our.RequestsPerSecond / other.RequestsPerSecond).Order().ToList();
         var latencies = ofOurs.Zip(ofPeer, (our, other) => our.P99Milliseconds / other.P99Milliseconds);
-        var costs = ofPeer.Zip(ofOurs, (other, our) => other.ProcessorTime / our.ProcessorTime);
+        var costs = ofPeer.Zip(ofOurs, (other, our) => (other.Own + other.System) / (our.Own + our.System));
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"{bar.Test,-10}{pipeline,4}{valueBytes,6}{Figures.Median(ofPeer.Select(result => result.RequestsPerSecond)),11:F0}"
             + $"{Figures.Median(ofOurs.Select(result => result.RequestsPerSecond)),11:F0}{Figures.Median(ratios),7:F2}{ratios[0],7:F2}{ratios[^1],7:F2}"
             + $"{(pipeline == 1 ? bar.Plain : bar.Pipelined),7:F2}{Figures.Median(costs),11:F2}{Figures.Median(ofPeer.Select(result => result.P99Milliseconds)),11:F2}"
-            + $"{Figures.Median(ofOurs.Select(result => result.P99Milliseconds)),10:F2}{Figures.Median(latencies),11:F2}"));
+            + $"{Figures.Median(ofOurs.Select(result => result.P99Milliseconds)),10:F2}{Figures.Median(latencies),11:F2}"
+            + $"{CostOf(ofPeer),14}{CostOf(ofOurs),14}"));
+
+        // The kernel counts in ticks of 10 ms, so a mean over all rounds is more exact than a median.
+        string CostOf(List<Measured> all) => $"{all.Average(one => one.Own.TotalMicroseconds) / requests:F2}"
+            + $"+{all.Average(one => one.System.TotalMicroseconds) / requests:F2}";
     }
 
     /// <summary>Empties a server, and fills the list that LPOP is to take from and the stream that XRANGE is to read.</summary>
@@ -118,7 +126,7 @@ internal static class Throughput
         }
     }
 
-    private sealed record Measured(double RequestsPerSecond, double P99Milliseconds, TimeSpan ProcessorTime);
+    private sealed record Measured(double RequestsPerSecond, double P99Milliseconds, TimeSpan Own, TimeSpan System);
 
     /// <summary>A test of redis-benchmark and the ratios it is to reach.</summary>
     /// <param name="Test">Its name.</param>
