@@ -1,0 +1,27 @@
+#!/usr/bin/env bash
+# Replaces the large assemblies in the output of built test projects by ReadyToRun images: compile-ahead.sh PROJECT_FOLDER...
+# Tests start hundreds of servers, and each would compile the same methods again. The output of the products stays portable.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+
+cache=tests/TestServers/obj/ahead
+compiler=$(dotnet msbuild tests/TestServers -getProperty:AheadCompiler)
+references=()
+for framework in Microsoft.NETCore.App Microsoft.AspNetCore.App; do
+  references+=(-r "$(dotnet --list-runtimes | sed -n "s|^$framework \(10\.[^ ]*\) \[\(.*\)\]|\2/\1|p" | tail -n 1)/*.dll")
+done
+
+image_of() { printf '%s/%s' "$cache" "$(cksum <"$1" | tr ' ' -)"; }
+
+mkdir -p "$cache"
+find "$cache" -type f -mtime +0 -delete
+find "${@/%//bin/Release}" -name RaftNode.dll -o -name RedisLib.dll | while read -r assembly; do
+  # An image from an earlier run is still in place where the build had nothing newer to copy.
+  ! grep -qaP 'RTR\x00' "$assembly" || continue
+  image=$(image_of "$assembly")
+  if [ ! -f "$image" ]; then
+    "$compiler" "$assembly" -O -o "$image.new" -r "$(dirname "$assembly")/*.dll" "${references[@]}" >/dev/null
+    mv "$image.new" "$image"
+  fi
+  cp --remove-destination "$image" "$assembly"
+done
