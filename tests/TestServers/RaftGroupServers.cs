@@ -151,13 +151,7 @@ public sealed class RaftGroupServers : IAsyncDisposable
     public static async Task<string> AskTextAsync(RaftNodeProcess server, params string[] words) => (await AskAsync(server, words)).ToString();
 
     /// <inheritdoc/>
-    public async ValueTask DisposeAsync()
-    {
-        foreach (var (process, _) in _servers)
-        {
-            await process.DisposeAsync();
-        }
-    }
+    public async ValueTask DisposeAsync() => await Task.WhenAll(Servers.Select(server => server.DisposeAsync().AsTask()));
 
     private static async Task ExpectOkAsync(RaftNodeProcess server, params string[] words)
     {
