@@ -1,9 +1,13 @@
 using System.Text;
+using RedisLib.Resp;
 
 namespace RaftNode.Commands;
 
 /// <summary>Does what a command says, and writes the reply.</summary>
 internal delegate void CommandMethod(CommandContext context);
+
+/// <summary>Whether a request is certain to change nothing; <paramref name="isQueued"/> says that it runs later, at EXEC.</summary>
+internal delegate bool ReadOnlyCheck(in RespRequest request, bool isQueued);
 
 /// <summary>A row of the command table: all that dispatch, COMMAND and the documentation know of a command.</summary>
 /// <param name="Name">In lower case, as COMMAND answers it.</param>
@@ -40,6 +44,12 @@ internal sealed record Command(string Name, int Arity, CommandFlags Flags, KeySp
     /// <summary>The commands that its second string names; their own names are <c>client|list</c> and the like.</summary>
     public IReadOnlyList<Command> Subcommands { get; init; } = [];
 
+    /// <summary>Recognizes the reads among the requests of a command that may write, such as EVAL; null for other commands.</summary>
+    public ReadOnlyCheck? OnlyReads { get; init; }
+
+    /// <summary>The row for the requests that <see cref="OnlyReads"/> recognizes. It shares the statistics of this row.</summary>
+    private Command? AsRead { get; init; }
+
     /// <summary>The statistics of the calls so far.</summary>
     public CommandStatistics Statistics { get; private init; } = new();
 
@@ -66,13 +76,22 @@ internal sealed record Command(string Name, int Arity, CommandFlags Flags, KeySp
     public bool Accepts(int count) => Arity >= 0 ? count == Arity : count >= -Arity;
 
     /// <summary>The same row as one of a server's own table: complete, and with nothing counted yet.</summary>
-    public Command In(CommandGroup group) => this with
+    public Command In(CommandGroup group)
     {
-        Group = Group ?? group,
-        Keys = Keys.WithUsual(IsWrite ? KeyUse.ReadWrite | KeyUse.Update : KeyUse.ReadOnly | KeyUse.Access),
-        Subcommands = [.. Subcommands.Select(subcommand => subcommand.In(Group ?? group))],
-        Statistics = new CommandStatistics(),
-    };
+        var row = this with
+        {
+            Group = Group ?? group,
+            Keys = Keys.WithUsual(IsWrite ? KeyUse.ReadWrite | KeyUse.Update : KeyUse.ReadOnly | KeyUse.Access),
+            Subcommands = [.. Subcommands.Select(subcommand => subcommand.In(Group ?? group))],
+            Statistics = new CommandStatistics(),
+        };
+        var readFlags = (Flags & ~CommandFlags.MayReplicate) | CommandFlags.ReadOnly;
+        return OnlyReads is null ? row : row with { AsRead = row with { Flags = readFlags } };
+    }
+
+    /// <summary>The row with the flags of one request: a script that declares <c>no-writes</c> is a read.</summary>
+    public Command For(in RespRequest request, bool isQueued) =>
+        AsRead is not null && Accepts(request.Count) && OnlyReads!(request, isQueued) ? AsRead : this;
 
     /// <summary>The subcommand of a name in any case, or null.</summary>
     public Command? FindSubcommand(ReadOnlySpan<byte> name)

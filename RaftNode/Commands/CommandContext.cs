@@ -66,6 +66,9 @@ internal sealed class CommandContext(
     /// <summary>Whether it is one of the commands of a transaction.</summary>
     public bool IsInTransaction => !MayBlock;
 
+    /// <summary>Whether a script or function calls the command.</summary>
+    public bool IsInScript { get; set; }
+
     /// <summary>The key that became ready, when a client is served that was made to wait for it; null when a client asks.</summary>
     public byte[]? ReadyKey { get; private set; }
 

@@ -68,6 +68,7 @@ internal sealed class Dispatcher(ServerParts server, Guards guards)
         // 5
         if (_group is not null && _group.TryForward(session, command, request, reply))
         {
+            Executed?.Invoke(session, request, []);
             return;
         }
 
@@ -195,6 +196,12 @@ internal sealed class Dispatcher(ServerParts server, Guards guards)
         if (command is null && _http.TryClose(session, request))
         {
             return null;
+        }
+
+        // A long request that the group has accepted as a write stays one.
+        if (command is { OnlyReads: not null } && _group?.HasAccepted(session) != true)
+        {
+            command = command.For(request, isQueued: session.Transaction is not null);
         }
 
         var problem = command is null ? Errors.UnknownCommand(request, _table) : ProblemOf(session, command, request);

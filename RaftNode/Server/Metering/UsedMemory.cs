@@ -43,6 +43,9 @@ internal sealed class UsedMemory
     /// <summary>Whether more was in use than may be when the command began that runs, after all had gone that could make room for it.</summary>
     public bool IsShort { get; set; }
 
+    /// <summary>Whether commands may take memory although it <see cref="IsShort"/>: a script with <c>allow-oom</c> runs.</summary>
+    public bool MayExceedLimit { get; set; }
+
     /// <summary>Answers what the garbage collector looks after that is only passing through; null while that cannot be told.</summary>
     public Func<long?> Passing { get; set; } = static () => 0;
 

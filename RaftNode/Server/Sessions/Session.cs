@@ -76,9 +76,6 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     /// <summary>The last entry of the group's log that it was told of: its last write is in it, or before it.</summary>
     public long AgreedIndex { get; set; }
 
-    /// <summary>Whether a script runs for it that goes on when memory is short, as it says.</summary>
-    public bool MayExceedMemory { get; set; }
-
     /// <summary>Whether what it was given in this round tells of data, and not only of this server or this connection.</summary>
     public bool TellsOfData { get; set; }
 

@@ -15,7 +15,7 @@ internal sealed class MemoryLimit(ServerParts server, KeyEviction eviction) : Gu
             server.Memory.IsShort = !eviction.TryMakeRoom();
         }
 
-        return server.Memory.IsShort && NeedsMemory(session, command) && !session.MayExceedMemory && !server.Replication.Forwards(session, command)
+        return server.Memory.IsShort && NeedsMemory(session, command) && !server.Memory.MayExceedLimit && !server.Replication.Forwards(session, command)
             ? Errors.OutOfMemory
             : null;
     }

@@ -53,7 +53,7 @@ internal sealed class Monitors(ServerParts server) : Guard
     {
         _line.Clear();
         var microseconds = (server.Time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
-        var source = session.Socket.IsUnix ? $"unix:{server.Settings.UnixSocket}" : session.Socket.RemoteAddress;
+        var source = SourceOf(session);
         Write(string.Create(CultureInfo.InvariantCulture, $"{microseconds / 1_000_000}.{microseconds % 1_000_000:D6} [{session.Database} {source}]"));
         for (var i = 0; i < request.Count; i++)
         {
@@ -73,6 +73,13 @@ internal sealed class Monitors(ServerParts server) : Guard
             server.Outputs.ReplyTo(monitor).WriteSimpleString(_line.WrittenSpan);
         }
     }
+
+    /// <summary>The origin of a command. The log's has the form of an address, since client libraries split it at the colon.</summary>
+    private string SourceOf(Session session) =>
+        server.Context.IsInScript ? "lua"
+        : session.IsOfLog ? "raft:0"
+        : session.Socket.IsUnix ? $"unix:{server.Settings.UnixSocket}"
+        : session.Socket.RemoteAddress;
 
     private void Write(string text) => Encoding.UTF8.GetBytes(text, _line);
 }

@@ -28,6 +28,7 @@ internal sealed class Script(string hash, byte[] text)
     /// <exception cref="ScriptException">Its first line says what this server does not know.</exception>
     public static Script Compile(string hash, ReadOnlySpan<byte> text)
     {
+        ByteOrderMark.Refuse(text);
         var script = new Script(hash, text.ToArray());
         _ = script.Prototype;
         return script;

@@ -1,5 +1,7 @@
+using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
+using System.Text;
 using RaftNode.Store.Programs;
 
 namespace RaftNode.Server.Features.Scripts;
@@ -35,7 +37,7 @@ internal sealed class ScriptCache(ProgramTexts texts)
             if (_generation != texts.Generation)
             {
                 _loaded.Clear();
-                foreach (var text in texts.All)
+                foreach (var text in texts.All.Select(StoredScript.TextOf))
                 {
                     var script = new Script(HashOf(text), text);
                     _loaded.Add(script.Hash, script);
@@ -52,14 +54,21 @@ internal sealed class ScriptCache(ProgramTexts texts)
     [SuppressMessage("Security", "CA5350", Justification = "Clients name scripts by it. It protects nothing.")]
     public static string HashOf(ReadOnlySpan<byte> text) => Convert.ToHexStringLower(SHA1.HashData(text));
 
-    public Script? Find(string hash)
+    /// <summary>The script of a hash in any letter case, or null.</summary>
+    public Script? Find(ReadOnlySpan<byte> hash)
     {
-        if (Loaded.TryGetValue(hash, out var script))
+        Span<char> name = stackalloc char[2 * SHA1.HashSizeInBytes];
+        return Ascii.ToLower(hash, name, out var length) == OperationStatus.Done ? Find(name[..length]) : null;
+    }
+
+    private Script? Find(ReadOnlySpan<char> hash)
+    {
+        if (Loaded.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(hash, out var script))
         {
             return script;
         }
 
-        if (!_passing.TryGetValue(hash, out var node))
+        if (!_passing.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(hash, out var node))
         {
             return null;
         }
@@ -104,6 +113,7 @@ internal sealed class ScriptCache(ProgramTexts texts)
     /// <exception cref="ScriptException">Its first line says what this server does not know, or it is refused.</exception>
     public Script Load(ReadOnlySpan<byte> text, bool isAccepted, out bool isNew)
     {
+        text = isAccepted ? StoredScript.TextOf(text.ToArray()) : text;
         var hash = HashOf(text);
         isNew = !Loaded.TryGetValue(hash, out var script);
         if (isNew)
@@ -115,7 +125,7 @@ internal sealed class ScriptCache(ProgramTexts texts)
 
             script = isAccepted ? new Script(hash, text.ToArray()) : Script.Compile(hash, text);
             _loaded.Add(hash, script);
-            texts.Add(script.Text);
+            texts.Add(StoredScript.Of(script.Text));
             _generation = texts.Generation;
             if (_passing.TryGetValue(hash, out var node))
             {

@@ -15,6 +15,11 @@ internal sealed class ScriptCalls(ServerParts server, ScriptSettings settings)
     private readonly RespRequestBuilder _request = new();
     private readonly RespWriter _reply = new(RespVersion.Resp2);
 
+    /// <summary>The client whose script runs; null between scripts.</summary>
+    private Session? _session;
+    private int _clientDatabase;
+    private bool _isReadOnly;
+
     /// <summary>The protocol whose types a script gets.</summary>
     public RespVersion Version
     {
@@ -22,20 +27,36 @@ internal sealed class ScriptCalls(ServerParts server, ScriptSettings settings)
         set => _reply.Version = value;
     }
 
-    /// <summary>The client that has asked for the script.</summary>
-    public Session? Session { get; set; }
-
-    /// <summary>Whether the script may change nothing.</summary>
-    public bool IsReadOnly { get; set; }
-
     /// <summary>Whether more memory was in use than may be when the command began that runs.</summary>
     public bool IsMemoryShort => server.Settings.MaxMemory > 0 && server.Memory.IsShort;
+
+    /// <summary>Shows monitors the request for a script, before the commands that the script calls.</summary>
+    public void Announce(CommandContext context) => server.Dispatcher.Executed?.Invoke((Session)context.Client, context.Request, []);
+
+    /// <summary>Lets a script call commands for a client until <see cref="End"/>.</summary>
+    public void Begin(Session session, ScriptFlags flags, bool isReadOnly)
+    {
+        (_session, _clientDatabase) = (session, session.Database);
+        _isReadOnly = isReadOnly || flags.HasFlag(ScriptFlags.NoWrites);
+        Version = RespVersion.Resp2;
+        server.Context.IsInScript = true;
+        server.Memory.MayExceedLimit = flags.HasFlag(ScriptFlags.AllowOutOfMemory);
+    }
+
+    public void End()
+    {
+        // SELECT in a script holds for that script alone.
+        _session!.Database = _clientDatabase;
+        _session = null;
+        server.Context.IsInScript = false;
+        server.Memory.MayExceedLimit = false;
+    }
 
     /// <summary>Executes a command.</summary>
     /// <returns>Its reply, or the error.</returns>
     public LuaValue Execute(in LuaCall call)
     {
-        if (Session is null)
+        if (_session is null)
         {
             return RedisLibrary.Error("redis.call/pcall can only be called inside a script invocation");
         }
@@ -57,7 +78,7 @@ internal sealed class ScriptCalls(ServerParts server, ScriptSettings settings)
         }
 
         _reply.Clear();
-        server.Dispatcher.ExecuteWithin(Session, request, _reply);
+        server.Dispatcher.ExecuteWithin(_session, request, _reply);
         if (_reply.IsOverflowed)
         {
             return RedisLibrary.Error("The reply is too long for a script");
@@ -135,7 +156,7 @@ internal sealed class ScriptCalls(ServerParts server, ScriptSettings settings)
             return $"{Errors.Repeated(request[0])} command is not allowed with BLOCK option from scripts";
         }
 
-        return IsReadOnly && (command.Flags & (CommandFlags.Write | CommandFlags.MayReplicate)) != CommandFlags.None
+        return _isReadOnly && CommandUse.MayChangeData(command.Flags)
             ? "Write commands are not allowed from read-only scripts."
             : null;
     }

@@ -1,4 +1,3 @@
-using System.Text;
 using RaftNode.Commands;
 using RaftNode.Lua.Syntax;
 
@@ -44,19 +43,21 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
 
     public IEnumerable<Command> Rows =>
     [
-        new("eval", -3, RunFlags, Keys(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), context => Run(context, Compile(context, 1, cache.Take), isReadOnly: false))
+        new("eval", -3, RunFlags, Keys(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), context => RunText(context, isReadOnly: false))
         {
             Summary = "Execute a Lua script server side", Since = "2.6.0", Complexity = Complexity, Arguments = $"script:string {RunArguments}", Difference = Difference,
+            OnlyReads = static (in request, _) => Shebang.DeclaresNoWrites(request[1]),
         },
-        new("eval_ro", -3, ReadFlags, Keys(KeyUse.ReadOnly | KeyUse.Access), context => Run(context, Compile(context, 1, cache.Take), isReadOnly: true))
+        new("eval_ro", -3, ReadFlags, Keys(KeyUse.ReadOnly | KeyUse.Access), context => RunText(context, isReadOnly: true))
         {
             Summary = "Execute a read-only Lua script server side", Since = "7.0.0", Complexity = Complexity, Arguments = $"script:string {RunArguments}", Difference = Difference,
         },
-        new("evalsha", -3, RunFlags, Keys(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), context => Run(context, Find(context), isReadOnly: false))
+        new("evalsha", -3, RunFlags, Keys(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), context => RunHash(context, isReadOnly: false))
         {
             Summary = "Execute a Lua script server side", Since = "2.6.0", Complexity = Complexity, Arguments = $"sha1:string {RunArguments}", Difference = Difference,
+            OnlyReads = (in request, _) => cache.Find(request[1]) is { } script && script.Flags.HasFlag(ScriptFlags.NoWrites),
         },
-        new("evalsha_ro", -3, ReadFlags, Keys(KeyUse.ReadOnly | KeyUse.Access), context => Run(context, Find(context), isReadOnly: true))
+        new("evalsha_ro", -3, ReadFlags, Keys(KeyUse.ReadOnly | KeyUse.Access), context => RunHash(context, isReadOnly: true))
         {
             Summary = "Execute a read-only Lua script server side", Since = "7.0.0", Complexity = Complexity, Arguments = $"sha1:string {RunArguments}", Difference = Difference,
         },
@@ -105,6 +106,18 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
         Summary = "", Since = "2.6.0", Complexity = "O(1)",
     };
 
+    private void RunText(CommandContext context, bool isReadOnly)
+    {
+        engine.Announce(context);
+        Run(context, Compile(context, 1, cache.Take), isReadOnly);
+    }
+
+    private void RunHash(CommandContext context, bool isReadOnly)
+    {
+        engine.Announce(context);
+        Run(context, Find(context), isReadOnly);
+    }
+
     private void Run(CommandContext context, Script? script, bool isReadOnly)
     {
         if (script is not null && context.TryReadInteger(FirstKey - 1, out var keyCount) && HasKeys(context, keyCount) && IsCompiled(context, script))
@@ -115,7 +128,7 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
 
     private Script? Find(CommandContext context)
     {
-        var script = cache.Find(Encoding.Latin1.GetString(context[1]).ToLowerInvariant());
+        var script = cache.Find(context[1]);
         if (script is null)
         {
             context.Fail("NOSCRIPT No matching script. Please use EVAL."u8);
@@ -160,18 +173,12 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
         }
 
         context.Reply.WriteBulkString(script.Hash);
-        if (isNew)
+        if (isNew && isOfGroup)
         {
-            TellGroup(context);
-        }
-    }
-
-    /// <summary>Has the log of a group bring the request to the others.</summary>
-    private void TellGroup(CommandContext context)
-    {
-        if (isOfGroup)
-        {
-            context.Propagation.Add(context.Count).WriteStrings(context.Request);
+            var effect = context.Propagation.Add(3);
+            effect.WriteBulkString("SCRIPT"u8);
+            effect.WriteBulkString("LOAD"u8);
+            effect.WriteBulkString(StoredScript.Of(script.Text));
         }
     }
 
@@ -180,7 +187,7 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
         context.Reply.WriteArrayHeader(context.Count - 2);
         for (var i = 2; i < context.Count; i++)
         {
-            context.Reply.WriteInteger(cache.Find(Encoding.Latin1.GetString(context[i]).ToLowerInvariant()) is null ? 0 : 1);
+            context.Reply.WriteInteger(cache.Find(context[i]) is null ? 0 : 1);
         }
     }
 
@@ -194,6 +201,9 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
 
         cache.Clear();
         context.Reply.WriteOk();
-        TellGroup(context);
+        if (isOfGroup)
+        {
+            context.Propagation.Add(context.Count).WriteStrings(context.Request);
+        }
     }
 }

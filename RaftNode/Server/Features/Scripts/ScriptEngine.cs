@@ -55,6 +55,9 @@ internal sealed class ScriptEngine
     /// <summary>The instance of Lua.</summary>
     public LuaState State => _state;
 
+    /// <inheritdoc cref="ScriptCalls.Announce"/>
+    public void Announce(CommandContext context) => _calls.Announce(context);
+
     /// <summary>Runs a script for the command that the context has.</summary>
     /// <param name="context">The command; keys and arguments follow their number.</param>
     /// <param name="script">The script.</param>
@@ -107,12 +110,7 @@ internal sealed class ScriptEngine
             return;
         }
 
-        var session = (Session)context.Client;
-        var database = session.Database;
-        _calls.Session = session;
-        _calls.IsReadOnly = isReadOnly || flags.HasFlag(ScriptFlags.NoWrites);
-        session.MayExceedMemory = flags.HasFlag(ScriptFlags.AllowOutOfMemory);
-        _calls.Version = RespVersion.Resp2;
+        _calls.Begin((Session)context.Client, flags, isReadOnly);
         Begin();
         try
         {
@@ -132,10 +130,7 @@ internal sealed class ScriptEngine
         }
         finally
         {
-            // A script chooses its database for itself alone.
-            session.Database = database;
-            session.MayExceedMemory = false;
-            _calls.Session = null;
+            _calls.End();
             End();
         }
     }

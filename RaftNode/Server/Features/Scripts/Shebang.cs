@@ -1,4 +1,5 @@
 using System.Text;
+using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Scripts;
 
@@ -57,6 +58,13 @@ internal static class Shebang
         return null;
     }
 
+    /// <summary>The shebang of a script without its line feed; empty where the script has none.</summary>
+    public static ReadOnlySpan<byte> LineOf(ReadOnlySpan<byte> script) =>
+        script.StartsWith("#!"u8) ? script[..Math.Max(0, script.IndexOf((byte)'\n'))] : [];
+
+    /// <summary>Whether a script cannot write. A shebang that has the word anywhere but among its flags is refused.</summary>
+    public static bool DeclaresNoWrites(ReadOnlySpan<byte> script) => LineOf(script).IndexOf("no-writes"u8) >= 0;
+
     /// <summary>Reads it.</summary>
     /// <returns>The flags, and where the rest of the script begins: at the end of that line, so that lines keep their numbers.</returns>
     /// <exception cref="ScriptException">It names another engine, option or flag.</exception>
@@ -73,7 +81,12 @@ internal static class Shebang
             throw new ScriptException("ERR Invalid script shebang");
         }
 
-        var words = Encoding.Latin1.GetString(script[..end]).Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        if (!InlineWords.TrySplit(script[..end], out var parts))
+        {
+            throw new ScriptException("ERR Invalid engine in script shebang");
+        }
+
+        var words = parts.Select(Encoding.Latin1.GetString).ToArray();
         if (words[0] != Engine)
         {
             throw new ScriptException($"ERR Unexpected engine in script shebang: {words[0][2..]}");

@@ -2,6 +2,7 @@ using System.Text;
 using RaftNode.Commands;
 using RaftNode.Commands.Keys;
 using RaftNode.Persistence.Rdb;
+using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Scripts.Functions;
 
@@ -50,6 +51,7 @@ internal sealed class FunctionCommands(FunctionLibraries libraries, ScriptEngine
         new("fcall", -3, ScriptCommands.RunFlags, ScriptCommands.Keys(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), context => Run(context, isReadOnly: false))
         {
             Summary = "Run a function of a library", Since = "7.0.0", Complexity = "that of the function", Arguments = RunArguments, Difference = ScriptCommands.Difference,
+            OnlyReads = OnlyReads,
         },
         new("fcall_ro", -3, ScriptCommands.ReadFlags, ScriptCommands.Keys(KeyUse.ReadOnly | KeyUse.Access), context => Run(context, isReadOnly: true))
         {
@@ -94,9 +96,14 @@ internal sealed class FunctionCommands(FunctionLibraries libraries, ScriptEngine
         Summary = "", Since = "7.0.0", Complexity = "O(1)",
     };
 
+    /// <summary>A queued call counts as a write: its function may be replaced before EXEC.</summary>
+    private bool OnlyReads(in RespRequest request, bool isQueued) =>
+        !isQueued && libraries.All.FindFunction(request[1]) is { } function && function.Flags.HasFlag(ScriptFlags.NoWrites);
+
     private void Run(CommandContext context, bool isReadOnly)
     {
-        if (libraries.All.FindFunction(Encoding.Latin1.GetString(context[1])) is not { } function)
+        engine.Announce(context);
+        if (libraries.All.FindFunction(context[1]) is not { } function)
         {
             context.Fail("ERR Function not found"u8);
         }

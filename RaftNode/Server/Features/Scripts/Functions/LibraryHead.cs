@@ -18,6 +18,7 @@ internal readonly record struct LibraryHead(string Name, string Engine, int End)
     /// <exception cref="ScriptException">It is none, or says what is not known.</exception>
     public static LibraryHead Read(ReadOnlySpan<byte> text)
     {
+        ByteOrderMark.Refuse(text);
         if (!text.StartsWith("#!"u8))
         {
             throw new ScriptException("ERR Missing library metadata");

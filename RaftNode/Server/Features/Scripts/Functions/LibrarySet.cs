@@ -1,8 +1,13 @@
+using System.Text;
+
 namespace RaftNode.Server.Features.Scripts.Functions;
 
 /// <summary>Some libraries whose functions have different names.</summary>
 internal sealed class LibrarySet
 {
+    /// <summary>A name of up to this length is looked up without an allocation.</summary>
+    private const int ShortNameLength = 64;
+
     private readonly Dictionary<string, FunctionLibrary> _libraries = new(StringComparer.Ordinal);
 
     /// <summary>Their functions, by their names in any case.</summary>
@@ -14,7 +19,12 @@ internal sealed class LibrarySet
 
     public FunctionLibrary? Find(string name) => _libraries.GetValueOrDefault(name);
 
-    public Function? FindFunction(string name) => _functions.GetValueOrDefault(name);
+    public Function? FindFunction(ReadOnlySpan<byte> name)
+    {
+        var text = name.Length <= ShortNameLength ? stackalloc char[ShortNameLength] : new char[name.Length];
+        var length = Encoding.Latin1.GetChars(name, text);
+        return _functions.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(text[..length], out var function) ? function : null;
+    }
 
     /// <summary>Adds libraries, in place of those of the same names, or adds none.</summary>
     /// <exception cref="ScriptException">A function of another library has the name of one.</exception>
