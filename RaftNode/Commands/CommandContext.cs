@@ -122,8 +122,8 @@ internal sealed class CommandContext(
     /// <param name="keyCount">The number of keys.</param>
     /// <param name="deadline">The end of the wait, as <see cref="BlockingTimeout"/> reads it.</param>
     /// <param name="request">The request that is executed again when a key is ready; null for the one that runs.</param>
-    /// <param name="isToldOfLoss">Whether that is done too when a key is gone, or holds another type.</param>
-    public void Block(DataType type, int firstKey, int keyCount, long deadline, RespRequest? request = null, bool isToldOfLoss = false)
+    /// <param name="group">The consumer group of XREADGROUP, else null.</param>
+    public void Block(DataType type, int firstKey, int keyCount, long deadline, RespRequest? request = null, string? group = null)
     {
         if (!MayBlock)
         {
@@ -135,7 +135,7 @@ internal sealed class CommandContext(
         HasBlocked = true;
         if (ReadyKey is null)
         {
-            host.Block(Client, Database, new BlockedRequest(Command, request ?? _request.Copy(), type, firstKey, keyCount, deadline) { IsToldOfLoss = isToldOfLoss });
+            host.Block(Client, Database, new BlockedRequest(Command, request ?? _request.Copy(), type, firstKey, keyCount, deadline) { ConsumerGroup = group });
         }
     }
 

@@ -12,8 +12,8 @@ namespace RaftNode.Commands.Blocking;
 /// <param name="Deadline">The end of the wait, in milliseconds of Unix time, or <see cref="BlockingTimeout.Never"/>.</param>
 internal sealed record BlockedRequest(Command Command, RespRequest Request, DataType Type, int FirstKey, int KeyCount, long Deadline)
 {
-    /// <summary>Whether it is executed again too when a key is gone, or holds another type.</summary>
-    public bool IsToldOfLoss { get; init; }
+    /// <summary>The consumer group of XREADGROUP, else null. A consumer is also served, with an error, when its stream is gone.</summary>
+    public string? ConsumerGroup { get; init; }
 
     /// <summary>Answers a client that has waited long enough.</summary>
     public Action<RespWriter> AnswerTimeout { get; init; } = static reply => reply.WriteNullArray();

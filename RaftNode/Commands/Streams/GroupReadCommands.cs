@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text;
 using RaftNode.Store.Keys;
 using RaftNode.Store.Streams;
 
@@ -48,7 +49,8 @@ internal static class GroupReadCommands
         }
         else if (options.Deadline is { } deadline)
         {
-            context.Block(DataType.Stream, options.FirstKey, options.KeyCount, deadline, isToldOfLoss: true);
+            var group = Encoding.Latin1.GetString(context[options.GroupIndex]);
+            context.Block(DataType.Stream, options.FirstKey, options.KeyCount, deadline, group: group);
         }
         else
         {

@@ -15,5 +15,5 @@ internal sealed class BlockedClient(Session session, BlockedRequest request, lon
     public long Number { get; } = number;
 
     /// <summary>The client's places in the lines for its keys.</summary>
-    public List<(WaitedKey Key, LinkedListNode<BlockedClient> Place)> Places { get; } = [];
+    public List<(WaitingLine Line, LinkedListNode<BlockedClient> Place)> Places { get; } = [];
 }

@@ -22,7 +22,7 @@ internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
     /// <summary>The number of clients that wait until a time.</summary>
     public int CountWithDeadline => _deadlines.Count;
 
-    /// <summary>Whether somebody may be served.</summary>
+    /// <summary>Whether a key is ready for which clients wait.</summary>
     public bool HasReady => _lines.HasReady;
 
     /// <summary>The time at which the next client has waited long enough, in milliseconds of Unix time; null when nobody's time ends.</summary>

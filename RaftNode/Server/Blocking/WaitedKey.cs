@@ -11,14 +11,17 @@ internal sealed class WaitedKey(Keyspace keyspace, byte[] name)
 
     public byte[] Name { get; } = name;
 
-    /// <summary>The clients that wait, in the order in which they came.</summary>
-    public LinkedList<BlockedClient> Clients { get; } = [];
+    /// <summary>The lines of clients, by the type and the consumer group that they wait for. No line is empty.</summary>
+    public Dictionary<(DataType Type, string? ConsumerGroup), WaitingLine> Lines { get; } = [];
 
     /// <summary>Whether it is to be looked at after the command that runs.</summary>
     public bool IsReady { get; set; }
 
-    /// <summary>Whether somebody wants to know when it is gone.</summary>
-    public bool IsToldOfLoss => Clients.Any(static client => client.Request.IsToldOfLoss);
+    /// <summary>Whether consumers of a group wait. They get an error when the key is gone.</summary>
+    public bool HasConsumers => Lines.Any(static line => line.Key.ConsumerGroup is not null);
+
+    /// <summary>The number of the client that has waited longest.</summary>
+    public long FirstNumber => Lines.Values.Min(static line => line.Clients.First!.Value.Number);
 
     /// <summary>The type of the value that the key holds now; null when there is none that clients can wait for.</summary>
     public DataType? ReadyType => ReadyTypeOf(Keyspace.Peek(Name));

@@ -11,10 +11,11 @@ internal sealed class WaitingLines
 {
     private readonly Dictionary<int, Dictionary<byte[], WaitedKey>> _databases = [];
     private readonly Queue<WaitedKey> _ready = new();
-    private WaitedKey? _key;
-    private LinkedListNode<BlockedClient>? _next;
 
-    /// <summary>Whether somebody may be served.</summary>
+    /// <summary>The lines of the key that is being served, by the number of the next client of each.</summary>
+    private readonly PriorityQueue<WaitingLine, long> _turns = new();
+
+    /// <summary>Whether a key is ready for which clients wait.</summary>
     public bool HasReady => _ready.Count > 0;
 
     /// <summary>Puts a client in line for a key; a key that it has named twice counts once.</summary>
@@ -31,51 +32,52 @@ internal sealed class WaitingLines
             keys[key.Name] = key;
         }
 
-        if (key.Clients.Last?.Value != client)
+        var (type, group) = (client.Request.Type, client.Request.ConsumerGroup);
+        if (!key.Lines.TryGetValue((type, group), out var line))
         {
-            client.Places.Add((key, key.Clients.AddLast(client)));
+            key.Lines[(type, group)] = line = new WaitingLine(key, type, group);
+        }
+
+        if (line.Clients.Last?.Value != client)
+        {
+            client.Places.Add((line, line.Clients.AddLast(client)));
         }
     }
 
     /// <summary>Takes a client out of all lines.</summary>
     public void Leave(BlockedClient client)
     {
-        foreach (var (key, place) in client.Places)
+        foreach (var (line, place) in client.Places)
         {
-            if (_next == place)
+            line.Remove(place);
+            if (line.Key.Lines.Count == 0)
             {
-                _next = place.Next;
-            }
-
-            key.Clients.Remove(place);
-            if (key.Clients.Count == 0)
-            {
-                _databases[key.Keyspace.Number].Remove(key.Name);
+                _databases[line.Key.Keyspace.Number].Remove(line.Key.Name);
             }
         }
 
         client.Places.Clear();
     }
 
-    /// <summary>A key was changed: if it now holds what may serve those who wait for it, they are looked at after the command.</summary>
+    /// <summary>Marks a changed key as ready if it may serve its clients now. They get their turns after the command.</summary>
     public void KeyChanged(Keyspace keyspace, ReadOnlySpan<byte> name)
     {
-        if (Find(keyspace, name) is { } key && (key.ReadyType is not null || key.IsToldOfLoss))
+        if (Find(keyspace, name) is { } key && (key.ReadyType is not null || key.HasConsumers))
         {
             Ready(key);
         }
     }
 
-    /// <summary>A key is about to go: those are looked at who are told of that. It is not asked for, since that would remove it a second time.</summary>
+    /// <summary>Marks a key that is about to go as ready for its consumers. Looking it up here would remove it a second time.</summary>
     public void KeyLost(Keyspace keyspace, ReadOnlySpan<byte> name)
     {
-        if (Find(keyspace, name) is { IsToldOfLoss: true } key)
+        if (Find(keyspace, name) is { HasConsumers: true } key)
         {
             Ready(key);
         }
     }
 
-    /// <summary>A database is about to have what another one has, or nothing. Who has waited longest comes first.</summary>
+    /// <summary>A database is about to have what another one has, or nothing. The longest wait is served first.</summary>
     public void DatabaseBecomes(Keyspace keyspace, Keyspace? other)
     {
         if (!_databases.TryGetValue(keyspace.Number, out var keys))
@@ -83,33 +85,30 @@ internal sealed class WaitingLines
             return;
         }
 
-        foreach (var key in keys.Values.OrderBy(key => key.Clients.First!.Value.Number))
+        foreach (var key in keys.Values.OrderBy(key => key.FirstNumber))
         {
-            if (key.IsToldOfLoss || (other is not null && WaitedKey.ReadyTypeOf(other.Peek(key.Name)) is not null))
+            if (key.HasConsumers || (other is not null && WaitedKey.ReadyTypeOf(other.Peek(key.Name)) is not null))
             {
                 Ready(key);
             }
         }
     }
 
-    /// <summary>The next client that a key may serve, who stays in line until it <see cref="Leave"/>s; null when there is none.</summary>
+    /// <summary>The next client that a key may serve, or null. It stays in line until <see cref="Leave"/>.</summary>
     public (BlockedClient Client, WaitedKey Key)? Next()
     {
-        while (_key is not null || TryTakeReady())
+        do
         {
-            var type = _key!.ReadyType;
-            while (_next is { } place)
+            while (_turns.TryDequeue(out var line, out _))
             {
-                _next = place.Next;
-                if (place.Value.Request.Type == type || place.Value.Request.IsToldOfLoss)
+                if (line.TakeTurn() is { } client)
                 {
-                    return (place.Value, _key);
+                    QueueTurn(line);
+                    return (client, line.Key);
                 }
             }
-
-            _key = null;
-            _next = null;
         }
+        while (TryTakeReady());
 
         return null;
     }
@@ -119,15 +118,28 @@ internal sealed class WaitingLines
 
     private bool TryTakeReady()
     {
-        if (!_ready.TryDequeue(out _key))
+        if (!_ready.TryDequeue(out var key))
         {
             return false;
         }
 
-        // From here on it may become ready anew, by what the clients do who are served from it.
-        _key.IsReady = false;
-        _next = _key.Clients.First;
+        // The clients that it serves may make it ready again.
+        key.IsReady = false;
+        foreach (var (_, line) in key.Lines)
+        {
+            line.Turn = line.Clients.First;
+            QueueTurn(line);
+        }
+
         return true;
+    }
+
+    private void QueueTurn(WaitingLine line)
+    {
+        if (line.Turn is { } place)
+        {
+            _turns.Enqueue(line, place.Value.Number);
+        }
     }
 
     private void Ready(WaitedKey key)

@@ -79,7 +79,7 @@ internal sealed class ServerSections(ServerParts server)
             ("maxclients", server.Settings.MaxClients),
             ("client_recent_max_input_buffer", all.Select(session => (long)session.Reader.BufferBytes).DefaultIfEmpty().Max()),
             ("client_recent_max_output_buffer", all.Select(session => session.OutputBytes).DefaultIfEmpty().Max()),
-            ("blocked_clients", all.Count(session => session.Blocked is not null || session.Holds.HasFlag(Hold.Paused))),
+            ("blocked_clients", all.Count(IsBlocked)),
             ("tracking_clients", 0),
             ("clients_in_timeout_table", server.Blocked.CountWithDeadline),
         ];
@@ -131,4 +131,8 @@ internal sealed class ServerSections(ServerParts server)
         select ($"db{database.Number}", (object)$"keys={database.Count},expires={database.ExpiringCount},avg_ttl={database.AverageMillisecondsLeft}");
 
     private static string Seconds(TimeSpan time) => time.TotalSeconds.ToString("F6", CultureInfo.InvariantCulture);
+
+    /// <summary>Whether a client waits: for a key, for the end of a pause, or at the leader to which its command was forwarded.</summary>
+    private bool IsBlocked(Session session) =>
+        session.Blocked is not null || session.Holds.HasFlag(Hold.Paused) || server.Replication.MayTakeLong(session);
 }
