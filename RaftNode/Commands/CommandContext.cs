@@ -72,11 +72,12 @@ internal sealed class CommandContext(
     /// <summary>The key that became ready, when a client is served that was made to wait for it; null when a client asks.</summary>
     public byte[]? ReadyKey { get; private set; }
 
-    /// <summary>Whether the reply is still of use; what takes as long as its reply is long asks for this as it goes on.</summary>
-    public bool IsReplyWanted => host.IsWanted(Client, Reply);
+    /// <summary>Enforces the output limits during a reply of unbounded length. Returns false when the command may stop.</summary>
+    public bool TryContinueReply() => host.TryContinueReply(Client, Reply);
 
     /// <summary>Answers a long string piece by piece where that is the whole reply, and says whether it does.</summary>
-    public bool AnswersInPieces(Entry entry) => entry.ValueLength >= DetachedString.LeastBytes && MayBlock && host.AnswersInPieces(Client, Reply, entry);
+    public bool TryAnswerInPieces(Entry entry) =>
+        entry.ValueLength >= DetachedString.LeastBytes && MayBlock && host.TryAnswerInPieces(Client, Reply, entry);
 
     /// <summary>Whether the client waits, and has no reply yet.</summary>
     public bool HasBlocked { get; private set; }

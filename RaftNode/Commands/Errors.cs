@@ -72,6 +72,12 @@ internal static class Errors
             return $"ERR unknown subcommand '{Repeated(request[1], MaxRepeatedBytes)}'. Try {container.Name.ToUpperInvariant()} HELP.";
         }
 
+        var name = Repeated(request[0], MaxRepeatedBytes);
+        if (name.StartsWith("raft.", StringComparison.OrdinalIgnoreCase) && table.Whole.Find("raft.cluster"u8) is null)
+        {
+            return $"ERR unknown command '{name}', since Raft is off: start the server with 'raft.enabled yes'";
+        }
+
         var arguments = new StringBuilder();
         for (var i = 1; i < request.Count && arguments.Length < MaxRepeatedBytes; i++)
         {
@@ -79,7 +85,7 @@ internal static class Errors
             arguments.Append('\'').Append(text).Append("' ");
         }
 
-        return $"ERR unknown command '{Repeated(request[0], MaxRepeatedBytes)}', with args beginning with: {arguments}";
+        return $"ERR unknown command '{name}', with args beginning with: {arguments}";
     }
 
     /// <summary>Returns the part of a request that an error repeats, up to a byte that is 0. Each character of the text stands for one byte.</summary>

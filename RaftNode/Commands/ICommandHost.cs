@@ -24,8 +24,8 @@ internal interface ICommandHost
     void Block(IClient client, Keyspace keyspace, BlockedRequest request);
 
     /// <summary>Answers a long string piece by piece, and says whether it does: else the command writes the reply.</summary>
-    bool AnswersInPieces(IClient client, RespWriter reply, Entry entry);
+    bool TryAnswerInPieces(IClient client, RespWriter reply, Entry entry);
 
-    /// <summary>Whether anybody gets what is written to a client. One for whom more waits than may is closed, and whatever it asked for can end.</summary>
-    bool IsWanted(IClient client, RespWriter reply);
+    /// <summary>Closes a client whose output exceeds its limit. Returns whether the client still gets the reply.</summary>
+    bool TryContinueReply(IClient client, RespWriter reply);
 }

@@ -39,7 +39,7 @@ internal static class StreamReplies
         context.Reply.WriteArrayHeader(count);
         for (var i = 0; i < count; i++)
         {
-            if (i % EntriesBetweenLooks == EntriesBetweenLooks - 1 && !context.IsReplyWanted)
+            if (i % EntriesBetweenLooks == EntriesBetweenLooks - 1 && !context.TryContinueReply())
             {
                 return;
             }

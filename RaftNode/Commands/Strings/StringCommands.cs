@@ -89,7 +89,7 @@ internal static class StringCommands
 
     private static void Get(CommandContext context)
     {
-        if (context.TryFind(context[1], DataType.String, out var entry) && (entry.IsNone || !context.AnswersInPieces(entry)))
+        if (context.TryFind(context[1], DataType.String, out var entry) && (entry.IsNone || !context.TryAnswerInPieces(entry)))
         {
             AnswerValue(context, entry);
         }

@@ -28,8 +28,8 @@ internal sealed class CommandHost(ServerParts server) : ICommandHost
 
     public void Block(IClient client, Keyspace keyspace, BlockedRequest request) => server.Blocked.Block((Session)client, keyspace, request);
 
-    public bool AnswersInPieces(IClient client, RespWriter reply, Entry entry) =>
-        server.Outputs.AnswersInPieces((Session)client, reply, entry, server.State.OpenStrings);
+    public bool TryAnswerInPieces(IClient client, RespWriter reply, Entry entry) =>
+        server.Outputs.TryAnswerInPieces((Session)client, reply, entry, server.State.OpenStrings);
 
-    public bool IsWanted(IClient client, RespWriter reply) => server.Outputs.IsWanted((Session)client, reply);
+    public bool TryContinueReply(IClient client, RespWriter reply) => server.Outputs.TryContinueReply((Session)client, reply);
 }

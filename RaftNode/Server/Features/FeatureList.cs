@@ -2,7 +2,6 @@ using RaftNode.Server.Features.Clients;
 using RaftNode.Server.Features.Debugging;
 using RaftNode.Server.Features.Group;
 using RaftNode.Server.Features.Info;
-using RaftNode.Server.Features.Introspection;
 using RaftNode.Server.Features.Latency;
 using RaftNode.Server.Features.Lolwut;
 using RaftNode.Server.Features.Memory;
@@ -35,7 +34,6 @@ internal static class FeatureList
         new LatencyFeature(),
         new TracingFeature(),
         new InfoFeature(),
-        new IntrospectionFeature(),
         new SettingsFeature(),
         new DebuggingFeature(),
         new LolwutFeature(),

@@ -7,13 +7,13 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Sessions;
 
 /// <summary>
-/// The replies, and what else is pushed to clients, until the end of the round sends them. Writers go round: who has nothing to be sent
-/// has none.
+/// The replies, and what else is pushed to clients, until the end of the round sends them. Writers are reused:
+/// a client without pending output has none.
 /// </summary>
 /// <param name="settings">Has the limits of what may wait.</param>
 /// <param name="statistics">Counts the clients that exceed them.</param>
 /// <param name="errors">Counts what errors clients are told.</param>
-/// <param name="log">Names who was closed.</param>
+/// <param name="log">Names the clients that are closed for that.</param>
 internal sealed class Outputs(ServerSettings settings, ServerStatistics statistics, ErrorCounts errors, ILogger log)
 {
     /// <summary>Writers kept for the next replies.</summary>
@@ -44,7 +44,13 @@ internal sealed class Outputs(ServerSettings settings, ServerStatistics statisti
         // HELLO may have changed it where its own reply went nowhere.
         session.Output.Version = session.Version;
         MarkPending(session);
-        return session.Output.WrittenCount < UnlimitedBytes || IsWithinLimits(session) ? session.Output : EmptySink();
+        if (session.Output.WrittenCount < UnlimitedBytes)
+        {
+            return session.Output;
+        }
+
+        EnforceLimits(session);
+        return session.IsKilled ? EmptySink() : session.Output;
     }
 
     /// <summary>Returns the writer for a reply to a client; CLIENT REPLY may have it that there is none.</summary>
@@ -52,7 +58,7 @@ internal sealed class Outputs(ServerSettings settings, ServerStatistics statisti
 
     /// <summary>Sends a client a string piece by piece where that is long, and the client's class may have so much waiting.</summary>
     /// <returns>Whether it does; else the reply is to be written as a whole.</returns>
-    public bool AnswersInPieces(Session session, RespWriter reply, Entry entry, OpenStrings open)
+    public bool TryAnswerInPieces(Session session, RespWriter reply, Entry entry, OpenStrings open)
     {
         if (entry.ValueLength < LongReply.LeastBytes || reply != session.Output || settings.OutputLimits[session.Class].IsOverHard(session.OutputBytes + entry.ValueLength))
         {
@@ -72,13 +78,23 @@ internal sealed class Outputs(ServerSettings settings, ServerStatistics statisti
         reply.WriteError(error);
     }
 
-    /// <summary>Whether a client gets what is written there; it does not when it is killed, for example since too much waits for it by now.</summary>
-    public bool IsWanted(Session session, RespWriter writer) => writer != _sink && !writer.IsOverflowed && IsWithinLimits(session);
+    /// <summary>Enforces the limits in the middle of a long reply, so that a reply that is cut short is never sent.</summary>
+    /// <returns>Whether the client gets the reply; else the command may stop writing it.</returns>
+    public bool TryContinueReply(Session session, RespWriter writer)
+    {
+        if (writer == _sink || writer.IsOverflowed)
+        {
+            return false;
+        }
+
+        EnforceLimits(session);
+        return !session.IsKilled;
+    }
 
     /// <summary>The clients that have something to be sent.</summary>
     public IReadOnlyList<Session> Pending => _pending;
 
-    /// <summary>Takes out the clients that have something to be sent. Who was given too much by one reply alone is not sent any of it.</summary>
+    /// <summary>Takes out the clients with pending output. A reply that exceeds the limit by itself is not sent at all.</summary>
     public List<Session> TakePending()
     {
         _sending.Clear();
@@ -86,13 +102,13 @@ internal sealed class Outputs(ServerSettings settings, ServerStatistics statisti
         foreach (var session in _sending)
         {
             session.IsPending = false;
-            _ = IsWithinLimits(session);
+            EnforceLimits(session);
         }
 
         return _sending;
     }
 
-    /// <summary>Whether there is anything to be sent, or anybody to be closed.</summary>
+    /// <summary>Whether a client has pending output or is to be closed.</summary>
     public bool HasPending => _pending.Count > 0;
 
     /// <summary>Throws away what a client was to be sent, all of which has been, or will never be, and takes its writer for others.</summary>
@@ -131,23 +147,24 @@ internal sealed class Outputs(ServerSettings settings, ServerStatistics statisti
         }
     }
 
-    /// <summary>Throws away what was written last of what nobody is to get, and answers where to write more of it.</summary>
+    /// <summary>Clears and returns the writer for replies that are thrown away.</summary>
     private RespWriter EmptySink()
     {
         _sink.Clear();
         return _sink;
     }
 
-    /// <summary>A client that lets more wait than its class may is closed at the end of the round.</summary>
-    private bool IsWithinLimits(Session session)
+    private bool IsOverLimit(Session session) =>
+        session.OutputBytes > MostBytes || settings.OutputLimits[session.Class].IsOverHard(session.QueuedBytes);
+
+    /// <summary>Has the end of the round close a client whose unsent output exceeds the limit of its class.</summary>
+    private void EnforceLimits(Session session)
     {
-        if (!session.IsKilled && (session.OutputBytes > MostBytes || settings.OutputLimits[session.Class].IsOverHard(session.QueuedBytes)))
+        if (!session.IsKilled && IsOverLimit(session))
         {
             session.IsKilled = true;
             statistics.OutputBufferDisconnections++;
             log.OutputBufferExceeded(ClientText.NameOf(session), session.OutputBytes);
         }
-
-        return !session.IsKilled;
     }
 }

@@ -150,9 +150,6 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     /// <summary>Whether it gets replies, after CLIENT REPLY.</summary>
     public ReplyMode Replies { get; set; }
 
-    /// <summary>Whether CLIENT NO-EVICT protects it from being closed when memory gets short.</summary>
-    public bool IsNeverEvicted { get; set; }
-
     /// <summary>Whether it waits for the socket to have room again.</summary>
     public bool IsWriteBlocked { get; set; }
 

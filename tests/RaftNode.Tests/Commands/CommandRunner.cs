@@ -121,9 +121,9 @@ internal sealed class CommandRunner : IStoreObserver, ICommandHost, IClient
     public void Block(IClient client, Keyspace keyspace, BlockedRequest request) =>
         throw new InvalidOperationException("Nobody is there to wait.");
 
-    public bool AnswersInPieces(IClient client, RespWriter reply, Entry entry) => false;
+    public bool TryAnswerInPieces(IClient client, RespWriter reply, Entry entry) => false;
 
-    public bool IsWanted(IClient client, RespWriter reply) => !reply.IsOverflowed;
+    public bool TryContinueReply(IClient client, RespWriter reply) => !reply.IsOverflowed;
 
     private static RespRequest RequestOf(IReadOnlyList<byte[]> words)
     {

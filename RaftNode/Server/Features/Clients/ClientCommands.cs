@@ -338,7 +338,7 @@ internal sealed class ClientCommands(ServerParts server, ClientPause pause)
             return;
         }
 
-        ((Session)context.Client).IsNeverEvicted = context.Is(2, "ON"u8);
+        ((Session)context.Client).Kept<ClientOptions>().IsNeverEvicted = context.Is(2, "ON"u8);
         context.Reply.WriteOk();
     }
 

@@ -66,7 +66,7 @@ internal sealed class ClientDescription(ServerParts server)
         Add(session.ClosesAfterReply, 'c');
         Add(session.IsKilled, 'A');
         Add(session.Socket.IsUnix, 'U');
-        Add(session.IsNeverEvicted, 'e');
+        Add(session.Kept<ClientOptions>().IsNeverEvicted, 'e');
         return flags.Length > 0 ? flags.ToString() : "N";
 
         void Add(bool isSo, char flag)

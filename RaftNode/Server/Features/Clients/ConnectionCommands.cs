@@ -108,7 +108,7 @@ internal sealed class ConnectionCommands(ServerParts server)
         session.Database = 0;
         session.Name = "";
         session.Replies = session.Replies == ReplyMode.Off ? ReplyMode.On : session.Replies;
-        session.IsNeverEvicted = false;
+        session.Kept<ClientOptions>().IsNeverEvicted = false;
         session.IsAuthenticated = server.Settings.Password.Length == 0;
         session.Version = RespVersion.Resp2;
 

@@ -18,7 +18,8 @@ internal sealed class InfoCommand(ServerParts server)
         new("info", -1, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None, Answer)
         {
             Summary = "Get information and statistics about the server", Since = "1.0.0", Complexity = "O(1)",
-            Difference = "has no lines about the program that redis-server is, such as its compiler and its allocator's figures. What is not here, such as functions and forks, counts 0",
+            Difference = "has no lines about the program that redis-server is, such as its compiler and its allocator's figures. "
+                + "Absent features, such as forks and client tracking, count 0",
             Arguments = "[section...]",
             Categories = AclCategories.Dangerous, Tips = ["nondeterministic_output", "request_policy:all_shards", "response_policy:special"],
         },

@@ -1,8 +1,9 @@
 using RaftNode.Commands;
+using RaftNode.Commands.Introspection;
 
 namespace RaftNode.Server.Features.Info;
 
-/// <summary>Tells of the server: how it is, and what time it has.</summary>
+/// <summary>Describes the server: its state (INFO), its commands (COMMAND) and its clock (TIME).</summary>
 internal sealed class InfoFeature : Feature
 {
     public override Offer Join(ServerParts server)
@@ -10,7 +11,8 @@ internal sealed class InfoFeature : Feature
         var sections = new ServerSections(server);
         return new Offer
         {
-            Commands = CommandGroup.Server.Of(new InfoCommand(server).Rows, new ServerCommands(server.Time).Rows),
+            Commands = CommandGroup.Server.Of(
+                new InfoCommand(server).Rows, new CommandCommands(() => server.Commands).Rows, new ServerCommands(server.Time).Rows),
             Info = [.. sections.All, .. new CommandSections(server).All],
             Tick = sections.Sample,
         };

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 
-namespace RaftNode.Server.Health;
+namespace RaftNode.Server;
 
 /// <summary>
 /// <c>--check-health [redis.conf] [--port 6380]</c>: whether the server of these settings serves, asked by the same program, so that a

@@ -1,9 +1,9 @@
 using RaftNode.Server;
 using RaftNode.Server.Configuration;
-using RaftNode.Server.Health;
+using RaftNode.Server;
 using TestServers;
 
-namespace RaftNode.Tests.Server.Health;
+namespace RaftNode.Tests.Server;
 
 public sealed class HealthCheckTests
 {

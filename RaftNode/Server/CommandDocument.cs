@@ -3,7 +3,7 @@ using System.Text;
 using RaftNode.Commands;
 using RaftNode.Server.Configuration;
 
-namespace RaftNode.Server.Documentation;
+namespace RaftNode.Server;
 
 /// <summary>Writes <c>docs/commands.md</c>, all of it from the command table.</summary>
 internal static class CommandDocument
@@ -15,8 +15,20 @@ internal static class CommandDocument
         This file is written by `dotnet run --project RaftNode -- --document-commands > docs/commands.md`, from the same table that
         dispatches commands and that COMMAND answers; a test says when it is stale. Replies and errors are those of redis-server 7.0.15,
         byte for byte: `tests/Conformance.Tests` holds the commands to that. What differs on purpose is listed here with its reason.
-        Commands that are not listed are unknown, as a misspelt one is: those of functions, ACL users, modules, client
+        Commands that are not listed are unknown, as a misspelt one is: those of ACL users, modules, client
         tracking, replication (but for WAIT), and of Redis Cluster what a single shard has no use for.
+
+        ## Requests that redis-server reads differently
+
+        Client libraries send none of these. After a protocol error the server closes the connection, as redis-server does.
+
+        | request | RaftNode | redis-server 7.0 |
+        | --- | --- | --- |
+        | an inline command (a plain line) over 64 KB | `too big inline request`; send an array | refuses it only if it arrives in parts |
+        | a NUL byte in an inline command | takes it as a byte of the argument | waits for the end of the line for ever |
+        | a NUL byte in a length | `invalid bulk length` or `invalid multibulk length` | waits likewise |
+        | a string of another length than announced | `a string does not end where its length says` | skips two bytes unseen and executes |
+        | a length that ends with LF alone | accepts it | waits for a CR, or answers a protocol error |
 
         """;
 

@@ -1,9 +1,8 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using RaftNode.Commands;
 using RaftNode.Server;
-using RaftNode.Server.Documentation;
 
-namespace RaftNode.Tests.Server.Documentation;
+namespace RaftNode.Tests.Server;
 
 public sealed class CommandDocumentTests
 {
