@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace RaftNode.Store.Memory;
 
@@ -20,6 +21,9 @@ internal static unsafe partial class Heap
     /// <summary>MADV_HUGEPAGE of Linux.</summary>
     private const int PreferLargePages = 14;
 
+    /// <summary>MADV_DONTNEED of Linux.</summary>
+    private const int DropPages = 4;
+
     private static long _usedBytes;
 
     /// <summary>The memory that all blocks take, in bytes, with what the allocator is taken to add to each.</summary>
@@ -33,7 +37,8 @@ internal static unsafe partial class Heap
         var block = (nint)NativeMemory.Alloc((nuint)bytes);
         if (bytes >= LongBytes && OperatingSystem.IsLinux())
         {
-            AskForLargePages(block, bytes);
+            // A long block of small pages takes many times as long to fill, above all in a virtual machine.
+            AdviseWholePages(block, bytes, PreferLargePages);
         }
 
         return new Address(block);
@@ -80,6 +85,28 @@ internal static unsafe partial class Heap
         }
     }
 
+    /// <summary>Takes a block out of the allocator's free memory and gives its pages to the system. It does not count as used.</summary>
+    /// <returns>False where the allocator has no block; else the block is for <see cref="Unpark"/>.</returns>
+    [SupportedOSPlatform("linux")]
+    public static bool TryPark(int bytes, out Address block)
+    {
+        try
+        {
+            block = new Address((nint)NativeMemory.Alloc((nuint)bytes));
+        }
+        catch (OutOfMemoryException)
+        {
+            block = default;
+            return false;
+        }
+
+        AdviseWholePages(block.Value, bytes, DropPages);
+        return true;
+    }
+
+    /// <summary>Returns a block of <see cref="TryPark"/> to the allocator.</summary>
+    public static void Unpark(Address block) => NativeMemory.Free((void*)block.Value);
+
     /// <summary>Returns the memory of the process that a block of so many bytes is taken to need.</summary>
     public static int Taken(int bytes) => Math.Max(SmallestBytes, (bytes + HeaderBytes + GranuleBytes - 1) & -GranuleBytes);
 
@@ -88,13 +115,16 @@ internal static unsafe partial class Heap
     /// <summary>Big values are given back by another thread.</summary>
     private static void Count(long bytes) => Interlocked.Add(ref _usedBytes, bytes);
 
-    /// <summary>A long block of small pages takes many times as long to fill, above all in a virtual machine. A system that has no large ones says so.</summary>
-    private static void AskForLargePages(nint block, int bytes)
+    /// <summary>Advises the system on the pages that lie wholly inside a block: those at its ends hold other blocks too.</summary>
+    [SupportedOSPlatform("linux")]
+    private static void AdviseWholePages(nint block, int bytes, int advice)
     {
         var start = (block + Environment.SystemPageSize - 1) & -Environment.SystemPageSize;
-        _ = Advise(start, (nuint)(block + bytes - start), PreferLargePages);
+        var end = (block + bytes) & -Environment.SystemPageSize;
+        _ = Advise(start, (nuint)(end - start), advice);
     }
 
+    [SupportedOSPlatform("linux")]
     [LibraryImport("libc", EntryPoint = "madvise")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int Advise(nint start, nuint bytes, int advice);

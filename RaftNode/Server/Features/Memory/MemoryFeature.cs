@@ -50,7 +50,7 @@ internal sealed class MemoryFeature : Feature
             Info = [new MemorySection(server, () => Policy).Section, new EvictionSection(server).Section],
             Guard = _limit,
             Alarm = eviction.Alarm,
-            Tick = eviction.Tick,
+            Tick = (Action)eviction.Tick + new MemoryRelease(server.Memory).Tick,
         };
     }
 
