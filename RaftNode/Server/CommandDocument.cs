@@ -24,9 +24,10 @@ internal static class CommandDocument
 
         | request | RaftNode | redis-server 7.0 |
         | --- | --- | --- |
-        | an inline command (a plain line) over 64 KB | `too big inline request`; send an array | refuses it only if it arrives in parts |
+        | an inline command (a plain line) over 64 KB | `too big inline request`; send an array | takes a little more, such as 70 KB |
         | a NUL byte in an inline command | takes it as a byte of the argument | waits for the end of the line for ever |
-        | a NUL byte in a length | `invalid bulk length` or `invalid multibulk length` | waits likewise |
+        | a NUL byte in an option, such as `NX\0x` | `syntax error` | ignores the rest of the option |
+        | a NUL byte in a length | `invalid bulk length` or `invalid multibulk length` | waits for ever |
         | a string of another length than announced | `a string does not end where its length says` | skips two bytes unseen and executes |
         | a length that ends with LF alone | accepts it | waits for a CR, or answers a protocol error |
 

@@ -28,5 +28,5 @@ public sealed class CommandDocumentTests
     }
 
     private static string DocumentPath([System.Runtime.CompilerServices.CallerFilePath] string source = "") =>
-        Path.GetFullPath(Path.Combine(Path.GetDirectoryName(source)!, "../../../../docs/commands.md"));
+        Path.GetFullPath(Path.Combine(Path.GetDirectoryName(source)!, "../../../docs/commands.md"));
 }

@@ -1,6 +1,5 @@
 using RaftNode.Server;
 using RaftNode.Server.Configuration;
-using RaftNode.Server;
 using TestServers;
 
 namespace RaftNode.Tests.Server;

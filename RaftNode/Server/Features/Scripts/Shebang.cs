@@ -89,7 +89,7 @@ internal static class Shebang
         var words = parts.Select(Encoding.Latin1.GetString).ToArray();
         if (words[0] != Engine)
         {
-            throw new ScriptException($"ERR Unexpected engine in script shebang: {words[0][2..]}");
+            throw new ScriptException($"ERR Unexpected engine in script shebang: {words[0]}");
         }
 
         var flags = ScriptFlags.Declared;

@@ -1,3 +1,5 @@
+using System.Buffers;
+
 namespace RaftNode.Server.Features.Scripts;
 
 /// <summary>The form of a loaded script in the log and the snapshots of a Raft group.</summary>
@@ -10,7 +12,9 @@ internal static class StoredScript
     /// <summary>No valid script begins with this character.</summary>
     private const byte Mark = (byte)'!';
 
-    public static byte[] Of(byte[] text) => Shebang.LineOf(text).ContainsAny("\r\t\v\f\"'"u8) ? [Mark, .. text] : text;
+    private static readonly SearchValues<byte> UnknownToOlder = SearchValues.Create("\r\t\v\f\"'"u8);
+
+    public static byte[] Of(byte[] text) => Shebang.LineOf(text).ContainsAny(UnknownToOlder) ? [Mark, .. text] : text;
 
     public static byte[] TextOf(byte[] stored) => stored is [Mark, .. var text] ? text : stored;
 }

@@ -167,14 +167,33 @@ public sealed class WaitingLinesTests : IDisposable
         }
     }
 
+    [Fact]
+    public void A_consumer_that_finds_nothing_ends_the_turns_of_its_own_group_alone()
+    {
+        var clients = "ababab".Select(group => Join(DataType.Stream, group.ToString(), "s")).ToArray();
+        _lines.KeyChanged(_databases[0], "s"u8);
+
+        Assert.Equal(clients[0], _lines.Next()!.Value.Client);
+        Assert.Equal([(clients[1], "s"), (clients[3], "s"), (clients[5], "s")], ServeAll());
+
+        var last = Join(DataType.Stream, "b", "s");
+        var afterLast = Join(DataType.Stream, "a", "s");
+        _lines.KeyLost(_databases[0], "s"u8);
+        Assert.Equal([clients[0], clients[2], clients[4], last, afterLast], ServeAll().Select(served => served.Client));
+    }
+
     private static string Key(Random random) => random.Next(8).ToString(CultureInfo.InvariantCulture);
 
     private BlockedClient Wait(params string[] keys) => Wait(DataType.List, keys);
 
-    private BlockedClient Wait(DataType type, params string[] keys)
+    private BlockedClient Wait(DataType type, params string[] keys) => Join(type, group: null, keys);
+
+    private BlockedClient Join(DataType type, string? group, params string[] keys)
     {
+        var request = new BlockedRequest(Command, default(RespRequest), type, 1, keys.Length, BlockingTimeout.Never);
+
         // Whose connection it is makes no difference here.
-        var client = new BlockedClient(null!, new BlockedRequest(Command, default(RespRequest), type, 1, keys.Length, BlockingTimeout.Never), ++_lastNumber);
+        var client = new BlockedClient(null!, request with { ConsumerGroup = group }, ++_lastNumber);
         foreach (var key in keys)
         {
             _lines.Join(client, _databases[0], Encoding.ASCII.GetBytes(key));

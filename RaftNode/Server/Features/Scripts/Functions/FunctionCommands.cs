@@ -166,6 +166,7 @@ internal sealed class FunctionCommands(FunctionLibraries libraries, ScriptEngine
                 if (!context.State.IsReplaying)
                 {
                     libraries.Restore(texts, replaces, clears);
+                    PropagateRestore(context, texts);
                 }
                 else
                 {
@@ -179,6 +180,16 @@ internal sealed class FunctionCommands(FunctionLibraries libraries, ScriptEngine
 
                 context.Reply.WriteOk();
             });
+        }
+    }
+
+    /// <summary>Logs FUNCTION RESTORE with a payload of this server's version: older members of a group refuse later versions.</summary>
+    private void PropagateRestore(CommandContext context, IReadOnlyList<byte[]> texts)
+    {
+        var effect = context.Propagation.Add(context.Count);
+        for (var i = 0; i < context.Count; i++)
+        {
+            effect.WriteBulkString(i == 2 ? LibraryPayload.Create(texts, settings) : context[i]);
         }
     }
 

@@ -7,6 +7,7 @@ namespace RaftNode.Tests.Server.Features.Scripts;
 public sealed class LoadedScriptTests
 {
     private const string Text = "return redis.call('incr',KEYS[1])";
+    private const string WindowsText = "#!lua\r\nreturn 7\r\n";
 
     [Fact]
     public async Task A_loaded_script_runs_on_the_next_leader()
@@ -30,6 +31,7 @@ public sealed class LoadedScriptTests
         await using var group = await RaftGroupServers.FormAsync();
         var leader = await group.LeaderAsync();
         var hash = await AskTextAsync(leader, "SCRIPT", "LOAD", Text);
+        var windowsHash = await AskTextAsync(leader, "SCRIPT", "LOAD", WindowsText);
         foreach (var server in group.Servers.Where(_ => hasSnapshot))
         {
             Assert.Equal("OK", await AskTextAsync(server, "RAFT.SNAPSHOT"));
@@ -45,6 +47,7 @@ public sealed class LoadedScriptTests
         // Who leads first after a start may not lead for long. An attempt of unknown fate may have counted, so each has a key of its own.
         var attempt = 0;
         await Eventually.Is(async () => await AskTextAsync(await group.LeaderAsync(), "EVALSHA", hash, "1", $"n{++attempt}") == "1");
+        await Eventually.Is(async () => await AskTextAsync(await group.LeaderAsync(), "EVALSHA", windowsHash, "0") == "7");
     }
 
     [Fact]

@@ -1,0 +1,64 @@
+using TestServers;
+
+namespace RaftNode.Tests.Server.Features.Scripts;
+
+public sealed class ReadOnlyScriptTests
+{
+    private const string Script = @"""#!lua flags=no-writes\r\nreturn redis.call('get','k')""";
+
+    [Fact]
+    public async Task A_pause_of_writes_holds_only_the_scripts_that_may_write()
+    {
+        using var server = new InProcessServer();
+        using var client = server.Connect();
+        using var writer = server.Connect();
+        var hash = Load(client);
+        client.Ask("CLIENT PAUSE 100000 WRITE");
+
+        AssertReads(client, hash);
+        Assert.Contains("cmdstat_evalsha:calls=2,", client.Ask("INFO commandstats").AsString(), StringComparison.Ordinal);
+
+        writer.Send(Commands.CommandRunner.Words(@"EVAL ""#!lua\nreturn 'no-writes'"" 0"));
+        await Eventually.Is(() => client.Ask("INFO clients").AsString().Contains("blocked_clients:1", StringComparison.Ordinal));
+        client.Ask("CLIENT UNPAUSE");
+        Assert.Equal("no-writes", writer.Receive().ToString());
+    }
+
+    [Fact]
+    public async Task A_follower_runs_the_scripts_that_are_certain_not_to_write()
+    {
+        await using var group = await RaftGroupServers.FormAsync(2, "--raft.election-timeout", "2000");
+        var leader = await group.LeaderAsync();
+        using var atLeader = new TestConnection(leader.Endpoint.Port);
+        using var client = new TestConnection(group.Servers.First(server => server != leader).Endpoint.Port);
+
+        AssertReads(client, Load(atLeader));
+        Assert.Equal("MOVED", client.Ask("EVAL 'return 1' 0").ErrorCode);
+        client.Ask("MULTI");
+        Assert.Equal("MOVED", client.Ask("FCALL f 0").ErrorCode);
+        client.Ask("DISCARD");
+
+        atLeader.Ask(Library(flags: ""));
+        Assert.Equal("MOVED", client.Ask("FCALL f 0").ErrorCode);
+    }
+
+    private static string Library(string flags) => @"FUNCTION LOAD REPLACE ""#!lua name=a\r\nredis.register_function{function_name='f', "
+        + "callback=function() return redis.call('get','k') end, flags={" + flags + @"}}""";
+
+    private static string Load(TestConnection client)
+    {
+        client.Ask("SET k v");
+        Assert.Equal("a", client.Ask(Library("'no-writes'")).ToString());
+        return client.Ask($"SCRIPT LOAD {Script}").AsString();
+    }
+
+    private static void AssertReads(TestConnection client, string hash)
+    {
+        string[] reads = [$"EVAL {Script} 0", $"EVALSHA {hash.ToUpperInvariant()} 0", "FCALL f 0"];
+        Assert.All(reads, read => Assert.Equal("v", client.Ask(read).ToString()));
+
+        client.Ask("MULTI");
+        client.Ask(reads[1]);
+        Assert.Equal("[v]", client.Ask("EXEC").ToString());
+    }
+}

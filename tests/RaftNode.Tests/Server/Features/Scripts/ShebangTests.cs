@@ -1,0 +1,46 @@
+using System.Text;
+using RaftNode.Server.Features.Scripts;
+
+namespace RaftNode.Tests.Server.Features.Scripts;
+
+public sealed class ShebangTests
+{
+    [Theory]
+    [InlineData("#!lua\r\nreturn 42\r\n")]
+    [InlineData("#!lua flags=no-writes\r\nreturn 42\r\n")]
+    [InlineData("#!lua\tflags=no-writes,allow-oom \nreturn 42")]
+    [InlineData("#!lua flags='no-writes'\nreturn 42")]
+    public void A_shebang_may_have_any_blanks_and_quotes_and_is_hidden_from_older_members_then(string script)
+    {
+        using var server = new InProcessServer();
+        using var client = server.Connect();
+        var text = Encoding.ASCII.GetBytes(script);
+
+        Assert.Equal("42", client.Ask([[.. "EVAL"u8], text, [.. "0"u8]]).ToString());
+        Assert.Equal("!" + script, Encoding.ASCII.GetString(StoredScript.Of(text)));
+        Assert.Equal(text, StoredScript.TextOf(StoredScript.Of(text)));
+    }
+
+    [Theory]
+    [InlineData("return 'a'\r\n")]
+    [InlineData("#!lua flags=no-writes\nreturn 'a'\r\n")]
+    public void A_script_that_older_members_can_run_is_stored_as_it_is(string script) =>
+        Assert.Equal(script, Encoding.ASCII.GetString(StoredScript.Of(Encoding.ASCII.GetBytes(script))));
+
+    [Theory]
+    [InlineData(@"EVAL ""\xef\xbb\xbfreturn 1"" 0", "byte order mark")]
+    [InlineData(@"SCRIPT LOAD ""\xff\xfer\x00""", "byte order mark")]
+    [InlineData(@"FUNCTION LOAD ""\xef\xbb\xbf#!lua name=a\n""", "byte order mark")]
+    [InlineData(@"EVAL ""#!lua\r\n\r\nerror('x')"" 0", "user_script:3: x")]
+    [InlineData(@"EVAL ""#!js\nreturn 1"" 0", "Unexpected engine in script shebang: #!js")]
+    [InlineData(@"EVAL ""#!lua '\nreturn 1"" 0", "Invalid engine in script shebang")]
+    [InlineData(@"EVAL ""#!lua no-writes\nreturn 1"" 0", "Unknown lua shebang option: no-writes")]
+    [InlineData(@"SCRIPT LOAD ""!#!lua\r\nreturn 1""", "Error compiling script")]
+    public void An_error_names_its_cause(string request, string cause)
+    {
+        using var server = new InProcessServer();
+        using var client = server.Connect();
+
+        Assert.Contains(cause, client.Ask(request).ToString(), StringComparison.Ordinal);
+    }
+}
