@@ -183,18 +183,26 @@ internal sealed class NodeSocket : IDisposable
     private static void SetKeepAlive(Socket socket)
     {
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, optionValue: true);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KernelTimeoutSeconds);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, KeepAliveIntervalSeconds);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, KeepAliveRetries);
-        if (OperatingSystem.IsLinux())
+        try
         {
-            socket.SetRawSocketOption(LinuxTcpLevel, LinuxTcpUserTimeout, BitConverter.GetBytes(KernelTimeoutSeconds * 1000));
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KernelTimeoutSeconds);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, KeepAliveIntervalSeconds);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, KeepAliveRetries);
+            if (OperatingSystem.IsLinux())
+            {
+                socket.SetRawSocketOption(LinuxTcpLevel, LinuxTcpUserTimeout, BitConverter.GetBytes(KernelTimeoutSeconds * 1000));
+            }
+        }
+        catch (SocketException)
+        {
+            // A connection works without these options, which not every system has.
         }
     }
 
     private static void Wait(Socket socket, SelectMode mode, Deadline deadline, CancellationToken cancellationToken)
     {
-        while (!socket.Poll(PollSlice, mode))
+        // On Windows a failed connect shows as an error only: the socket never becomes writable.
+        while (!socket.Poll(PollSlice, mode) && !(mode == SelectMode.SelectWrite && socket.Poll(TimeSpan.Zero, SelectMode.SelectError)))
         {
             cancellationToken.ThrowIfCancellationRequested();
             if (deadline.HasPassed)

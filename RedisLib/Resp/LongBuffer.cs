@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace RedisLib.Resp;
 
@@ -27,6 +28,7 @@ public static partial class LongBuffer
         return buffer;
     }
 
+    [SupportedOSPlatform("linux")]
     private static unsafe void AskForLargePages(Span<byte> memory)
     {
         fixed (byte* first = memory)
@@ -37,6 +39,7 @@ public static partial class LongBuffer
         }
     }
 
+    [SupportedOSPlatform("linux")]
     [LibraryImport("libc", EntryPoint = "madvise")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int Advise(nint start, nuint bytes, int advice);
