@@ -51,7 +51,7 @@ internal sealed class StackExchangeCalls : IAsyncDisposable
     public async Task<(T Answer, RedisEndpoint Node)> RunAsync<T>(
         string command, bool isWrite, Func<IDatabase, Task<T>> call, CancellationToken cancellationToken)
     {
-        using var span = Spans.StartActivity(command, ActivityKind.Client);
+        using var span = StartSpan(command);
         var profile = new ProfilingSession();
         Profile.Value = profile;
         var isWriteTaken = false;
@@ -65,13 +65,13 @@ internal sealed class StackExchangeCalls : IAsyncDisposable
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
         {
             var asked = LastNode(profile);
-            Describe(span, command, asked);
+            Describe(span, asked);
             span?.SetStatus(ActivityStatusCode.Error);
             throw StackExchangeFailures.Translate(exception, _options.Name, command, isWriteTaken, asked ?? _options.Endpoints[0]);
         }
 
         var node = LastNode(profile)!.Value;
-        Describe(span, command, node);
+        Describe(span, node);
         return (answer, node);
     }
 
@@ -119,10 +119,12 @@ internal sealed class StackExchangeCalls : IAsyncDisposable
     /// <summary>The last of the nodes that a call went to: a redirected one goes to several.</summary>
     private static RedisEndpoint? LastNode(ProfilingSession profile) => ToEndpoint(profile.FinishProfiling().LastOrDefault()?.EndPoint);
 
-    private void Describe(Activity? span, string command, RedisEndpoint? node) => span?
-        .SetTag("db.system.name", "redis")
-        .SetTag("db.operation.name", command)
-        .SetTag("server.address", node?.Host)
-        .SetTag("server.port", node?.Port)
-        .SetTag("redis.topology", _options.Name);
+    /// <summary>Starts the span of a call with all that is known by then: a sampler sees nothing else.</summary>
+    private Activity? StartSpan(string command) => !Spans.HasListeners() ? null : Spans.StartActivity(
+        ActivityKind.Client,
+        tags: [new("db.system.name", "redis"), new("db.namespace", "0"), new("db.operation.name", command), new("redis.topology", _options.Name)],
+        name: command);
+
+    private static void Describe(Activity? span, RedisEndpoint? node) =>
+        span?.SetTag("server.address", node?.Host).SetTag("server.port", node?.Port);
 }

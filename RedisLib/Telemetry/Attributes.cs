@@ -4,6 +4,7 @@ namespace RedisLib.Telemetry;
 internal static class Attributes
 {
     public const string System = "db.system.name";
+    public const string Namespace = "db.namespace";
     public const string OperationName = "db.operation.name";
     public const string BatchSize = "db.operation.batch.size";
     public const string StatusCode = "db.response.status_code";

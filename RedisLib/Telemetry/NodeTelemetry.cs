@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net;
+using System.Text;
 using RedisLib.Connections;
 
 namespace RedisLib.Telemetry;
@@ -17,6 +18,7 @@ internal sealed class NodeTelemetry
         List<KeyValuePair<string, object?>> tags =
         [
             new(Attributes.System, "redis"),
+            new(Attributes.Namespace, DatabaseOf(options)),
             new(Attributes.ServerAddress, options.Endpoint.Host),
             new(Attributes.ServerPort, options.Endpoint.Port),
         ];
@@ -49,15 +51,16 @@ internal sealed class NodeTelemetry
     /// <summary>Starts the span of a command or of a batch; null when nobody samples it, and for what a connection asks on its own.</summary>
     public Activity? StartActivity(string operation, int batchSize)
     {
-        if (Activity.Current is { OperationName: RedisTelemetry.BackgroundActivity })
+        if (!RedisTelemetry.Source.HasListeners() || Activity.Current is { OperationName: RedisTelemetry.BackgroundActivity })
         {
             return null;
         }
 
-        var activity = RedisTelemetry.Source.StartActivity(ActivityKind.Client, tags: Tags, name: operation);
+        // A sampler sees only the attributes that a span starts with.
+        KeyValuePair<string, object?>[] tags = [.. Tags, new(Attributes.OperationName, operation)];
+        var activity = RedisTelemetry.Source.StartActivity(ActivityKind.Client, tags: tags, name: operation);
         if (activity is { IsAllDataRequested: true })
         {
-            activity.SetTag(Attributes.OperationName, operation);
             activity.SetTag(Attributes.PeerAddress, _peerAddress);
             activity.SetTag(Attributes.PeerPort, _peerPort);
             if (batchSize > 1)
@@ -100,4 +103,10 @@ internal sealed class NodeTelemetry
             RedisTelemetry.OperationDuration.Record(duration.TotalSeconds, tags);
         }
     }
+
+    /// <summary>The number of the database that a link begins with. The conventions do not ask that a later SELECT is followed.</summary>
+    private static string DatabaseOf(NodeConnectionOptions options) =>
+        options.SetupCommands.LastOrDefault(command => command is { Name: "SELECT", ArgumentCount: 1 }) is { } select
+            ? Encoding.UTF8.GetString(select.Argument(0))
+            : "0";
 }

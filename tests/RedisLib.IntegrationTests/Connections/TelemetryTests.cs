@@ -42,6 +42,7 @@ public sealed class TelemetryTests
         Assert.Equal(2, batch.GetTagItem("db.operation.batch.size"));
         Assert.DoesNotContain(spans.Ended.SelectMany(span => span.TagObjects), tag => $"{tag.Value}".Contains("my-", StringComparison.Ordinal));
 
+        Assert.Equal(["SET in 0", "INCR in 0", "PIPELINE GET in 0"], spans.Sampled);
         Assert.Equal(["SET", "INCR", "PIPELINE GET"], durations.Recorded.Select(tags => tags["db.operation.name"]));
         Assert.Equal("ERR", durations.Recorded.ElementAt(1)["error.type"]);
     }
@@ -100,7 +101,15 @@ public sealed class TelemetryTests
             _listener = new ActivityListener
             {
                 ShouldListenTo = source => source.Name == RedisTelemetry.ActivitySourceName,
-                Sample = (ref ActivityCreationOptions<ActivityContext> _) => ActivitySamplingResult.AllData,
+                Sample = (ref ActivityCreationOptions<ActivityContext> span) =>
+                {
+                    if (span.Tags!.ToDictionary() is var tags && Equals(tags.GetValueOrDefault("redis.topology"), topology))
+                    {
+                        Sampled.Enqueue($"{tags.GetValueOrDefault("db.operation.name")} in {tags.GetValueOrDefault("db.namespace")}");
+                    }
+
+                    return ActivitySamplingResult.AllData;
+                },
                 ActivityStopped = activity =>
                 {
                     if (Equals(activity.GetTagItem("redis.topology"), topology))
@@ -111,6 +120,8 @@ public sealed class TelemetryTests
             };
             ActivitySource.AddActivityListener(_listener);
         }
+
+        public ConcurrentQueue<string> Sampled { get; } = new();
 
         public ConcurrentQueue<Activity> Ended { get; } = new();
 
