@@ -28,6 +28,7 @@ public static class RedisHostApplicationBuilderExtensions
         ArgumentNullException.ThrowIfNull(instanceName);
         builder.AddConnection(connectionName).AddSingleton<IDistributedCache>(
             services => new RedisDistributedCache(services.Connection(connectionName), instanceName, services.Clock()));
+        builder.Services.AddKeyedSingleton(connectionName, new CacheInstance(instanceName));
         return builder;
     }
 
@@ -38,6 +39,7 @@ public static class RedisHostApplicationBuilderExtensions
         ArgumentNullException.ThrowIfNull(instanceName);
         builder.AddConnection(connectionName).AddOutputCache().AddSingleton<IOutputCacheStore>(
             services => new RedisOutputCacheStore(services.Connection(connectionName), instanceName, services.Clock()));
+        builder.Services.AddKeyedSingleton(connectionName, new CacheInstance(instanceName));
         return builder;
     }
 
@@ -45,9 +47,22 @@ public static class RedisHostApplicationBuilderExtensions
     /// <inheritdoc cref="AddRedisDistributedCache" path="/exception"/>
     /// <param name="builder">The application.</param>
     /// <param name="connectionName">The name of the connection string. Only those of Raft groups keep locks that protect data.</param>
-    public static IHostApplicationBuilder AddRedisLocks(this IHostApplicationBuilder builder, string connectionName)
+    public static IHostApplicationBuilder AddRedisLocks(this IHostApplicationBuilder builder, string connectionName) =>
+        builder.AddRedisLocks(connectionName, instanceName: "");
+
+    /// <summary>Registers <see cref="RedisLocks"/> with an <see cref="RedisLocks.InstanceName"/>.</summary>
+    /// <inheritdoc cref="AddRedisDistributedCache" path="/exception"/>
+    /// <param name="builder">The application.</param>
+    /// <param name="connectionName">The name of the connection string.</param>
+    /// <param name="instanceName">Stands before the name of each lock, so that several applications share a topology: <c>shop:</c>.</param>
+    public static IHostApplicationBuilder AddRedisLocks(this IHostApplicationBuilder builder, string connectionName, string instanceName)
     {
-        builder.AddConnection(connectionName).AddSingleton(services => new RedisLocks(services.Connection(connectionName), services.Clock()));
+        ArgumentNullException.ThrowIfNull(instanceName);
+        builder.AddConnection(connectionName).AddSingleton(services => new RedisLocks(services.Connection(connectionName), services.Clock())
+        {
+            InstanceName = instanceName,
+            CacheInstanceNames = [.. services.GetKeyedServices<CacheInstance>(connectionName).Select(cache => cache.Name)],
+        });
         return builder;
     }
 
@@ -77,4 +92,7 @@ public static class RedisHostApplicationBuilderExtensions
 
     /// <summary>Marks in an application's services that a connection is registered with all that belongs to it.</summary>
     private sealed record SharedConnection(string Name);
+
+    /// <summary>Tells the locks of a connection the instance name of one of its caches.</summary>
+    private sealed record CacheInstance(string Name);
 }

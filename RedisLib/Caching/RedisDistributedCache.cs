@@ -6,16 +6,26 @@ namespace RedisLib.Caching;
 
 /// <summary>
 /// A distributed cache on a topology. An entry is a hash with the fields <c>absexp</c>, <c>sldexp</c> and <c>data</c>, as
-/// Microsoft.Extensions.Caching.StackExchangeRedis has it, so that either reads what the other wrote.
+/// Microsoft.Extensions.Caching.StackExchangeRedis has it, so that either reads what the other wrote. Only the key's expiry ends an entry:
+/// <c>absexp</c> is by the writer's clock, and Microsoft's cache writes it in the time zone that it was given.
 /// </summary>
 /// <param name="connection">The topology.</param>
 /// <param name="instanceName">The text before each key.</param>
-/// <param name="clock">Tells when an entry ends.</param>
+/// <param name="clock">Turns absolute times into expiries.</param>
 internal sealed class RedisDistributedCache(IRedisConnection connection, string instanceName, TimeProvider clock) : IBufferDistributedCache
 {
     private const string AbsoluteField = "absexp";
     private const string SlidingField = "sldexp";
     private const string DataField = "data";
+
+    /// <summary>
+    /// A new sliding time that took longer than this has waited for a master. It may have reached an entry that was written meanwhile,
+    /// which then gets its own time back.
+    /// </summary>
+    private static readonly TimeSpan LateProlonging = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>Whether the servers are older than Redis 7, and have no <c>PEXPIRE ... GT</c>.</summary>
+    private volatile bool _lacksExpiryOptions;
 
     public byte[]? Get(string key) => GetAsync(key).GetAwaiter().GetResult();
 
@@ -75,9 +85,14 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
     public async Task RefreshAsync(string key, CancellationToken token = default)
     {
         var redisKey = RedisKey(key);
-        var fields = (await connection.QueryAsync(RedisCommand.Create("HMGET", redisKey, AbsoluteField, SlidingField), token).ConfigureAwait(false)).AsArray();
-        if (CacheExpiration.Read(fields[0], fields[1]) is { Sliding: not null } expiration)
+        var expiration = await ReadExpirationAsync(redisKey, token).ConfigureAwait(false);
+        try
         {
+            await ProlongAsync(redisKey, expiration, token).ConfigureAwait(false);
+        }
+        catch (RedisUnavailableException failure) when (failure.MayHaveBeenApplied)
+        {
+            // The master died before its reply. To prolong twice does no harm.
             await ProlongAsync(redisKey, expiration, token).ConfigureAwait(false);
         }
     }
@@ -100,12 +115,6 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
         var fields = (await connection.QueryAsync(
             RedisCommand.Create("HMGET", redisKey, AbsoluteField, SlidingField, DataField), token).ConfigureAwait(false)).AsArray();
         var expiration = CacheExpiration.Read(fields[0], fields[1]);
-        if (expiration.Absolute <= clock.GetUtcNow())
-        {
-            // Another reader may have given the sliding time of an earlier entry to this one.
-            return RespValue.Null;
-        }
-
         if (expiration.Sliding is not null)
         {
             // The reader has what it asked for, and need not wait for this; nor is it to fail because there is no master now.
@@ -127,11 +136,47 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
         }
     }
 
+    /// <summary>Gives an entry its sliding time anew. The clock of a reader may be ahead, so it never shortens the entry's life.</summary>
     private async Task ProlongAsync(string redisKey, CacheExpiration expiration, CancellationToken token)
     {
-        if (expiration.RemainingMilliseconds(clock.GetUtcNow()) is { } milliseconds)
+        var now = clock.GetUtcNow();
+        if (expiration.Sliding is null || expiration.Absolute <= now)
+        {
+            return;
+        }
+
+        var start = clock.GetTimestamp();
+        await RaiseExpiryAsync(redisKey, expiration.RemainingMilliseconds(now)!.Value, token).ConfigureAwait(false);
+        if (clock.GetElapsedTime(start) > LateProlonging
+            && await ReadExpirationAsync(redisKey, token).ConfigureAwait(false) is var present
+            && present != expiration
+            && present.RemainingMilliseconds(clock.GetUtcNow()) is { } milliseconds)
         {
             await connection.ExecuteAsync(RedisCommand.Create("PEXPIRE", redisKey, milliseconds), token).ConfigureAwait(false);
         }
+    }
+
+    private async ValueTask RaiseExpiryAsync(string redisKey, long milliseconds, CancellationToken token)
+    {
+        if (!_lacksExpiryOptions)
+        {
+            try
+            {
+                await connection.ExecuteAsync(RedisCommand.Create("PEXPIRE", redisKey, milliseconds, "GT"), token).ConfigureAwait(false);
+                return;
+            }
+            catch (RedisServerException refusal) when (refusal.ServerMessage.StartsWith("ERR wrong number", StringComparison.Ordinal))
+            {
+                _lacksExpiryOptions = true;
+            }
+        }
+
+        await connection.ExecuteAsync(RedisCommand.Create("PEXPIRE", redisKey, milliseconds), token).ConfigureAwait(false);
+    }
+
+    private async ValueTask<CacheExpiration> ReadExpirationAsync(string redisKey, CancellationToken token)
+    {
+        var reply = await connection.QueryAsync(RedisCommand.Create("HMGET", redisKey, AbsoluteField, SlidingField), token).ConfigureAwait(false);
+        return CacheExpiration.Read(reply.AsArray()[0], reply.AsArray()[1]);
     }
 }

@@ -11,14 +11,17 @@ namespace RedisLib.Caching;
 /// </summary>
 /// <param name="connection">The topology.</param>
 /// <param name="instanceName">The text before each key.</param>
-/// <param name="clock">Tells which responses of a tag have ended.</param>
+/// <param name="clock">The clock of this process.</param>
 internal sealed class RedisOutputCacheStore(IRedisConnection connection, string instanceName, TimeProvider clock) : IOutputCacheBufferStore
 {
     /// <summary>The responses that are removed at a time: enough to keep every shard busy, few enough to leave room for other callers.</summary>
     private const int EvictedAtOnce = 256;
 
-    /// <summary>The time for which a tag knows a response longer than it lasts: more than the clocks of web servers differ.</summary>
+    /// <summary>The time for which a tag knows a response longer than it lasts: more than the clocks of the nodes differ.</summary>
     private static readonly TimeSpan ClockDifference = TimeSpan.FromMinutes(1);
+
+    /// <summary>By its own clock, a web server that is ahead would drop living responses from their tags.</summary>
+    private readonly ServerClock _serverClock = new(connection, clock);
 
     public async ValueTask<byte[]?> GetAsync(string key, CancellationToken cancellationToken) =>
         await ReadAsync(key, cancellationToken).ConfigureAwait(false) is { IsNull: false } response ? response.AsBytes() : null;
@@ -85,7 +88,7 @@ internal sealed class RedisOutputCacheStore(IRedisConnection connection, string 
     private async Task AddToTagAsync(string tag, string key, TimeSpan validFor, CancellationToken cancellationToken)
     {
         var tagKey = TagKey(tag);
-        var now = clock.GetUtcNow();
+        var now = await _serverClock.NowAsync(cancellationToken).ConfigureAwait(false);
         var known = Milliseconds(validFor + ClockDifference);
 
         // A tag lasts as long as its last response. NX is for a new one; both options need Redis 7.

@@ -3,81 +3,96 @@ using System.Security.Cryptography;
 namespace RedisLib.Locks;
 
 /// <summary>
-/// The claim of one owner to a lock: it takes, keeps and releases the lock. The lock is a set whose only member is its owner, and which ends with the
-/// lease; so a member that is moved or removed is a lock that only its owner keeps or releases, without a script. All three may be repeated when their
-/// outcome is unknown.
+/// The claim of one owner to a lock. Every lock has the key <c>{lock:NAME}</c>. A lock whose name begins with an instance name has a second
+/// key within that prefix. The owner holds each key that its user may use, and so excludes all owners that hold any of them.
 /// </summary>
-/// <param name="connection">The topology.</param>
-/// <param name="name">The name of the lock.</param>
-/// <param name="lease">The time after which the lock is free if its owner does not keep it.</param>
-internal sealed class LockClaim(IRedisConnection connection, string name, TimeSpan lease)
+internal sealed class LockClaim
 {
     private const int OwnerBytes = 16;
 
-    private readonly string _owner = Convert.ToHexString(RandomNumberGenerator.GetBytes(OwnerBytes));
+    private readonly List<LockKey> _keys;
+
+    /// <summary>Makes the claim of a new owner.</summary>
+    public LockClaim(IRedisConnection connection, string name, TimeSpan lease, params IEnumerable<string> instanceNames)
+    {
+        Name = name;
+        Lease = lease;
+        var owner = Convert.ToHexString(RandomNumberGenerator.GetBytes(OwnerBytes));
+
+        // All owners take the keys in one order, so that two do not hold one each.
+        var prefixes = instanceNames.Append("").Where(prefix => name.StartsWith(prefix, StringComparison.Ordinal)).Distinct().Order(StringComparer.Ordinal);
+        _keys = [.. prefixes.Select(prefix => new LockKey(connection, $"{prefix}{{lock:{name}}}", owner, lease))];
+    }
 
     /// <summary>The name of the lock.</summary>
-    public string Name => name;
+    public string Name { get; }
 
     /// <summary>The time after which the lock is free if its owner does not keep it.</summary>
-    public TimeSpan Lease => lease;
-
-    /// <summary>The lock. What is in braces decides the slot, so that all keys of a lock are of one.</summary>
-    private string Key => $"{{lock:{name}}}";
-
-    /// <summary>The key at which the next lock is made ready, with its lease, before it takes its place.</summary>
-    private string NextKey => $"{Key}:{_owner}";
-
-    private string TokenKey => $"{Key}:token";
+    public TimeSpan Lease { get; }
 
     /// <summary>Takes the lock if it is free, or taken by this owner already.</summary>
     /// <returns>A token that is greater than all before, or null when another owner has it.</returns>
     public async ValueTask<long?> TakeAsync(CancellationToken cancellationToken)
     {
-        var replies = await connection.ExecuteTransactionAsync(
-            [
-                RedisCommand.Create("SREM", Key, _owner),
-                RedisCommand.Create("SADD", NextKey, _owner),
-                RedisCommand.Create("PEXPIRE", NextKey, (long)lease.TotalMilliseconds),
-                RedisCommand.Create("RENAMENX", NextKey, Key),
-                RedisCommand.Create("DEL", NextKey),
-                RedisCommand.Create("INCR", TokenKey),
-            ],
-            isRepeatable: true,
-            cancellationToken).ConfigureAwait(false);
-        return replies[3].AsInt64() == 1 ? replies[5].AsInt64() : null;
+        var tokens = new List<long>();
+        while (tokens.Count < _keys.Count)
+        {
+            try
+            {
+                if (await _keys[tokens.Count].TakeAsync(cancellationToken).ConfigureAwait(false) is not { } token)
+                {
+                    break;
+                }
+
+                tokens.Add(token);
+            }
+            catch (RedisServerException refusal) when (refusal.Code == "NOPERM")
+            {
+                _keys.RemoveAt(tokens.Count);
+                if (_keys.Count == 0)
+                {
+                    const string Advice = "A user of one prefix needs it as the instance name of its locks: AddRedisLocks(name, \"shop:\").";
+                    throw new RedisServerException(refusal.Code, $"{refusal.ServerMessage}. {Advice}", refusal.Endpoint);
+                }
+            }
+        }
+
+        if (tokens.Count == _keys.Count && await LevelAsync(tokens, cancellationToken).ConfigureAwait(false))
+        {
+            return tokens.Max();
+        }
+
+        if (_keys.Count > 1)
+        {
+            await ReleaseAsync().ConfigureAwait(false);
+        }
+
+        return null;
     }
 
-    /// <summary>Begins the lease anew if the lock is still this owner's; else it does nothing.</summary>
+    /// <summary>Begins the lease anew if the lock is still this owner's.</summary>
     /// <returns>Whether it is.</returns>
-    public async ValueTask<bool> KeepAsync(CancellationToken cancellationToken)
-    {
-        // Where nothing was moved, there is nothing to rename, and the last reply is an error.
-        var replies = await connection.ExecuteTransactionAsync(
-            [
-                RedisCommand.Create("SMOVE", Key, NextKey, _owner),
-                RedisCommand.Create("PEXPIRE", NextKey, (long)lease.TotalMilliseconds),
-                RedisCommand.Create("RENAMENX", NextKey, Key),
-            ],
-            isRepeatable: true,
-            cancellationToken).ConfigureAwait(false);
-        return replies[0].AsInt64() == 1;
-    }
+    public async ValueTask<bool> KeepAsync(CancellationToken cancellationToken) =>
+        !(await Task.WhenAll(_keys.Select(key => key.KeepAsync(cancellationToken))).ConfigureAwait(false)).Contains(false);
 
     /// <summary>Frees the lock if it is still this owner's. Where no server answers, it is free at the end of the lease.</summary>
-    public async ValueTask ReleaseAsync()
-    {
-        try
-        {
-            await connection.ExecuteTransactionAsync([RedisCommand.Create("SREM", Key, _owner)], isRepeatable: true).ConfigureAwait(false);
-        }
-        catch (Exception exception) when (exception is RedisException or ObjectDisposedException)
-        {
-            // The lease ends by itself.
-        }
-    }
+    public Task ReleaseAsync() => Task.WhenAll(_keys.Select(key => key.ReleaseAsync()));
 
-    /// <summary>Whether anybody has the lock.</summary>
+    /// <summary>Whether the lock has an owner.</summary>
     public async ValueTask<bool> IsTakenAsync(CancellationToken cancellationToken) =>
-        (await connection.QueryAsync(RedisCommand.Create("EXISTS", Key), cancellationToken).ConfigureAwait(false)).AsInt64() == 1;
+        (await Task.WhenAll(_keys.Select(key => key.IsTakenAsync(cancellationToken))).ConfigureAwait(false)).Contains(true);
+
+    /// <summary>Brings the counters of all keys up to the greatest token, so that the next owner of any key gets a greater one.</summary>
+    /// <returns>Whether that was done before the next owner came.</returns>
+    private async ValueTask<bool> LevelAsync(List<long> tokens, CancellationToken cancellationToken)
+    {
+        var greatest = tokens.Max();
+        if (tokens.Min() == greatest)
+        {
+            return true;
+        }
+
+        await Task.WhenAll(_keys.Zip(tokens, (key, token) => key.SkipTokensAsync(greatest - token, cancellationToken))).ConfigureAwait(false);
+        return await KeepAsync(cancellationToken).ConfigureAwait(false);
+    }
 }

@@ -4,7 +4,7 @@ namespace RedisLib.Locks;
 public sealed class RedisLock : IAsyncDisposable
 {
     /// <summary>The lease is begun anew this many times in its length, so that two attempts may fail.</summary>
-    private const int RenewalsInLease = 3;
+    internal const int RenewalsInLease = 3;
 
     /// <summary>After a failed attempt the next one comes sooner: a failover is over within a few of these pauses.</summary>
     private const int RetriesInLease = 30;
@@ -80,7 +80,10 @@ public sealed class RedisLock : IAsyncDisposable
                 }
 
                 _lost.CancelAfter(RemainingSince(sentAt));
-                pause = _claim.Lease / RenewalsInLease;
+
+                // A renewal that has waited for a failover leaves little of its lease.
+                var interval = _claim.Lease / RenewalsInLease;
+                pause = _clock.GetElapsedTime(sentAt) > interval ? TimeSpan.Zero : interval;
             }
             catch (RedisException)
             {

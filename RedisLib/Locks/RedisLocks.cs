@@ -22,7 +22,21 @@ public sealed class RedisLocks(IRedisConnection connection, TimeProvider? clock 
     /// <summary>The pause between two looks at a lock that another owner has: little beside a lease, and a tiny read for the server.</summary>
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>The time that a failed or cancelled attempt waits for its release, which goes on waiting for a master by itself.</summary>
+    private static readonly TimeSpan ReleasePatience = TimeSpan.FromSeconds(1);
+
     private readonly TimeProvider _clock = clock ?? TimeProvider.System;
+
+    /// <summary>
+    /// The text before the name of each lock, such as <c>shop:</c>: <c>orders</c> is then the lock <c>shop:orders</c>. A user that may use
+    /// only the keys of this prefix can take these locks.
+    /// </summary>
+    public string InstanceName { get; init; } = "";
+
+    /// <summary>
+    /// The instance names of the application's caches. The user of such a prefix can take the locks whose names begin with it.
+    /// </summary>
+    internal IReadOnlyList<string> CacheInstanceNames { get; init; } = [];
 
     /// <summary>Takes a lock, and waits for it while another owner has it. Who waits longest is not preferred.</summary>
     /// <param name="name">The name of the lock, any text.</param>
@@ -40,7 +54,7 @@ public sealed class RedisLocks(IRedisConnection connection, TimeProvider? clock 
         ArgumentOutOfRangeException.ThrowIfLessThan(lease, MinLease);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(lease, MaxLease);
         ArgumentOutOfRangeException.ThrowIfLessThan(wait, TimeSpan.Zero);
-        var claim = new LockClaim(connection, name, lease);
+        var claim = new LockClaim(connection, InstanceName + name, lease, CacheInstanceNames.Append(InstanceName));
         try
         {
             return await TryAcquireAsync(claim, wait, cancellationToken).ConfigureAwait(false);
@@ -48,7 +62,7 @@ public sealed class RedisLocks(IRedisConnection connection, TimeProvider? clock 
         catch (Exception exception) when (exception is RedisException or OperationCanceledException)
         {
             // An attempt without a reply may have taken it.
-            await claim.ReleaseAsync().ConfigureAwait(false);
+            await claim.ReleaseAsync().WaitAsync(ReleasePatience, _clock, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
     }
@@ -61,10 +75,9 @@ public sealed class RedisLocks(IRedisConnection connection, TimeProvider? clock 
             var isLastAttempt = _clock.GetElapsedTime(start) >= wait;
             try
             {
-                var sentAt = _clock.GetTimestamp();
-                if (await claim.TakeAsync(cancellationToken).ConfigureAwait(false) is { } token)
+                if (await TakeAsync(claim, cancellationToken).ConfigureAwait(false) is { } held)
                 {
-                    return new RedisLock(claim, token, sentAt, _clock);
+                    return held;
                 }
             }
             catch (RedisUnavailableException) when (!isLastAttempt)
@@ -79,6 +92,20 @@ public sealed class RedisLocks(IRedisConnection connection, TimeProvider? clock 
 
             await WaitUntilFreeAsync(claim, start, wait, cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    private async ValueTask<RedisLock?> TakeAsync(LockClaim claim, CancellationToken cancellationToken)
+    {
+        var sentAt = _clock.GetTimestamp();
+        var token = await claim.TakeAsync(cancellationToken).ConfigureAwait(false);
+        if (token is not null && _clock.GetElapsedTime(sentAt) > claim.Lease / RedisLock.RenewalsInLease)
+        {
+            // The owner counts the lease from its request, so the wait for a failover may have used it up.
+            sentAt = _clock.GetTimestamp();
+            token = await claim.TakeAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        return token is null ? null : new RedisLock(claim, token.Value, sentAt, _clock);
     }
 
     private async Task WaitUntilFreeAsync(LockClaim claim, long start, TimeSpan wait, CancellationToken cancellationToken)

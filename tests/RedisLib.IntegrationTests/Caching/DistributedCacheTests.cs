@@ -131,19 +131,36 @@ public sealed class DistributedCacheTests
     }
 
     [Fact]
-    public async Task An_entry_whose_absolute_time_is_over_is_not_read_though_its_key_lives_on()
+    public async Task Either_reads_the_entries_of_the_other_whatever_their_clocks_and_time_zones()
     {
         await using var server = await RedisProcess.StartAsync();
         await using var connection = RedisConnection.Create(new RedisOptions { Mode = RedisMode.MasterReplica, Endpoints = [server.Endpoint] }.Patiently());
-        var cache = new RedisDistributedCache(connection, "", TimeProvider.System);
-        var options = new DistributedCacheEntryOptions { AbsoluteExpirationRelativeToNow = TimeSpan.FromHours(1) };
-        await cache.SetAsync("key", Value, options);
-        Assert.Equal(Value, await cache.GetAsync("key"));
+        using var theirs = new RedisCache(Options.Create(new RedisCacheOptions { Configuration = server.Endpoint.ToString() }));
+        var situations =
+            from minutesAhead in new[] { -20, 0, 9, 20 }
+            from zone in new[] { -8, 0, 5.5 }
+            from sliding in new TimeSpan?[] { null, TimeSpan.FromMinutes(5) }
+            select (new LaterClock(TimeSpan.FromMinutes(minutesAhead)), TimeSpan.FromHours(zone), sliding);
 
-        await connection.ExecuteAsync(RedisCommand.Create("HSET", "key", "absexp", DateTimeOffset.UnixEpoch.Ticks));
+        foreach (var (clock, zone, sliding) in situations)
+        {
+            var ours = new RedisDistributedCache(connection, "", clock);
+            await theirs.SetAsync("theirs", Value, TenMinutesBy(TimeProvider.System));
+            await ours.SetAsync("ours", Value, TenMinutesBy(clock));
 
-        Assert.Null(await cache.GetAsync("key"));
-        Assert.True((await connection.QueryAsync(RedisCommand.Create("EXISTS", "key"))).AsBoolean());
+            Assert.Equal(Value, await ours.GetAsync("theirs"));
+            await ours.RefreshAsync("theirs");
+            foreach (var key in new[] { "theirs", "ours" })
+            {
+                var seconds = sliding is null ? 600 : 300;
+                Assert.InRange((await connection.ExecuteAsync(RedisCommand.Create("TTL", key))).AsInt64(), seconds - 60, seconds);
+            }
+
+            Assert.Equal(Value, await theirs.GetAsync("ours"));
+
+            DistributedCacheEntryOptions TenMinutesBy(TimeProvider writer) =>
+                new() { AbsoluteExpiration = writer.GetUtcNow().AddMinutes(10).ToOffset(zone), SlidingExpiration = sliding };
+        }
     }
 
     private static IHost Host(AnyTopology topology)

@@ -58,8 +58,12 @@ public sealed class OutputCacheTests
         Assert.InRange((await connection.ExecuteAsync(RedisCommand.Create("PTTL", "output-tag:tag"))).AsInt64(), 3_600_000, 3_660_000);
         Assert.Equal(2, (await connection.ExecuteAsync(RedisCommand.Create("ZCARD", "output-tag:tag"))).AsInt64());
 
-        await tomorrow.SetAsync("new", [1], ["tag"], Hour, CancellationToken.None);
-        Assert.Equal(1, (await connection.ExecuteAsync(RedisCommand.Create("ZCARD", "output-tag:tag"))).AsInt64());
+        // A web server whose clock is ahead drops the response that has ended, and no other.
+        var ended = TimeProvider.System.GetUtcNow().AddSeconds(-30).ToUnixTimeMilliseconds();
+        await connection.ExecuteAsync(RedisCommand.Create("ZADD", "output-tag:tag", ended, "short"));
+        await tomorrow.SetAsync("new", [1], ["tag"], 2 * Hour, CancellationToken.None);
+        var known = await connection.ExecuteAsync(RedisCommand.Create("ZRANGE", "output-tag:tag", 0, -1));
+        Assert.Equal(["long", "new"], known.AsArray().Select(key => key.AsString()));
     }
 
     [Theory]
@@ -104,10 +108,5 @@ public sealed class OutputCacheTests
         application.MapGet("/{page}", (string page) => name).CacheOutput(policy => policy.SetVaryByHost(false).Tag("pages").Expire(Hour));
         await application.StartAsync();
         return application;
-    }
-
-    private sealed class LaterClock(TimeSpan difference) : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow() => System.GetUtcNow() + difference;
     }
 }

@@ -12,18 +12,18 @@ public sealed class RightsTests
     [InlineData(RedisMode.MasterReplica)]
     [InlineData(RedisMode.Sentinel)]
     [InlineData(RedisMode.Cluster)]
-    public async Task Caches_and_locks_need_no_administrator(RedisMode mode)
+    public async Task Caches_and_locks_need_no_administrator_and_only_the_keys_of_their_prefix(RedisMode mode)
     {
         await using var topology = await FormedTopology.CreateAsync(mode);
         foreach (var server in topology.Servers.DataNodes)
         {
-            await topology.RunAsync(server.Endpoint, RedisCommand.Create("ACL", "SETUSER", "shop", "on", ">secret", "~*", "+@all", "-@admin", "-@dangerous"));
+            await topology.RunAsync(server.Endpoint, RedisCommand.Create("ACL", "SETUSER", "shop", "on", ">secret", "~shop:*", "+@all", "-@admin", "-@dangerous"));
         }
 
         await using var connection = RedisConnection.Create(
             FormedTopology.OptionsFor(topology.Servers).Patiently() with { User = "shop", Password = "secret", SentinelPassword = "" });
-        var cache = new RedisDistributedCache(connection, "", TimeProvider.System);
-        var store = new RedisOutputCacheStore(connection, "", TimeProvider.System);
+        var cache = new RedisDistributedCache(connection, "shop:", TimeProvider.System);
+        var store = new RedisOutputCacheStore(connection, "shop:", TimeProvider.System);
 
         await cache.SetAsync("key", [1], new DistributedCacheEntryOptions { SlidingExpiration = TimeSpan.FromHours(1) });
         await cache.RefreshAsync("key");
@@ -32,7 +32,7 @@ public sealed class RightsTests
         await store.SetAsync("page", [1], ["tag"], TimeSpan.FromHours(1), CancellationToken.None);
         await store.EvictByTagAsync("tag", CancellationToken.None);
         Assert.Null(await store.GetAsync("page", CancellationToken.None));
-        await using var held = await new RedisLocks(connection).TryAcquireAsync("orders", TimeSpan.FromSeconds(10), TimeSpan.Zero);
+        await using var held = await new RedisLocks(connection) { InstanceName = "shop:" }.TryAcquireAsync("orders", TimeSpan.FromSeconds(10), TimeSpan.Zero);
         Assert.NotNull(held);
     }
 }

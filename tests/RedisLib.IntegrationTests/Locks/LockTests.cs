@@ -1,3 +1,5 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using RedisLib.IntegrationTests.Modes;
 using RedisLib.Locks;
 using TestServers;
@@ -62,6 +64,43 @@ public sealed class LockTests
         await dead.ReleaseAsync();
         Assert.Null(await dead.TakeAsync(CancellationToken.None));
         Assert.True((await connection.ExecuteAsync(RedisCommand.Create("PTTL", "{lock:orders}"))).AsInt64() > 500);
+    }
+
+    [Fact]
+    public async Task Owners_with_a_key_in_common_exclude_each_other_and_their_tokens_rise()
+    {
+        await using var server = await RedisProcess.StartAsync("user shop on >pw ~shop:* +@all", "user locks on >pw ~{lock:* +@all");
+        await using var plain = Application("", builder => builder.AddRedisLocks("cache"));
+        await using var both = Application("", builder => builder.AddRedisLocks("cache", "shop:"));
+        await using var inPrefix = Application(",user=shop,password=pw", WithCache);
+        await using var outside = Application(",user=locks,password=pw", WithCache);
+        var last = 0L;
+
+        foreach (var (owner, rival) in new[] { plain, inPrefix, outside, inPrefix }.SelectMany(other => new[] { (both, other), (other, both) }))
+        {
+            await using var held = await TakeAsync(owner);
+            Assert.Null(await TakeAsync(rival));
+            Assert.True(held!.Token > last);
+            last = held.Token;
+        }
+
+        var refusal = await Assert.ThrowsAsync<RedisServerException>(
+            async () => await inPrefix.GetRequiredService<RedisLocks>().TryAcquireAsync("orders", Lease, TimeSpan.Zero));
+        Assert.Contains("AddRedisLocks", refusal.Message, StringComparison.Ordinal);
+
+        static void WithCache(IHostApplicationBuilder builder) => builder.AddRedisLocks("cache").AddRedisDistributedCache("cache", "shop:");
+
+        ValueTask<RedisLock?> TakeAsync(ServiceProvider services) =>
+            services.GetRequiredService<RedisLocks>().TryAcquireAsync(services == both ? "orders" : "shop:orders", Lease, TimeSpan.Zero);
+
+        ServiceProvider Application(string user, Action<IHostApplicationBuilder> add)
+        {
+            var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+            builder.Configuration["ConnectionStrings:cache"] = server.Endpoint + user;
+            builder.Configuration["CACHE_MODE"] = "master-replica";
+            add(builder);
+            return builder.Services.BuildServiceProvider();
+        }
     }
 
     [Fact]

@@ -8,7 +8,7 @@ public sealed class RedisLocksTests
 {
     private static readonly TimeSpan Lease = TimeSpan.FromSeconds(10);
 
-    private readonly LockServer _server = new();
+    private readonly ScriptedTopology _server = new();
     private readonly ManualClock _clock = new();
 
     [Fact]
@@ -33,6 +33,21 @@ public sealed class RedisLocksTests
         _clock.Advance(TimeSpan.FromSeconds(3.4));
 
         await Eventually.Is(() => held.Lost.IsCancellationRequested);
+    }
+
+    [Fact]
+    public async Task A_lock_that_has_waited_for_a_failover_has_its_whole_lease()
+    {
+        var failover = new TaskCompletionSource();
+        _server.Answering = failover.Task;
+        var acquiring = AcquireAsync();
+        _clock.Advance(Lease);
+        failover.SetResult();
+
+        await using var held = await acquiring;
+        _clock.Advance(Lease / 4);
+
+        Assert.False(held.Lost.IsCancellationRequested);
     }
 
     [Fact]

@@ -1,0 +1,68 @@
+using System.Text;
+using RedisLib.Caching;
+using RedisLib.Resp;
+using RedisLib.Tests.Connections;
+
+namespace RedisLib.Tests.Caching;
+
+/// <summary>New sliding times, in situations into which the real server of the tests cannot be brought.</summary>
+public sealed class ProlongingTests
+{
+    private readonly ManualClock _clock = new();
+    private readonly List<string> _expiries = [];
+    private TimeSpan _sliding = TimeSpan.FromMinutes(1);
+
+    [Fact]
+    public async Task A_server_older_than_Redis_7_gets_no_more_options_once_it_has_refused_one()
+    {
+        await RefreshAsync(times: 2, () => throw new RedisServerException("ERR", "ERR wrong number of arguments for 'pexpire' command", default));
+
+        Assert.Equal(["60000 GT", "60000", "60000"], _expiries);
+    }
+
+    [Fact]
+    public async Task A_refresh_whose_reply_is_lost_is_sent_again()
+    {
+        await RefreshAsync(times: 1, () => throw new RedisUnavailableException("the master died", default, mayHaveBeenApplied: true));
+
+        Assert.Equal(["60000 GT", "60000 GT"], _expiries);
+    }
+
+    [Fact]
+    public async Task An_entry_that_was_written_while_a_refresh_waited_gets_its_own_time_back()
+    {
+        await RefreshAsync(times: 1, () =>
+        {
+            _clock.Advance(TimeSpan.FromSeconds(3));
+            _sliding = TimeSpan.FromSeconds(5);
+        });
+
+        Assert.Equal(["60000 GT", "5000"], _expiries);
+    }
+
+    private async Task RefreshAsync(int times, Action atFirstExpiry)
+    {
+        await using var server = new ScriptedTopology { Answer = Answer };
+        var cache = new RedisDistributedCache(server, "", _clock);
+        for (var i = 0; i < times; i++)
+        {
+            await cache.RefreshAsync("key");
+        }
+
+        RespValue Answer(RedisCommand command)
+        {
+            if (command.Name == "HMGET")
+            {
+                return RespValue.Aggregate(RespType.Array, [RespValue.Null, RespValue.Integer(_sliding.Ticks)]);
+            }
+
+            _expiries.Add(string.Join(' ', Enumerable.Range(1, command.ArgumentCount - 1).Select(i => Encoding.UTF8.GetString(command.Argument(i)))));
+            if (_expiries.Count == 1)
+            {
+                atFirstExpiry();
+            }
+
+            return RespValue.Integer(1);
+        }
+    }
+}

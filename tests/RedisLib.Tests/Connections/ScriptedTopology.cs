@@ -1,0 +1,46 @@
+using RedisLib.Administration;
+using RedisLib.Resp;
+
+namespace RedisLib.Tests.Connections;
+
+/// <summary>Answers commands and the transactions of a lock as a test says.</summary>
+internal sealed class ScriptedTopology : IRedisConnection
+{
+    /// <summary>Whether the owner that asks has the lock; null when nobody answers.</summary>
+    public bool? IsOwners { get; set; } = true;
+
+    /// <summary>Answers single commands.</summary>
+    public Func<RedisCommand, RespValue> Answer { get; init; } = _ => throw new NotSupportedException();
+
+    public string Name => "locks";
+
+    public RedisMode Mode => RedisMode.Raft;
+
+    public RedisEndpoint? MasterEndpoint => null;
+
+    public RedisEndpoint? ReplicaEndpoint => null;
+
+    /// <summary>Ends when the server answers.</summary>
+    public Task Answering { get; set; } = Task.CompletedTask;
+
+    public async ValueTask<IReadOnlyList<RespValue>> ExecuteTransactionAsync(
+        IReadOnlyList<RedisCommand> commands, bool isRepeatable = false, CancellationToken cancellationToken = default)
+    {
+        await Answering;
+        return IsOwners is { } isOwners
+            ? [.. commands.Select(_ => RespValue.Integer(isOwners ? 1 : 0))]
+            : throw new RedisUnavailableException("nobody answers", TimeSpan.Zero, mayHaveBeenApplied: true);
+    }
+
+    public ValueTask<ReadResult> ReadAsync(string key, CancellationToken cancellationToken = default) => throw new NotSupportedException();
+
+    public ValueTask<ReadResult> ReadRandomAsync(string key, CancellationToken cancellationToken = default) => throw new NotSupportedException();
+
+    public ValueTask<WriteResult> WriteAsync(string key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default) => throw new NotSupportedException();
+
+    public ValueTask<RespValue> ExecuteAsync(RedisCommand command, CancellationToken cancellationToken = default) => new(Answer(command));
+
+    public ValueTask<TopologyDescription> DescribeAsync(CancellationToken cancellationToken = default) => throw new NotSupportedException();
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+}
