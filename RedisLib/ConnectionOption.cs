@@ -35,6 +35,9 @@ internal static class ConnectionOption
 
         // The other options of encryption count only where it is asked for, wherever they stand.
         .OrderBy(option => !option.Parts[0].Equals("ssl", StringComparison.OrdinalIgnoreCase))
+
+        // All calls are asynchronous, so asyncTimeout wins over syncTimeout.
+        .ThenBy(option => option.Parts[0].Equals("asyncTimeout", StringComparison.OrdinalIgnoreCase))
         .Aggregate(options, (all, option) => Apply(all, option.Parts[0], option.Parts.Length > 1 ? option.Parts[1] : "", setting, option.Shown));
 
     private static RedisOptions Apply(RedisOptions options, string name, string value, string setting, string? shown) => name.ToUpperInvariant() switch
@@ -46,16 +49,18 @@ internal static class ConnectionOption
         "PASSWORD" => options with { Password = NullWhenEmpty(value) },
         "SENTINELUSER" => options with { SentinelUser = NullWhenEmpty(value) },
         "SENTINELPASSWORD" => options with { SentinelPassword = value },
-        "NAME" => options with { ClientName = NullWhenEmpty(value) },
+
+        // Servers refuse a name with other characters, and StackExchange.Redis leaves them out.
+        "NAME" => options with { ClientName = NullWhenEmpty(string.Concat(value.Where(character => character is >= '!' and <= '~'))) },
         "CONNECTTIMEOUT" => options with { ConnectTimeout = Milliseconds(name, value, setting) },
         "SYNCTIMEOUT" or "ASYNCTIMEOUT" => options with { OperationTimeout = Milliseconds(name, value, setting) },
         "SSL" => options with { Tls = Flag(name, value, setting) ? options.Tls ?? new RedisTls() : null },
         "SSLHOST" when options.Tls is { } tls => options with { Tls = tls with { Host = NullWhenEmpty(value) } },
         "CHECKCERTIFICATEREVOCATION" when options.Tls is { } tls => options with { Tls = tls with { ChecksRevocation = Flag(name, value, setting) } },
         "SSLHOST" or "CHECKCERTIFICATEREVOCATION" => options,
-        "DEFAULTDATABASE" when value is not "0" => throw new RedisConfigurationException(
+        "DEFAULTDATABASE" when Number(value) != 0 => throw new RedisConfigurationException(
             setting, $"{name}: this client uses database 0, the only one that Redis Cluster has: leave the option out."),
-        "PROXY" when !string.Equals(value, "None", StringComparison.OrdinalIgnoreCase) => throw new RedisConfigurationException(
+        "PROXY" when Number(value) != 0 && !string.Equals(value, "None", StringComparison.OrdinalIgnoreCase) => throw new RedisConfigurationException(
             setting, $"{name}: this client speaks to the servers themselves: leave the option out."),
         "TUNNEL" when value.Length > 0 => throw new RedisConfigurationException(
             setting, "tunnel: this client connects to the servers themselves: leave the option out."),
@@ -74,15 +79,13 @@ internal static class ConnectionOption
 
     private static string? NullWhenEmpty(string value) => value.Length == 0 ? null : value;
 
-    private static bool Flag(string name, string value, string setting) => value.ToUpperInvariant() switch
-    {
-        "TRUE" or "YES" or "1" => true,
-        "FALSE" or "NO" or "0" => false,
-        _ => throw new RedisConfigurationException(setting, $"{name}: write true or false."),
-    };
+    private static bool Flag(string name, string value, string setting) =>
+        SettingText.Flag(value) ?? throw new RedisConfigurationException(setting, $"{name}: write true or false.");
+
+    private static int? Number(string value) => int.TryParse(value, CultureInfo.InvariantCulture, out var number) ? number : null;
 
     private static TimeSpan Milliseconds(string name, string value, string setting) =>
-        int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var milliseconds) && milliseconds > 0
+        Number(value) is > 0 and var milliseconds
             ? TimeSpan.FromMilliseconds(milliseconds)
             : throw new RedisConfigurationException(setting, $"{name}: write a whole number of milliseconds above 0.");
 }

@@ -16,7 +16,11 @@ public static class RedisConnectionString
     /// <param name="text">The connection string.</param>
     /// <param name="setting">The setting that it comes from, for errors.</param>
     /// <exception cref="RedisConfigurationException">It is malformed, or asks for what this client does not do. The message has no part of a password.</exception>
-    public static RedisOptions Parse(RedisMode mode, string text, string setting = "Redis:ConnectionString")
+    public static RedisOptions Parse(RedisMode mode, string text, string setting = "Redis:ConnectionString") =>
+        Read(mode, text, setting, isTlsOff: false);
+
+    /// <summary>Reads a connection string. Where another setting turns TLS off, a missing port is not that of TLS.</summary>
+    internal static RedisOptions Read(RedisMode mode, string text, string setting, bool isTlsOff)
     {
         ArgumentNullException.ThrowIfNull(text);
         var defaultPort = TopologyModes.Get(mode).DefaultPort;
@@ -27,13 +31,16 @@ public static class RedisConnectionString
 
         var parts = text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         var secret = Array.FindIndex(parts, IsPassword);
-        var options = new RedisOptions
-        {
-            Mode = mode,
-            Endpoints = [.. parts.Index().Where(part => !IsOption(part.Item)).Select(part => ParseEndpoint(part.Item, defaultPort, setting, Shown(part.Index)))],
-        };
+        var endpoints = Endpoints(defaultPort);
         RefuseCommaInPassword(parts, setting);
-        return ConnectionOption.ApplyAll(options, parts.Index().Where(part => IsOption(part.Item)).Select(part => (part.Item, Shown(part.Index))), setting);
+        var options = ConnectionOption.ApplyAll(
+            new RedisOptions { Mode = mode, Endpoints = endpoints, Tls = AzureHosts.ExpectTls(endpoints) ? new RedisTls() : null },
+            parts.Index().Where(part => IsOption(part.Item)).Select(part => (part.Item, Shown(part.Index))),
+            setting);
+        return options.Tls is null || isTlsOff ? options : options with { Endpoints = Endpoints(TopologyModes.Get(mode).DefaultTlsPort) };
+
+        RedisEndpoint[] Endpoints(int port) =>
+            [.. parts.Index().Where(part => !IsOption(part.Item)).Select(part => ParseEndpoint(part.Item, port, setting, Shown(part.Index)))];
 
         // What follows a password may be the rest of it, after a comma.
         string? Shown(int index) => secret < 0 || index <= secret ? null : $"part {(index + 1).ToString(CultureInfo.InvariantCulture)}, which is not shown here since it follows the password,";
@@ -46,6 +53,8 @@ public static class RedisConnectionString
     /// <param name="shown">The words for it in errors, or null to quote it.</param>
     internal static RedisEndpoint ParseEndpoint(string text, int defaultPort, string setting, string? shown = null)
     {
+        RedisConfigurationException.ThrowUnless(
+            !text.StartsWith('!'), setting, "an endpoint that begins with ! is a Unix socket, and this client speaks TCP: write host:port.");
         if (IPAddress.TryParse(text, out var address) && address.AddressFamily == AddressFamily.InterNetworkV6 && !text.StartsWith('['))
         {
             return new RedisEndpoint(text, defaultPort);

@@ -11,4 +11,12 @@ public static class SettingText
         ['\'', .. var quoted, '\''] => quoted.Trim(),
         var text => text,
     };
+
+    /// <summary>Reads a truth value in any of its usual words; null when it is none.</summary>
+    internal static bool? Flag(string? value) => value?.ToUpperInvariant() switch
+    {
+        "TRUE" or "YES" or "ON" or "1" => true,
+        "FALSE" or "NO" or "OFF" or "0" => false,
+        _ => null,
+    };
 }

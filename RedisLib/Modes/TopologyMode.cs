@@ -18,6 +18,9 @@ internal abstract class TopologyMode
     /// <summary>The port of an endpoint that a connection string names without one.</summary>
     public virtual int DefaultPort => 6379;
 
+    /// <summary>The same with <c>ssl=true</c>, as StackExchange.Redis has it.</summary>
+    public virtual int DefaultTlsPort => 6380;
+
     /// <summary>The place of reads for an application that has no preference.</summary>
     public virtual ReadPreference DefaultReadFrom => ReadPreference.Replica;
 

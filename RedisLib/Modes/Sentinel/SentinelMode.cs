@@ -13,6 +13,8 @@ internal sealed class SentinelMode : TopologyMode
 
     public override int DefaultPort => 26379;
 
+    public override int DefaultTlsPort => DefaultPort;
+
     public override string MissingEndpoints => "it names no sentinel: write at least one, such as localhost:26379,serviceName=mymaster.";
 
     public override void Validate(RedisOptions options) => ThrowUnless(

@@ -20,6 +20,9 @@ public sealed class RedisConnectionStringTests
     [Theory]
     [InlineData(RedisMode.MasterReplica, "host", 6379)]
     [InlineData(RedisMode.Sentinel, "host", 26379)]
+    [InlineData(RedisMode.Sentinel, "host,ssl=true", 26379)]
+    [InlineData(RedisMode.Cluster, "host,ssl=true", 6380)]
+    [InlineData(RedisMode.Cluster, "rediss://host", 6379)]
     [InlineData(RedisMode.Cluster, "[::1]", 6379)]
     [InlineData(RedisMode.Cluster, "[::1]:7000", 7000)]
     [InlineData(RedisMode.Cluster, "2001:db8::1", 6379)]
@@ -35,6 +38,7 @@ public sealed class RedisConnectionStringTests
     [InlineData("a:1,defaultDatabase=3", "defaultDatabase")]
     [InlineData("a:1,proxy=Twemproxy", "proxy")]
     [InlineData("a:1,pasword=x", "pasword")]
+    [InlineData("!redis.sock", "Unix socket")]
     [InlineData("a:0", "a:0")]
     [InlineData(":6379", ":6379")]
     [InlineData("a:1,connectTimeout=soon", "connectTimeout")]
@@ -84,6 +88,10 @@ public sealed class RedisConnectionStringTests
     [InlineData("password=x,a,b", "a:6379 b:6379")]
     public void Servers_may_stand_behind_the_password(string text, string endpoints) =>
         Assert.Equal(endpoints, string.Join(' ', RedisConnectionString.Parse(RedisMode.Cluster, text).Endpoints));
+
+    [Fact]
+    public void A_name_loses_the_characters_that_servers_refuse() =>
+        Assert.Equal("MyShop", RedisConnectionString.Parse(RedisMode.Cluster, "a:1,name=My Shop").ClientName);
 
     [Fact]
     public void Options_in_a_log_have_no_password()
