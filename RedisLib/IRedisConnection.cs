@@ -27,6 +27,9 @@ public interface IRedisConnection : IAsyncDisposable
     RedisEndpoint? ReplicaEndpoint { get; }
 
     /// <summary>Reads a string value: from a replica, or from the master when no replica answers.</summary>
+    /// <remarks>
+    /// A key that this connection has written is read from the master until the replica has the write, if the master answers.
+    /// </remarks>
     /// <param name="key">Any text; it is sent as UTF-8.</param>
     /// <param name="cancellationToken">Ends the wait; a command that was sent may still run.</param>
     ValueTask<ReadResult> ReadAsync(string key, CancellationToken cancellationToken = default);
@@ -36,6 +39,9 @@ public interface IRedisConnection : IAsyncDisposable
     ValueTask<ReadResult> ReadRandomAsync(string key, CancellationToken cancellationToken = default);
 
     /// <summary>Sets a string value on the master.</summary>
+    /// <remarks>
+    /// When the master dies before its reply, the value is sent to the replica that takes over, unless that one has got it.
+    /// </remarks>
     /// <param name="key">Any text; it is sent as UTF-8.</param>
     /// <param name="value">Any bytes, up to 512 MB.</param>
     /// <param name="cancellationToken">Ends the wait; a command that was sent may still run.</param>
@@ -48,7 +54,8 @@ public interface IRedisConnection : IAsyncDisposable
     /// <remarks>
     /// In Cluster, a command that concerns all shards (<c>FLUSHALL</c>, <c>DBSIZE</c>, <c>KEYS</c>) runs on every master, one that concerns all nodes
     /// (<c>CONFIG SET</c>, <c>SCRIPT LOAD</c>) on replicas too, and the replies become one, as the server's own tips say (<c>COMMAND</c>). One whose replies
-    /// cannot become one (<c>SCAN</c>, <c>INFO</c>) is refused.
+    /// cannot become one (<c>SCAN</c>) is refused. <c>DEL</c>, <c>EXISTS</c>, <c>MGET</c>, <c>MSET</c>, <c>TOUCH</c> and <c>UNLINK</c>
+    /// with keys of several slots run as one command for each slot, and so are not atomic.
     /// </remarks>
     /// <param name="command">The command; see <see cref="RedisCommand.Create"/>.</param>
     /// <param name="cancellationToken">Ends the wait; a command that was sent may still run.</param>

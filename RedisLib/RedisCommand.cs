@@ -1,4 +1,3 @@
-using System.Buffers.Text;
 using System.Text;
 using RedisLib.Resp;
 
@@ -32,6 +31,9 @@ public sealed class RedisCommand
 
     /// <summary>The array of bulk strings that is sent.</summary>
     internal byte[] Wire => _wire;
+
+    /// <summary>A reader that stands before the first argument.</summary>
+    internal ArgumentReader Arguments => new(_wire.AsSpan(_firstArgument));
 
     /// <summary>Encodes a command.</summary>
     /// <param name="name">The name, one word such as <c>GET</c>; a subcommand is an argument.</param>
@@ -87,19 +89,7 @@ public sealed class RedisCommand
     {
         ArgumentOutOfRangeException.ThrowIfNegative(index);
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(index, ArgumentCount);
-        var rest = _wire.AsSpan(_firstArgument);
-        while (true)
-        {
-            // $3\r\nkey\r\n
-            _ = Utf8Parser.TryParse(rest[1..], out int length, out var used);
-            var start = 1 + used + RespHeader.LineEndLength;
-            if (index-- == 0)
-            {
-                return rest.Slice(start, length);
-            }
-
-            rest = rest[(start + length + RespHeader.LineEndLength)..];
-        }
+        return Arguments.Read(skipped: index);
     }
 
     /// <summary>The name and the number of arguments; never their contents, which may be secret.</summary>

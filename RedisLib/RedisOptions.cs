@@ -40,16 +40,30 @@ public sealed record RedisOptions
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// The time that one node may take to answer. Half of <see cref="OperationTimeout"/>, so that a call that meets a stopped node
-    /// still has time for another one. A long value or reply whose bytes keep moving may take until then.
+    /// The time that one node may take to answer. It is short, so that a read that meets a stopped node soon goes to another one.
+    /// A long value or reply whose bytes keep moving may take until <see cref="OperationTimeout"/>.
     /// </summary>
     public TimeSpan CommandTimeout { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
-    /// The time that a call may take in all: redirections, other nodes and waiting for a failover included. One second, so that
-    /// who serves requests from it can tell its own callers quickly to come again.
+    /// The time that a call may take in all: redirections, other nodes and waiting for a failover included. The default of 15 s outlasts
+    /// the failover of every mode with the times of the hosting package, published or not.
     /// </summary>
-    public TimeSpan OperationTimeout { get; init; } = TimeSpan.FromSeconds(1);
+    public TimeSpan OperationTimeout
+    {
+        get => GivenOperationTimeout ?? TimeSpan.FromSeconds(15);
+        init => GivenOperationTimeout = value;
+    }
+
+    /// <summary>
+    /// The time that a call waits when no failover is to be expected: a master has been missing for <see cref="OperationTimeout"/> already,
+    /// or all nodes refuse the password. It is 1 s, so that requests do not pile up.
+    /// An <see cref="OperationTimeout"/> that is set holds here too.
+    /// </summary>
+    public TimeSpan OutageTimeout => GivenOperationTimeout ?? TimeSpan.FromSeconds(1);
+
+    /// <summary>The <see cref="OperationTimeout"/> that was set, or null.</summary>
+    internal TimeSpan? GivenOperationTimeout { get; init; }
 
     /// <summary>The place of reads; null for the mode's own: a replica, and in <see cref="RedisMode.Raft"/> the leader.</summary>
     public ReadPreference? ReadFrom { get; init; }

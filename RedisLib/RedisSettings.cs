@@ -95,7 +95,7 @@ public static class RedisSettings
 
     private static RedisOptions Merge(RedisMode mode, string name, string text, string setting, params IConfigurationSection[] sections)
     {
-        var options = RedisConnectionString.Parse(mode, text, setting);
+        var options = RedisConnectionString.Read(mode, text, setting, isTlsOff: SettingText.Flag(Text(sections, "Tls")) == false);
         return (options with
         {
             Name = name,
@@ -108,7 +108,7 @@ public static class RedisSettings
             ClientName = Find(sections, "ClientName").Value ?? options.ClientName,
             ConnectTimeout = Time(sections, "ConnectTimeout") ?? options.ConnectTimeout,
             CommandTimeout = Time(sections, "CommandTimeout") ?? options.CommandTimeout,
-            OperationTimeout = Time(sections, "OperationTimeout") ?? options.OperationTimeout,
+            GivenOperationTimeout = Time(sections, "OperationTimeout") ?? options.GivenOperationTimeout,
             ReadFrom = ReadFrom(sections) ?? options.ReadFrom,
         }).Validated();
     }
@@ -132,7 +132,7 @@ public static class RedisSettings
         var (value, setting) = Find(sections, "Tls");
         var isEncrypted = string.IsNullOrEmpty(value)
             ? given is not null
-            : bool.TryParse(value, out var flag) ? flag : throw new RedisConfigurationException(setting, $"'{value}' is neither true nor false.");
+            : SettingText.Flag(value) ?? throw new RedisConfigurationException(setting, $"'{value}' is neither true nor false.");
         var tls = given ?? new RedisTls();
         return !isEncrypted ? null : tls with
         {

@@ -26,6 +26,9 @@ internal static class StackExchangeExtensions
     public static void AddStackExchangeConnection(this WebApplicationBuilder builder, string name)
     {
         var options = RedisSettings.Read(builder.Configuration, name);
+
+        // This client does not take a waiting call to the next master, so a longer wait would only delay the error.
+        options = options with { OperationTimeout = options.OutageTimeout };
         if (options.SentinelPassword is not null)
         {
             throw new RedisConfigurationException(
@@ -44,10 +47,8 @@ internal static class StackExchangeExtensions
                 settings.DisableTracing = true;
 
                 // It reads no URLs; what one says beside the servers is set below.
-                if (settings.ConnectionString?.Contains("://", StringComparison.Ordinal) == true)
-                {
-                    settings.ConnectionString = string.Join(',', options.Endpoints);
-                }
+                var text = SettingText.Clean(settings.ConnectionString);
+                settings.ConnectionString = text?.Contains("://", StringComparison.Ordinal) == true ? string.Join(',', options.Endpoints) : text;
             },
             client => Configure(client, options));
         builder.Services.AddKeyedSingleton(name, (services, _) => Create(services, options));
@@ -67,6 +68,14 @@ internal static class StackExchangeExtensions
 
     private static void Configure(ConfigurationOptions client, RedisOptions options)
     {
+        // Redis:Tls wins over the connection string, and must lead both clients to the same ports.
+        client.Ssl = options.Tls is not null;
+        client.EndPoints.Clear();
+        foreach (var endpoint in options.Endpoints.Select(endpoint => EndPointCollection.TryParse(endpoint.ToString())!).Distinct())
+        {
+            client.EndPoints.Add(endpoint);
+        }
+
         client.AbortOnConnectFail = false;
         client.ConnectTimeout = (int)options.ConnectTimeout.TotalMilliseconds;
         client.SyncTimeout = (int)options.OperationTimeout.TotalMilliseconds;
@@ -89,7 +98,6 @@ internal static class StackExchangeExtensions
 
     private static void Encrypt(ConfigurationOptions client, RedisTls tls)
     {
-        client.Ssl = true;
         client.SslHost = tls.Host;
         client.CheckCertificateRevocation = tls.ChecksRevocation;
         if (tls.AuthorityFile is { } authority)

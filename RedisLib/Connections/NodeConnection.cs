@@ -56,6 +56,16 @@ public sealed class NodeConnection : IAsyncDisposable
     /// <summary>Why another server has taken this one's place, or null. What it acknowledges from then on may be lost.</summary>
     internal string? WhyReplaced { get; set; }
 
+    /// <summary>Of a replica, the last round of its owner's writes that it is known to have; 0 for none.</summary>
+    internal long ConfirmedRound
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>Whether the last attempt to connect was refused in a way that trying again does not change.</summary>
+    internal bool IsRefused => FailureText.IsRefusal(_keeper.Failure);
+
     /// <summary>The number of commands in flight.</summary>
     public int PendingCommands => _keeper.Link?.PendingCount ?? 0;
 
@@ -87,7 +97,7 @@ public sealed class NodeConnection : IAsyncDisposable
                 return;
             }
 
-            if (deadline.HasPassed || _keeper.IsClosed || FailureText.IsRefusal(_keeper.Failure))
+            if (deadline.HasPassed || _keeper.IsClosed || IsRefused)
             {
                 throw NotConnected();
             }

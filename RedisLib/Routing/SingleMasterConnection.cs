@@ -26,6 +26,10 @@ internal abstract class SingleMasterConnection(RedisOptions options, ILoggerFact
         set => Volatile.Write(ref _absence, value);
     }
 
+    protected sealed override IReadOnlyList<ServingNodes> Shards => [Serving];
+
+    protected sealed override bool HasAllMasters => Serving.Master is { IsConnected: true };
+
     protected sealed override ServingNodes ServingNodesOf(int slot) => Serving;
 
     protected sealed override string DescribeAbsence() => Absence;

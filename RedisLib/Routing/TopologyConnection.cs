@@ -12,7 +12,7 @@ namespace RedisLib.Routing;
 /// Sends a call, in every mode, to a node that may serve it, and to another one or again later when that cannot do harm, until
 /// it is answered or its deadline has passed.
 /// </summary>
-internal abstract class TopologyConnection : IRedisConnection
+internal abstract partial class TopologyConnection : IRedisConnection
 {
     /// <summary>Applications name it in their settings of log levels, so that it is a contract and no namespace.</summary>
     private const string LogCategory = "RedisLib.Topologies";
@@ -23,7 +23,10 @@ internal abstract class TopologyConnection : IRedisConnection
     /// <summary>The pause of a call that all nodes have answered "not now", when no news has come.</summary>
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(25);
 
+    private readonly MasterAbsence _masterAbsence;
     private RefreshLoop? _refresh;
+    private OwnWrites? _ownWrites;
+    private RefreshLoop? _confirming;
     private Deadline? _settling;
     private volatile bool _isDisposed;
 
@@ -35,6 +38,7 @@ internal abstract class TopologyConnection : IRedisConnection
         var nodeLogger = loggerFactory.CreateLogger<NodeConnection>();
         Nodes = new NodePool(endpoint => new NodeConnection(NodeOptions(endpoint) with { OptionalSetupCommands = OptionalSetup }, nodeLogger));
         Roles = new RoleReader(options.Name, Logger);
+        _masterAbsence = new MasterAbsence(options);
     }
 
     public string Name => Options.Name;
@@ -53,6 +57,15 @@ internal abstract class TopologyConnection : IRedisConnection
 
     /// <summary>Commands run on each connection to a data node; a node that withholds one is taken as it is.</summary>
     protected virtual IReadOnlyList<RedisCommand> OptionalSetup => [];
+
+    /// <summary>Whether a replica may answer a read before it has a write that the master has acknowledged.</summary>
+    protected virtual bool MayReplicasLag => true;
+
+    /// <summary>Each master with its replicas, at this moment.</summary>
+    protected abstract IReadOnlyList<ServingNodes> Shards { get; }
+
+    /// <summary>Whether every key has a master that is connected.</summary>
+    protected abstract bool HasAllMasters { get; }
 
     /// <summary>Reads the roles of data nodes.</summary>
     protected RoleReader Roles { get; }
@@ -76,7 +89,23 @@ internal abstract class TopologyConnection : IRedisConnection
     {
         ArgumentNullException.ThrowIfNull(key);
         var slot = SlotOf(key);
-        var (_, node) = await WriteAsync(RedisCommand.Create("SET", key, value), slot, cancellationToken).ConfigureAwait(false);
+        var set = RedisCommand.Create("SET", key, value);
+        var deadline = NewDeadline();
+        NodeConnection node;
+        try
+        {
+            (_, node) = await WriteAsync(set, slot, deadline, cancellationToken).ConfigureAwait(false);
+        }
+        catch (RedisUnavailableException unknown) when (unknown.MayHaveBeenApplied)
+        {
+            if (await TrySettleAsync(set, slot, deadline, cancellationToken).ConfigureAwait(false) is not { } successor)
+            {
+                throw;
+            }
+
+            node = successor;
+        }
+
         var serving = ServingNodesOf(slot);
         return new WriteResult(node.Endpoint, serving.Master?.Endpoint, serving.AnyReplica);
     }
@@ -84,11 +113,11 @@ internal abstract class TopologyConnection : IRedisConnection
     public virtual async ValueTask<RespValue> ExecuteAsync(RedisCommand command, CancellationToken cancellationToken = default)
     {
         SharedConnectionRules.Check(command);
-        var (reply, _) = await WriteAsync(command, CommandSlot(command), cancellationToken).ConfigureAwait(false);
+        var (reply, _) = await WriteAsync(command, CommandSlot(command), NewDeadline(), cancellationToken).ConfigureAwait(false);
         return reply;
     }
 
-    public async ValueTask<RespValue> QueryAsync(RedisCommand command, CancellationToken cancellationToken = default)
+    public virtual async ValueTask<RespValue> QueryAsync(RedisCommand command, CancellationToken cancellationToken = default)
     {
         SharedConnectionRules.Check(command);
         var (reply, _) = await CallAsync(command, CommandSlot(command), Access.ReadLatest, cancellationToken).ConfigureAwait(false);
@@ -100,7 +129,7 @@ internal abstract class TopologyConnection : IRedisConnection
     {
         var transaction = new Transaction(commands);
         var slot = transaction.SlotOf(CommandSlot);
-        var call = new Call(Transaction.Execute, slot, isRepeatable ? Access.RepeatableWrite : Access.Write, new Deadline(Options.TimeProvider, Options.OperationTimeout))
+        var call = new Call(Transaction.Execute, slot, isRepeatable ? Access.RepeatableWrite : Access.Write, NewDeadline())
         {
             Transaction = transaction,
         };
@@ -114,9 +143,9 @@ internal abstract class TopologyConnection : IRedisConnection
     {
         _isDisposed = true;
         Changed.Set();
-        if (_refresh is not null)
+        foreach (var loop in new[] { _refresh, _confirming }.OfType<RefreshLoop>())
         {
-            await _refresh.DisposeAsync().ConfigureAwait(false);
+            await loop.DisposeAsync().ConfigureAwait(false);
         }
 
         await Nodes.DisposeAsync().ConfigureAwait(false);
@@ -124,8 +153,12 @@ internal abstract class TopologyConnection : IRedisConnection
 
     /// <summary>Sends a command to the master until it is answered, or until its outcome is unknown where the mode has no way to ask for it.</summary>
     /// <inheritdoc cref="CallAsync(RedisCommand, int, Access, CancellationToken)" path="/exception"/>
-    protected virtual ValueTask<(RespValue Reply, NodeConnection Node)> WriteAsync(RedisCommand command, int slot, CancellationToken cancellationToken) =>
-        CallAsync(command, slot, Access.Write, cancellationToken);
+    protected virtual ValueTask<(RespValue Reply, NodeConnection Node)> WriteAsync(
+        RedisCommand command, int slot, Deadline deadline, CancellationToken cancellationToken) =>
+        CallAsync(command, slot, Access.Write, deadline, cancellationToken);
+
+    /// <summary>The deadline of a call that begins now.</summary>
+    protected Deadline NewDeadline() => new(Options.TimeProvider, Options.OperationTimeout);
 
     /// <summary>The slot of a key; any number where the mode has no slots.</summary>
     protected virtual int SlotOf(string key) => 0;
@@ -163,7 +196,16 @@ internal abstract class TopologyConnection : IRedisConnection
     protected void BeginSettling() => _settling = new Deadline(Options.TimeProvider, RefreshIntervals.AfterSwitch);
 
     /// <summary>Begins to watch the topology; called at the end of the constructor of each mode.</summary>
-    protected void StartRefresh() => _refresh = new RefreshLoop(Name, RefreshAsync, Logger);
+    protected void StartRefresh()
+    {
+        _refresh = new RefreshLoop(Name, LookAsync, Logger);
+        if (MayReplicasLag)
+        {
+            _ownWrites = new OwnWrites();
+            var progress = new ReplicaProgress(_ownWrites, Roles, Options);
+            _confirming = new RefreshLoop(Name, closing => progress.ConfirmAsync(Shards, closing), Logger);
+        }
+    }
 
     /// <summary>Asks for a look at the topology now.</summary>
     protected void TriggerRefresh() => _refresh?.Trigger();
@@ -186,6 +228,8 @@ internal abstract class TopologyConnection : IRedisConnection
         {
             if (!state.IsConnected && !_isDisposed)
             {
+                // The server may come back with older data.
+                node.ConfirmedRound = 0;
                 OnDisconnected(node.Endpoint);
             }
 
@@ -203,7 +247,7 @@ internal abstract class TopologyConnection : IRedisConnection
     /// <exception cref="RedisUnavailableException">Nobody answered it in time.</exception>
     /// <exception cref="ObjectDisposedException">The connection is closed.</exception>
     protected ValueTask<(RespValue Reply, NodeConnection Node)> CallAsync(RedisCommand command, int slot, Access access, CancellationToken cancellationToken) =>
-        CallAsync(command, slot, access, new Deadline(Options.TimeProvider, Options.OperationTimeout), cancellationToken);
+        CallAsync(command, slot, access, NewDeadline(), cancellationToken);
 
     /// <summary>Sends one of several commands that are one call, and have one deadline.</summary>
     /// <inheritdoc cref="CallAsync(RedisCommand, int, Access, CancellationToken)"/>
@@ -235,6 +279,10 @@ internal abstract class TopologyConnection : IRedisConnection
                 AfterFailure(call, node, exception);
                 continue;
             }
+            finally
+            {
+                _ownWrites?.Note(call);
+            }
 
             if (call.IsWrite && !reply.IsError && node.WhyReplaced is { } reason)
             {
@@ -247,6 +295,21 @@ internal abstract class TopologyConnection : IRedisConnection
                 return (reply, node);
             }
         }
+    }
+
+    /// <summary>
+    /// Looks at the topology once. Other nodes name a dead master for a while, so only its connection tells that it serves.
+    /// </summary>
+    private async Task<TimeSpan> LookAsync(CancellationToken cancellationToken)
+    {
+        var pause = await RefreshAsync(cancellationToken).ConfigureAwait(false);
+        if (HasAllMasters)
+        {
+            _masterAbsence.End();
+            return pause;
+        }
+
+        return _masterAbsence.Note(isRefused: Nodes.Nodes is [_, ..] nodes && nodes.All(node => node.IsRefused));
     }
 
     private async ValueTask<ReadResult> ReadAsync(string key, Access access, CancellationToken cancellationToken)
@@ -262,21 +325,31 @@ internal abstract class TopologyConnection : IRedisConnection
     {
         redirection = call.Redirection;
         call.Redirection = null;
-        return redirection is { } target
-            ? Nodes.Get(target.Target)
-            : ServingNodesOf(call.Slot).Choose(call.Access, Options.ReadFrom!.Value, (uint)Random.Shared.Next(), call.Avoided);
+        if (redirection is { } target)
+        {
+            return Nodes.Get(target.Target);
+        }
+
+        var serving = ServingNodesOf(call.Slot);
+        var turn = (uint)Random.Shared.Next();
+        var node = serving.Choose(call.Access, Options.ReadFrom!.Value, turn, call.Avoided);
+        return node is not null && node != serving.Master && _ownWrites?.HasWrittenAfter(node.ConfirmedRound, call.Command) == true
+            ? serving.Choose(Access.ReadLatest, ReadPreference.Master, turn, call.Avoided)
+            : node;
     }
 
     /// <summary>Sends once. An attempt made at once ends by the connection's own time-out; only later ones need the deadline's.</summary>
-    private async ValueTask<RespValue> SendAsync(Call call, NodeConnection node, Redirection? redirection, CancellationToken cancellationToken)
+    private ValueTask<RespValue> SendAsync(Call call, NodeConnection node, Redirection? redirection, CancellationToken cancellationToken) =>
+        call.LastFailure is null && !call.HasWaited
+            ? call.SendToAsync(node, isAsking: false, cancellationToken)
+            : SendLateAsync(call, node, redirection, cancellationToken);
+
+    private async ValueTask<RespValue> SendLateAsync(
+        Call call, NodeConnection node, Redirection? redirection, CancellationToken cancellationToken)
     {
         if (call.LastFailure is not null)
         {
             RedisTelemetry.CountRetry(Name, call.LastFailure is RedisServerException refusal ? refusal.Code : "connection");
-        }
-        else if (!call.HasWaited)
-        {
-            return await call.SendToAsync(node, isAsking: false, cancellationToken).ConfigureAwait(false);
         }
 
         using var timeout = new CancellationTokenSource(call.Deadline.Remaining, Options.TimeProvider);
@@ -369,9 +442,11 @@ internal abstract class TopologyConnection : IRedisConnection
     private async Task WaitAsync(Call call, Task change, CancellationToken cancellationToken)
     {
         var remaining = call.Deadline.Remaining;
-        if (remaining == TimeSpan.Zero)
+        var waited = Options.OperationTimeout - remaining;
+        if (remaining == TimeSpan.Zero || (_masterAbsence.IsOutage && waited >= Options.OutageTimeout))
         {
-            throw Unavailable(call, call.IsOutcomeUnknown, call.LastFailure?.Message ?? DescribeAbsence(call));
+            var reason = call.LastFailure?.Message ?? DescribeAbsence(call);
+            throw Unavailable(call, call.IsOutcomeUnknown, $"{reason}; the call waited {waited.TotalMilliseconds:F0} ms (OperationTimeout)");
         }
 
         // Nodes that said "not now" may be asked again after a pause; where there is nobody at all, only news help.
@@ -412,48 +487,4 @@ internal abstract class TopologyConnection : IRedisConnection
         Unavailable(call.Command, mayHaveBeenApplied, reason, call.LastFailure);
 
     private static RedisServerException ToException(RespValue reply, NodeConnection node) => new(reply.ErrorCode, reply.AsString(), node.Endpoint);
-
-    /// <summary>One call on its way.</summary>
-    private sealed class Call(RedisCommand command, int slot, Access access, Deadline deadline)
-    {
-        /// <summary>The command; of a transaction its last one, which has the reply to all.</summary>
-        public RedisCommand Command { get; } = command;
-
-        public Transaction? Transaction { get; init; }
-
-        public int Slot { get; } = slot;
-
-        public Access Access { get; } = access;
-
-        public Deadline Deadline { get; } = deadline;
-
-        public IReadOnlyList<NodeConnection> Avoided { get; private set; } = [];
-
-        public bool IsWrite => Access is Access.Write or Access.RepeatableWrite;
-
-        /// <summary>Whether it was sent as a write, and what became of that is not known.</summary>
-        public bool IsOutcomeUnknown { get; set; }
-
-        public bool HasWaited { get; set; }
-
-        public int Redirections { get; set; }
-
-        public Redirection? Redirection { get; set; }
-
-        public RedisException? LastFailure { get; set; }
-
-        public void Avoid(NodeConnection node) => Avoided = [.. Avoided, node];
-
-        public void AvoidNobody() => Avoided = [];
-
-        public ValueTask<RespValue> SendToAsync(NodeConnection node, bool isAsking, CancellationToken cancellationToken) =>
-            Transaction is null && !isAsking ? node.SendAsync(Command, cancellationToken) : SendSeveralAsync(node, isAsking, cancellationToken);
-
-        private async ValueTask<RespValue> SendSeveralAsync(NodeConnection node, bool isAsking, CancellationToken cancellationToken)
-        {
-            IReadOnlyList<RedisCommand> commands = Transaction?.Commands ?? [Command];
-            var replies = await node.SendBatchAsync(isAsking ? [Routing.Redirection.Asking, .. commands] : commands, cancellationToken).ConfigureAwait(false);
-            return Transaction is null ? replies[^1] : Transaction.ReplyOf(isAsking ? [.. replies.Skip(1)] : replies);
-        }
-    }
 }

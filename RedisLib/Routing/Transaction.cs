@@ -33,13 +33,21 @@ internal sealed class Transaction
     /// <summary>The one slot of all keys, or <see cref="CommandKeys.NoSlot"/>.</summary>
     /// <param name="slotOf">Tells the slot of a command's keys.</param>
     /// <exception cref="ArgumentException">They are of several slots, which have different masters.</exception>
-    public int SlotOf(Func<RedisCommand, int> slotOf) =>
-        Commands.Skip(1).SkipLast(1).Select(slotOf).Where(slot => slot != CommandKeys.NoSlot).Distinct().ToList() switch
+    public int SlotOf(Func<RedisCommand, int> slotOf)
+    {
+        var common = CommandKeys.NoSlot;
+        for (var index = 1; index < Commands.Count - 1; index++)
         {
-            [] => CommandKeys.NoSlot,
-            [var slot and not CommandKeys.CrossSlot] => slot,
-            _ => throw new ArgumentException("The keys of a transaction are of one slot in a cluster: give them a hash tag, as in {user:7}:cart."),
-        };
+            if (slotOf(Commands[index]) is not CommandKeys.NoSlot and var slot)
+            {
+                common = common == CommandKeys.NoSlot || common == slot ? slot : CommandKeys.CrossSlot;
+            }
+        }
+
+        return common != CommandKeys.CrossSlot
+            ? common
+            : throw new ArgumentException("The keys of a transaction are of one slot in a cluster: give them a hash tag, as in {user:7}:cart.");
+    }
 
     /// <summary>The reply to all: that of EXEC, or the refusal for which the server has run none of them.</summary>
     /// <param name="replies">One reply for each of <see cref="Commands"/>.</param>

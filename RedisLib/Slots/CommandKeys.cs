@@ -24,6 +24,7 @@ internal static class CommandKeys
         FromSecond,
         CountFirst,
         CountSecond,
+        CountAndPairs,
         DestinationAndCount,
         AfterStreams,
     }
@@ -32,9 +33,9 @@ internal static class CommandKeys
     public static int SlotOf(RedisCommand command)
     {
         var slot = NoSlot;
-        foreach (var index in Positions(command, LayoutOf(command)))
+        foreach (var key in Of(command))
         {
-            var next = index < command.ArgumentCount ? HashSlot.Of(command.Argument(index)) : slot;
+            var next = HashSlot.Of(key);
             if (slot != NoSlot && next != slot)
             {
                 return CrossSlot;
@@ -46,16 +47,35 @@ internal static class CommandKeys
         return slot;
     }
 
+    /// <summary>The keys of a command.</summary>
+    public static KeyEnumerator Of(RedisCommand command) => LayoutOf(command) switch
+    {
+        Layout.None => default,
+        Layout.Second => new(command, 1, 1),
+        Layout.All => new(command, 0, command.ArgumentCount),
+        Layout.EveryOther => new(command, 0, command.ArgumentCount, step: 2),
+        Layout.FirstTwo => new(command, 0, 2),
+        Layout.AllButLast => new(command, 0, command.ArgumentCount - 1),
+        Layout.FromSecond => new(command, 1, command.ArgumentCount),
+        Layout.CountFirst => new(command, 1, CountAt(command, 0)),
+        Layout.CountSecond => new(command, 2, CountAt(command, 1)),
+        Layout.CountAndPairs => new(command, 1, CountAt(command, 0), step: 2),
+        Layout.DestinationAndCount => new(command, 0, 1 + CountAt(command, 1), gap: 1),
+        Layout.AfterStreams => AfterStreams(command),
+        _ => new(command, 0, 1),
+    };
+
     private static Layout LayoutOf(RedisCommand command) => command.Name switch
     {
         "ACL" or "ASKING" or "AUTH" or "BGREWRITEAOF" or "BGSAVE" or "CLIENT" or "CLUSTER" or "COMMAND" or "CONFIG" or "DBSIZE" or "DISCARD"
             or "ECHO" or "EXEC" or "FLUSHALL" or "FLUSHDB" or "FUNCTION" or "HELLO" or "INFO" or "KEYS" or "LASTSAVE" or "LATENCY" or "LOLWUT"
             or "MODULE" or "MULTI" or "PING" or "PUBLISH" or "PUBSUB" or "QUIT" or "RANDOMKEY" or "READONLY" or "READWRITE" or "RESET" or "ROLE"
             or "SAVE" or "SCAN" or "SCRIPT" or "SELECT" or "SHUTDOWN" or "SLOWLOG" or "SWAPDB" or "TIME" or "UNWATCH" or "WAIT" or "WAITAOF" => Layout.None,
-        "OBJECT" or "XGROUP" or "XINFO" or "MEMORY" or "DEBUG" => Layout.Second,
+        "OBJECT" or "XGROUP" or "XINFO" or "MEMORY" or "DEBUG" or "PFDEBUG" => Layout.Second,
         "DEL" or "EXISTS" or "MGET" or "PFCOUNT" or "PFMERGE" or "SDIFF" or "SDIFFSTORE" or "SINTER" or "SINTERSTORE" or "SUNION" or "SUNIONSTORE"
             or "TOUCH" or "UNLINK" or "WATCH" => Layout.All,
         "MSET" or "MSETNX" => Layout.EveryOther,
+        "MSETEX" => Layout.CountAndPairs,
         "BLMOVE" or "BRPOPLPUSH" or "COPY" or "GEOSEARCHSTORE" or "LCS" or "LMOVE" or "RENAME" or "RENAMENX" or "RPOPLPUSH" or "SMOVE"
             or "ZRANGESTORE" => Layout.FirstTwo,
         "BLPOP" or "BRPOP" or "BZPOPMAX" or "BZPOPMIN" => Layout.AllButLast,
@@ -67,22 +87,6 @@ internal static class CommandKeys
         _ => Layout.First,
     };
 
-    private static IEnumerable<int> Positions(RedisCommand command, Layout layout) => layout switch
-    {
-        Layout.None => [],
-        Layout.Second => [1],
-        Layout.All => Enumerable.Range(0, command.ArgumentCount),
-        Layout.EveryOther => Enumerable.Range(0, (command.ArgumentCount + 1) / 2).Select(pair => pair * 2),
-        Layout.FirstTwo => [0, 1],
-        Layout.AllButLast => Enumerable.Range(0, Math.Max(0, command.ArgumentCount - 1)),
-        Layout.FromSecond => Enumerable.Range(1, Math.Max(0, command.ArgumentCount - 1)),
-        Layout.CountFirst => Enumerable.Range(1, CountAt(command, 0)),
-        Layout.CountSecond => Enumerable.Range(2, CountAt(command, 1)),
-        Layout.DestinationAndCount => Enumerable.Range(2, CountAt(command, 1)).Prepend(0),
-        Layout.AfterStreams => AfterStreams(command),
-        _ => [0],
-    };
-
     /// <summary>The number of keys that an argument tells; none when it is not a number, so that the server refuses the command.</summary>
     private static int CountAt(RedisCommand command, int index) =>
         index < command.ArgumentCount && Utf8Parser.TryParse(command.Argument(index), out int count, out _)
@@ -90,16 +94,17 @@ internal static class CommandKeys
             : 0;
 
     /// <summary>XREAD ... STREAMS key key id id: the first half of what follows the word.</summary>
-    private static IEnumerable<int> AfterStreams(RedisCommand command)
+    private static KeyEnumerator AfterStreams(RedisCommand command)
     {
-        for (var i = 0; i < command.ArgumentCount; i++)
+        // The group or the consumer of XREADGROUP GROUP group consumer may be named "streams".
+        for (var i = command.Name == "XREADGROUP" ? 3 : 0; i < command.ArgumentCount; i++)
         {
             if (Ascii.EqualsIgnoreCase(command.Argument(i), "STREAMS"u8))
             {
-                return Enumerable.Range(i + 1, (command.ArgumentCount - i - 1) / 2);
+                return new(command, i + 1, (command.ArgumentCount - i - 1) / 2);
             }
         }
 
-        return [];
+        return default;
     }
 }

@@ -1,4 +1,3 @@
-using RedisLib.Connections;
 using RedisLib.Resp;
 using RedisLib.Routing;
 using RedisLib.Slots;
@@ -8,9 +7,17 @@ namespace RedisLib.Modes.Cluster;
 /// <summary>Commands that concern the whole cluster: all masters run them, or all nodes, and their replies become one.</summary>
 internal sealed partial class ClusterConnection
 {
-    private async ValueTask<RespValue> ExecuteOnAllAsync(RedisCommand command, CommandPolicy policy, CancellationToken cancellationToken)
+    private async ValueTask<RespValue> ExecuteOnAllAsync(
+        RedisCommand command, CommandPolicy policy, Access access, CancellationToken cancellationToken)
     {
-        var deadline = new Deadline(Options.TimeProvider, Options.OperationTimeout);
+        if (policy.Combination == ReplyCombination.None)
+        {
+            throw new ArgumentException(
+                $"{command.Name} is not sent, since each node of a cluster has a reply of its own. A NodeConnection of your own takes any command.",
+                nameof(command));
+        }
+
+        var deadline = NewDeadline();
         var replies = new OrderedDictionary<RedisEndpoint, RespValue>();
 
         // One master alone at first: what servers refuse is refused before another has run it, and by then the map is known.
@@ -50,7 +57,7 @@ internal sealed partial class ClusterConnection
         {
             try
             {
-                var (answer, node) = await CallAsync(command, slot, Access.Write, deadline, cancellationToken).ConfigureAwait(false);
+                var (answer, node) = await CallAsync(command, slot, access, deadline, cancellationToken).ConfigureAwait(false);
                 return (node.Endpoint, answer);
             }
             catch (RedisServerException refusal) when (policy.Combination == ReplyCombination.OneSucceeded)

@@ -40,19 +40,11 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
 
     public override RedisEndpoint? ReplicaEndpoint => _routing.Map.Shards is [{ Replicas: [var first, ..] }, ..] ? first : null;
 
-    public override ValueTask<RespValue> ExecuteAsync(RedisCommand command, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(command);
-        return CommandPolicy.Of(command) switch
-        {
-            { Combination: ReplyCombination.None } => ValueTask.FromException<RespValue>(new ArgumentException(
-                $"{command.Name} is not sent, since each node of a cluster has a reply of its own. A NodeConnection of your own takes any command.", nameof(command))),
-            { } policy => ExecuteOnAllAsync(command, policy, cancellationToken),
-            null when CommandKeys.SlotOf(command) == CommandKeys.CrossSlot => ValueTask.FromException<RespValue>(new RedisServerException(
-                "CROSSSLOT", "CROSSSLOT Keys in request don't hash to the same slot", MasterEndpoint ?? Options.Endpoints[0])),
-            null => base.ExecuteAsync(command, cancellationToken),
-        };
-    }
+    public override ValueTask<RespValue> ExecuteAsync(RedisCommand command, CancellationToken cancellationToken = default) =>
+        RunAsync(command, Access.Write, cancellationToken);
+
+    public override ValueTask<RespValue> QueryAsync(RedisCommand command, CancellationToken cancellationToken = default) =>
+        RunAsync(command, Access.ReadLatest, cancellationToken);
 
     public override async ValueTask<TopologyDescription> DescribeAsync(CancellationToken cancellationToken = default)
     {
@@ -78,6 +70,10 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
     }
 
     protected override IReadOnlyList<RedisCommand> OptionalSetup => [ReadOnly];
+
+    protected override IReadOnlyList<ServingNodes> Shards => Volatile.Read(ref _routing).Shards;
+
+    protected override bool HasAllMasters => Volatile.Read(ref _routing).IsSettled;
 
     protected override int SlotOf(string key) => HashSlot.Of(key);
 
@@ -148,7 +144,23 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
 
         Volatile.Write(ref _absence, Absence(answers));
         Changed.Set();
-        return _routing.IsSettled ? RefreshIntervals.Settled : RefreshIntervals.Unsettled;
+        return RefreshIntervals.Settled;
+    }
+
+    /// <summary>Runs a command on the nodes that it concerns: all, those of several slots, or that of one.</summary>
+    private async ValueTask<RespValue> RunAsync(RedisCommand command, Access access, CancellationToken cancellationToken)
+    {
+        SharedConnectionRules.Check(command);
+        if (CommandPolicy.Of(command) is { } policy)
+        {
+            var onMasters = access == Access.Write ? Access.Write : Access.RepeatableWrite;
+            return await ExecuteOnAllAsync(command, policy, onMasters, cancellationToken).ConfigureAwait(false);
+        }
+
+        var slot = CommandKeys.SlotOf(command);
+        return slot == CommandKeys.CrossSlot
+            ? await ExecuteBySlotAsync(command, access, cancellationToken).ConfigureAwait(false)
+            : (await CallAsync(command, slot, access, cancellationToken).ConfigureAwait(false)).Reply;
     }
 
     private async Task<(SlotMap Map, IReadOnlyList<ClusterMapAnswer> Answers)> ReadMapAsync(

@@ -21,6 +21,9 @@ internal sealed class ClusterRouting
     /// <summary>The slots with their masters.</summary>
     public SlotMap Map { get; }
 
+    /// <summary>Each master with its replicas.</summary>
+    public IReadOnlyList<ServingNodes> Shards => _shards;
+
     /// <summary>Whether every slot has a master that is connected.</summary>
     public bool IsSettled => Map.IsComplete && Array.TrueForAll(_shards, shard => shard.Master is { IsConnected: true });
 

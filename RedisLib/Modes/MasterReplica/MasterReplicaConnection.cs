@@ -50,7 +50,7 @@ internal sealed class MasterReplicaConnection : SingleMasterConnection
             }
         }
 
-        return master is not null && HasSettled ? RefreshIntervals.Settled : RefreshIntervals.Unsettled;
+        return HasSettled ? RefreshIntervals.Settled : RefreshIntervals.Unsettled;
     }
 
     private async Task<DataNodeReport[]> ReadRolesAsync(CancellationToken cancellationToken)

@@ -43,23 +43,25 @@ internal sealed class RaftConnection : SingleMasterConnection
 
     protected override IReadOnlyList<RedisCommand> OptionalSetup => [FollowerReads];
 
+    protected override bool MayReplicasLag => false;
+
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     protected override async ValueTask<(RespValue Reply, NodeConnection Node)> WriteAsync(
-        RedisCommand command, int slot, CancellationToken cancellationToken)
+        RedisCommand command, int slot, Deadline deadline, CancellationToken cancellationToken)
     {
         if (_isNumberingUnknown || _plain.ContainsKey(command.Name))
         {
-            return await base.WriteAsync(command, slot, cancellationToken).ConfigureAwait(false);
+            return await base.WriteAsync(command, slot, deadline, cancellationToken).ConfigureAwait(false);
         }
 
-        var number = await NumberAsync(command, cancellationToken).ConfigureAwait(false);
+        var number = await NumberAsync(command, deadline, cancellationToken).ConfigureAwait(false);
         try
         {
-            return await CallAsync(number.Number(command), slot, Access.RepeatableWrite, cancellationToken).ConfigureAwait(false);
+            return await CallAsync(number.Number(command), slot, Access.RepeatableWrite, deadline, cancellationToken).ConfigureAwait(false);
         }
         catch (RedisServerException refusal) when (MustBePlain(command, refusal))
         {
-            return await base.WriteAsync(command, slot, cancellationToken).ConfigureAwait(false);
+            return await base.WriteAsync(command, slot, deadline, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
@@ -105,7 +107,7 @@ internal sealed class RaftConnection : SingleMasterConnection
 
         _lastLeader = view.Leader ?? _lastLeader;
         Nodes.Keep(view.Leader is { } kept ? view.Known.Append(kept).ToHashSet() : view.Known.ToHashSet());
-        return view.Leader is not null && HasSettled ? RefreshIntervals.Settled : RefreshIntervals.Unsettled;
+        return HasSettled ? RefreshIntervals.Settled : RefreshIntervals.Unsettled;
     }
 
     private Task<RaftNodeReport[]> ReadAsync(CancellationToken cancellationToken) =>
@@ -123,9 +125,8 @@ internal sealed class RaftConnection : SingleMasterConnection
     }
 
     /// <summary>Takes a number, and waits for one while too many writes are not over.</summary>
-    private async ValueTask<WriteNumber> NumberAsync(RedisCommand command, CancellationToken cancellationToken)
+    private async ValueTask<WriteNumber> NumberAsync(RedisCommand command, Deadline deadline, CancellationToken cancellationToken)
     {
-        var deadline = new Deadline(Options.TimeProvider, Options.OperationTimeout);
         while (true)
         {
             var room = _numbers.Room;

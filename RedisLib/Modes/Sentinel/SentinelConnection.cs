@@ -66,9 +66,7 @@ internal sealed class SentinelConnection : SingleMasterConnection
             : $"no sentinel knows the master '{Options.ServiceName}': {string.Join("; ", reports.Select(report => report.Problem))}";
         Publish(ReplicationView.Of(master, roles, Nodes));
         Nodes.Keep(_dataNodes.ToHashSet());
-        return master is not null && newest is not null && HasSettled
-            ? RefreshIntervals.Settled
-            : RefreshIntervals.Unsettled;
+        return newest is not null && HasSettled ? RefreshIntervals.Settled : RefreshIntervals.Unsettled;
     }
 
     /// <summary>Takes over what a sentinel says.</summary>

@@ -27,7 +27,9 @@ public abstract class CacheTests(Support.Topologies topologies, string client)
         AssertAnswer(write, mode, key, "v");
         Assert.Equal(Text(write, "master"), Text(write, "servedBy"));
 
-        var read = await ReadAsync($"/{mode}/cache?key={key}");
+        // The master answers until a replica is known to have the write.
+        JsonElement read = default;
+        await Eventually.Is(async () => Text(read = await _api.GetAsync($"/{mode}/cache?key={key}"), "servedBy") != Text(write, "servedBy"));
         AssertAnswer(read, mode, key, "v");
         Assert.NotEqual(Text(read, "master"), Text(read, "servedBy"));
     }

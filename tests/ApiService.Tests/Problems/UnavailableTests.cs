@@ -27,7 +27,7 @@ public abstract class UnavailableTests(string client) : IAsyncLifetime
     {
         _servers = await MasterReplicaServers.StartAsync(replicas: 0);
         _api = new RunningApi(
-            new Dictionary<string, string>(Support.Topologies.SettingsFor(_servers)) { ["Redis:Client"] = client },
+            new Dictionary<string, string>(Support.Topologies.SettingsFor(_servers)) { ["Redis:Client"] = client, ["Redis:OperationTimeout"] = "1000" },
             host => host.ConfigureServices(services => services.AddSingleton<ILoggerProvider>(_logs)));
         await Eventually.Is(async () => (await Api.WriteAsync("/cache", "k", "before")).GetProperty("value").GetString() == "before");
     }

@@ -24,6 +24,7 @@ public abstract class TelemetryTests(string client) : IAsyncLifetime
         _servers = await MasterReplicaServers.StartAsync(replicas: 0);
         var settings = Support.Topologies.SettingsFor(_servers);
         settings["Redis:Client"] = client;
+        settings["Redis:OperationTimeout"] = "1000";
 
         // Nobody listens there; what counts here is what is on its way.
         settings["OTEL_EXPORTER_OTLP_ENDPOINT"] = $"http://127.0.0.1:{FreePorts.Next()}";

@@ -45,7 +45,7 @@ public sealed class WithheldCommandsTests
         await using var server = await RedisProcess.StartAsync("rename-command HELLO \"\"", "rename-command AUTH \"\"");
         using var logs = new RecordedLogs();
         await using var connection = RedisConnection.Create(
-            new RedisOptions { Mode = RedisMode.MasterReplica, Endpoints = [server.Endpoint], Password = "SECRET" }, logs);
+            new RedisOptions { Mode = RedisMode.MasterReplica, Endpoints = [server.Endpoint], Password = "SECRET" }.Briefly(), logs);
 
         var exception = await Assert.ThrowsAsync<RedisUnavailableException>(async () => await connection.WriteAsync("key", "value"u8.ToArray()));
 

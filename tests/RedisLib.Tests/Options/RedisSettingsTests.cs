@@ -135,6 +135,26 @@ public sealed class RedisSettingsTests
             ("ConnectionStrings:master-replica", "a:1"), ("ConnectionStrings:master_replica", "a:1"), ("MASTER_REPLICA_MODE", "master-replica"),
             ("ConnectionStrings:order-cache", "b:1"), ("ConnectionStrings:order_cache", "b:1"), ("ORDER_CACHE_MODE", "cluster"))));
 
+    [Theory]
+    [InlineData("a,ssl=true", "off", false)]
+    [InlineData("a", "on", true)]
+    public void The_setting_of_TLS_wins_and_keeps_the_usual_port(string text, string tls, bool isEncrypted)
+    {
+        var options = RedisSettings.Read(Settings(("ConnectionStrings:cluster", text), ("Redis:Tls", tls)), "cluster");
+
+        Assert.Equal((6379, isEncrypted), (options.Endpoints[0].Port, options.Tls is not null));
+    }
+
+    [Theory]
+    [InlineData("", 15, 1)]
+    [InlineData("3000", 3, 3)]
+    public void Only_the_default_deadline_is_shorter_in_an_outage(string given, int seconds, int secondsInOutage)
+    {
+        var options = RedisSettings.Read(Settings(("ConnectionStrings:raft", "a"), ("Redis:raft:OperationTimeout", given)), "raft");
+
+        Assert.Equal((seconds, secondsInOutage), (options.OperationTimeout.Seconds, options.OutageTimeout.Seconds));
+    }
+
     private static IConfiguration Settings(params (string Key, string Value)[] settings) => new ConfigurationBuilder()
         .AddInMemoryCollection(settings.Where(setting => setting.Value.Length > 0).ToDictionary(setting => setting.Key, setting => (string?)setting.Value))
         .Build();

@@ -13,6 +13,9 @@ public sealed class CommandKeysTests
     [InlineData("LMPOP 1 k LEFT")]
     [InlineData("BITOP AND k {k}2")]
     [InlineData("MSET k value {k}2 value2")]
+    [InlineData("MSETEX 2 k value {k}2 value2 EX 5")]
+    [InlineData("XREADGROUP GROUP streams me STREAMS k >")]
+    [InlineData("EVAL script 5 k")]
     [InlineData("BLPOP k 5")]
     [InlineData("ZUNIONSTORE k 2 {k}a {k}b WEIGHTS 1 2")]
     [InlineData("SOMETHINGNEW k")]
@@ -27,6 +30,8 @@ public sealed class CommandKeysTests
 
     [Theory]
     [InlineData("MGET a b")]
+    [InlineData("MSETEX 2 a 1 b 2")]
+    [InlineData("ZUNIONSTORE a 2 a b")]
     [InlineData("RENAME a b")]
     [InlineData("MSET a 1 b 2")]
     [InlineData("EVAL script 2 a b")]

@@ -28,9 +28,13 @@ public sealed class ClusterConnectionTests
         for (var i = 0; i < 50; i++)
         {
             masters.Add((await topology.WriteAsync($"key:{i}", $"{i}")).ServedBy);
+        }
+
+        for (var i = 0; i < 50; i++)
+        {
             var key = $"key:{i}";
             var text = $"{i}";
-            await Eventually.Is(async () => (await topology.Connection.ReadAsync(key)).Text == text);
+            await Eventually.Is(async () => await topology.Connection.ReadAsync(key) is var read && read.Text == text && read.ServedBy != read.Master);
             readers.Add((await topology.Connection.ReadAsync(key)).ServedBy);
         }
 
@@ -130,9 +134,9 @@ public sealed class ClusterConnectionTests
     [Fact]
     public async Task A_replica_that_comes_back_empty_is_not_read_before_it_is_in_sync()
     {
-        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync());
+        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), PatientOptions.Briefly);
         var master = (await topology.WriteAsync("key", "value")).ServedBy;
-        await Eventually.Is(async () => (await topology.Connection.ReadAsync("key")).Text == "value");
+        await Eventually.Is(async () => await topology.Connection.ReadAsync("key") is { Text: "value" } read && read.ServedBy != master);
         var replica = (await topology.Connection.DescribeAsync()).Nodes.Single(node => node.MasterEndpoint == master && node.Role == NodeRole.Replica).Endpoint;
 
         // A master that is paused can not bring the replica up to date; nobody notices that within the node time-out.
@@ -150,7 +154,7 @@ public sealed class ClusterConnectionTests
         await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync());
 
         var exception = await Assert.ThrowsAsync<RedisServerException>(
-            async () => await topology.Connection.ExecuteAsync(RedisCommand.Create("MSET", "a", "1", "b", "2")));
+            async () => await topology.Connection.ExecuteAsync(RedisCommand.Create("MSETNX", "a", "1", "b", "2")));
 
         Assert.Equal("CROSSSLOT", exception.Code);
         Assert.Equal("OK", (await topology.Connection.ExecuteAsync(RedisCommand.Create("MSET", "{t}a", "1", "{t}b", "2"))).AsString());

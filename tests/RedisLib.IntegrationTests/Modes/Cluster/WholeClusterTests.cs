@@ -31,6 +31,32 @@ public sealed class WholeClusterTests
 
         Assert.True(commands.Count > 300);
         Assert.Empty(differing);
+        Assert.Equal(
+            commands.Where(command => command.AsArray()[7].AsArray().Any(tip => tip.AsString() == "request_policy:multi_shard"))
+                .Select(command => CommandOf(command).Name).Except(["MSETNX"]),
+            commands.Select(command => SplitCommand.Of(CommandOf(command))?.Name).OfType<string>());
+    }
+
+    [Fact]
+    public async Task Keys_of_several_slots_get_the_replies_of_a_single_server_and_a_refused_part_hides_no_write()
+    {
+        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), PatientOptions.Patiently);
+        string[] keys = [.. Enumerable.Range(0, 2000).Select(i => $"key:{i}"), "key:0"];
+
+        Assert.Equal("OK", (await ExecuteAsync(topology, "MSET", [.. keys.SelectMany(key => new[] { key, key })])).AsString());
+        var values = await topology.Connection.QueryAsync(RedisCommand.Create("MGET", ["none", .. keys]));
+        Assert.Equal(["nil", .. keys], values.AsArray().Select(value => value.IsNull ? "nil" : value.AsString()));
+        Assert.Equal(2000, (await topology.Connection.QueryAsync(RedisCommand.Create("KEYS", "key:*"))).AsArray().Count);
+        Assert.Equal(2001, (await ExecuteAsync(topology, "EXISTS", keys)).AsInt64());
+        Assert.Equal(2, (await ExecuteAsync(topology, "TOUCH", "key:1", "none", "key:2")).AsInt64());
+        Assert.Equal(2, (await ExecuteAsync(topology, "UNLINK", "key:1", "none", "key:2")).AsInt64());
+        Assert.Equal(1998, (await ExecuteAsync(topology, "DEL", keys)).AsInt64());
+
+        await ExecuteAsync(topology, "ACL", "SETUSER", "default", "resetkeys", "~key:*");
+        await Assert.ThrowsAsync<RedisServerException>(() => ExecuteAsync(topology, "MSET", "a", "1", "b", "2"));
+        await Assert.ThrowsAsync<RedisServerException>(() => ExecuteAsync(topology, "MGET", "a", "key:1"));
+        var partly = await Assert.ThrowsAsync<RedisUnavailableException>(() => ExecuteAsync(topology, "MSET", "a", "1", "key:1", "2"));
+        Assert.True(partly.MayHaveBeenApplied);
     }
 
     [Fact]
@@ -84,7 +110,7 @@ public sealed class WholeClusterTests
     [Fact]
     public async Task A_command_that_not_all_shards_have_run_is_not_reported_as_done()
     {
-        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync());
+        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), PatientOptions.Briefly);
         var master = topology.Servers.DataNodes[2].Endpoint;
         var shard = (await topology.Connection.DescribeAsync()).Nodes.Where(node => node.Endpoint == master || node.MasterEndpoint == master).ToList();
         await Task.WhenAll(shard.Select(node => topology.Server(node.Endpoint).KillAsync()));

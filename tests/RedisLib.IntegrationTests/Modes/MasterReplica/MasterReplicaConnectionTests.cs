@@ -12,7 +12,11 @@ public sealed class MasterReplicaConnectionTests
         await using var topology = await FormedTopology.CreateAsync(await MasterReplicaServers.StartAsync(password: "secret"));
 
         var write = await topology.WriteAsync("key", "value");
-        await Eventually.Is(async () => (await topology.Connection.ReadAsync("key")).Text == "value");
+        foreach (var replica in topology.Servers.DataNodes.Skip(1))
+        {
+            await Eventually.Is(async () => await topology.Connection.ReadAsync("key") is { Text: "value" } read && read.ServedBy == replica.Endpoint);
+        }
+
         var readers = new HashSet<RedisEndpoint>();
         for (var i = 0; i < 100; i++)
         {
@@ -73,7 +77,7 @@ public sealed class MasterReplicaConnectionTests
         var counts = new Dictionary<RedisEndpoint, int>();
         for (var i = 0; i < reads; i++)
         {
-            await topology.WriteAsync("key", "value");
+            await topology.WriteAsync("other", "value");
             var servedBy = (await topology.Connection.ReadAsync("key")).ServedBy;
             counts[servedBy] = counts.GetValueOrDefault(servedBy) + 1;
         }
@@ -128,7 +132,7 @@ public sealed class MasterReplicaConnectionTests
     [Fact]
     public async Task Reads_go_on_from_replicas_while_the_master_is_dead_and_writes_say_so_in_time()
     {
-        await using var topology = await FormedTopology.CreateAsync(await MasterReplicaServers.StartAsync());
+        await using var topology = await FormedTopology.CreateAsync(await MasterReplicaServers.StartAsync(), PatientOptions.Briefly);
         await topology.WriteAsync("key", "value");
         await topology.EveryReplicaHasAllAsync();
 

@@ -105,7 +105,7 @@ public sealed class RaftConnectionTests
     [Fact]
     public async Task A_group_without_a_majority_is_told_within_the_deadline_and_the_outcome_of_a_write_is_called_unknown()
     {
-        await using var group = await RaftGroup.CreateAsync();
+        await using var group = await RaftGroup.CreateAsync(PatientOptions.Briefly);
         var leader = await group.Servers.LeaderAsync();
         await group.WriteAsync("key", "value");
         foreach (var server in group.Servers.Servers.Where(server => server != leader))

@@ -133,7 +133,7 @@ public sealed class SentinelConnectionTests
         await using var watcher = new NodeConnection(new() { Endpoint = sentinel.Endpoint });
         await watcher.WaitUntilConnectedAsync();
         await watcher.ExecuteAsync(RedisCommand.Create("SENTINEL", "MONITOR", SentinelServers.ServiceName, replica.Endpoint.Host, replica.Endpoint.Port, 1));
-        await using var connection = RedisConnection.Create(FormedTopology.OptionsFor(servers));
+        await using var connection = RedisConnection.Create(FormedTopology.OptionsFor(servers).Briefly());
 
         await Assert.ThrowsAsync<RedisUnavailableException>(async () => await connection.WriteAsync("key", "value"u8.ToArray()));
 
@@ -160,7 +160,7 @@ public sealed class SentinelConnectionTests
     public async Task A_wrong_password_of_the_sentinels_is_named_in_the_error()
     {
         await using var servers = await SentinelServers.StartAsync(replicas: 0, sentinels: 1, password: "right");
-        await using var connection = RedisConnection.Create(FormedTopology.OptionsFor(servers) with { SentinelPassword = "wrong" });
+        await using var connection = RedisConnection.Create(FormedTopology.OptionsFor(servers).Briefly() with { SentinelPassword = "wrong" });
 
         var exception = await Assert.ThrowsAsync<RedisUnavailableException>(async () => await connection.ReadAsync("key"));
 
@@ -172,7 +172,7 @@ public sealed class SentinelConnectionTests
     public async Task An_unknown_service_name_is_named_in_the_error()
     {
         await using var servers = await SentinelServers.StartAsync(replicas: 0, sentinels: 1);
-        await using var connection = RedisConnection.Create(FormedTopology.OptionsFor(servers) with { ServiceName = "nobody" });
+        await using var connection = RedisConnection.Create(FormedTopology.OptionsFor(servers).Briefly() with { ServiceName = "nobody" });
 
         var exception = await Assert.ThrowsAsync<RedisUnavailableException>(async () => await connection.ReadAsync("key"));
 

@@ -1,0 +1,49 @@
+using RedisLib.Resp;
+using RedisLib.Routing;
+using RedisLib.Slots;
+
+namespace RedisLib.Modes.Cluster;
+
+/// <summary>Commands with keys of several slots: each slot gets a command of its own, and the replies become one.</summary>
+internal sealed partial class ClusterConnection
+{
+    /// <summary>
+    /// The parts in flight at a time: enough to keep several masters busy, and few enough to leave room for other callers.
+    /// </summary>
+    private const int PartsAtOnce = 512;
+
+    private async ValueTask<RespValue> ExecuteBySlotAsync(RedisCommand command, Access access, CancellationToken cancellationToken)
+    {
+        var split = SplitCommand.Of(command) ?? throw new RedisServerException(
+            "CROSSSLOT", "CROSSSLOT Keys in request don't hash to the same slot", MasterEndpoint ?? Options.Endpoints[0]);
+        var deadline = NewDeadline();
+        var sent = new List<Task<RespValue>>();
+        try
+        {
+            foreach (var parts in split.Parts.Chunk(PartsAtOnce))
+            {
+                if (deadline.HasPassed)
+                {
+                    throw Unavailable(command, mayHaveBeenApplied: false, "its keys are too many for the call's deadline (OperationTimeout)");
+                }
+
+                sent.AddRange(parts.Select(SendAsync));
+                await Task.WhenAll(sent[^parts.Length..]).ConfigureAwait(false);
+            }
+        }
+        catch (RedisException failure) when (split.IsWrite && sent.Exists(MayHaveBeenApplied))
+        {
+            // The failure of one part would by itself say that nothing was applied.
+            var done = sent.Count(part => part.IsCompletedSuccessfully);
+            throw Unavailable(command, mayHaveBeenApplied: true, $"it has run for {done} of {split.Parts.Count} slots: {failure.Message}", failure);
+        }
+
+        return split.Combine(await Task.WhenAll(sent).ConfigureAwait(false));
+
+        async Task<RespValue> SendAsync(SplitCommand.Part part) =>
+            (await CallAsync(part.Command, part.Slot, access, deadline, cancellationToken).ConfigureAwait(false)).Reply;
+    }
+
+    private static bool MayHaveBeenApplied(Task part) =>
+        part.Exception?.InnerException is not (RedisServerException or RedisUnavailableException { MayHaveBeenApplied: false });
+}

@@ -1,0 +1,48 @@
+using RedisLib.Connections;
+using RedisLib.Resp;
+
+namespace RedisLib.Routing;
+
+/// <summary>One call on its way.</summary>
+internal sealed class Call(RedisCommand command, int slot, Access access, Deadline deadline)
+{
+    /// <summary>The command; of a transaction its last one, which has the reply to all.</summary>
+    public RedisCommand Command { get; } = command;
+
+    public Transaction? Transaction { get; init; }
+
+    public int Slot { get; } = slot;
+
+    public Access Access { get; } = access;
+
+    public Deadline Deadline { get; } = deadline;
+
+    public IReadOnlyList<NodeConnection> Avoided { get; private set; } = [];
+
+    public bool IsWrite => Access is Access.Write or Access.RepeatableWrite;
+
+    /// <summary>Whether it was sent as a write, and what became of that is not known.</summary>
+    public bool IsOutcomeUnknown { get; set; }
+
+    public bool HasWaited { get; set; }
+
+    public int Redirections { get; set; }
+
+    public Redirection? Redirection { get; set; }
+
+    public RedisException? LastFailure { get; set; }
+
+    public void Avoid(NodeConnection node) => Avoided = [.. Avoided, node];
+
+    public void AvoidNobody() => Avoided = [];
+
+    public ValueTask<RespValue> SendToAsync(NodeConnection node, bool isAsking, CancellationToken cancellationToken) =>
+        Transaction is null && !isAsking ? node.SendAsync(Command, cancellationToken) : SendSeveralAsync(node, isAsking, cancellationToken);
+
+    private async ValueTask<RespValue> SendSeveralAsync(NodeConnection node, bool isAsking, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<RedisCommand> commands = Transaction?.Commands ?? [Command];
+        var replies = await node.SendBatchAsync(isAsking ? [Routing.Redirection.Asking, .. commands] : commands, cancellationToken).ConfigureAwait(false);
+        return Transaction is null ? replies[^1] : Transaction.ReplyOf(isAsking ? [.. replies.Skip(1)] : replies);
+    }
+}

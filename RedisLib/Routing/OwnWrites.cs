@@ -1,0 +1,106 @@
+using System.Numerics;
+using RedisLib.Slots;
+
+namespace RedisLib.Routing;
+
+/// <summary>
+/// Remembers the round in which a connection last wrote each key, so that it reads the key from no replica that lacks this round.
+/// <see cref="ReplicaProgress"/> ends the rounds. Safe for concurrent use.
+/// </summary>
+internal sealed class OwnWrites
+{
+    /// <summary>
+    /// Keys share cells by their hashes, which bounds the memory at 128 KB. A shared cell only sends a read to the master without need:
+    /// about one in ten at 10,000 written keys a second.
+    /// </summary>
+    private const uint Cells = 16 * 1024;
+
+    private readonly long[] _roundOfKey = new long[Cells];
+    private long _roundOfAllKeys;
+    private long _lastWritten;
+    private long _round = 1;
+
+    /// <summary>The last round with a write; 0 before the first.</summary>
+    public long LastWritten => Volatile.Read(ref _lastWritten);
+
+    /// <summary>Ends the present round and returns it. The masters have executed all its acknowledged writes.</summary>
+    public long EndRound() => Interlocked.Increment(ref _round) - 1;
+
+    /// <summary>Notes the keys that a call may have written. Called after the reply, and before the caller has it.</summary>
+    public void Note(Call call)
+    {
+        if (call.Transaction is { Commands: var commands })
+        {
+            for (var index = 1; index < commands.Count - 1; index++)
+            {
+                Note(commands[index]);
+            }
+        }
+        else if (call.IsWrite)
+        {
+            Note(call.Command);
+        }
+    }
+
+    /// <summary>Whether a key of a read may have been written after a round.</summary>
+    public bool HasWrittenAfter(long round, RedisCommand read)
+    {
+        if (round >= LastWritten)
+        {
+            return false;
+        }
+
+        foreach (var key in CommandKeys.Of(read))
+        {
+            if (round < Volatile.Read(ref CellOf(key)))
+            {
+                return true;
+            }
+        }
+
+        return round < Volatile.Read(ref _roundOfAllKeys);
+    }
+
+    private void Note(RedisCommand command)
+    {
+        var round = Volatile.Read(ref _round);
+        var hasKeys = false;
+        foreach (var key in CommandKeys.Of(command))
+        {
+            Raise(ref CellOf(key), round);
+            hasKeys = true;
+        }
+
+        if (!hasKeys && (command.Name is "FLUSHALL" or "FLUSHDB" or "SWAPDB" || ReplyVerdicts.IsScript(command.Name)))
+        {
+            Raise(ref _roundOfAllKeys, round);
+        }
+
+        Raise(ref _lastWritten, round);
+    }
+
+    private ref long CellOf(ReadOnlySpan<byte> key)
+    {
+        var hash = 0u;
+        for (; key.Length >= sizeof(ulong); key = key[sizeof(ulong)..])
+        {
+            hash = BitOperations.Crc32C(hash, BitConverter.ToUInt64(key));
+        }
+
+        foreach (var last in key)
+        {
+            hash = BitOperations.Crc32C(hash, last);
+        }
+
+        return ref _roundOfKey[hash % Cells];
+    }
+
+    /// <summary>A plain write would let a caller that was held up put an earlier round over a later one.</summary>
+    private static void Raise(ref long cell, long round)
+    {
+        while (Volatile.Read(ref cell) is var seen && seen < round)
+        {
+            Interlocked.CompareExchange(ref cell, round, seen);
+        }
+    }
+}

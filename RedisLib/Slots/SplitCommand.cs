@@ -1,0 +1,51 @@
+using RedisLib.Resp;
+
+namespace RedisLib.Slots;
+
+/// <summary>
+/// A command with keys of several slots, as one command for each slot (the tip <c>request_policy:multi_shard</c>). MSETNX and MSETEX are
+/// not split: they promise to set all keys or none.
+/// </summary>
+/// <param name="Name">The name of the command.</param>
+/// <param name="Parts">The command of each slot.</param>
+internal sealed record SplitCommand(string Name, IReadOnlyList<SplitCommand.Part> Parts)
+{
+    /// <summary>Whether the command changes data.</summary>
+    public bool IsWrite => Name is "DEL" or "MSET" or "UNLINK";
+
+    /// <summary>Splits a command; null when it cannot be split.</summary>
+    public static SplitCommand? Of(RedisCommand command) => command.Name switch
+    {
+        "DEL" or "EXISTS" or "MGET" or "TOUCH" or "UNLINK" => Split(command, argumentsPerKey: 1),
+        "MSET" when command.ArgumentCount % 2 == 0 => Split(command, argumentsPerKey: 2),
+        _ => null,
+    };
+
+    /// <summary>Makes the reply of a single server from one reply for each part.</summary>
+    public RespValue Combine(IReadOnlyList<RespValue> replies) => Name switch
+    {
+        "MSET" => replies[0],
+        "MGET" => RespValue.Aggregate(RespType.Array, [.. Parts
+            .SelectMany((part, index) => part.Places.Zip(replies[index].AsArray(), (place, value) => (place, value)))
+            .OrderBy(key => key.place)
+            .Select(key => key.value)]),
+        _ => RespValue.Integer(replies.Sum(reply => reply.AsInt64())),
+    };
+
+    private static SplitCommand Split(RedisCommand command, int argumentsPerKey)
+    {
+        var reader = command.Arguments;
+        var arguments = new byte[command.ArgumentCount][];
+        for (var index = 0; index < arguments.Length; index++)
+        {
+            arguments[index] = reader.Read().ToArray();
+        }
+
+        var parts = arguments.Chunk(argumentsPerKey).Index().GroupBy(key => HashSlot.Of(key.Item[0])).Select(slot => new Part(
+            slot.Key, RedisCommand.Create(command.Name, [.. slot.SelectMany(key => key.Item)]), [.. slot.Select(key => key.Index)]));
+        return new(command.Name, [.. parts]);
+    }
+
+    /// <summary>The command of one slot, with the places that its keys have among all keys.</summary>
+    internal sealed record Part(int Slot, RedisCommand Command, IReadOnlyList<int> Places);
+}

@@ -1,0 +1,88 @@
+using System.Globalization;
+using RedisLib.Administration;
+using TestServers;
+
+namespace RedisLib.IntegrationTests.Modes;
+
+/// <summary>The writes of a connection, in the modes whose replicas lag behind their master. All keys are of one slot.</summary>
+public sealed class OwnWritesTests
+{
+    public static TheoryData<RedisMode> Modes => [RedisMode.MasterReplica, RedisMode.Sentinel, RedisMode.Cluster];
+
+    [Theory]
+    [MemberData(nameof(Modes))]
+    public async Task A_written_key_is_read_from_the_master_until_the_replicas_have_it(RedisMode mode)
+    {
+        await using var topology = await FormedTopology.CreateAsync(mode);
+        await using var connection = RedisConnection.Create(FormedTopology.OptionsFor(topology.Servers).Patiently());
+        var (master, replicas) = await ReplicateAsync(connection, "{a}old");
+
+        // A replica whose writes are paused applies nothing of its master's, and still answers reads.
+        await RunOnAllAsync(topology, replicas, RedisCommand.Create("CLIENT", "PAUSE", 60_000, "WRITE"));
+        await connection.WriteAsync("{a}1", "new"u8.ToArray());
+        await connection.ExecuteAsync(RedisCommand.Create("MSET", "{a}other", "new", "{a}2", "new"));
+        await connection.ExecuteTransactionAsync([RedisCommand.Create("SET", "{a}3", "new")]);
+        var looks = await CallsAsync(topology, replicas[0], "role");
+        await Eventually.Is(async () => await CallsAsync(topology, replicas[0], "role") > looks + 8);
+        foreach (var key in new[] { "{a}1", "{a}2", "{a}3" })
+        {
+            Assert.Equal("new", (await connection.ReadAsync(key)).Text);
+            Assert.Equal("new", (await connection.ReadRandomAsync(key)).Text);
+        }
+
+        Assert.NotEqual(master, (await connection.ReadAsync("{a}old")).ServedBy);
+        await connection.ExecuteAsync(RedisCommand.Create("FLUSHALL"));
+        Assert.Null((await connection.ReadAsync("{a}old")).Value);
+
+        await RunOnAllAsync(topology, replicas, RedisCommand.Create("CLIENT", "UNPAUSE"));
+        await ReplicateAsync(connection, "{a}1");
+    }
+
+    [Theory]
+    [MemberData(nameof(Modes))]
+    public async Task A_value_in_flight_at_the_death_of_the_master_is_sent_again_only_if_the_next_master_lacks_it(RedisMode mode)
+    {
+        await using var topology = await FormedTopology.CreateAsync(mode);
+        await using var connection = RedisConnection.Create(FormedTopology.OptionsFor(topology.Servers).Patiently());
+        var (master, replicas) = await ReplicateAsync(connection, "{a}arrived");
+        await RunOnAllAsync(topology, replicas, RedisCommand.Create("CONFIG", "RESETSTAT"));
+
+        await topology.RunAsync(master, RedisCommand.Create("CLIENT", "PAUSE", 60_000, "WRITE"));
+        var arrived = connection.WriteAsync("{a}arrived", "old"u8.ToArray()).AsTask();
+        var lost = connection.WriteAsync("{a}1", "new"u8.ToArray()).AsTask();
+        var increment = connection.ExecuteAsync(RedisCommand.Create("INCR", "{a}count")).AsTask();
+        await topology.Server(master).KillAsync();
+        if (mode == RedisMode.MasterReplica)
+        {
+            await Task.WhenAll(replicas.Select(replica => Eventually.Is(async () => await CallsAsync(topology, replica, "pttl") == 2)));
+            await topology.Administrator.FailOverAsync(replica: null, CancellationToken.None);
+        }
+
+        var successor = (await lost).ServedBy;
+        Assert.Equal(successor, (await arrived).ServedBy);
+        Assert.Equal("new", (await connection.ReadAsync("{a}1")).Text);
+        Assert.Equal(1, await CallsAsync(topology, successor, "set"));
+        Assert.True((await Assert.ThrowsAsync<RedisUnavailableException>(() => increment)).MayHaveBeenApplied);
+    }
+
+    /// <summary>Gives a key and three others an old value, and waits until each replica serves it.</summary>
+    private static async Task<(RedisEndpoint Master, RedisEndpoint[] Replicas)> ReplicateAsync(IRedisConnection connection, string key)
+    {
+        await connection.ExecuteAsync(RedisCommand.Create("MSET", "{a}1", "old", "{a}2", "old", "{a}3", "old"));
+        var master = (await connection.WriteAsync(key, "old"u8.ToArray())).ServedBy;
+        var replicas = new HashSet<RedisEndpoint>();
+        await Eventually.Is(async () => await connection.ReadAsync(key) is { Text: "old" } read
+            && read.ServedBy != master && replicas.Add(read.ServedBy) && replicas.Count == (connection.Mode == RedisMode.Cluster ? 1 : 2));
+        return (master, [.. replicas]);
+    }
+
+    private static async Task RunOnAllAsync(FormedTopology topology, RedisEndpoint[] nodes, RedisCommand command) =>
+        await Task.WhenAll(nodes.Select(node => topology.RunAsync(node, command)));
+
+    /// <summary>Reads <c>cmdstat_set:calls=1,usec=7,...</c>.</summary>
+    private static async Task<int> CallsAsync(FormedTopology topology, RedisEndpoint node, string command)
+    {
+        var figures = InfoReply.Parse((await topology.RunAsync(node, RedisCommand.Create("INFO", "commandstats"))).AsString());
+        return int.Parse(figures[$"cmdstat_{command}"].Split('=', ',')[1], CultureInfo.InvariantCulture);
+    }
+}
