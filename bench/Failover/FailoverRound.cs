@@ -10,9 +10,12 @@ internal sealed class FailoverRound(FailoverSettings settings, RedisMode mode, F
 {
     private const int ReadKeys = 64;
 
-    private static readonly TimeSpan CalmBefore = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan CalmAfter = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan CalmBefore = TimeSpan.FromSeconds(0.3);
+    private static readonly TimeSpan CalmAfter = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+
+    /// <summary>The time after which the operator of a master with replicas promotes one: as long as sentinels wait.</summary>
+    private static readonly TimeSpan OperatorDelay = TimeSpan.FromSeconds(1);
 
     private readonly Stack<IAsyncDisposable> _started = new();
     private IServers _servers = null!;
@@ -35,6 +38,7 @@ internal sealed class FailoverRound(FailoverSettings settings, RedisMode mode, F
 
         await Eventually.Is(async () => (await Task.WhenAll(Enumerable.Range(0, ReadKeys).Select(async i => await target.ReadAsync(ReadKey(i)) == ReadKey(i)))).All(isThere => isThere));
         var victim = _connection.MasterEndpoint!.Value;
+        await _servers.WaitForReplicasAsync(victim, $"{_tag}replicated");
         var loop = new LoadLoop(target, settings.RequestsPerSecond, $"{_tag}write", i => ReadKey(i % ReadKeys));
         using var stop = new CancellationTokenSource();
         var running = loop.RunAsync(stop.Token);
@@ -42,13 +46,23 @@ internal sealed class FailoverRound(FailoverSettings settings, RedisMode mode, F
         var hitAtTime = TimeProvider.System.GetLocalNow().DateTime;
         await _servers.HitAsync(victim, fault);
         var hitAt = loop.Elapsed;
+        if (mode == RedisMode.MasterReplica)
+        {
+            await Task.Delay(OperatorDelay);
+            await _administrator.FailOverAsync(replica: null, CancellationToken.None);
+        }
+
         await Eventually.Is(
             () => loop.Outcomes.Any(outcome => outcome is { IsWrite: true, Error: null } && outcome.Started > hitAt && outcome.ServedBy != victim.ToString()),
             Patience);
         await Task.Delay(CalmAfter);
         await stop.CancelAsync();
         await running;
-        await ReturnAsync(victim);
+        if (fault == Fault.Pause)
+        {
+            await ResumeAsync(victim);
+        }
+
         return RoundResult.From(
             loop.Outcomes, _servers.TimeUntilPromotion(hitAtTime), await CountLostAsync(loop.Outcomes));
     }
@@ -72,6 +86,7 @@ internal sealed class FailoverRound(FailoverSettings settings, RedisMode mode, F
         {
             RedisMode.Raft => new RaftServers(await RaftGroupServers.StartAsync(3)),
             RedisMode.Cluster => new RedisServers(await ClusterServers.StartAsync()),
+            RedisMode.MasterReplica => new RedisServers(await MasterReplicaServers.StartAsync()),
             _ => new RedisServers(await SentinelServers.StartAsync()),
         };
         _started.Push(_servers);
@@ -104,11 +119,10 @@ internal sealed class FailoverRound(FailoverSettings settings, RedisMode mode, F
             .First(tag => slots.Any(range => range.First <= HashSlot.Of(tag) && HashSlot.Of(tag) <= range.Last));
     }
 
-    /// <summary>Brings the old master back, so that what is read at the end is what the topology has agreed on.</summary>
-    private async Task ReturnAsync(RedisEndpoint victim)
+    /// <summary>Lets a paused master go on, so that what is read at the end is what the topology has agreed on.</summary>
+    private async Task ResumeAsync(RedisEndpoint victim)
     {
-        await _servers.ReturnAsync(victim, fault);
-
+        _servers.Resume(victim);
         await Eventually.Is(
             async () => (await _administrator.DescribeAsync(CancellationToken.None)).Replicas.Contains(victim), TimeSpan.FromSeconds(30));
     }

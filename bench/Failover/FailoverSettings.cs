@@ -3,35 +3,37 @@ using RedisLib;
 
 namespace Failover;
 
-/// <summary>
-/// The settings from the command line: <c>--mode sentinel|cluster|raft --fault kill|pause --client redislib|stackexchange|both --through
-/// api|library|cache --rounds 20 --rate 50</c>. Without a mode, a fault or a client all are tried.
-/// </summary>
+/// <summary>The settings from the command line; see <see cref="Usage"/>. Without a mode, a fault or a client all are tried.</summary>
 internal sealed record FailoverSettings(
     IReadOnlyList<RedisMode> Modes, IReadOnlyList<Fault> Faults, IReadOnlyList<Client> Clients, Through Through, int Rounds, int RequestsPerSecond)
 {
-    private const string Usage =
-        "write --mode sentinel|cluster|raft --fault kill|pause --client redislib|stackexchange|both --through api|library|cache --rounds N --rate N.";
+    private const string Usage = "write --mode master-replica|sentinel|cluster|raft --fault kill|pause --client redislib|stackexchange|both "
+        + "--through api|library|cache --rounds N --rate N --parallel N.";
 
+    private const int MaxParallelRounds = 16;
     private const int MaxRounds = 1000;
     private const int MaxRate = 10_000;
+
+    /// <summary>The rounds of redis-servers that run at a time. They mostly wait for the servers' timers.</summary>
+    public int ParallelRounds { get; init; } = 1;
 
     /// <summary>Reads the arguments.</summary>
     /// <exception cref="FormatException">One is unknown or out of range.</exception>
     public static FailoverSettings Parse(IReadOnlyList<string> arguments)
     {
-        var settings = new FailoverSettings([RedisMode.Sentinel, RedisMode.Cluster, RedisMode.Raft], [Fault.Kill, Fault.Pause], Enum.GetValues<Client>(), Through.Api, 20, 50);
+        var settings = new FailoverSettings(Enum.GetValues<RedisMode>(), [Fault.Kill, Fault.Pause], Enum.GetValues<Client>(), Through.Api, 20, 50);
         for (var i = 0; i + 1 < arguments.Count; i += 2)
         {
             var value = arguments[i + 1];
             settings = arguments[i] switch
             {
-                "--mode" when ModeNames.TryParse(value, out var mode) && mode != RedisMode.MasterReplica => settings with { Modes = [mode] },
+                "--mode" when ModeNames.TryParse(value, out var mode) => settings with { Modes = [mode] },
                 "--fault" when Enum.TryParse<Fault>(value, ignoreCase: true, out var fault) => settings with { Faults = [fault] },
                 "--client" when value == "both" => settings with { Clients = Enum.GetValues<Client>() },
                 "--client" when Enum.TryParse<Client>(value, ignoreCase: true, out var client) => settings with { Clients = [client] },
                 "--through" when Enum.TryParse<Through>(value, ignoreCase: true, out var through) => settings with { Through = through },
                 "--rounds" => settings with { Rounds = Number(value, MaxRounds) },
+                "--parallel" => settings with { ParallelRounds = Number(value, MaxParallelRounds) },
                 "--rate" => settings with { RequestsPerSecond = Number(value, MaxRate) },
                 _ => throw new FormatException($"{arguments[i]} {value}: {Usage}"),
             };

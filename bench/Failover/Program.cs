@@ -16,7 +16,8 @@ catch (FormatException exception)
 var summary = new Summary();
 foreach (var mode in settings.Modes)
 {
-    foreach (var fault in settings.Faults)
+    // An operator is not allowed to replace a master that is only silent.
+    foreach (var fault in settings.Faults.Where(fault => mode != RedisMode.MasterReplica || fault == Fault.Kill))
     {
         await RunAsync(mode, fault);
     }
@@ -29,7 +30,10 @@ async Task RunAsync(RedisMode mode, Fault fault)
 {
     Console.WriteLine($"{mode}, {fault} of a master, through the {settings.Through}, {settings.Rounds} rounds, {settings.RequestsPerSecond} requests/s");
     Console.WriteLine("round  client         writes back  promoted  reads gap  slowest call  acknowledged  lost  switches  errors");
-    for (var number = 1; number <= settings.Rounds; number++)
+
+    // An election is so short that the start of another round would show in its time.
+    var atOnce = new ParallelOptions { MaxDegreeOfParallelism = mode == RedisMode.Raft ? 1 : settings.ParallelRounds };
+    await Parallel.ForAsync(1, settings.Rounds + 1, atOnce, async (number, _) =>
     {
         // By turns, so that what else the machine does meets both alike.
         foreach (var client in settings.Clients)
@@ -42,7 +46,7 @@ async Task RunAsync(RedisMode mode, Fault fault)
                 $"{number,5}  {client,-13}  {result.WriteGap.TotalSeconds,9:F2} s  {(result.Promotion is { } promotion ? $"{promotion.TotalSeconds:F2} s" : "-"),8}  {result.ReadGap.TotalSeconds,7:F2} s  {result.Slowest.TotalSeconds,10:F2} s  "
                 + $"{result.Acknowledged,12}  {result.Lost,4}  {result.Switches,8}  {errors}");
         }
-    }
+    });
 
     Console.WriteLine();
 }

@@ -22,16 +22,9 @@ internal sealed class RaftServers(RaftGroupServers group) : IServers
         return Task.CompletedTask;
     }
 
-    public Task ReturnAsync(RedisEndpoint victim, Fault fault)
-    {
-        if (fault == Fault.Kill)
-        {
-            return group.RestartAsync(Find(victim));
-        }
+    public void Resume(RedisEndpoint victim) => Find(victim).Resume();
 
-        Find(victim).Resume();
-        return Task.CompletedTask;
-    }
+    public Task WaitForReplicasAsync(RedisEndpoint master, string key) => Task.CompletedTask;
 
     public TimeSpan? TimeUntilPromotion(DateTime moment) => null;
 

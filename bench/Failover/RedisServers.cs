@@ -1,10 +1,11 @@
 using RedisLib;
 using RedisLib.Administration;
+using RedisLib.Connections;
 using TestServers;
 
 namespace Failover;
 
-/// <summary>redis-servers, with sentinels or as a cluster.</summary>
+/// <summary>redis-servers: a master with replicas, with sentinels, or as a cluster.</summary>
 internal sealed class RedisServers(ServerGroup group) : IServers
 {
     public TopologySpecification Specification => group.Specification;
@@ -22,15 +23,17 @@ internal sealed class RedisServers(ServerGroup group) : IServers
         return Task.CompletedTask;
     }
 
-    public Task ReturnAsync(RedisEndpoint victim, Fault fault)
-    {
-        if (fault == Fault.Kill)
-        {
-            return Find(victim).RestartAsync();
-        }
+    public void Resume(RedisEndpoint victim) => Find(victim).Resume();
 
-        Find(victim).Resume();
-        return Task.CompletedTask;
+    public async Task WaitForReplicasAsync(RedisEndpoint master, string key)
+    {
+        await using var node = new NodeConnection(new() { Endpoint = master });
+        await node.WaitUntilConnectedAsync();
+        var replicas = (group.DataNodes.Count / (group is ClusterServers cluster ? cluster.Masters : 1)) - 1;
+
+        // WAIT counts from the last write of its own connection.
+        await node.ExecuteAsync(RedisCommand.Create("SET", key, 1));
+        await node.ExecuteAsync(RedisCommand.Create("WAIT", replicas, 0));
     }
 
     public TimeSpan? TimeUntilPromotion(DateTime moment) => PromotionLog.TimeUntilPromotion(group.DataNodes, moment);

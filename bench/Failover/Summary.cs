@@ -5,13 +5,17 @@ namespace Failover;
 /// <summary>The figures of all rounds: a table with a row for each topology, fault and client, as <c>bench/README.md</c> has it.</summary>
 internal sealed class Summary
 {
+    private readonly Lock _lock = new();
     private readonly OrderedDictionary<(RedisMode Mode, Fault Fault, Client Client), List<RoundResult>> _rows = [];
 
     /// <summary>Takes in a round.</summary>
     public void Add(RedisMode mode, Fault fault, Client client, RoundResult result)
     {
-        _rows.TryAdd((mode, fault, client), []);
-        _rows[(mode, fault, client)].Add(result);
+        lock (_lock)
+        {
+            _rows.TryAdd((mode, fault, client), []);
+            _rows[(mode, fault, client)].Add(result);
+        }
     }
 
     /// <summary>Prints the table.</summary>
@@ -21,7 +25,7 @@ internal sealed class Summary
         Console.WriteLine("| --- | --- | --- | --- | --- | --- | --- | --- | --- |");
         foreach (var ((mode, fault, client), rounds) in _rows)
         {
-            var bar = Bar(mode);
+            var bar = Bar(mode, fault);
             Console.WriteLine(
                 $"| {mode}, {(fault == Fault.Kill ? "kill -9" : "SIGSTOP")} | {client} | {MedianAndLongest(rounds.Select(round => round.WriteGap))} "
                 + $"| {rounds.Count(round => round.WriteGap <= bar)} of {rounds.Count} within {bar.TotalSeconds} s "
@@ -32,10 +36,10 @@ internal sealed class Summary
     }
 
     /// <summary>The time within which writes are to be back.</summary>
-    private static TimeSpan Bar(RedisMode mode) => TimeSpan.FromSeconds(mode switch
+    private static TimeSpan Bar(RedisMode mode, Fault fault) => TimeSpan.FromSeconds(mode switch
     {
-        RedisMode.Raft => 1.5,
-        RedisMode.Sentinel => 3,
+        RedisMode.Raft => fault == Fault.Kill ? 0.5 : 1.5,
+        RedisMode.MasterReplica or RedisMode.Sentinel => 3,
         _ => 4.5,
     });
 
