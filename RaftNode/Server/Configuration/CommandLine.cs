@@ -1,7 +1,8 @@
 namespace RaftNode.Server.Configuration;
 
 /// <summary>The command line of the server: <c>[redis.conf] [--name value ...]...</c>, as redis-server has it.</summary>
-/// <param name="Path">The whole path of redis.conf, or null.</param>
+/// <remarks>The image puts its own file first. The command of a container follows: <c>[redis-server] [redis.conf] [options]</c>.</remarks>
+/// <param name="Path">The whole path of the last file of settings, or null.</param>
 /// <param name="Lines">The lines of the file and of those that it includes, then those of the options, each with where it comes from.</param>
 internal sealed record CommandLine(string? Path, IReadOnlyList<(string Line, string Origin)> Lines)
 {
@@ -15,6 +16,13 @@ internal sealed record CommandLine(string? Path, IReadOnlyList<(string Line, str
     /// <summary>Files that include each other have no end.</summary>
     private const int MaxIncludeDepth = 16;
 
+    private static readonly string[] Servers = ["redis-server", "valkey-server", "redis-stack-server", "keydb-server", "raftnode"];
+
+    private static readonly string[] Shells = ["sh", "bash", "ash", "docker-entrypoint.sh"];
+
+    /// <summary>The number of lines, from the first one on, that come from files.</summary>
+    public int FileLines { get; private init; }
+
     /// <summary>Nothing but defaults.</summary>
     public static CommandLine Empty { get; } = new(null, []);
 
@@ -25,18 +33,37 @@ internal sealed record CommandLine(string? Path, IReadOnlyList<(string Line, str
         var lines = new List<(string, string)>();
         var next = 0;
         string? path = null;
-        if (arguments.Count > 0 && !IsOption(arguments[0]))
+        for (; next < arguments.Count && !IsOption(arguments[next]); next++)
         {
-            path = System.IO.Path.GetFullPath(arguments[next++]);
+            var argument = arguments[next];
+            if (IsProgram(argument, Shells))
+            {
+                throw new ConfigurationException(
+                    $"{argument}: the arguments are settings, not a command. Leave the shell out and give the options alone: --save 60 1");
+            }
+
+            if (IsProgram(argument, Servers))
+            {
+                continue;
+            }
+
+            // redis-server takes other words after its file as a line of settings.
+            if (next > 0 && !IsProgram(arguments[next - 1], Servers) && !argument.EndsWith(".conf", StringComparison.OrdinalIgnoreCase))
+            {
+                break;
+            }
+
+            path = System.IO.Path.GetFullPath(argument);
             AddFile(lines, path, depth: 0);
         }
 
+        var fileLines = lines.Count;
         while (next < arguments.Count)
         {
             lines.Add(ReadOption(arguments, ref next));
         }
 
-        return new CommandLine(path, lines);
+        return new CommandLine(path, lines) { FileLines = fileLines };
     }
 
     /// <summary>Reads an option with its values, each of which is a word as it is, whatever characters it has.</summary>
@@ -62,6 +89,10 @@ internal sealed record CommandLine(string? Path, IReadOnlyList<(string Line, str
 
         return (string.Join(' ', values.Prepend(line)), $"option {OptionStart}{ConfigurationLine.ShownName(line)}");
     }
+
+    /// <summary>A file of settings may have the name of a program, as <c>/etc/raftnode</c> has, but is in no folder <c>bin</c>.</summary>
+    private static bool IsProgram(string argument, string[] names) => names.Any(name =>
+        argument.EndsWith($"bin/{name}", StringComparison.Ordinal) || (argument == name && !File.Exists(argument)));
 
     private static bool IsOption(string argument) => argument.StartsWith(OptionStart, StringComparison.Ordinal);
 

@@ -38,7 +38,7 @@ internal static class ConfigurationFile
         foreach (var line in lines)
         {
             // Only the name counts: whoever edits the file while the server runs may have left a quote open.
-            if (!known.TryGetValue(ConfigurationLine.FirstWord(line), out var setting))
+            if (!known.TryGetValue(FormerNames.Today(ConfigurationLine.FirstWord(line)), out var setting))
             {
                 rewritten.Add(line);
             }

@@ -13,14 +13,17 @@ internal static class FormerNames
         ["min-slaves-to-write"] = "min-replicas-to-write",
         ["slaveof"] = "replicaof",
 
-        // Redis up to 6.2.
-        ["lua-time-limit"] = "busy-reply-threshold",
-
         // Valkey from 8.1 on.
         ["commandlog-execution-slower-than"] = "slowlog-log-slower-than",
         ["commandlog-slow-execution-max-len"] = "slowlog-max-len",
     };
 
+    public static IEnumerable<string> All => Names.Keys;
+
     /// <summary>The name that a setting has here.</summary>
     public static string Today(string name) => Names.GetValueOrDefault(name, name);
+
+    /// <summary>The former name that redis-server 7.0 lists beside today's; null for none. Patterns find no other former name.</summary>
+    public static string? Listed(string name) =>
+        name == "busy-reply-threshold" ? "lua-time-limit" : name.Contains("listpack") ? name.Replace("listpack", "ziplist") : null;
 }

@@ -17,16 +17,16 @@ internal sealed record ServerSetup(ServerConfiguration Configuration, SettingsTa
         var table = new SettingsTable(configuration);
         var leftOut = new List<(string, string, string)>();
         var problems = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
-        foreach (var (line, origin) in start.Lines)
+        foreach (var (index, (line, origin)) in start.Lines.Index())
         {
             var name = ConfigurationLine.ShownName(line);
-            var subject = UnsupportedSettings.SubjectOf(line);
+            var subject = table.Find(name)?.AliasOf ?? UnsupportedSettings.SubjectOf(line);
             problems.Remove(subject);
             try
             {
-                if (table.Apply(line) is var (_, reason))
+                if (table.Apply(line, isOfFile: index < start.FileLines) is var (omitted, reason))
                 {
-                    leftOut.Add((origin, name, reason));
+                    leftOut.Add((origin, omitted, reason));
                 }
             }
             catch (SettingException problem)

@@ -10,10 +10,6 @@ internal sealed class SettingsTable
     /// <summary>All permissions of a file, 777.</summary>
     private const int MaxMode = 511;
 
-    /// <summary>Settings of this format go by the name of its predecessor too.</summary>
-    private const string CompactFormat = "listpack";
-    private const string OldCompactFormat = "ziplist";
-
     private const long Megabyte = 1 << 20;
 
     /// <summary>To look for longer than a tick of the event loop would only burn a processor.</summary>
@@ -58,22 +54,28 @@ internal sealed class SettingsTable
             Setting.Number("zset-max-listpack-entries", () => store.ZsetMaxListpackEntries, value => store.ZsetMaxListpackEntries = Capped(value), 0, long.MaxValue),
             Setting.Number("zset-max-listpack-value", () => store.ZsetMaxListpackValue, value => store.ZsetMaxListpackValue = Capped(value), 0, long.MaxValue),
         ];
-        var aliases = rows.Where(row => row.Name.Contains(CompactFormat)).Select(row => row with { Name = row.Name.Replace(CompactFormat, OldCompactFormat), AliasOf = row.Name });
+        var aliases =
+            from row in rows
+            let former = FormerNames.Listed(row.Name)
+            where former is not null
+            select row with { Name = former, AliasOf = row.Name };
         _settings = rows.Concat(aliases).ToDictionary(setting => setting.Name, StringComparer.OrdinalIgnoreCase);
     }
 
     /// <summary>All, by name.</summary>
     public IReadOnlyCollection<Setting> All => _settings.Values;
 
-    public Setting? Find(string name) => _settings.GetValueOrDefault(name);
+    public Setting? Find(string name) => _settings.GetValueOrDefault(FormerNames.Today(name));
 
     /// <summary>The lines of redis.conf that are no settings.</summary>
     public Directives Directives { get; }
 
     /// <summary>Sets what a line of redis.conf says.</summary>
-    /// <returns>The name and why it is left out, of a setting that redis-server has and this server does not; null otherwise.</returns>
+    /// <param name="line">The line.</param>
+    /// <param name="isOfFile">Whether it stands in a file, which may be that of a later version.</param>
+    /// <returns>The setting or value that is left out, and why; null when the line counts as it is.</returns>
     /// <exception cref="SettingException">There is no such setting, or it does not take the value.</exception>
-    public (string Name, string Reason)? Apply(string line)
+    public (string Name, string Reason)? Apply(string line, bool isOfFile = false)
     {
         var words = ConfigurationLine.Split(line);
         if (words.Count == 0)
@@ -82,16 +84,22 @@ internal sealed class SettingsTable
         }
 
         IReadOnlyList<string> values = [.. words.Skip(1)];
-        if (Find(FormerNames.Today(words[0])) is { } setting)
+        if (Find(words[0]) is not { } setting)
         {
-            var set = values is [var only] ? setting.Parse(only) : setting.ParseWords(values);
-            set();
-            return null;
+            return Directives.TryApply(words[0], values)
+                ? null
+                : (ConfigurationLine.ShownName(line), UnknownSettings.ReasonToIgnore(words[0], values, _settings.Keys, isOfFile));
         }
 
-        return Directives.TryApply(words[0], values)
-            ? null
-            : (words[0], UnsupportedSettings.ReasonToIgnore(words[0], values) ?? throw new SettingException("Bad directive or wrong number of arguments"));
+        if (values is [var newer] && NewerValues.NearestTo(setting.Name, newer) is var (nearest, reason))
+        {
+            setting.Parse(nearest)();
+            return ($"{setting.Name} {newer}", $"{reason}, so '{nearest}' counts instead");
+        }
+
+        var set = values is [var only] ? setting.Parse(only) : setting.ParseWords(values);
+        set();
+        return null;
     }
 
     /// <summary>Access that only the start can give.</summary>

@@ -1,11 +1,15 @@
 namespace RaftNode.Server.Configuration;
 
 /// <summary>
-/// Settings of redis.conf, from version 2.2 to those of today and of Valkey, that this server does not have. Most are left out with a line in the log, so that a file written for
-/// redis-server starts it; those that would be a broken promise to leave out stop the start.
+/// The known settings of Redis, from 2.2 on, and of Valkey that this server does not have. Most are left out with a line in the log.
+/// Those that promise something stop the start. <see cref="UnknownSettings"/> has the rule for all other names.
 /// </summary>
 internal static class UnsupportedSettings
 {
+    private const string BackupReason = "there is no BACKUP command";
+    private const string DamageReason = "a damaged log stops the start, and only an incomplete end is cut off";
+    private const string ForkReason = "snapshots are always taken without a fork";
+    private const string SetsReason = "small sets are held as numbers or as a table";
     private const string MemoryReason = "all data is in memory";
     private const string ModulesReason = "there are no modules, and their commands are unknown";
     private const string ProcessorsReason = "threads run on any processor";
@@ -22,13 +26,18 @@ internal static class UnsupportedSettings
         ("activerehashing", "tables grow and shrink by one bucket at a time"),
         ("always-show-logo", "there is no logo"),
         ("aof-disable-auto-gc", "files that are of no use any more are removed"),
+        ("aof-load-broken", DamageReason),
+        ("aof-load-corrupt-tail-max-size", DamageReason),
         ("aof-rewrite-cpulist", ProcessorsReason),
         ("aof-rewrite-incremental-fsync", "files are synchronized as they are written"),
         ("aof_rewrite_cpulist", ProcessorsReason),
         ("array-", "there are no arrays"),
         ("availability-zone", "clients are told of no zone"),
+        ("backup-sealed-ttl", BackupReason),
+        ("backupdirname", BackupReason),
         ("bf-", ModulesReason),
         ("bgsave-cpulist", ProcessorsReason),
+        ("bgsave-default-method", ForkReason),
         ("bgsave_cpulist", ProcessorsReason),
         ("bind-source-addr", "nothing connects to other servers"),
         ("bio-cpulist", ProcessorsReason),
@@ -46,18 +55,22 @@ internal static class UnsupportedSettings
         ("enable-module-command", "there are no modules"),
         ("events-per-io-thread", "one thread serves all clients"),
         ("extended-redis-compatibility", "the server calls itself Redis anyway"),
+        ("forkless-", ForkReason),
         ("glueoutputbuf", "replies are sent together anyway"),
         ("gopher-enabled", "there is no Gopher"),
         ("hash-max-template-entries", "hashes share no fields"),
         ("hash-min-template-entries", "hashes share no fields"),
         ("hash-rdb-load-", "hashes share no fields"),
+        ("hash-seed", "the order of SCAN differs from server to server"),
         ("hide-user-data-from-log", "the log names a key only where something is wrong with it"),
+        ("hotkeys-", "there is no HOTKEYS command"),
         ("hz", "the clock ticks ten times a second"),
         ("ignore-warnings", "warnings are logged"),
         ("import-mode", "expired keys are removed"),
         ("io-threads", "one thread serves all clients"),
         ("jemalloc-bg-thread", "memory is the C library's"),
         ("key-load-delay", "files are loaded as fast as they can be"),
+        ("key-memory-histograms", "INFO has no histograms of keys"),
         ("lazyexpire-", "keys that expired are removed while it costs little"),
         ("lazyfree-", "big values are always freed in the background"),
         ("list-compress-depth", "lists are not compressed"),
@@ -70,6 +83,8 @@ internal static class UnsupportedSettings
         ("log-timestamp-format", "the log is JSON"),
         ("lookahead", "requests are read one by one"),
         ("lua-enable-deprecated-api", "scripts have what Redis documents"),
+        ("lua-enable-insecure-api", "scripts have what Redis documents"),
+        ("lua-replicate-commands", "logs always have the changes of a script, and never the script"),
         ("masterauth", ReplicationReason),
         ("masteruser", ReplicationReason),
         ("max-new-", "all who wait are let in together"),
@@ -84,9 +99,13 @@ internal static class UnsupportedSettings
         ("prefetch-batch-max-size", "one thread serves all clients"),
         ("primaryauth", ReplicationReason),
         ("primaryuser", ReplicationReason),
+        ("priority-", "all clients are served alike"),
         ("proc-title-template", "the process keeps its name"),
         ("propagation-error-behavior", ReplicationReason),
-        ("rdb-", "there is no replication, and files are synchronized as they are written"),
+        ("rdb-del-sync-files", ReplicationReason),
+        ("rdb-key-save-delay", "files are written as fast as they can be"),
+        ("rdb-save-incremental-fsync", "files are synchronized as they are written"),
+        ("rdb-version-check", "a file of a later version is read if all its types are known"),
         ("rdma-", "there is no RDMA"),
         ("really-use-vm", MemoryReason),
         ("repl-", ReplicationReason),
@@ -95,7 +114,8 @@ internal static class UnsupportedSettings
         ("search-", ModulesReason),
         ("server-cpulist", ProcessorsReason),
         ("server_cpulist", ProcessorsReason),
-        ("set-max-listpack-", "small sets are held as numbers or as a table"),
+        ("set-max-listpack-entries", SetsReason),
+        ("set-max-listpack-value", SetsReason),
         ("set-proc-title", "the process keeps its name"),
         ("shutdown-", "a signal saves and ends the server"),
         ("slave-", ReplicationReason),
@@ -122,12 +142,19 @@ internal static class UnsupportedSettings
         ("cluster-enabled", ["no"], "there is no cluster, and clients would be told of none"),
         ("min-replicas-to-write", ["0"], "there is no replication, and every write would have to be refused"),
         ("min-slaves-to-write", ["0"], "there is no replication, and every write would have to be refused"),
+        ("preload-file", [""], "data is loaded from dir alone: copy the file there as dump.rdb, or the log as appendonlydir"),
         ("replicaof", ["no one", ""], "there is no replication, and this would serve as a master of its own"),
         ("slaveof", ["no one", ""], "there is no replication, and this would serve as a master of its own"),
         ("rdma-port", ["0"], "there is no RDMA, and clients would find nobody"),
         ("tls-port", ["0"], "there is no TLS, and clients would find nobody"),
         ("user", [], "there are no ACL users, and without them everybody may do everything"),
     ];
+
+    public static IEnumerable<string> RefusedNames => Refused.Select(setting => setting.Name);
+
+    /// <summary>Whether a setting is listed by its full name, and not only by its family.</summary>
+    public static bool IsListed(string name) =>
+        RefusedNames.Concat(Ignored.Select(setting => setting.Prefix)).Contains(name, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The subject of a line of redis.conf: a later line about the same takes an earlier one back.</summary>
     public static string SubjectOf(string line)
@@ -145,7 +172,7 @@ internal static class UnsupportedSettings
     {
         var value = string.Join(' ', words);
         return RefusedAs(name) is { Name: not null } refused && !refused.Harmless.Contains(value, StringComparer.OrdinalIgnoreCase)
-            ? throw new SettingException(refused.Reason)
+            ? throw new SettingException($"{refused.Reason}. Leave it out to start without it")
             : ReasonWithout(name);
     }
 

@@ -75,5 +75,30 @@ public sealed class CommandLineTests
     public void No_secret_is_in_a_message(params string[] arguments) =>
         Assert.DoesNotContain("5ecret", Assert.Throws<ConfigurationException>(() => Read(arguments)).Message, StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData(0, "redis-server")]
+    [InlineData(1, "image.conf", "redis-server")]
+    [InlineData(1, "image.conf", "/usr/local/bin/valkey-server")]
+    [InlineData(2, "image.conf", "redis-server", "own.conf")]
+    [InlineData(2, "image.conf", "own.conf")]
+    [InlineData(3, "image.conf", "timeout", "3")]
+    public void The_command_of_another_image_starts_the_server(int timeout, params string[] command)
+    {
+        using var folder = new TemporaryDirectory();
+        File.WriteAllText(Path.Combine(folder.Path, "image.conf"), "timeout 1");
+        File.WriteAllText(Path.Combine(folder.Path, "own.conf"), "timeout 2");
+        var words = command.Select(word => Path.HasExtension(word) ? Path.Combine(folder.Path, word) : word);
+
+        var server = Read([.. words, "--requirepass", "redis-server"]).Configuration.Server;
+
+        Assert.Equal((timeout, "redis-server"), (server.IdleSeconds, server.Password));
+    }
+
+    [Fact]
+    public void A_shell_as_the_command_is_refused_with_a_hint() => Assert.Contains(
+        "Leave the shell out",
+        Assert.Throws<ConfigurationException>(() => Read("/bin/sh", "-c", "redis-server --save 60 1")).Message,
+        StringComparison.Ordinal);
+
     private static ServerSetup Read(params string[] arguments) => ServerSetup.Read(CommandLine.Read(arguments));
 }

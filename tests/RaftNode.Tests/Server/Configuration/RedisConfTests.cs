@@ -21,11 +21,81 @@ public sealed class RedisConfTests : IDisposable
     [InlineData("redis 7.0", "user default on nopass sanitize-payload ~* &* +@all", "latency-tracking-info-percentiles 50 99 99.9", "shutdown-on-sigterm default")]
     [InlineData("redis 7.2", "set-max-listpack-entries 128", "set-max-listpack-value 64", "locale-collate \"\"")]
     [InlineData("redis 8", "hide-user-data-from-log no", "loglevel nothing", "loadmodule ./modules/redisjson/rejson.so", "hash-min-template-entries 0", "lookahead 16", "search-timeout 500")]
+    [InlineData("redis 5", "lua-replicate-commands yes")]
+    [InlineData("redis 8.10", "backupdirname backupdir", "backup-sealed-ttl 0", "preload-file \"\"", "aof-load-corrupt-tail-max-size 4096")]
+    [InlineData("valkey 9.2", "lua-enable-insecure-api no", "hash-seed abc", "bgsave-default-method fork", "forkless-policy require-fork")]
     [InlineData("valkey", "commandlog-execution-slower-than 7", "dual-channel-replication-enabled no", "availability-zone \"\"", "rdma-port 0", "primaryauth x", "log-format legacy")]
     public void A_line_of_any_version_starts_the_server(string version, params string[] lines)
     {
         Assert.NotNull(version);
         Assert.NotNull(Read(string.Join('\n', lines)));
+    }
+
+    [Theory]
+    [InlineData("tree-max-node-entries", "128")]
+    [InlineData("aof-compression", "no")]
+    [InlineData("json.max-depth", "64")]
+    public void A_setting_of_the_next_version_is_left_out_with_a_warning_unless_it_is_an_option(string name, string value)
+    {
+        Assert.Equal(name, Assert.Single(Read($"{name} {value}").LeftOut).Name);
+        Assert.Throws<ConfigurationException>(() => ServerSetup.Read(CommandLine.Read([File, $"--{name}", value])));
+    }
+
+    [Theory]
+    [InlineData("apendonly yes", "Did you mean appendonly?")]
+    [InlineData("prot 7000", "Did you mean port?")]
+    [InlineData("REQIUREPAS 5ecret", "Did you mean requirepass?")]
+    [InlineData("maxmemory-polcy allkeys-lru", "Did you mean maxmemory-policy?")]
+    [InlineData("hash_max_listpack_value 5", "Did you mean hash-max-listpack-value?")]
+    [InlineData("tls-prot 6380", "Did you mean tls-port?")]
+    [InlineData("replica-of host 6379", "Did you mean replicaof?")]
+    [InlineData("inculde other.conf", "Did you mean include?")]
+    [InlineData("password 5ecret", "security or data")]
+    [InlineData("allow-anonymous no", "security or data")]
+    [InlineData("rdb-encryption-key 5ecret", "security or data")]
+    [InlineData("aof-mirror /mnt", "security or data")]
+    [InlineData("raft.witness no", "security or data")]
+    [InlineData("sentinel monitor main 127.0.0.1 6379 2", "security or data")]
+    [InlineData("preload-file rdb:/backup.rdb", "copy the file")]
+    [InlineData("anything=5ecret 1", "Bad directive")]
+    public void A_typo_or_a_promise_stops_the_start(string line, string hint)
+    {
+        var message = Assert.Throws<ConfigurationException>(() => Read(line)).Message;
+
+        Assert.Contains(hint, message, StringComparison.Ordinal);
+        Assert.Contains("leave it out", message, StringComparison.OrdinalIgnoreCase);
+        Assert.DoesNotContain("5ecret", message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("maxmemory-policy", "allkeys-lrm", "allkeys-lru")]
+    [InlineData("maxmemory-policy", "VOLATILE-LRM", "volatile-lru")]
+    [InlineData("rdbcompression", "lz4", "yes")]
+    [InlineData("notify-keyspace-events", "Exoc", "xE")]
+    public void A_newer_value_gives_way_to_the_nearest_one_with_a_warning(string name, string value, string nearest)
+    {
+        var setup = Read($"{name} {value}");
+
+        Assert.Equal(nearest, setup.Table.Find(name)!.Read());
+        Assert.Equal($"{name} {value}", Assert.Single(setup.LeftOut).Name);
+    }
+
+    [Theory]
+    [InlineData("lua-time-limit", "busy-reply-threshold")]
+    [InlineData("commandlog-slow-execution-max-len", "slowlog-max-len")]
+    public void Config_knows_a_setting_by_its_other_name(string other, string name)
+    {
+        using var server = new InProcessServer();
+        using var connection = server.Connect();
+
+        Assert.Equal("OK", connection.Ask($"CONFIG SET {other} 77").AsString());
+        Assert.All([other, name], asked =>
+            Assert.Equal([asked, "77"], connection.Ask($"CONFIG GET {asked}").AsArray().Select(word => word.AsString())));
+
+        // A setting that is back at its default does not keep the former line.
+        var defaults = Read("").Table;
+        var rewritten = Assert.Single(ConfigurationFile.Rewrite([$"{other} 77"], defaults.All));
+        Assert.Equal(defaults.Find(name)!.Default, Read(rewritten).Table.Find(name)!.Read());
     }
 
     [Fact]
