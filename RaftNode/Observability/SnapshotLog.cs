@@ -32,6 +32,9 @@ internal static partial class SnapshotLog
     [LoggerMessage(158, LogLevel.Information, "Done loading RDB, keys loaded: {Loaded}, keys expired: {Expired}, empty keys skipped: {Empty}. DB loaded from disk: {Seconds:F3} seconds")]
     public static partial void Loaded(this ILogger log, long loaded, long expired, long empty, double seconds);
 
+    [LoggerMessage(168, LogLevel.Warning, "{Name}: {Adaptation}")]
+    public static partial void DataAdapted(this ILogger log, string name, string adaptation);
+
     [LoggerMessage(159, LogLevel.Information, "The file {Name} of a save that did not end was removed")]
     public static partial void TemporaryFileRemoved(this ILogger log, string name);
 

@@ -31,6 +31,8 @@ internal sealed class DumpCommands(RdbSettings settings)
     // Where a value is read first: a bad one is to leave the old one where it is.
     private Keyspace? _aside;
 
+    private static ReadOnlySpan<byte> TooLong => "ERR The value is longer than a payload of DUMP can be"u8;
+
     private void Dump(CommandContext context)
     {
         var entry = context.Database.Find(context[1]);
@@ -46,7 +48,7 @@ internal sealed class DumpCommands(RdbSettings settings)
         }
         catch (IOException)
         {
-            context.Fail("ERR The value is longer than a payload of DUMP can be"u8);
+            context.Fail(TooLong);
         }
     }
 
@@ -92,9 +94,20 @@ internal sealed class DumpCommands(RdbSettings settings)
     private void Restore(CommandContext context, Options options, long expiresAt)
     {
         _aside ??= new Keyspace(context.State, context.Database.Number) { KeepsEnded = true };
+        byte[]? ownPayload;
         try
         {
-            DumpPayload.Read(context[3], _aside, context[1], context.State, context.Settings);
+            var entry = DumpPayload.Read(context[3], _aside, context[1], context.State, context.Settings);
+
+            // Logs get the value in this server's own format, which older members of a group read too.
+            var isConverted = DumpPayload.IsForeign(context[3]) && !context.State.IsReplaying;
+            ownPayload = isConverted ? DumpPayload.Create(entry, context.State.Objects, settings) : null;
+        }
+        catch (IOException)
+        {
+            _aside.Remove(context[1]);
+            context.Fail(TooLong);
+            return;
         }
         catch (RdbException problem)
         {
@@ -111,7 +124,7 @@ internal sealed class DumpCommands(RdbSettings settings)
         else
         {
             // Looking it up would remove what has ended in it, and tell others of that before they have it.
-            Finish(context, _aside.MoveTo(context.Database, _aside.Locate(context[1]), context[1]), options, expiresAt);
+            Finish(context, _aside.MoveTo(context.Database, _aside.Locate(context[1]), context[1]), options, expiresAt, ownPayload);
         }
 
         context.Reply.WriteOk();
@@ -126,22 +139,23 @@ internal sealed class DumpCommands(RdbSettings settings)
         }
     }
 
-    private static void Finish(CommandContext context, Entry entry, Options options, long expiresAt)
+    private static void Finish(CommandContext context, Entry entry, Options options, long expiresAt, byte[]? ownPayload)
     {
         entry.Access = context.State.Uses.Restored(options.IdleSeconds, (int?)options.Frequency, context.Now);
         if (expiresAt != 0)
         {
             context.Database.SetExpiry(entry, expiresAt);
-            if (!options.IsAbsolute)
-            {
-                Propagate(context, expiresAt);
-            }
+        }
+
+        if (ownPayload is not null || (expiresAt != 0 && !options.IsAbsolute))
+        {
+            Propagate(context, expiresAt, ownPayload ?? context[3]);
         }
 
         context.Changed(context[1], KeyEvents.Generic, "restore"u8);
     }
 
-    private static void Propagate(CommandContext context, long expiresAt)
+    private static void Propagate(CommandContext context, long expiresAt, ReadOnlySpan<byte> payload)
     {
         var request = context.Propagation.Add(context.Count + 1);
         for (var i = 0; i < context.Count; i++)
@@ -152,7 +166,7 @@ internal sealed class DumpCommands(RdbSettings settings)
             }
             else
             {
-                request.WriteBulkString(context[i]);
+                request.WriteBulkString(i == 3 ? payload : context[i]);
             }
         }
 

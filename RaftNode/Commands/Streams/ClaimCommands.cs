@@ -62,7 +62,7 @@ internal static class ClaimCommands
             else if (entry.IsNone ? options.TakesNew : IsIdle(context, entry, options.LeastIdle))
             {
                 entry = entry.IsNone ? group.AddPending(id) : entry;
-                var deliveries = options.Deliveries ?? entry.Deliveries + (entry.Owner == 0 ? 1 : 0) + (options.AnswersIds ? 0 : 1);
+                var deliveries = options.Deliveries ?? entry.DeliveriesAfter((entry.Owner == 0 ? 1 : 0) + (options.AnswersIds ? 0 : 1));
                 group.Give(entry, GroupReplies.ConsumerOf(context, context[1], group, context[3]), options.DeliveredAt, deliveries);
                 claimed.Add(id);
             }
@@ -99,7 +99,8 @@ internal static class ClaimCommands
 
             if (IsIdle(context, entry, idle))
             {
-                group.Give(entry, GroupReplies.ConsumerOf(context, context[1], group, context[3]), context.Now, entry.Deliveries + (answersIds ? 0 : 1));
+                var deliveries = entry.DeliveriesAfter(answersIds ? 0 : 1);
+                group.Give(entry, GroupReplies.ConsumerOf(context, context[1], group, context[3]), context.Now, deliveries);
                 claimed.Add(id);
             }
 

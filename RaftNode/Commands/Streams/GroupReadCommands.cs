@@ -241,7 +241,7 @@ internal static class GroupReadCommands
             if (cursor.MoveNext())
             {
                 StreamReplies.WriteEntry(context.Reply, ref cursor);
-                group.Give(entry, consumer, context.Now, entry.Deliveries + 1);
+                group.Give(entry, consumer, context.Now, entry.DeliveriesAfter(1));
                 given.Add(entry.Id);
             }
             else

@@ -58,11 +58,15 @@ internal static class DumpPayload
         }
 
         var summed = payload[..^RdbFormat.ChecksumBytes];
+        var (version, checksum) = (VersionOf(payload), BinaryPrimitives.ReadUInt64LittleEndian(payload[summed.Length..]));
 
-        // Redis takes the version 0 too.
-        return RdbFormat.IsRead(Math.Max(1, VersionOf(payload)))
-            && BinaryPrimitives.ReadUInt64LittleEndian(payload[summed.Length..]) == Crc64.Append(0, summed);
+        // Redis takes the version 0 too. Redis 8 leaves the checksum out of the payloads that it writes into its own log.
+        return RdbFormat.IsRead(Math.Max(1, version))
+            && ((checksum == 0 && version >= RdbFormat.VersionWithTimes) || checksum == Crc64.Append(0, summed));
     }
+
+    /// <summary>Whether earlier releases may refuse a payload: one of a newer server, or a stream, whose length may be wrong.</summary>
+    public static bool IsForeign(ReadOnlySpan<byte> payload) => VersionOf(payload) > RdbFormat.Version || IsOf(DataType.Stream, payload);
 
     /// <summary>Whether the value of a payload is of a type, as far as its head tells.</summary>
     public static bool IsOf(DataType type, ReadOnlySpan<byte> payload) =>
@@ -75,6 +79,12 @@ internal static class DumpPayload
         var reader = new RdbReader(payload[..^FooterBytes].ToArray());
         var type = RdbFormat.TypeOf(reader.ReadByte(), VersionOf(payload));
         var entry = new RdbValueReader(reader, state, settings).Read(type, database, key);
+        if (VersionOf(payload) > RdbFormat.Version && reader.Position != payload.Length - FooterBytes && !state.IsReplaying)
+        {
+            database.Remove(key);
+            throw reader.Unsupported("The value has a part that this server does not know. Use a newer RaftNode");
+        }
+
         return entry.IsNone ? throw reader.Problem("A collection has no elements") : entry;
     }
 

@@ -14,13 +14,13 @@ internal static class RdbFormat
     /// <summary>The version of hashes with fields that end by themselves, of Redis 7.4.</summary>
     public const int VersionWithTimes = 12;
 
-    /// <summary>The newest version of Redis that is read, of Redis 8.10.</summary>
+    /// <summary>The newest version of Redis that is known, of Redis 8.10.</summary>
     public const int NewestOfRedis = 15;
 
     /// <summary>The first version that is Valkey's own, of Valkey 9.</summary>
     public const int FirstOfValkey = 80;
 
-    /// <summary>The newest version of Valkey that is read, of Valkey 10.</summary>
+    /// <summary>The newest version of Valkey that is known, of Valkey 10.</summary>
     public const int NewestOfValkey = 82;
 
     /// <summary>From this version on a checksum is at the end.</summary>
@@ -30,6 +30,9 @@ internal static class RdbFormat
     public const int HeaderBytes = 9;
 
     public const int ChecksumBytes = sizeof(ulong);
+
+    /// <summary>So many later versions are read too. About one comes in a year: a higher number is damage, or another product's.</summary>
+    private const int LaterVersions = 32;
 
     /// <summary>The first number that means another type to Valkey than to Redis.</summary>
     private const int FirstOwnType = 22;
@@ -43,7 +46,10 @@ internal static class RdbFormat
     private static ReadOnlySpan<byte> ValkeyMagic => "VALKEY"u8;
 
     /// <summary>Whether a file that begins with these bytes is an RDB file, of whatever version.</summary>
-    public static bool IsFile(ReadOnlySpan<byte> head) => head.StartsWith(Magic) || head.StartsWith(ValkeyMagic);
+    public static bool IsFile(ReadOnlySpan<byte> head) => head.StartsWith(Magic) || head.StartsWith(ValkeyMagic) || IsCompressed(head);
+
+    /// <summary>Whether Valkey has compressed a file as a whole: seven bytes stand before a frame of LZ4 or Zstandard.</summary>
+    public static bool IsCompressed(ReadOnlySpan<byte> head) => head.StartsWith("VCS"u8);
 
     /// <summary>The version of a file that begins with these bytes; null when it is no RDB file.</summary>
     public static int? VersionOf(ReadOnlySpan<byte> head)
@@ -53,7 +59,9 @@ internal static class RdbFormat
     }
 
     /// <summary>Whether files and payloads of a version are read, as far as their values are of types that this server has.</summary>
-    public static bool IsRead(int version) => version is (>= 1 and <= NewestOfRedis) or (>= FirstOfValkey and <= NewestOfValkey);
+    /// <remarks>A changed layout has always got a new number of type, so a later file is sound if all its numbers are known.</remarks>
+    public static bool IsRead(int version) =>
+        version is (>= 1 and <= NewestOfRedis + LaterVersions) or (>= FirstOfValkey and <= NewestOfValkey + LaterVersions);
 
     /// <summary>The type that a byte stands for in files and payloads of a version.</summary>
     public static RdbType TypeOf(byte number, int version) =>
@@ -65,6 +73,15 @@ internal enum RdbOpcode : byte
 {
     /// <summary>From here on no number is a type.</summary>
     First = 200,
+
+    /// <summary>In files of Redis: the field names that several hashes share.</summary>
+    HashTemplate = 242,
+
+    /// <summary>In files of Redis: data that modules have attached to the next key.</summary>
+    KeyMetadata = 243,
+
+    /// <summary>In files of Valkey: slots that are on their way from another node.</summary>
+    SlotImport = KeyMetadata,
 
     /// <summary>The number of keys in a slot of a cluster.</summary>
     SlotSize = 244,
@@ -128,13 +145,25 @@ internal enum RdbType
 
     HashWithTimes = 24,
     HashListpackWithTimes = 25,
+
+    /// <summary>With the ids that idempotent producers have sent.</summary>
     Stream4 = 26,
+
+    /// <summary>Also with pending entries that their consumers have released.</summary>
     Stream5 = 27,
+
+    Array = 28,
+    HashTemplateListpack = 29,
+    HashTemplateListpackById = 30,
+    HashTemplateStrings = 31,
+    HashTemplateStringsById = 32,
 
     /// <summary>Is added to the numbers that Valkey has given to types of its own.</summary>
     OfValkey = 256,
 
     HashWithTimesOfValkey = OfValkey | 22,
+    PathHashOfValkey = OfValkey | 23,
+    SetWithTimesOfValkey = OfValkey | 24,
 }
 
 /// <summary>The two high bits of a length, and the low ones of some.</summary>

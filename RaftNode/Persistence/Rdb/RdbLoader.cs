@@ -54,6 +54,9 @@ internal sealed class RdbLoader
     /// <summary>The facts that the file tells about itself.</summary>
     public IReadOnlyDictionary<string, string> Auxiliary => _auxiliary;
 
+    /// <inheritdoc cref="RdbValueReader.Adaptations"/>
+    public IReadOnlyCollection<string> Adaptations => _values.Adaptations;
+
     public long LoadedKeys { get; private set; }
 
     /// <summary>Keys that were left out because their time was over.</summary>
@@ -108,11 +111,14 @@ internal sealed class RdbLoader
 
     private void ReadHead()
     {
-        var version = RdbFormat.VersionOf(_reader.Read(RdbFormat.HeaderBytes)) ?? throw new RdbException("This is no RDB file", offset: 0);
-        _version = RdbFormat.IsRead(version)
-            ? version
-            : throw new RdbException(
-                $"RDB files of version {version} cannot be read, only those up to {RdbFormat.NewestOfRedis}, and Valkey's from {RdbFormat.FirstOfValkey} to {RdbFormat.NewestOfValkey}", offset: 0);
+        var head = _reader.Read(RdbFormat.HeaderBytes);
+        if (RdbFormat.IsCompressed(head))
+        {
+            throw new RdbException(RdbRefusals.Compressed, offset: 0);
+        }
+
+        var version = RdbFormat.VersionOf(head) ?? throw new RdbException("This is no RDB file", offset: 0);
+        _version = RdbFormat.IsRead(version) ? version : throw new RdbException(RdbRefusals.OfVersion(version), offset: 0);
     }
 
     /// <summary>Reads an entry, or something else that stands where one would.</summary>
@@ -160,11 +166,14 @@ internal sealed class RdbLoader
                 _reader.ReadLength();
                 _reader.ReadLength();
                 break;
+            case RdbOpcode.HashTemplate when _version < RdbFormat.FirstOfValkey:
+                _values.Templates.ReadTemplate();
+                break;
             case RdbOpcode.End:
                 CheckEnd();
                 return false;
             case >= RdbOpcode.First:
-                throw _reader.Unsupported($"It has a record of kind {type}, which this server does not have");
+                throw _reader.Unsupported(RdbRefusals.OfRecord((RdbOpcode)type, _version));
             default:
                 LoadEntry(RdbFormat.TypeOf(type, _version));
                 break;

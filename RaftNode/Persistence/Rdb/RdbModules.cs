@@ -51,7 +51,7 @@ internal static class RdbModules
             };
             if (!isNothing)
             {
-                throw reader.Unsupported($"It has data of the module {NameOf(module)}, which this server does not have");
+                throw reader.Unsupported(RdbRefusals.OfModuleData(NameOf(module)));
             }
         }
     }

@@ -15,6 +15,11 @@ internal sealed class RdbValueReader(RdbReader reader, StoreState state, StoreSe
 
     public StoreSettings Settings { get; } = settings;
 
+    public HashTemplates Templates => field ??= new HashTemplates(this);
+
+    /// <summary>The kinds of <see cref="Adaptation"/> that the values so far have needed.</summary>
+    public HashSet<string> Adaptations { get; } = [];
+
     /// <summary>Reads the value that follows into a key that is not there yet.</summary>
     /// <returns>The entry; none when the value is a collection of nothing, which no key may hold.</returns>
     /// <exception cref="RdbException">It is damaged, ends too early, or is of a type that this server does not have. The key is not there.</exception>
@@ -93,10 +98,9 @@ internal sealed class RdbValueReader(RdbReader reader, StoreState state, StoreSe
     /// <summary>Why a value cannot be read whose type this server does not have.</summary>
     private RdbException ProblemOf(RdbType type) => type switch
     {
-        RdbType.Stream4 or RdbType.Stream5 => Reader.Unsupported("It is a stream in the way of Redis 8, which this server does not know"),
-        RdbType.Module or RdbType.Module2 => Reader.Unsupported($"It belongs to the module {RdbModules.NameOf(Reader.ReadLength())}, which this server does not have"),
+        RdbType.Module or RdbType.Module2 => Reader.Unsupported(RdbRefusals.OfModuleKey(RdbModules.NameOf(Reader.ReadLength()))),
         RdbType.Unused => Reader.Problem("It is of a type that nobody has"),
-        _ => Reader.Unsupported("It is of a type that this server does not have"),
+        _ => Reader.Unsupported(RdbRefusals.OfType(type)),
     };
 
     private bool IsEmpty(Entry entry) => entry.Encoding switch

@@ -37,5 +37,8 @@ internal readonly record struct PendingEntry(Address Block)
         return new PendingEntry(block);
     }
 
+    /// <summary>The count after more deliveries. The highest count stays: XNACK FATAL marks an entry by it.</summary>
+    public long DeliveriesAfter(int more) => Math.Min(Deliveries, long.MaxValue - more) + more;
+
     public void Free() => Heap.Free(Block, ByteCount);
 }

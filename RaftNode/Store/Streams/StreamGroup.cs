@@ -92,6 +92,11 @@ internal sealed class StreamGroup(byte[] name, StreamId lastId, long? entriesRea
         Watcher?.Entered(entry);
     }
 
+    /// <summary>Takes a pending entry from its consumer, as XNACK of Redis does: any claim gets it at once.</summary>
+    /// <remarks>The files of this server need an owner for each entry. The empty name is the one that Redis shows for none.</remarks>
+    public void Release(PendingEntry entry, long deliveries) =>
+        Give(entry, Consumers.Find([]) ?? TryAddConsumer([], seenAt: 0)!, deliveredAt: 0, deliveries);
+
     /// <summary>Removes a pending entry.</summary>
     public void Remove(PendingEntry entry)
     {

@@ -17,7 +17,7 @@ internal sealed class HashDescription : TableDescription<HashValue>
 
     public override IReadOnlyList<RdbType> FileTypes { get; } =
     [
-        RdbType.Hash, RdbType.HashListpack, RdbType.HashZiplist, RdbType.HashZipmap, .. LoadedTimes.FileTypes,
+        RdbType.Hash, RdbType.HashListpack, RdbType.HashZiplist, RdbType.HashZipmap, .. LoadedTimes.FileTypes, .. HashTemplates.FileTypes,
     ];
 
     public override RdbType FileTypeOf(Entry entry) => entry.Encoding switch
@@ -56,6 +56,7 @@ internal sealed class HashDescription : TableDescription<HashValue>
         RdbType.HashListpack => HashOf(source.ReadListpack(), source, target),
         RdbType.HashZiplist => HashOf(source.ReadZiplist(), source, target),
         RdbType.HashZipmap => HashOf(source.ReadZipmap(), source, target),
+        >= RdbType.HashTemplateListpack and <= RdbType.HashTemplateStringsById => source.Templates.ReadHash(type, target),
         _ => new LoadedTimes(source).Read(type, target),
     };
 

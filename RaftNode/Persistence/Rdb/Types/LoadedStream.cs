@@ -16,15 +16,20 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
         try
         {
             var last = ReadNodes(out var entries);
-            ReadFacts();
-            if (_stream.Length != entries || last > _stream.LastId)
+            ReadFacts(entries);
+            if (last > _stream.LastId)
             {
-                throw _reader.Problem("A stream has not the entries that it says");
+                throw _reader.Problem("A stream has an entry after its last id");
             }
 
             for (var left = _reader.ReadLength(); left > 0; left--)
             {
                 ReadGroup();
+            }
+
+            if (type >= RdbType.Stream4)
+            {
+                PassOverProducers();
             }
 
             return _stream;
@@ -60,9 +65,16 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
         return last;
     }
 
-    private void ReadFacts()
+    private void ReadFacts(long entries)
     {
-        _stream.Length = ReadCount();
+        // The nodes are checked one by one, so their count is the true one. A wrong length lives on through all upgrades of Redis.
+        var statedLength = ReadCount();
+        if (statedLength != entries)
+        {
+            source.Adaptations.Add(Adaptation.StreamLength);
+        }
+
+        _stream.Length = entries;
         _stream.LastId = ReadId();
         if (type == RdbType.Stream)
         {
@@ -73,8 +85,9 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
 
         _stream.FirstId = ReadId();
         _stream.MaxDeletedId = ReadId();
-        _stream.EntriesAdded = ReadCount();
-        if (_stream.EntriesAdded < _stream.Length)
+        var added = ReadCount();
+        _stream.EntriesAdded = Math.Max(added, entries);
+        if (added < Math.Min(statedLength, entries))
         {
             throw _reader.Problem("A stream has more entries than were ever added");
         }
@@ -110,6 +123,14 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
             owned += ReadConsumer(group);
         }
 
+        for (var left = type >= RdbType.Stream5 ? _reader.ReadLength() : 0; left > 0; left--)
+        {
+            var entry = ReadUnowned(group);
+            group.Release(entry, entry.Deliveries);
+            source.Adaptations.Add(Adaptation.ReleasedEntries);
+            owned++;
+        }
+
         if (owned != group.Pending.Count)
         {
             throw _reader.Problem("An entry of a stream is pending for nobody");
@@ -121,7 +142,7 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
     {
         var name = _reader.ReadString().ToArray();
         var consumer = group.TryAddConsumer(name, _reader.ReadInt64()) ?? throw _reader.Problem("A group of a stream has a consumer twice");
-        if (type == RdbType.Stream3)
+        if (type >= RdbType.Stream3)
         {
             // When it was given entries last, which this server does not tell.
             _reader.ReadInt64();
@@ -129,16 +150,39 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
 
         for (var left = _reader.ReadLength(); left > 0; left--)
         {
-            var entry = group.Pending.Find(StreamId.Read(_reader.Read(StreamId.ByteCount)));
-            if (entry.IsNone || entry.Owner != 0)
-            {
-                throw _reader.Problem("An entry of a stream is pending for a consumer and not for the group, or for two consumers");
-            }
-
+            var entry = ReadUnowned(group);
             group.Give(entry, consumer, entry.DeliveredAt, entry.Deliveries);
         }
 
         return consumer.Pending.Count;
+    }
+
+    private PendingEntry ReadUnowned(StreamGroup group)
+    {
+        var entry = group.Pending.Find(StreamId.Read(_reader.Read(StreamId.ByteCount)));
+        return !entry.IsNone && entry.Owner == 0
+            ? entry
+            : throw _reader.Problem("An entry of a stream is pending for a consumer and not for the group, or for two consumers");
+    }
+
+    /// <summary><c>duration, most ids, count, (producer, count, (its id, entry's id)...)..., ids added, duplicates</c></summary>
+    private void PassOverProducers()
+    {
+        _reader.ReadLength();
+        _reader.ReadLength();
+        for (var producers = _reader.ReadLength(); producers > 0; producers--)
+        {
+            source.Adaptations.Add(Adaptation.Producers);
+            _reader.ReadString();
+            for (var ids = _reader.ReadLength(); ids > 0; ids--)
+            {
+                _reader.ReadString();
+                ReadId();
+            }
+        }
+
+        _reader.ReadLength();
+        _reader.ReadLength();
     }
 
     private StreamId ReadId() => new(_reader.ReadLength(), _reader.ReadLength());

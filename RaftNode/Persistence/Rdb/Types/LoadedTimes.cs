@@ -7,8 +7,8 @@ namespace RaftNode.Persistence.Rdb.Types;
 /// <summary>Reads hashes whose fields may end by themselves. Redis writes them that way too when none does any more.</summary>
 internal sealed class LoadedTimes(RdbValueReader source)
 {
-    /// <summary>Later times are not told from each other, since they are held as scores are.</summary>
-    private const long LastTime = 1L << 53;
+    /// <summary>Times are held as scores are, which are exact up to here. Valkey allows later ones, 285,000 years from now.</summary>
+    public const long LastTime = 1L << 53;
 
     /// <summary>Stands where a field does not end by itself.</summary>
     private const long NoTimeOfValkey = -1;
@@ -86,14 +86,14 @@ internal sealed class LoadedTimes(RdbValueReader source)
 
     private void SetEnd(HashValue hash, in RdbTarget target, ReadOnlySpan<byte> field, long endsAt)
     {
-        if (endsAt is < 0 or > LastTime)
+        if (endsAt < 0)
         {
             throw _reader.Problem("A field of a hash ends at a time that is none");
         }
 
         if (endsAt > 0)
         {
-            hash.SetEnd(target.Database, field, endsAt);
+            hash.SetEnd(target.Database, field, Math.Min(endsAt, LastTime));
         }
     }
 }

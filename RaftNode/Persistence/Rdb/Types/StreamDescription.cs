@@ -15,7 +15,8 @@ internal sealed class StreamDescription : TypeDescription
 
     public override bool MayBeEmpty => true;
 
-    public override IReadOnlyList<RdbType> FileTypes { get; } = [RdbType.Stream, RdbType.Stream2, RdbType.Stream3];
+    public override IReadOnlyList<RdbType> FileTypes { get; } =
+        [RdbType.Stream, RdbType.Stream2, RdbType.Stream3, RdbType.Stream4, RdbType.Stream5];
 
     public override RdbType FileTypeOf(Entry entry) => RdbType.Stream2;
 

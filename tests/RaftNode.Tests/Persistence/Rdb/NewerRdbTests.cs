@@ -7,11 +7,15 @@ using RaftNode.Store.Values;
 namespace RaftNode.Tests.Persistence.Rdb;
 
 /// <summary>Files and payloads of servers that are newer than Redis 7.0, as far as their data can be held.</summary>
+/// <remarks>These bytes are made from the descriptions of the formats. RecordedServerTests has files that servers wrote.</remarks>
 [Collection(AloneCollection.Name)]
 public sealed class NewerRdbTests : IDisposable
 {
     private const string Time = "\x01\x02\x03\x04\x05\x06\0\0";
     private const string NoTimeOfValkey = "\xff\xff\xff\xff\xff\xff\xff\xff";
+
+    /// <summary>Template 5, with the fields m and n.</summary>
+    private const string Template = "\xf2\x05\x02\x01m\x01n";
 
     private readonly TestDatabases _target = new();
 
@@ -22,8 +26,10 @@ public sealed class NewerRdbTests : IDisposable
     [InlineData("REDIS0012")]
     [InlineData("REDIS0013")]
     [InlineData("REDIS0015")]
+    [InlineData("REDIS0016")]
     [InlineData("VALKEY080")]
     [InlineData("VALKEY082")]
+    [InlineData("VALKEY083")]
     public void Plain_data_is_read_whatever_the_version(string head)
     {
         // A slot of a cluster with its counts is passed over.
@@ -52,6 +58,69 @@ public sealed class NewerRdbTests : IDisposable
         Assert.Equal(
             "Stream Stream until 0: XADD s MAXLEN 0 0-1 x y|XSETID s 5-0 ENTRIESADDED 7 MAXDELETEDID 0-0|XGROUP CREATE s g 2-0 ENTRIESREAD 3|XGROUP CREATECONSUMER s g c",
             _target.Read(0)["s"]);
+    }
+
+    public static TheoryData<string> HashesOfTemplates { get; } = new(
+        $"\x1d\x01h\0{Packed("m", "n")}{Packed("9", "x", "7")}",
+        $"\x1d\x01h\x01\x02\x01m\x01n{Packed("9", "x", "7")}",
+        $"\x1e\x01h{Packed("5", "x", "7")}",
+        $"\x1f\x01h\0{Packed("m", "n")}\x01x\xc0\x07",
+        "\x20\x01h\x05\x01x\xc0\x07");
+
+    [Theory]
+    [MemberData(nameof(HashesOfTemplates))]
+    public void A_hash_of_Redis_8_10_that_shares_its_field_names_is_a_hash(string entry)
+    {
+        Load($"REDIS0015\xf2\0\x01\x01z{Template}\xfe\0{entry}");
+
+        Assert.Equal("Hash Listpack until 0: m=x|n=7", _target.Read(0)["h"]);
+    }
+
+    /// <summary>The length and the last id. In the newer type the first id, the last deleted one and the count of all follow.</summary>
+    [Theory]
+    [InlineData('\x0f', "\x02\0\x01")]
+    [InlineData('\x0f', "\0\0\x01")]
+    [InlineData('\x13', "\x02\0\x01\0\x01\0\0\x01")]
+    [InlineData('\x13', "\0\0\x01\0\x01\0\0\0")]
+    public void A_stream_with_a_wrong_length_has_its_entries_counted(char type, string facts)
+    {
+        LoadStream(type, facts);
+
+        Assert.Equal("Stream Stream until 0: XADD s 0-1 f v|XSETID s 0-1 ENTRIESADDED 1 MAXDELETEDID 0-0", _target.Read(0)["s"]);
+    }
+
+    [Fact]
+    public void A_stream_with_more_entries_than_were_added_is_damaged() => Assert.Equal(
+        "The value of key 's' of database 0, type 19: A stream has more entries than were ever added",
+        Assert.Throws<RdbException>(() => LoadStream('\x13', "\x01\0\x01\0\x01\0\0\0")).Problem);
+
+    [Theory]
+    [InlineData("REDIS0000", "RDB files of version 0 cannot be read", "use a newer RaftNode")]
+    [InlineData("REDIS0079", "RDB files of version 79 cannot be read", "use a newer RaftNode")]
+    [InlineData("REDIS0010\x07\x01m\0", "key 'm' of database 0, type 7: It belongs to the module AAAAAAAAA", "delete such keys")]
+    [InlineData("REDIS0010\xf7\0\x02\x01\x02\x07", "It has data of the module AAAAAAAAA", "Drop that data")]
+    [InlineData("REDIS0014\x1c\x01x", "key 'x' of database 0, type 28: It is an array", "delete such keys")]
+    [InlineData("REDIS0016\x28\x01x", "key 'x' of database 0, type 40: It is of a type that", "Use a newer RaftNode")]
+    [InlineData("REDIS0013\xf3\x01", "A module has attached data", "drop that data")]
+    [InlineData("VALKEY080\xf3\x01", "migration of slots", "Finish or cancel")]
+    [InlineData("VALKEY081\x17\x01x", "It is a path hash", "delete such keys")]
+    [InlineData("VALKEY082\x18\x01x", "It is a set with members that expire", "delete such keys")]
+    [InlineData("VALKEY083\x1a\x01x", "type 26: It is of a type that", "Use a newer RaftNode")]
+    [InlineData("VALKEY083\xf2\x01", "a record of kind 242", "DUMP and RESTORE")]
+    [InlineData("VCS\x01\x01\0\x01", "compressed this file as a whole", "rdbcompression yes")]
+    public void Data_that_cannot_be_held_is_named_with_a_way_out(string file, string cause, string wayOut)
+    {
+        var problem = Assert.Throws<RdbException>(() => Load(file)).Problem;
+
+        Assert.Contains(cause, problem, StringComparison.Ordinal);
+        Assert.Contains(wayOut, problem, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_payload_of_a_later_version_with_an_unknown_part_is_refused()
+    {
+        Assert.Throws<RdbException>(() => DumpPayload.Read(Payload("\0\x01v\x01", 16), _target[0], "k"u8, _target.State, _target.Settings));
+        Assert.Empty(_target.Read(0));
     }
 
     public static TheoryData<string> HashesWithoutTimes { get; } = new(
@@ -99,6 +168,9 @@ public sealed class NewerRdbTests : IDisposable
         [
             $"REDIS0011\x14\x01s{Packed("a", "a")}", $"REDIS0012\x19\x01h{Time}{Packed("a", "x", "5", "b", "y")}",
             $"VALKEY080\x16\x01h\x02\x01\x61\x01x{Number(5)}\x01\x62\x01y{Number(-7)}",
+            $"REDIS0015{Template}{Template}", $"REDIS0015{Template}\x20\x01h\x06\x01x\x01y",
+            $"REDIS0015{Template}\x1e\x01h{Packed("5", "x")}", $"REDIS0015{Template}\x1e\x01h{Packed()}",
+            $"REDIS0015\x1f\x01h\0{Packed("m", "m")}\x01x\x01y", "REDIS0015\x1f\x01h\x02",
         ];
         Assert.All(files, file => Assert.Throws<RdbException>(() => Load(file)));
         var before = Heap.UsedBytes;
@@ -122,9 +194,10 @@ public sealed class NewerRdbTests : IDisposable
     [InlineData(11, true)]
     [InlineData(13, true)]
     [InlineData(80, true)]
-    [InlineData(16, false)]
+    [InlineData(16, true)]
     [InlineData(79, false)]
-    [InlineData(83, false)]
+    [InlineData(83, true)]
+    [InlineData(999, false)]
     public void A_payload_is_taken_of_the_same_versions(int version, bool isRead) =>
         Assert.Equal(isRead, DumpPayload.IsValid(Payload("\0\x01v", version)));
 
@@ -180,6 +253,10 @@ public sealed class NewerRdbTests : IDisposable
         Listpack.Free(listpack.Block);
         return (char)text.Length + text;
     }
+
+    /// <summary>Loads a stream with the one entry 0-1 and no group.</summary>
+    private void LoadStream(char type, string facts) =>
+        Load($"REDIS0010{type}\x01s\x01\x10{new string('\0', 16)}{Packed("1", "0", "1", "f", "0", "2", "0", "1", "v", "4")}{facts}\0");
 
     /// <summary>Loads a file that has no end yet, without a checksum.</summary>
     private void Load(string file) => _target.Load([.. TestDatabases.Bytes(file), 0xff, .. new byte[RdbFormat.ChecksumBytes]]);

@@ -3,7 +3,6 @@ using RaftNode.Observability;
 using RaftNode.Persistence.Aof;
 using RaftNode.Persistence.Files;
 using RaftNode.Persistence.Rdb;
-using RaftNode.Server.Sessions;
 using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Persistence.AppendOnly;
@@ -77,6 +76,7 @@ internal sealed class AofReplay(ServerParts server)
         {
             var loader = new RdbLoader(stream, server.Databases, server.State, server.Configuration.Store, server.Configuration.Rdb) { KeepsExpired = true };
             loader.LoadAll();
+            Report(name, loader.Adaptations);
             return loader.Position;
         }
         catch (RdbException problem)
@@ -90,45 +90,57 @@ internal sealed class AofReplay(ServerParts server)
     private long Replay(FileStream stream, string name)
     {
         var reader = new AofReader(stream, name, stream.Position);
-        var session = Session.OfLog();
-        var reply = new RespWriter();
+        var execution = new AofExecution(server, name);
         var end = reader.Offset;
-        var errors = 0L;
+
+        // Transactions are queued here, since the reply of EXEC would hide a request that fails.
+        List<(RespRequest Request, long Offset)>? transaction = null;
         for (var start = end; reader.TryRead(out var request); start = reader.Offset)
         {
-            reply.Clear();
-            if (server.Dispatcher.Replay(session, request, reply) is { } problem)
+            if (Is(request, "MULTI"u8))
             {
-                throw new AofException($"The request at offset {start} of the append only file {name} cannot be executed: {problem}");
+                transaction ??= [];
+            }
+            else if (transaction is null)
+            {
+                execution.Execute(request, start);
+            }
+            else if (Is(request, "EXEC"u8))
+            {
+                transaction.ForEach(queued => execution.Execute(queued.Request, queued.Offset));
+                transaction = null;
+            }
+            else if (Is(request, "DISCARD"u8))
+            {
+                transaction = null;
+            }
+            else
+            {
+                // A damaged EXEC must stop the start. Otherwise the rest of the file would be cut off as an open transaction.
+                execution.CheckKnown(request, start);
+                transaction.Add((request.Copy(), start));
             }
 
-            if (reply.Written.Span is [(byte)'-', ..])
-            {
-                TakeError(request, Encoding.UTF8.GetString(reply.Written.Span).TrimEnd(), name, start, isFirst: errors++ == 0);
-            }
-
-            end = session.Transaction is null ? reader.Offset : end;
+            end = transaction is null ? reader.Offset : end;
         }
 
-        if (errors > 1)
+        if (execution.Errors > 1)
         {
-            server.Log.AofErrors(errors, name);
+            server.Log.AofErrors(execution.Errors, name);
         }
 
-        return session.Transaction is null && !reader.IsTruncated ? reader.Offset : end;
+        Report(name, execution.Adaptations);
+        return transaction is null && !reader.IsTruncated ? reader.Offset : end;
     }
 
-    /// <summary>Logs of servers of old have requests that had failed. One that leads elsewhere is no small matter: what follows belongs there.</summary>
-    private void TakeError(RespRequest request, string error, string name, long offset, bool isFirst)
-    {
-        if (Ascii.EqualsIgnoreCase(request[0], "SELECT"u8))
-        {
-            throw new AofException($"The request at offset {offset} of the append only file {name} cannot be executed: {error}");
-        }
+    private static bool Is(in RespRequest request, ReadOnlySpan<byte> command) =>
+        request.Count == 1 && Ascii.EqualsIgnoreCase(request[0], command);
 
-        if (isFirst)
+    private void Report(string name, IEnumerable<string> adaptations)
+    {
+        foreach (var adaptation in adaptations)
         {
-            server.Log.AofError(name, offset, error);
+            server.Log.DataAdapted(name, adaptation);
         }
     }
 }

@@ -57,6 +57,11 @@ internal sealed class DatabaseFile(
         var loader = new RdbLoader(stream, databases, state, storeSettings, rdbSettings) { ReplacesKeys = replaces };
         loader.LoadAll();
         LogFacts(loader.Auxiliary);
+        foreach (var adaptation in loader.Adaptations)
+        {
+            log.DataAdapted(settings.FileName, adaptation);
+        }
+
         log.Loaded(loader.LoadedKeys, loader.ExpiredKeys, loader.EmptyKeys, time.GetElapsedTime(start).TotalSeconds);
         return loader;
     }

@@ -1,0 +1,12 @@
+namespace RaftNode.Persistence.Rdb;
+
+/// <summary>The ways in which loaded data differs from its file, in the words of the server's log. None of them loses an entry.</summary>
+internal static class Adaptation
+{
+    public const string StreamLength = "A stream stated a wrong length, as streams of early Redis 5 do. Its entries were counted";
+
+    public const string Producers = "The ids of idempotent producers of streams are left out: this server has no XADD IDMP";
+
+    public const string ReleasedEntries =
+        "Entries of streams that XNACK has released are pending for a consumer with an empty name. XAUTOCLAIM takes them at once";
+}

@@ -1,0 +1,113 @@
+using RaftNode.Store.Keys;
+using RaftNode.Store.Packed;
+using RaftNode.Store.Values;
+
+namespace RaftNode.Persistence.Rdb.Types;
+
+/// <summary>Reads the hashes of Redis 8.10 that share their field names. They become plain hashes.</summary>
+/// <remarks>
+/// A file has each template once, before the keys. A payload has the names before the values.
+/// <code>
+/// template          id, count, name...
+/// names             0, listpack  |  1, count, name...
+/// type 29 (payload) names, listpack (id, value...)
+/// type 30 (file)    listpack (id, value...)
+/// type 31 (payload) names, value...
+/// type 32 (file)    id, value...
+/// </code>
+/// </remarks>
+internal sealed class HashTemplates(RdbValueReader source)
+{
+    private const ulong NamesInListpack = 0;
+    private const ulong NamesAsStrings = 1;
+
+    private readonly RdbReader _reader = source.Reader;
+    private readonly Dictionary<ulong, List<byte[]>> _templates = [];
+
+    public static IReadOnlyList<RdbType> FileTypes { get; } =
+    [
+        RdbType.HashTemplateListpack, RdbType.HashTemplateListpackById, RdbType.HashTemplateStrings, RdbType.HashTemplateStringsById,
+    ];
+
+    public void ReadTemplate()
+    {
+        if (!_templates.TryAdd(_reader.ReadLength(), ReadStrings()))
+        {
+            throw _reader.Problem("A template of hashes is there twice");
+        }
+    }
+
+    public Entry ReadHash(RdbType type, in RdbTarget target)
+    {
+        var hash = LoadedTimes.CreateHash(source, target);
+        var names = type is RdbType.HashTemplateListpack or RdbType.HashTemplateStrings ? ReadNames() : null;
+        if (type is RdbType.HashTemplateListpack or RdbType.HashTemplateListpackById)
+        {
+            ReadPackedValues(hash, names);
+        }
+        else
+        {
+            foreach (var name in names ?? NamesOf(_reader.ReadLength()))
+            {
+                LoadedTimes.Add(source, hash, name, _reader.ReadString());
+            }
+        }
+
+        return hash.Entry;
+    }
+
+    private void ReadPackedValues(HashValue hash, List<byte[]>? names)
+    {
+        var elements = ReadElements();
+        if (elements.Count == 0 || !ulong.TryParse(elements[0], out var id))
+        {
+            throw _reader.Problem("The values of a hash do not begin with the id of a template");
+        }
+
+        names ??= NamesOf(id);
+        if (elements.Count - 1 != names.Count)
+        {
+            throw _reader.Problem($"A hash has {elements.Count - 1} values for {names.Count} fields");
+        }
+
+        for (var i = 0; i < names.Count; i++)
+        {
+            LoadedTimes.Add(source, hash, names[i], elements[i + 1]);
+        }
+    }
+
+    private List<byte[]> NamesOf(ulong id) =>
+        _templates.GetValueOrDefault(id) ?? throw _reader.Problem($"Template {id} of a hash is missing");
+
+    private List<byte[]> ReadNames() => _reader.ReadLength() switch
+    {
+        NamesInListpack => ReadElements(),
+        NamesAsStrings => ReadStrings(),
+        var form => throw _reader.Problem($"The fields of a hash have the unknown form {form}"),
+    };
+
+    private List<byte[]> ReadStrings()
+    {
+        var strings = new List<byte[]>();
+        for (var left = _reader.ReadLength(); left > 0; left--)
+        {
+            strings.Add(_reader.ReadString().ToArray());
+        }
+
+        return strings;
+    }
+
+    private List<byte[]> ReadElements()
+    {
+        var listpack = source.ReadListpack();
+        var elements = new List<byte[]>();
+        Span<byte> scratch = stackalloc byte[PackedElement.ScratchBytes];
+        for (var place = Listpack.First; place < listpack.End; place = listpack.Next(place))
+        {
+            elements.Add(listpack[place].Text(scratch).ToArray());
+        }
+
+        Listpack.Free(listpack.Block);
+        return elements;
+    }
+}

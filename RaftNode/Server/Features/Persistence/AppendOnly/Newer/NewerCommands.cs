@@ -1,0 +1,29 @@
+using System.Text;
+using RaftNode.Persistence.Rdb;
+
+namespace RaftNode.Server.Features.Persistence.AppendOnly.Newer;
+
+/// <summary>The commands and options that newer servers write into their logs, and that clients of this server cannot send.</summary>
+/// <remarks>A method gets a request that the server has refused. It throws <see cref="FormatException"/> to refuse it too.</remarks>
+internal static class NewerCommands
+{
+    private static readonly Dictionary<string, Action<RequestWords, ReplayedData>> Rows = new(StringComparer.OrdinalIgnoreCase)
+    {
+        ["hgetdel"] = NewerHashes.Delete,
+        ["hpexpireat"] = NewerHashes.Expire,
+        ["hsetex"] = NewerHashes.Set,
+        ["lmovem"] = NewerLists.Move,
+        ["xackdel"] = NewerStreams.AcknowledgeAndDelete,
+        ["xadd"] = NewerStreams.Add,
+        ["xcfgset"] = static (_, data) => data.Note(Adaptation.Producers),
+        ["xdelex"] = NewerStreams.Delete,
+        ["xidmprecord"] = static (_, data) => data.Note(Adaptation.Producers),
+        ["xnack"] = NewerStreams.Release,
+        ["xtrim"] = NewerStreams.Trim,
+        ["zinterstore"] = static (words, data) => NewerSortedSets.StoreCounts(words, data, isUnion: false),
+        ["zunionstore"] = static (words, data) => NewerSortedSets.StoreCounts(words, data, isUnion: true),
+    };
+
+    public static Action<RequestWords, ReplayedData>? Find(ReadOnlySpan<byte> name) =>
+        Rows.GetValueOrDefault(Encoding.Latin1.GetString(name));
+}

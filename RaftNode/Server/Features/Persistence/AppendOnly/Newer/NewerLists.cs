@@ -1,0 +1,32 @@
+using System.Text;
+
+namespace RaftNode.Server.Features.Persistence.AppendOnly.Newer;
+
+/// <summary>Changes of lists in the logs of Redis 8.10.</summary>
+internal static class NewerLists
+{
+    /// <summary><c>LMOVEM source target (LEFT | RIGHT) (LEFT | RIGHT) [(COUNT | EXACTLY) count (OBO | BULK)]</c></summary>
+    public static void Move(RequestWords words, ReplayedData data)
+    {
+        var (source, target) = (words.Take(), words.Take());
+        var (from, to) = (words.TakeKeyword("LEFT", "RIGHT"), words.TakeKeyword("LEFT", "RIGHT"));
+        var selector = words.TryTakeKeyword("COUNT", "EXACTLY");
+        var (count, keepsOrder) = selector is null ? (1, false) : (words.TakeInteger(), words.TakeKeyword("OBO", "BULK") == "BULK");
+        words.End();
+        if (data.Run("LLEN", source).AsInt64() < (selector == "EXACTLY" ? count : 1))
+        {
+            return;
+        }
+
+        // A list that is moved into itself may be empty for a moment, and would lose its expiry.
+        var expiresAt = data.Run("PEXPIRETIME", target).AsInt64();
+        var elements = data.Run(from == "LEFT" ? "LPOP" : "RPOP", source, TextOf(count)).AsArray().Select(element => element.AsBytes());
+        data.Run(to == "LEFT" ? "LPUSH" : "RPUSH", [target, .. keepsOrder && from == to ? elements.Reverse() : elements]);
+        if (expiresAt > 0)
+        {
+            data.Run("PEXPIREAT", target, TextOf(expiresAt));
+        }
+    }
+
+    private static byte[] TextOf(long number) => Encoding.ASCII.GetBytes($"{number}");
+}

@@ -1,0 +1,126 @@
+using System.Formats.Tar;
+using System.IO.Compression;
+using System.Text;
+using RaftNode.Persistence.Aof;
+using RaftNode.Persistence.Rdb;
+using RaftNode.Server.Configuration;
+using RaftNode.Tests.Server;
+using RaftNode.Tests.Server.Features.Persistence.AppendOnly;
+using RaftNode.Tests.Transport;
+using TestServers;
+
+namespace RaftNode.Tests.Persistence.Recorded;
+
+/// <summary>Each server has written its own files and digests from requests.txt. record.sh adds a version.</summary>
+public sealed class RecordedServerTests : IDisposable
+{
+    private const string Debugging = "enable-debug-command yes";
+
+    private static readonly string Recordings = Path.Combine(AppContext.BaseDirectory, "Persistence", "Recorded");
+
+    private readonly TemporaryDirectory _folder = new();
+
+    public static TheoryData<string> Servers { get; } =
+        new(Directory.GetFiles(Recordings, "*.tar.gz").Select(path => Path.GetFileName(path)[..^".tar.gz".Length]));
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [MemberData(nameof(Servers))]
+    public void A_snapshot_and_each_form_of_log_open_with_the_same_digest(string name)
+    {
+        Unpack(name);
+
+        Assert.All(["snapshot", "changes", "rewritten", "requests"], form =>
+        {
+            var log = new RecordedLog();
+            using var server = new InProcessServer(log, [$"dir {PathOf(form)}", "appendonly yes", Debugging]);
+            using var connection = server.Connect();
+
+            // The data also has to survive this server's own format.
+            Assert.Equal("OK", connection.Ask("DEBUG RELOAD").AsString());
+
+            AssertFacts(connection);
+            Assert.Equal(Lines("digest")[0], connection.Ask("DEBUG DIGEST").AsString());
+            Assert.Equal(name.StartsWith("redis-6", StringComparison.Ordinal), connection.Ask("FCALL answer 0").IsError);
+            Assert.False(log.Has("AofError"));
+        });
+    }
+
+    [Theory]
+    [MemberData(nameof(Servers))]
+    public void Payloads_are_restored_and_logged_in_the_format_that_older_members_read(string name)
+    {
+        Unpack(name);
+        using var folder = new LogFolder();
+        using var server = folder.Start(Debugging, "appendfsync always");
+        using var connection = server.Connect();
+        var keys = Directory.GetFiles(PathOf("payloads")).Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal).ToArray();
+        foreach (var key in keys)
+        {
+            // A digest tells whether a key expires.
+            var time = key is "expiring" or "one" or "two" or "counter" ? 1_000_000 : 0;
+            byte[][] request = [.. Commands.CommandRunner.Words($"RESTORE {key} {time}"), File.ReadAllBytes(PathOf($"payloads/{key}"))];
+            Assert.Equal("OK", connection.Ask(request).AsString());
+        }
+
+        Assert.Equal("OK", connection.Ask("DEBUG LOADAOF").AsString());
+
+        AssertFacts(connection);
+        var digests = connection.Ask($"DEBUG DIGEST-VALUE {string.Join(' ', keys)}").AsArray();
+        Assert.Equal(Lines("value-digests"), digests.Select(digest => digest.AsString()));
+        using var logged = File.Open(folder.Increment, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+        var reader = new AofReader(logged, name, start: 0);
+        while (reader.TryRead(out var request))
+        {
+            Assert.True(!request[0].SequenceEqual("RESTORE"u8) || DumpPayload.VersionOf(request[3]) <= RdbFormat.VersionWithTimes);
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Servers))]
+    public void Every_setting_of_a_server_counts_or_is_left_out_with_its_own_reason(string name)
+    {
+        Unpack(name);
+
+        var setup = ServerSetup.Read(CommandLine.Read([PathOf("redis.conf")]));
+
+        Assert.True(setup.Configuration.Aof.IsOn);
+        Assert.All(setup.LeftOut, setting => Assert.NotNull(UnsupportedSettings.ReasonWithout(setting.Name)));
+    }
+
+    [Theory]
+    [InlineData("snapshot")]
+    [InlineData("changes")]
+    [InlineData("rewritten")]
+    public void Released_entries_are_claimed_at_once_and_the_log_names_all_that_differs(string form)
+    {
+        Unpack("redis-8.8.0");
+        var log = new RecordedLog();
+        using var server = new InProcessServer(log, [$"dir {PathOf(form)}", "appendonly yes"]);
+        using var connection = server.Connect();
+
+        var claimed = connection.Ask("XAUTOCLAIM orders packers eva 1500000000000 0").AsArray()[1].AsArray();
+
+        Assert.Equal(["14-1", "15-1", "16-1", "51-1"], claimed.Select(entry => entry.AsArray()[0].AsString()));
+        Assert.Equal(long.MaxValue, connection.Ask("XPENDING orders packers 16-1 16-1 1").AsArray()[0].AsArray()[3].AsInt64());
+        Assert.True(log.Has("DataAdapted", "XNACK") && log.Has("DataAdapted", "IDMP"));
+    }
+
+    private void AssertFacts(TestConnection connection)
+    {
+        var script = File.ReadAllText(Path.Combine(Recordings, "facts.lua"));
+        var facts = connection.Ask(Array.ConvertAll<string, byte[]>(["EVAL", script, "0"], Encoding.UTF8.GetBytes)).AsArray();
+        Assert.Equal(Lines("facts").Order(StringComparer.Ordinal), facts.Select(fact => fact.AsString()).Order(StringComparer.Ordinal));
+    }
+
+    private void Unpack(string name)
+    {
+        using var archive = new GZipStream(File.OpenRead(Path.Combine(Recordings, $"{name}.tar.gz")), CompressionMode.Decompress);
+        TarFile.ExtractToDirectory(archive, _folder.Path, overwriteFiles: false);
+    }
+
+    private string PathOf(string name) => Path.Combine(_folder.Path, name);
+
+    private string[] Lines(string name) => File.ReadAllLines(PathOf(name));
+}

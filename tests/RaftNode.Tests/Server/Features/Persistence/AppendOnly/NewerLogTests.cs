@@ -1,0 +1,92 @@
+using RaftNode.Persistence.Aof;
+using RaftNode.Tests.Transport;
+
+namespace RaftNode.Tests.Server.Features.Persistence.AppendOnly;
+
+/// <summary>Requests of logs that no recording has. Those of Redis 8.10 are made from its documentation, and not by that server.</summary>
+public sealed class NewerLogTests : IDisposable
+{
+    private readonly LogFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("from to LEFT RIGHT", "b c", "x y a")]
+    [InlineData("from to LEFT LEFT COUNT 2 OBO", "c", "b a x y")]
+    [InlineData("from to LEFT LEFT EXACTLY 2 BULK", "c", "a b x y")]
+    [InlineData("from to RIGHT RIGHT COUNT 9 BULK", "", "x y a b c")]
+    [InlineData("from to right left count 2 bulk", "a", "b c x y")]
+    [InlineData("from to LEFT LEFT EXACTLY 4 OBO", "a b c", "x y")]
+    [InlineData("to to LEFT LEFT EXACTLY 2 OBO", "a b c", "y x")]
+    public void Several_elements_move_between_lists(string arguments, string source, string target)
+    {
+        Write("RPUSH from a b c", "RPUSH to x y", "PEXPIREAT to 4102444800000", $"LMOVEM {arguments}");
+        using var server = _folder.Start();
+        using var connection = server.Connect();
+
+        Assert.Equal((source, target), (Ask(connection, "LRANGE from 0 -1"), Ask(connection, "LRANGE to 0 -1")));
+        Assert.Equal(4102444800000, connection.Ask("PEXPIRETIME to").AsInt64());
+    }
+
+    [Fact]
+    public void An_imported_hash_is_a_payload_without_a_checksum()
+    {
+        Write("RESTORE h 0 \x1f\x01\x02\x01m\x01n\x01x\x01y\x0f\0\0\0\0\0\0\0\0\0 REPLACE");
+        using var server = _folder.Start();
+        using var connection = server.Connect();
+
+        Assert.Equal("m x n y", Ask(connection, "HGETALL h"));
+    }
+
+    [Fact]
+    public void A_field_ends_after_the_log_is_loaded_and_not_meanwhile()
+    {
+        Write("HSETEX h PXAT 5 FIELDS 2 kept 1 gone 2", "HSETEX h FXX FIELDS 1 kept 2", "HPEXPIREAT h 99999999999999999 FIELDS 1 kept");
+        using var server = _folder.Start();
+        using var connection = server.Connect();
+
+        Assert.Equal("kept 2", Ask(connection, "HGETALL h"));
+    }
+
+    [Theory]
+    [InlineData("ARSET", "ARSET a 0 x")]
+    [InlineData("SET", "SET k v NEWER")]
+    [InlineData("SET", "MULTI", "SET j v", "SET k v NEWER", "EXEC")]
+    [InlineData("EXEX", "MULTI", "SET j v", "EXEX", "SET k v")]
+    [InlineData("XADD", "XADD s NEWER 1-1 f v")]
+    [InlineData("ZADD", "ZADD z NEWER 5 1 m")]
+    [InlineData("HSETEX", "HSETEX h NEWER FIELDS 1 f v")]
+    [InlineData("HSETEX", "HSETEX h FIELDS 2 f v")]
+    [InlineData("array", "RESTORE a 0 \x1c\x01\x0f\0\0\0\0\0\0\0\0\0")]
+    public void A_request_that_is_not_understood_stops_the_start_with_a_way_out(string named, params string[] requests)
+    {
+        Write(requests);
+        var before = File.ReadAllBytes(_folder.Increment);
+
+        var message = Assert.Throws<AofException>(() => _folder.Start()).Message;
+
+        Assert.Contains(named, message, StringComparison.Ordinal);
+        Assert.Contains("BGREWRITEAOF", message, StringComparison.Ordinal);
+        Assert.Equal(before, File.ReadAllBytes(_folder.Increment));
+    }
+
+    [Fact]
+    public void A_request_that_fails_on_its_data_is_passed_over_with_a_warning()
+    {
+        Write("SET k v", "MULTI", "LPUSH k x", "INCR k", "APPEND k w", "EXEC", "EVAL error() 0");
+        var log = new RecordedLog();
+        using var server = _folder.Start(log);
+        using var connection = server.Connect();
+
+        Assert.Equal("vw", connection.Ask("GET k").AsString());
+        Assert.True(log.Has("AofErrors", "3 requests"));
+    }
+
+    private static string Ask(TestConnection connection, string request) =>
+        string.Join(' ', connection.Ask(request).AsArray().Select(value => value.AsString()));
+
+    private void Write(params string[] requests) => _folder.Write(string.Concat(
+        from request in requests
+        let words = request.Split(' ')
+        select $"*{words.Length}|{string.Concat(words.Select(word => $"${word.Length}|{word}|"))}"));
+}
