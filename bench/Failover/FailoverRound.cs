@@ -84,7 +84,7 @@ internal sealed class FailoverRound(FailoverSettings settings, RedisMode mode, F
     {
         _servers = mode switch
         {
-            RedisMode.Raft => new RaftServers(await RaftGroupServers.StartAsync(3)),
+            RedisMode.Raft => await RaftServers.StartAsync(),
             RedisMode.Cluster => new RedisServers(await ClusterServers.StartAsync()),
             RedisMode.MasterReplica => new RedisServers(await MasterReplicaServers.StartAsync()),
             _ => new RedisServers(await SentinelServers.StartAsync()),

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using RedisLib;
 using RedisLib.Administration;
 using TestServers;
@@ -7,9 +8,14 @@ namespace Failover;
 /// <summary>RaftNode servers, which are to be a Raft group.</summary>
 internal sealed class RaftServers(RaftGroupServers group) : IServers
 {
+    /// <summary>The log of each server, in its own folder.</summary>
+    private const string LogFile = "server.log";
+
     public TopologySpecification Specification => group.Specification;
 
     public IReadOnlyList<RedisEndpoint> Seeds => [.. group.Servers.Select(server => server.Endpoint)];
+
+    public static async Task<RaftServers> StartAsync() => new(await RaftGroupServers.StartAsync(3, "--logfile", LogFile));
 
     public Task HitAsync(RedisEndpoint victim, Fault fault)
     {
@@ -26,7 +32,12 @@ internal sealed class RaftServers(RaftGroupServers group) : IServers
 
     public Task WaitForReplicasAsync(RedisEndpoint master, string key) => Task.CompletedTask;
 
-    public TimeSpan? TimeUntilPromotion(DateTime moment) => null;
+    public TimeSpan? TimeUntilPromotion(DateTime moment) => group.Servers
+        .SelectMany(server => File.ReadLines(Path.Combine(server.Folder, LogFile)))
+        .Where(line => line.Contains("this member is Leader", StringComparison.Ordinal))
+        .Select(line => (TimeSpan?)(((DateTimeOffset)JsonNode.Parse(line)!["time"]!).LocalDateTime - moment))
+        .Where(after => after >= TimeSpan.Zero)
+        .Min();
 
     public ValueTask DisposeAsync() => group.DisposeAsync();
 
