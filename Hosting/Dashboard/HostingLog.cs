@@ -55,7 +55,4 @@ internal static partial class HostingLog
 
     [LoggerMessage(16, LogLevel.Information, "{Topology}: no servers are published, and the application uses existing ones, because {Reason}. PublishAsContainer() publishes new, empty ones.")]
     public static partial void ExistingServersKept(ILogger logger, string topology, string reason);
-
-    [LoggerMessage(17, LogLevel.Warning, "{Program}: not published, since it is a program of this machine. PublishAsDockerFile() or a container of its own publishes it.")]
-    public static partial void ProgramLeftOut(ILogger logger, string program);
 }

@@ -20,6 +20,13 @@ internal sealed record NodeScript(params string[] Parts)
 
     private const string Common = "node.sh";
 
+    /// <summary>These lines work with either line end, so they come before all others, also before the first empty one.</summary>
+    private const string LineEndRepair = """
+        # Editors and Git on Windows end lines with CR LF. The variable then holds a CR, and the script runs itself without them.
+        line_end=
+        [ -z "$line_end" ] || exec sh -c "$(tr -d '\r' <"$0")" "$0" "$@" # This comment takes the CR of its own line.
+        """;
+
     /// <summary>A server that depends on no other.</summary>
     public static NodeScript OfServer { get; } = new();
 
@@ -32,7 +39,7 @@ internal sealed record NodeScript(params string[] Parts)
     /// <param name="settings">The file of settings, in which the shell fills in variables.</param>
     public string Write(string remark, IEnumerable<KeyValuePair<string, string>> variables, string settings)
     {
-        var text = new StringBuilder($"#!/bin/sh\n# {remark}\n\n");
+        var text = new StringBuilder($"#!/bin/sh\n# {remark}\n{LineEndRepair}\n\n");
         foreach (var (name, value) in variables.Concat(Variables))
         {
             text.Append(CultureInfo.InvariantCulture, $"{name}='{value.Replace("'", @"'\''", StringComparison.Ordinal)}'\n");

@@ -1,6 +1,7 @@
 using RedisLib;
 using RedisTopologies.Hosting.Model;
 using RedisTopologies.Hosting.Publishing.Azure;
+using RedisTopologies.Hosting.Publishing.Omissions;
 
 namespace RedisTopologies.Hosting.Publishing;
 
@@ -10,6 +11,8 @@ namespace RedisTopologies.Hosting.Publishing;
 internal sealed class Publication(IDistributedApplicationBuilder builder, RedisTopologyResource topology)
 {
     private readonly bool _isForAzure = PublishingSteps.WriteManifest(builder);
+
+    public TopologyOmissions Omissions { get; } = new(topology);
 
     /// <summary>The parameter that holds the connection string of existing servers, where the application uses those.</summary>
     public ParameterResource? Existing { get; private set; }
@@ -62,7 +65,12 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
     /// <summary>Publishes no servers where there are some already, unless new ones were asked for.</summary>
     public void KeepExisting()
     {
-        if (Existing is null && HasOwnServersOnAzure is null && ExistingServers.FindReason(builder, topology) is { } reason)
+        if (topology.IsExcludedFromPublish())
+        {
+            // The parameter is outside the model, so that it is asked for only where a published program refers to the topology.
+            Existing ??= new ParameterResource(ExistingServers.ParameterOf(topology), _ => string.Empty, secret: true);
+        }
+        else if (Existing is null && HasOwnServersOnAzure is null && ExistingServers.FindReason(builder, topology) is { } reason)
         {
             UseExisting(reason);
         }
@@ -86,6 +94,8 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
         var host = new ManagedRedisValue(topology, ManagedRedisValue.HostName);
         yield return new("Host", ReferenceExpression.Create($"{host}"));
         yield return new("Port", ReferenceExpression.Create($"{$"{ManagedRedis.Port}"}"));
+        yield return new("Password", ReferenceExpression.Create($"{new ManagedRedisValue(topology, ManagedRedisValue.Password)}"));
+        yield return new("Uri", ReferenceExpression.Create($"{new ManagedRedisValue(topology, ManagedRedisValue.Uri)}"));
         yield return new("Endpoints", ReferenceExpression.Create($"{host}:{$"{ManagedRedis.Port}"}"));
         yield return new("Mode", ReferenceExpression.Create($"{ModeNames.Of(managed.Mode)}"));
     }

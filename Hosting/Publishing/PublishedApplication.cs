@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RedisTopologies.Hosting.Publishing.Application;
@@ -19,18 +18,27 @@ internal sealed record PublishedApplication(string Name, IReadOnlyList<TopologyD
             .DistinctBy(parameter => parameter.Name),
     ];
 
+    /// <summary>Reads the application for the target of the log.</summary>
+    /// <exception cref="DistributedApplicationException">A part of the application can not be published.</exception>
     public static async Task<PublishedApplication> ReadAsync(
-        DistributedApplicationModel model, IServiceProvider services, DistributedApplicationExecutionContext execution, CancellationToken cancellationToken) => new(
+        DistributedApplicationModel model, IServiceProvider services, PublicationLog log, CancellationToken cancellationToken)
+    {
+        var topologies = model.Resources.OfType<RedisTopologyResource>().Where(one => one.Publication!.HasOwnServers)
+            .Select(TopologyDeployment.Of);
+        var mounts = model.Resources.Where(ProgramReader.IsProgram)
+            .SelectMany(program => program.Annotations.OfType<ContainerMountAnnotation>());
+        var application = new PublishedApplication(
             PublishedName.Of(services.GetRequiredService<IHostEnvironment>().ApplicationName),
-            [.. model.Resources.OfType<RedisTopologyResource>().Where(topology => topology.Publication!.HasOwnServers).Select(TopologyDeployment.Of)],
-            await PublishedService.ReadAsync(model, services.GetRequiredService<IConfiguration>(), execution, hasIngress: false, cancellationToken).ConfigureAwait(false));
+            [.. topologies],
+            await new ProgramReader(services, log).ReadAsync(model, cancellationToken).ConfigureAwait(false));
+        foreach (var volume in mounts.Select(mount => mount.Source).OfType<string>().Distinct(StringComparer.Ordinal)
+            .GroupBy(PublishedName.Of, StringComparer.Ordinal).Where(names => names.Skip(1).Any()))
+        {
+            log.Warn(volume.Key, $"The volumes {string.Join(" and ", volume)} become this one volume. Rename one to keep them apart.");
+        }
 
-    /// <summary>A file in which parameters are filled in, a line each.</summary>
-    public static string WriteParameters(string remark, IEnumerable<ParameterResource> parameters) => string.Concat(
-    [
-        $"# {remark} Passwords of letters and digits can stand in every connection string.\n",
-        .. parameters.Select(parameter => $"{VariableOf(parameter.Name)}=\n"),
-    ]);
+        return application;
+    }
 
     /// <summary>The name of a variable that holds a parameter or an image, such as <c>CACHE_PASSWORD</c>.</summary>
     public static string VariableOf(string name) => name.Replace('-', '_').ToUpperInvariant();

@@ -1,4 +1,6 @@
+using System.Text;
 using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Publishing.Variables;
 
 namespace RedisTopologies.Hosting.Publishing;
 
@@ -8,32 +10,80 @@ internal static class PublishedFolder
     /// <summary>The end of the names of files of which each line is <c>NAME=value</c>, and the values are people's.</summary>
     private const string SettingsEnding = ".env";
 
-    public static async Task WriteAsync(string folder, IReadOnlyDictionary<string, string> files, CancellationToken cancellationToken)
+    /// <summary>Nodes read their scripts as another user, whatever the umask of the shell that publishes is.</summary>
+    private const UnixFileMode ScriptMode = PrivateFiles.FileMode | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+
+    public static void Write(string folder, IReadOnlyDictionary<string, string> files, PublicationLog log)
     {
         Directory.CreateDirectory(folder);
         foreach (var (name, text) in files)
         {
             var path = Path.Combine(folder, name);
-            var isKept = name.EndsWith(SettingsEnding, StringComparison.Ordinal) && File.Exists(path);
-            var written = isKept ? WithMissing(await File.ReadAllTextAsync(path, cancellationToken).ConfigureAwait(false), text) : text;
             if (name.EndsWith(SettingsEnding, StringComparison.Ordinal))
             {
-                PrivateFiles.Write(path, written);
+                WriteSettings(path, text, log);
+                continue;
             }
-            else
+
+            File.WriteAllText(path, text);
+            if (name.EndsWith(".sh", StringComparison.Ordinal))
             {
-                await File.WriteAllTextAsync(path, written, cancellationToken).ConfigureAwait(false);
+                SetMode(path, ScriptMode);
             }
         }
     }
 
-    /// <summary>The file as people have it, with the settings that are new at its end.</summary>
-    public static string WithMissing(string kept, string published)
+    /// <summary>
+    /// The file may be the only copy of its secrets, or a link to them. So its bytes stay, and new variables are appended.
+    /// </summary>
+    private static void WriteSettings(string path, string text, PublicationLog log)
     {
-        var names = kept.Split('\n').Select(NameOf).ToHashSet(StringComparer.Ordinal);
-        var missing = published.Split('\n').Where(line => NameOf(line) is { } name && !names.Contains(name)).Select(line => $"{line}\n").ToArray();
-        return missing.Length == 0 ? kept : $"{kept.TrimEnd('\n')}\n{string.Concat(missing)}";
+        VariableFile Parse(string content) => new(content, hasQuotes: log.Target == PublishingTargets.Compose);
+        if (!File.Exists(path))
+        {
+            PrivateFiles.Write(path, text);
+        }
+
+        SetMode(path, PrivateFiles.FileMode);
+        RemoveByteOrderMark(path);
+        var published = Parse(text);
+        File.AppendAllText(path, Parse(File.ReadAllText(path)).MissingOf(published));
+
+        var name = Path.GetFileName(path);
+        var written = Parse(File.ReadAllText(path));
+        foreach (var problem in written.Problems)
+        {
+            log.Warn(name, problem);
+        }
+
+        if (!System.Text.Unicode.Utf8.IsValid(File.ReadAllBytes(path)))
+        {
+            log.Warn(name, "The file is not in UTF-8, which the target reads. Save it in that encoding.");
+        }
+
+        if (published.Names.Except(written.Filled, StringComparer.Ordinal).ToArray() is { Length: > 0 } empty)
+        {
+            log.Inform(name, $"Fill in {string.Join(", ", empty)}.");
+        }
     }
 
-    private static string? NameOf(string line) => line.Contains('=', StringComparison.Ordinal) && !line.StartsWith('#') ? line.Split('=')[0].Trim() : null;
+    /// <summary>Editors and shells of Windows write UTF-16, or a mark before UTF-8. The targets read plain UTF-8.</summary>
+    private static void RemoveByteOrderMark(string path)
+    {
+        var bytes = File.ReadAllBytes(path);
+        if (((Encoding[])[Encoding.UTF8, Encoding.Unicode, Encoding.BigEndianUnicode]).Any(one => bytes.AsSpan().StartsWith(one.Preamble)))
+        {
+            var file = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
+            PrivateFiles.Write($"{file}.utf8", File.ReadAllText(file));
+            File.Move($"{file}.utf8", file, overwrite: true);
+        }
+    }
+
+    private static void SetMode(string path, UnixFileMode mode)
+    {
+        if (!OperatingSystem.IsWindows() && File.GetUnixFileMode(path) != mode)
+        {
+            File.SetUnixFileMode(path, mode);
+        }
+    }
 }

@@ -4,6 +4,7 @@ using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Publishing.Azure;
 using RedisTopologies.Hosting.Publishing.Compose;
 using RedisTopologies.Hosting.Publishing.Kubernetes;
+using RedisTopologies.Hosting.Publishing.Omissions;
 
 // Aspire offers no other way to take part in 'aspire publish'. All that is subject to change there stands in this file.
 #pragma warning disable ASPIREPIPELINES001, ASPIREPIPELINES004
@@ -14,10 +15,10 @@ namespace RedisTopologies.Hosting.Publishing;
 internal static class PublishingSteps
 {
     /// <summary>The targets by the names of their folders, which are also those of their publishers.</summary>
-    private static readonly Dictionary<string, Func<PublishedApplication, IReadOnlyDictionary<string, string>>> Targets = new(StringComparer.OrdinalIgnoreCase)
+    private static readonly Dictionary<string, Target> Targets = new(StringComparer.OrdinalIgnoreCase)
     {
-        ["compose"] = ComposeWriter.Write,
-        ["kubernetes"] = KubernetesWriter.Write,
+        ["compose"] = new(PublishingTargets.Compose, ComposeWriter.Write),
+        ["kubernetes"] = new(PublishingTargets.Kubernetes, KubernetesWriter.Write),
     };
 
     /// <summary>Whether azd's manifest is written, and nothing else.</summary>
@@ -31,9 +32,9 @@ internal static class PublishingSteps
             return;
         }
 
-        foreach (var (target, write) in Targets)
+        foreach (var (name, target) in Targets)
         {
-            builder.Pipeline.AddStep(StepOf(target), context => RunAsync(context, target, write), requiredBy: WellKnownPipelineSteps.Publish);
+            builder.Pipeline.AddStep(StepOf(name), context => RunAsync(context, name, target), requiredBy: WellKnownPipelineSteps.Publish);
         }
 
         // Without a step Aspire takes all of its steps, and those that deploy and destroy are among them.
@@ -51,16 +52,17 @@ internal static class PublishingSteps
 
     private static string StepOf(string target) => $"publish-{target.ToLowerInvariant()}";
 
-    private static async Task RunAsync(PipelineStepContext context, string target, Func<PublishedApplication, IReadOnlyDictionary<string, string>> write)
+    private static async Task RunAsync(PipelineStepContext context, string name, Target target)
     {
-        var application = await PublishedApplication.ReadAsync(context.Model, context.Services, context.ExecutionContext, context.CancellationToken).ConfigureAwait(false);
-        var folder = Path.Combine(context.Services.GetRequiredService<IPipelineOutputService>().GetOutputDirectory(), target);
-        await PublishedFolder.WriteAsync(folder, write(application), context.CancellationToken).ConfigureAwait(false);
-        foreach (var program in context.Model.Resources.OfType<ExecutableResource>().Where(program => !program.IsExcludedFromPublish() && application.Services.All(service => service.Name != program.Name)))
-        {
-            HostingLog.ProgramLeftOut(context.Logger, program.Name);
-        }
-
+        var log = new PublicationLog(context.Logger, target.Kind);
+        ResourceOmissions.Report(context.Model, log);
+        var application = await PublishedApplication.ReadAsync(context.Model, context.Services, log, context.CancellationToken)
+            .ConfigureAwait(false);
+        var folder = Path.Combine(context.Services.GetRequiredService<IPipelineOutputService>().GetOutputDirectory(), name);
+        PublishedFolder.Write(folder, target.Write(application, log), log);
         HostingLog.Published(context.Logger, folder);
     }
+
+    private sealed record Target(
+        PublishingTargets Kind, Func<PublishedApplication, PublicationLog, IReadOnlyDictionary<string, string>> Write);
 }

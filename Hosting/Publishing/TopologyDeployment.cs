@@ -67,7 +67,8 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
             PeerSecret = topology.PeerSecret is null ? null : "$peer_secret",
             Master = node.IsSentinel ? null : new NodeAddress("$(believed_master)", ServerPort),
             Snapshots = topology.Settings.Snapshots,
-            Extra = [.. topology.Settings.Configuration.Select(line => KeyValuePair.Create(line.Key, NodeScript.Literal(line.Value)))],
+            Extra = [.. topology.Settings.Configuration.Select(
+                line => KeyValuePair.Create(NodeScript.Literal(line.Key), NodeScript.Literal(line.Value)))],
         };
         return topology.ScriptOf(node).Write(
             $"Starts a node of {topology.Name}, forms the topology with the others and mends it: sh FILE [start|{NodeScript.Ready}|{NodeScript.Alive}|{NodeScript.Leave}].",

@@ -1,12 +1,16 @@
 using System.Collections;
+using YamlDotNet.Core;
 using YamlDotNet.Serialization;
+using YamlDotNet.Serialization.EventEmitters;
 
 namespace RedisTopologies.Hosting.Publishing;
 
 /// <summary>Writes YAML out of maps, lists and plain values.</summary>
 internal static class Yaml
 {
-    private static readonly ISerializer Serializer = new SerializerBuilder().WithQuotingNecessaryStrings(quoteYaml1_1Strings: true).DisableAliases().WithIndentedSequences().Build();
+    private static readonly ISerializer Serializer = new SerializerBuilder()
+        .WithEventEmitter(next => new TextQuoter(next), where => where.OnBottom())
+        .WithNewLine("\n").DisableAliases().WithIndentedSequences().Build();
 
     /// <summary>A map without entries, which says something nevertheless.</summary>
     public static object Empty { get; } = new();
@@ -33,4 +37,32 @@ internal static class Yaml
 
     /// <summary>Several documents in one file.</summary>
     public static string Write(IEnumerable<object> documents) => string.Join("---\n", documents.Select(Write));
+
+    /// <summary>
+    /// Parsers differ in the texts that they take for numbers, dates and truth values: <c>80412e7</c>, <c>0o17</c>, <c>22:22</c>,
+    /// <c>no</c>.
+    /// So every text is quoted unless it has a form that all of them take for text.
+    /// </summary>
+    private sealed class TextQuoter(IEventEmitter next) : ChainedEventEmitter(next)
+    {
+        private static readonly HashSet<string> Keywords = new(StringComparer.OrdinalIgnoreCase)
+        {
+            "y", "n", "yes", "no", "on", "off", "true", "false", "null",
+        };
+
+        public override void Emit(ScalarEventInfo eventInfo, IEmitter emitter)
+        {
+            if (eventInfo.Source.Value is string text)
+            {
+                eventInfo.Style = IsPlain(text) ? ScalarStyle.Any : ScalarStyle.DoubleQuoted;
+            }
+
+            base.Emit(eventInfo, emitter);
+        }
+
+        private static bool IsPlain(string text) => text is [var first, ..]
+            && (char.IsAsciiLetter(first) || first is '/' or '$')
+            && !text.AsSpan().ContainsAnyExceptInRange(' ', '~')
+            && !Keywords.Contains(text);
+    }
 }

@@ -44,6 +44,7 @@ public static class RedisTopologyToolExtensions
         var application = topology.ApplicationBuilder;
         if (application.ExecutionContext.IsPublishMode)
         {
+            topology.Resource.Publication!.Omissions.Tools.Add(name);
             return topology;
         }
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using RedisTopologies.Hosting.Publishing.Variables;
 
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
@@ -44,7 +45,9 @@ internal static partial class AzdParameters
         }
 
         var variables = Path.Combine(environment, ".env");
-        if (File.Exists(variables) && File.ReadLines(variables).Any(line => line.Split('=', 2) is [var name, var value] && name == VariableOf(parameter) && value.Trim('"').Length > 0))
+        if (File.Exists(variables)
+            && new VariableFile(File.ReadAllText(variables), hasQuotes: true)
+                .Filled.Contains(VariableOf(parameter), StringComparer.Ordinal))
         {
             yield return variables;
         }

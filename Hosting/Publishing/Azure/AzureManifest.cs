@@ -1,7 +1,9 @@
 using Aspire.Hosting.Publishing;
-using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Publishing.Application;
+using RedisTopologies.Hosting.Publishing.Omissions;
 
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
@@ -56,7 +58,17 @@ internal static class AzureManifest
     /// <exception cref="DistributedApplicationException">A topology can not be had as container apps.</exception>
     public static async Task PrepareAsync(BeforeStartEvent starting, CancellationToken cancellationToken)
     {
-        if (!HasOwnServers(starting.Services))
+        var log = new PublicationLog(
+            starting.Services.GetRequiredService<ILoggerFactory>().CreateLogger(HostingLog.Category),
+            HasOwnServers(starting.Services) ? PublishingTargets.ContainerApps : PublishingTargets.Azd);
+
+        // An environment of Aspire's publishes the programs by its own rules.
+        if (!starting.Model.Resources.OfType<IComputeEnvironmentResource>().Any())
+        {
+            ResourceOmissions.Report(starting.Model, log);
+        }
+
+        if (log.Target == PublishingTargets.Azd)
         {
             return;
         }
@@ -77,19 +89,30 @@ internal static class AzureManifest
             await WriteFileAsync(context, AzureEnvironment.File, BicepText.Read(AzureEnvironment.File)).ConfigureAwait(false);
             WriteEntry(context, AzureEnvironment.File, connectionString: null, [new("userPrincipalId", string.Empty)]);
         }));
-        var services = await PublishedService.ReadAsync(
-            starting.Model,
-            starting.Services.GetRequiredService<IConfiguration>(),
-            starting.Services.GetRequiredService<DistributedApplicationExecutionContext>(),
-            hasIngress: true,
-            cancellationToken).ConfigureAwait(false);
+        var services = await new ProgramReader(starting.Services, log).ReadAsync(starting.Model, cancellationToken).ConfigureAwait(false);
         DemandNames(services.Select(service => service.HostName));
         foreach (var service in services)
         {
-            starting.Model.Resources.Single(resource => resource.Name == service.Name).Annotations.Add(new DeploymentTargetAnnotation(TargetOf(service)));
+            var annotations = starting.Model.Resources.Single(resource => resource.Name == service.Name).Annotations;
+            annotations.Add(new DeploymentTargetAnnotation(TargetOf(service, log)));
+            annotations.Add(new EnvironmentCallbackAnnotation(context => RemoveVaultSecrets(context.EnvironmentVariables)));
         }
 
         starting.Model.Resources.Add(environment);
+    }
+
+    /// <summary>
+    /// This environment has no key vault for the manifest to refer to. The program gets these variables from its Bicep file.
+    /// </summary>
+    private static void RemoveVaultSecrets(Dictionary<string, object> variables)
+    {
+        static bool IsInVault(object value) =>
+            value is ManagedRedisValue { IsSecret: true }
+            || (value is ReferenceExpression expression && expression.ValueProviders.Any(IsInVault));
+        foreach (var (name, _) in variables.Where(variable => IsInVault(variable.Value)).ToArray())
+        {
+            variables.Remove(name);
+        }
     }
 
     private static void DemandNames(IEnumerable<string> apps)
@@ -100,13 +123,13 @@ internal static class AzureManifest
         }
     }
 
-    private static AzureProgram TargetOf(PublishedService service)
+    private static AzureProgram TargetOf(PublishedService service, PublicationLog log)
     {
         var target = new AzureProgram($"{service.Name}-app");
         target.Annotations.Add(new ManifestPublishingCallbackAnnotation(async context =>
         {
             var parameters = new BicepParameters();
-            var text = ProgramApp.Write(service, parameters);
+            var text = ProgramApp.Write(service, parameters, log);
             await WriteFileAsync(context, $"{service.Name}.bicep", text).ConfigureAwait(false);
             WriteEntry(context, $"{service.Name}.bicep", connectionString: null, parameters.Values);
         }));

@@ -13,6 +13,7 @@ internal static class BicepText
         .Replace(@"\", @"\\", StringComparison.Ordinal)
         .Replace("'", @"\'", StringComparison.Ordinal)
         .Replace("${", @"\${", StringComparison.Ordinal)
+        .Replace("\r", @"\r", StringComparison.Ordinal)
         .Replace("\n", @"\n", StringComparison.Ordinal);
 
     public static string Quote(string text) => $"'{Escape(text)}'";

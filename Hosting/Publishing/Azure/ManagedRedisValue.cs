@@ -9,10 +9,14 @@ internal sealed class ManagedRedisValue(RedisTopologyResource topology, string o
 
     /// <summary>With the access key, from the key vault that azd makes.</summary>
     public const string ConnectionString = "secretOutputs.connectionString";
+    public const string Password = "secretOutputs.password";
+    public const string Uri = "secretOutputs.uri";
 
     public RedisTopologyResource Topology => topology;
 
-    public bool IsSecret => output == ConnectionString;
+    public string Output => output;
+
+    public bool IsSecret => output != HostName;
 
     public string ValueExpression => $"{{{topology.Name}.{output}}}";
 

@@ -5,22 +5,34 @@ namespace RedisTopologies.Hosting.Publishing.Azure;
 /// <summary>Writes the container app of a program of the application, beside its own servers.</summary>
 internal static class ProgramApp
 {
-    public static string Write(PublishedService service, BicepParameters parameters)
+    /// <summary>The number of replicas up to which Azure scales an app by default.</summary>
+    private const int MostReplicas = 10;
+
+    private const int HttpsPort = 443;
+
+    public static string Write(PublishedService service, BicepParameters parameters, PublicationLog log)
     {
-        if (service.Volumes.Count > 0)
+        if (service.KeptVolumes.Any())
         {
             throw new DistributedApplicationException(
                 $"{service.Name} keeps data in a volume, which Azure Container Apps do not keep well for it. Take a managed service, or existing servers through AddConnectionString.");
         }
 
-        var caches = new SortedSet<string>(StringComparer.Ordinal);
-        var variables = service.Environment.Select((variable, index) => (variable.Key, Value: Expression(variable.Value, parameters, caches), Secret: IsSecret(variable.Value) ? $"value-{index}" : null)).ToArray();
-        var arguments = string.Join(", ", service.Arguments.Select(argument => Expression(argument, parameters, caches)));
+        ReportOmissions(service, log);
+        var values = new BicepValues(parameters);
+
+        // Secrets are numbered, and the running revision reads them too. These two come last, so that the others keep their numbers.
+        var variables = service.Environment
+            .OrderBy(one => one.Value.Parts is [ManagedRedisValue { Output: ManagedRedisValue.Password or ManagedRedisValue.Uri }])
+            .Select((one, index) =>
+                (one.Key, Value: values.Write(one.Value), Secret: BicepValues.IsSecret(one.Value) ? $"value-{index}" : null))
+            .ToArray();
+        var arguments = string.Join(", ", service.Arguments.Select(values.Write));
         var image = service.IsBuilt ? parameters.Of($"{{{service.Name}.containerImage}}") : BicepText.Quote(service.Image);
         var (id, registry, identity) = (parameters.Of(AzureEnvironment.Id), parameters.Of(AzureEnvironment.Registry), parameters.Of(AzureEnvironment.RegistryIdentity));
         return $$"""
             // The container app of {{service.Name}}.
-            {{parameters}}{{string.Concat(caches.Select(Existing))}}
+            {{parameters}}{{values.Declarations}}
             resource app 'Microsoft.App/containerApps@2025-07-01' = {
               name: {{BicepText.Quote(service.HostName)}}
               location: location
@@ -37,7 +49,7 @@ internal static class ProgramApp
             {{string.Concat(variables.Where(variable => variable.Secret is not null).Select(variable => $"        {{ name: '{variable.Secret}', value: {variable.Value} }}\n"))}}      ]
             {{IngressOf(service)}}    }
                 template: {
-                  scale: { minReplicas: 1 }
+                  scale: { minReplicas: {{service.Replicas}}, maxReplicas: {{Math.Max(service.Replicas, MostReplicas)}} }
                   containers: [
                     {
                       name: {{BicepText.Quote(service.HostName)}}
@@ -45,7 +57,7 @@ internal static class ProgramApp
             {{(service.Entrypoint is { } entrypoint ? $"          command: [{BicepText.Quote(entrypoint)}]\n" : string.Empty)}}          args: [{{arguments}}]
                       env: [
             {{string.Concat(variables.Select(variable => $"            {{ name: {BicepText.Quote(variable.Key)}, {(variable.Secret is { } secret ? $"secretRef: '{secret}'" : $"value: {variable.Value}")} }}\n"))}}          ]
-                    }
+            {{ProbesOf(service)}}        }
                   ]
                 }
               }
@@ -54,53 +66,61 @@ internal static class ProgramApp
             """;
     }
 
-    /// <summary>The access key of a managed Redis is asked of Azure, and stands nowhere.</summary>
-    private static string Existing(string name) => $$"""
-
-        resource {{BicepText.Identifier(name)}} 'Microsoft.Cache/redisEnterprise@2025-07-01' existing = {
-          name: {{BicepText.Identifier($"{name}.outputs.name")}}
-
-          resource database 'databases' existing = {
-            name: 'default'
-          }
-        }
-
-        """;
-
-    private static bool IsSecret(PublishedValue value) => value.Parts.Any(part => part is ParameterResource { Secret: true } or ManagedRedisValue { IsSecret: true });
-
-    private static string Expression(PublishedValue value, BicepParameters parameters, SortedSet<string> caches) => value.Parts is [not string and not ManagedRedisValue { IsSecret: true }]
-        ? Expression(value.Parts[0], parameters, caches)
-        : $"'{string.Concat(value.Parts.Select(part => part is string text ? BicepText.Escape(text) : $"${{{Expression(part, parameters, caches)}}}"))}'";
-
-    private static string Expression(object part, BicepParameters parameters, SortedSet<string> caches)
+    private static void ReportOmissions(PublishedService service, PublicationLog log)
     {
-        if (part is ManagedRedisValue { IsSecret: true } value)
+        if (service.IsJob)
         {
-            var name = value.Topology.Name;
-            _ = parameters.Of($"{{{name}.outputs.name}}");
-            caches.Add(name);
-            var redis = BicepText.Identifier(name);
-            return $"{redis}.properties.hostName}}:{ManagedRedis.Port},ssl=true,password=${{{redis}::database.listKeys().primaryKey";
+            log.LeftOut(service.Name, "Running once (WaitForCompletion)", "Azure starts the program again whenever it ends.");
         }
 
-        return parameters.Of(((IManifestExpressionProvider)part).ValueExpression, part is ParameterResource { Secret: true });
+        if (service.Arguments.Any(BicepValues.IsSecret))
+        {
+            log.Warn(service.Name, "Azure shows a secret in WithArgs to all readers of the app. Pass it by WithEnvironment.");
+        }
+
+        var main = PublishedEndpoint.MainOf(service.Endpoints);
+        foreach (var endpoint in service.Endpoints.Where(endpoint => !endpoint.IsUdp))
+        {
+            var name = endpoint.Declared.Name;
+            if (endpoint.PublicPort is not null && endpoint.Port != main!.Port)
+            {
+                log.LeftOut(service.Name, $"Public access to the endpoint {name}", $"The one ingress serves {main.Declared.Name}.");
+            }
+            else if (endpoint is { PublicPort: { } port, HasFixedPort: true } && port != (endpoint.IsHttp ? HttpsPort : endpoint.Port))
+            {
+                log.LeftOut(
+                    service.Name, $"Port {port} of the endpoint {name}", "The ingress has port 443 for HTTP, else the target port.");
+            }
+        }
+    }
+
+    private static string ProbesOf(PublishedService service) =>
+        service.Probes.Count == 0 ? string.Empty : $"          probes: [\n{string.Concat(service.Probes.Select(ProbeOf))}          ]\n";
+
+    private static string ProbeOf(PublishedProbe probe)
+    {
+        var request =
+            $"path: {BicepText.Quote(probe.Path)}, port: {probe.Endpoint.Port}, scheme: '{probe.Endpoint.Scheme.ToUpperInvariant()}'";
+        var limits = string.Join(", ", probe.Limits.Select(limit => $"{limit.Name}: {limit.Value}"));
+        return $"            {{ type: '{probe.Kind}', httpGet: {{ {request} }}, {limits} }}\n";
     }
 
     private static string IngressOf(PublishedService service)
     {
-        var endpoints = service.Endpoints.DistinctBy(endpoint => endpoint.Port).ToArray();
-        if (endpoints.Length == 0)
+        if (PublishedEndpoint.MainOf(service.Endpoints) is not { } first)
         {
             return string.Empty;
         }
 
-        var first = endpoints[0];
-        var others = endpoints.Skip(1).Select(endpoint => $"{{ external: false, targetPort: {endpoint.Port}, exposedPort: {endpoint.Port} }}");
+        var others = service.Endpoints.Where(endpoint => !endpoint.IsUdp).Select(endpoint => endpoint.Port).Except([first.Port])
+            .Select(port => $"{{ external: false, targetPort: {port}, exposedPort: {port} }}");
+        var http = first.Declared.Transport == "http2" ? "http2" : "http";
         var isPublic = first.PublicPort is not null;
 
-        // Within the environment programs call each other by HTTP; who comes from outside is sent on to HTTPS.
-        var transport = first.IsHttp ? $"transport: 'http', allowInsecure: {(isPublic ? "false" : "true")}" : $"transport: 'tcp', exposedPort: {first.Port}";
+        // Within the environment programs call each other by HTTP; callers from outside are sent on to HTTPS.
+        var transport = first.IsHttp
+            ? $"transport: '{http}', allowInsecure: {(isPublic ? "false" : "true")}"
+            : $"transport: 'tcp', exposedPort: {first.Port}";
         return $"      ingress: {{ external: {(isPublic ? "true" : "false")}, {transport}, targetPort: {first.Port}, additionalPortMappings: [{string.Join(", ", others)}] }}\n";
     }
 }

@@ -7,7 +7,7 @@ param topology string
 @description('What it is to clients: NoCluster or OSSCluster. It can not be changed later.')
 param clusteringPolicy string
 
-@description('The key vault that gets the connection string; empty where programs read the access key themselves.')
+@description('The key vault that gets the connection string, the password and the URI; empty where programs read the access key themselves.')
 param keyVaultName string = ''
 
 @description('The smallest size; see the documentation of Azure Managed Redis for others.')
@@ -52,6 +52,22 @@ resource secret 'Microsoft.KeyVault/vaults/secrets@2023-07-01' = if (!empty(keyV
   name: 'connectionString'
   properties: {
     value: '${redis.properties.hostName}:10000,ssl=true,password=${database.listKeys().primaryKey}'
+  }
+}
+
+resource passwordSecret 'Microsoft.KeyVault/vaults/secrets@2023-07-01' = if (!empty(keyVaultName)) {
+  parent: vault
+  name: 'password'
+  properties: {
+    value: database.listKeys().primaryKey
+  }
+}
+
+resource uriSecret 'Microsoft.KeyVault/vaults/secrets@2023-07-01' = if (!empty(keyVaultName)) {
+  parent: vault
+  name: 'uri'
+  properties: {
+    value: 'rediss://:${uriComponent(database.listKeys().primaryKey)}@${redis.properties.hostName}:10000'
   }
 }
 

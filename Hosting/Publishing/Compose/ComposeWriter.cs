@@ -1,4 +1,4 @@
-using RedisTopologies.Hosting.Publishing.Application;
+using RedisTopologies.Hosting.Publishing.Variables;
 using static RedisTopologies.Hosting.Publishing.PublishedApplication;
 
 namespace RedisTopologies.Hosting.Publishing.Compose;
@@ -17,17 +17,30 @@ internal static class ComposeWriter
     /// <summary>The label that has a node made anew when its script has changed: Compose looks at the file of services alone.</summary>
     private const string ScriptLabel = "redis-topologies.script";
 
-    public static IReadOnlyDictionary<string, string> Write(PublishedApplication application)
+    private const string Remark = "# Publishing writes this file anew. Your own changes belong in docker-compose.override.yaml.\n";
+
+    /// <summary>Variables that shells and systems set. Compose prefers them to those of its file.</summary>
+    private static readonly string[] ShellVariables =
+    [
+        "HOME", "HOST", "HOSTNAME", "LANG", "LANGUAGE", "MAIL", "NAME", "OS", "PATH", "PWD", "SHELL",
+        "TEMP", "TERM", "TMP", "USER", "USERNAME",
+    ];
+
+    public static IReadOnlyDictionary<string, string> Write(PublishedApplication application, PublicationLog log)
     {
+        ReportTakenVariables(application, log);
+        var ports = HostPorts.Assign(application.Services, log);
         var groups = application.Topologies.SelectMany(topology => topology.Groups.Select(group => (Topology: topology, Group: group))).ToArray();
         var services = groups.SelectMany(one => NodesOf(one.Topology, one.Group))
-            .Concat(application.Services.Select(service => (service.HostName, (object?)ServiceOf(application, service))));
-        var volumes = groups.SelectMany(one => one.Group.Nodes).Concat(application.Services.SelectMany(service => service.Volumes.Keys)).Distinct(StringComparer.Ordinal);
+            .Concat(application.Services.Select(
+                one => (one.HostName, (object?)new ProgramService(application, one, log).Write(ports[one.Name]))));
+        var volumes = groups.SelectMany(one => one.Group.Nodes).Concat(application.Services.SelectMany(service => service.KeptVolumes))
+            .Distinct(StringComparer.Ordinal);
         var files = groups.ToDictionary(one => one.Group.ScriptFile, one => one.Group.Script, StringComparer.Ordinal);
-        files.Add("docker-compose.yaml", Yaml.Write(Yaml.Map(
+        files.Add("docker-compose.yaml", Remark + Yaml.Write(Yaml.Map(
             ("services", Yaml.Map(services, service => service)),
             ("volumes", Yaml.Map(volumes, volume => (volume, Yaml.Empty))))));
-        files.Add(SettingsFile, SettingsOf(application));
+        files.Add(SettingsFile, SettingsOf(application, log));
         return files;
     }
 
@@ -55,36 +68,24 @@ internal static class ComposeWriter
     private static IReadOnlyDictionary<string, object> EnvironmentOf(string node, TopologyDeployment topology) =>
         Yaml.Map([(NodeGroup.NameVariable, node), .. topology.Secrets.Select(secret => (secret.Key, (object?)PlaceOf(secret.Value)))]);
 
-    private static IReadOnlyDictionary<string, object> ServiceOf(PublishedApplication application, PublishedService service) => Yaml.Map(
-        ("image", service.IsBuilt ? $"${{{ImageVariableOf(service)}:-{service.Image}}}" : service.Image),
-        ("entrypoint", service.Entrypoint),
-        ("command", service.Arguments.Select(Write).ToArray()),
-        ("environment", Yaml.Map(service.Environment, variable => (variable.Key, Write(variable.Value)))),
-        ("volumes", service.Volumes.Select(volume => $"{volume.Key}:{volume.Value}").ToArray()),
-        ("ports", service.Endpoints.Where(endpoint => endpoint.PublicPort is not null).Select(endpoint => $"{endpoint.PublicPort}:{endpoint.Port}").Distinct().ToArray()),
-        ("depends_on", Yaml.Map(service.Waits, wait => (NameOf(application, wait.Resource), ConditionOf(application, wait)))),
-        ("restart", service.IsJob ? "on-failure" : "unless-stopped"));
+    /// <summary>Compose refuses to start while a parameter is empty, unless that is its default.</summary>
+    public static string PlaceOf(ParameterResource parameter) => ParameterFile.DefaultOf(parameter) is ""
+        ? $"${{{VariableOf(parameter.Name)}-}}"
+        : $"${{{VariableOf(parameter.Name)}:?set it in {SettingsFile}}}";
 
-    /// <summary>Of a topology a program waits for one server: that is ready when the topology is.</summary>
-    private static string NameOf(PublishedApplication application, IResource resource) =>
-        application.Topologies.FirstOrDefault(topology => topology.Topology == resource)?.Seeds.Nodes[0] ?? PublishedService.HostNameOf(resource);
+    private static void ReportTakenVariables(PublishedApplication application, PublicationLog log)
+    {
+        var taken = ShellVariables.Concat(application.Services.Where(service => service.IsBuilt).Select(ProgramService.ImageVariableOf));
+        var names = application.Parameters.Select(parameter => parameter.Name);
+        foreach (var name in names.IntersectBy(taken, VariableOf, StringComparer.Ordinal))
+        {
+            log.Warn(name, $"Shells or images use the variable {VariableOf(name)} too, and may change the value. Rename the parameter.");
+        }
+    }
 
-    private static object? ConditionOf(PublishedApplication application, WaitAnnotation wait) =>
-        application.Topologies.Any(topology => topology.Topology == wait.Resource) ? Yaml.Map(("condition", "service_healthy"))
-        : application.Services.Any(service => service.Name == wait.Resource.Name)
-            ? Yaml.Map(("condition", wait.WaitType == WaitType.WaitForCompletion ? "service_completed_successfully" : "service_started"))
-        : null;
-
-    /// <summary>A dollar sign begins a variable, and two of them are one.</summary>
-    private static string Write(PublishedValue value) => value.Write(text => text.Replace("$", "$$", StringComparison.Ordinal), PlaceOf);
-
-    private static string PlaceOf(ParameterResource parameter) => $"${{{VariableOf(parameter.Name)}:?set it in {SettingsFile}}}";
-
-    private static string ImageVariableOf(PublishedService service) => $"{VariableOf(service.Name)}_IMAGE";
-
-    private static string SettingsOf(PublishedApplication application) => string.Concat(
+    private static string SettingsOf(PublishedApplication application, PublicationLog log) => string.Concat(
     [
-        PublishedApplication.WriteParameters("Docker Compose reads this file.", application.Parameters),
+        ParameterFile.Write("Docker Compose reads this file.", application.Parameters, log),
         // Compose 1 takes no name in its own file.
         $"COMPOSE_PROJECT_NAME={application.Name}\n",
     ]);

@@ -1,9 +1,14 @@
+using RedisTopologies.Hosting.Publishing.Variables;
+
 namespace RedisTopologies.Hosting.Publishing.Kubernetes;
 
 /// <summary>Writes an application for Kubernetes: a folder that <c>kubectl apply -k</c> takes, with its scripts and secrets as files.</summary>
 internal static class KubernetesWriter
 {
-    public static IReadOnlyDictionary<string, string> Write(PublishedApplication application)
+    private const string Remark =
+        "# Publishing writes these files anew. Your own changes belong in a kustomization that includes this one.\n";
+
+    public static IReadOnlyDictionary<string, string> Write(PublishedApplication application, PublicationLog log)
     {
         var groups = application.Topologies.SelectMany(topology => topology.Groups).ToArray();
         var secrets = new PublishedSecrets(application);
@@ -13,12 +18,20 @@ internal static class KubernetesWriter
             files.Add($"{topology.Groups[0].Name}.yaml", Yaml.Write(topology.Groups.SelectMany(group => NodeObjects.Of(topology, group, secrets))));
         }
 
+        var claimed = new HashSet<string>(StringComparer.Ordinal);
         foreach (var service in application.Services)
         {
-            files.Add($"{service.HostName}.yaml", Yaml.Write(ServiceObjects.Of(service, secrets)));
+            foreach (var volume in service.KeptVolumes.Where(volume => service.Replicas > 1 || claimed.Contains(volume)))
+            {
+                log.Warn(
+                    service.Name, $"Several pods have the volume {volume}. Patch its claim to ReadWriteMany, or keep them on one machine.");
+            }
+
+            var claims = service.KeptVolumes.Where(claimed.Add).ToArray();
+            files.Add($"{service.HostName}.yaml", Yaml.Write(ServiceObjects.Of(service, claims, secrets)));
         }
 
-        files.Add("kustomization.yaml", Yaml.Write(Yaml.Map(
+        files.Add("kustomization.yaml", Remark + Yaml.Write(Yaml.Map(
             ("apiVersion", "kustomize.config.k8s.io/v1beta1"),
             ("kind", "Kustomization"),
             ("resources", files.Keys.Where(file => file.EndsWith(".yaml", StringComparison.Ordinal)).ToArray()),
@@ -26,7 +39,8 @@ internal static class KubernetesWriter
             ("secretGenerator", secrets.All.Select(secret => Yaml.Map(("name", secret.Name), ("envs", (string[])[secret.File]))).ToArray()))));
         foreach (var secret in secrets.All)
         {
-            files.Add(secret.File, PublishedApplication.WriteParameters("kubectl makes a Secret of this file.", secret.Parameters));
+            files.Add(
+                secret.File, ParameterFile.Write("kubectl makes a Secret of this file, and knows no quotes.", secret.Parameters, log));
         }
 
         return files;

@@ -30,8 +30,6 @@ internal sealed class PublishedSecrets
     /// <summary>The variables of a program. Those that hold a parameter within a text name another variable that holds it alone, and that comes before them.</summary>
     public IReadOnlyList<object> VariablesOf(PublishedService service)
     {
-        string NameOf(ParameterResource parameter) => $"PARAMETER_{PublishedApplication.VariableOf(parameter.Name)}";
-        string Write(PublishedValue value) => value.Write(text => text.Replace("$(", "$$(", StringComparison.Ordinal), parameter => $"$({NameOf(parameter)})");
         var within = service.Environment.Values.Where(value => value.Parts.Count > 1).Concat(service.Arguments).SelectMany(value => value.Parameters).DistinctBy(parameter => parameter.Name);
         return
         [
@@ -43,8 +41,11 @@ internal sealed class PublishedSecrets
     }
 
     /// <summary>The arguments of a program, which may name its variables.</summary>
-    public static IReadOnlyList<string> ArgumentsOf(PublishedService service) =>
-        [.. service.Arguments.Select(value => value.Write(text => text.Replace("$(", "$$(", StringComparison.Ordinal), parameter => $"$(PARAMETER_{PublishedApplication.VariableOf(parameter.Name)})"))];
+    public static IReadOnlyList<string> ArgumentsOf(PublishedService service) => [.. service.Arguments.Select(Write)];
+
+    private static string NameOf(ParameterResource parameter) => $"PARAMETER_{PublishedApplication.VariableOf(parameter.Name)}";
+
+    private static string Write(PublishedValue value) => value.Write(parameter => $"$({NameOf(parameter)})");
 }
 
 /// <summary>A Secret, which <c>kubectl</c> makes of a file that people fill in.</summary>

@@ -10,23 +10,25 @@ internal static class ServiceObjects
     /// <summary>The seconds for which a job that has ended is there with its log. Only one that is gone can be published anew, and then runs again.</summary>
     private const int SecondsOfEndedJob = 100;
 
-    public static IEnumerable<object> Of(PublishedService service, PublishedSecrets secrets)
+    /// <summary>The objects of a program, with the claims of the volumes that no program before it has.</summary>
+    public static IEnumerable<object> Of(PublishedService service, IEnumerable<string> claims, PublishedSecrets secrets)
     {
         var labels = Yaml.Map(("app.kubernetes.io/name", service.HostName));
-        var ports = service.Endpoints.DistinctBy(endpoint => endpoint.Port).ToArray();
+        var ports = service.Endpoints.DistinctBy(endpoint => (endpoint.Port, endpoint.IsUdp)).ToArray();
         if (ports.Length > 0)
         {
-            yield return NameOf(service.HostName, "ClusterIP", labels, ports.Select(endpoint => (endpoint.Port, endpoint.Port)));
+            yield return NameOf(service.HostName, "ClusterIP", labels, ports.Select(endpoint => (endpoint.Port, endpoint)));
         }
 
-        var published = service.Endpoints.Where(endpoint => endpoint.PublicPort is not null).DistinctBy(endpoint => endpoint.PublicPort).ToArray();
+        var published = service.PublicEndpoints.DistinctBy(endpoint => (endpoint.PublicPort, endpoint.IsUdp)).ToArray();
         if (published.Length > 0)
         {
             // A Service of its own: one is for everybody with all of its ports.
-            yield return NameOf($"{service.HostName}-public", "LoadBalancer", labels, published.Select(endpoint => (endpoint.PublicPort!.Value, endpoint.Port)));
+            yield return NameOf(
+                $"{service.HostName}-public", "LoadBalancer", labels, published.Select(endpoint => (endpoint.PublicPort!.Value, endpoint)));
         }
 
-        foreach (var volume in service.Volumes.Keys)
+        foreach (var volume in claims)
         {
             yield return Yaml.Map(
                 ("apiVersion", "v1"), ("kind", "PersistentVolumeClaim"), ("metadata", Yaml.Map(("name", volume))), ("spec", NodeObjects.ClaimOf(VolumeSize)));
@@ -38,24 +40,33 @@ internal static class ServiceObjects
             ("kind", service.IsJob ? "Job" : "Deployment"),
             ("metadata", Yaml.Map(("name", service.HostName), ("labels", labels))),
             ("spec", service.IsJob
-                ? Yaml.Map(("ttlSecondsAfterFinished", SecondsOfEndedJob), ("template", template))
+                ? Yaml.Map(
+                    ("ttlSecondsAfterFinished", SecondsOfEndedJob),
+                    ("completions", service.Replicas),
+                    ("parallelism", service.Replicas),
+                    ("template", template))
                 : Yaml.Map(
-                    ("replicas", 1),
+                    ("replicas", service.Replicas),
                     // A disk can not be in two pods.
-                    ("strategy", service.Volumes.Count > 0 ? Yaml.Map(("type", "Recreate")) : null),
+                    ("strategy", service.KeptVolumes.Any() ? Yaml.Map(("type", "Recreate")) : null),
                     ("selector", Yaml.Map(("matchLabels", labels))),
                     ("template", template))));
     }
 
     /// <summary>A name in the network, for programs of the cluster or for everybody.</summary>
-    private static object NameOf(string name, string type, object selector, IEnumerable<(int Port, int TargetPort)> ports) => Yaml.Map(
+    private static object NameOf(
+        string name, string type, object selector, IEnumerable<(int Port, PublishedEndpoint Target)> ports) => Yaml.Map(
         ("apiVersion", "v1"),
         ("kind", "Service"),
         ("metadata", Yaml.Map(("name", name))),
         ("spec", Yaml.Map(
             ("type", type),
             ("selector", selector),
-            ("ports", ports.Select(port => Yaml.Map(("name", $"port-{port.Port}"), ("port", port.Port), ("targetPort", port.TargetPort))).ToArray()))));
+            ("ports", ports.Select(port => Yaml.Map(
+                ("name", $"{(port.Target.IsUdp ? "udp" : "port")}-{port.Port}"),
+                ("port", port.Port),
+                ("targetPort", port.Target.Port),
+                ProtocolOf(port.Target))).ToArray()))));
 
     private static object PodOf(PublishedService service, PublishedEndpoint[] ports, PublishedSecrets secrets) => Yaml.Map(
         ("enableServiceLinks", false),
@@ -63,12 +74,36 @@ internal static class ServiceObjects
         ("containers", (object[])[Yaml.Map(
             ("name", service.HostName),
             ("image", service.Image),
-            ("command", service.Entrypoint is { } entrypoint ? (string[])[entrypoint] : null),
+            ("imagePullPolicy", service.PullPolicy switch
+            {
+                ImagePullPolicy.Always => "Always",
+                ImagePullPolicy.Missing => "IfNotPresent",
+                ImagePullPolicy.Never => "Never",
+                _ => null,
+            }),
+            ("command", service.Entrypoint is { } entrypoint ? (string[])[PublishedValue.Escape(entrypoint)] : null),
             ("args", PublishedSecrets.ArgumentsOf(service)),
             ("env", secrets.VariablesOf(service)),
-            ("ports", ports.Select(endpoint => Yaml.Map(("containerPort", endpoint.Port))).ToArray()),
-            ("readinessProbe", ports.Length > 0 ? Yaml.Map(("tcpSocket", Yaml.Map(("port", ports[0].Port)))) : null),
-            ("volumeMounts", service.Volumes.Select(volume => Yaml.Map(("name", volume.Key), ("mountPath", volume.Value))).ToArray()))]),
-        ("volumes", service.Volumes.Keys.Select(volume => Yaml.Map(
-            ("name", volume), ("persistentVolumeClaim", Yaml.Map(("claimName", volume))))).ToArray()));
+            ("ports", ports.Select(endpoint => Yaml.Map(("containerPort", endpoint.Port), ProtocolOf(endpoint))).ToArray()),
+            ("startupProbe", ProbeOf(service, "Startup")),
+            ("livenessProbe", ProbeOf(service, "Liveness")),
+            ("readinessProbe", ProbeOf(service, "Readiness")
+                ?? Yaml.Map(("tcpSocket", Yaml.Map(("port", Array.Find(ports, endpoint => !endpoint.IsUdp)?.Port))))),
+            ("volumeMounts", service.Volumes.Select(volume => Yaml.Map(
+                ("name", NameOf(volume)), ("mountPath", volume.Path), ("readOnly", volume.IsReadOnly ? true : null))).ToArray()))]),
+        ("volumes", service.Volumes.DistinctBy(NameOf, StringComparer.Ordinal).Select(volume => Yaml.Map(
+            ("name", NameOf(volume)),
+            volume.Name is null ? ("emptyDir", Yaml.Empty) : ("persistentVolumeClaim", Yaml.Map(("claimName", volume.Name))))).ToArray()));
+
+    private static string NameOf(PublishedVolume volume) => volume.Name ?? $"scratch-{PublishedName.DigestOf(volume.Path)}";
+
+    private static (string Key, object? Value) ProtocolOf(PublishedEndpoint endpoint) => ("protocol", endpoint.IsUdp ? "UDP" : null);
+
+    private static IReadOnlyDictionary<string, object>? ProbeOf(PublishedService service, string kind) =>
+        service.Probes.LastOrDefault(one => one.Kind == kind) is not { } probe ? null : Yaml.Map(
+        [
+            ("httpGet", Yaml.Map(
+                ("path", probe.Path), ("port", probe.Endpoint.Port), ("scheme", probe.Endpoint.Scheme.ToUpperInvariant()))),
+            .. probe.Limits.Select(limit => (limit.Name, (object?)limit.Value)),
+        ]);
 }

@@ -2,6 +2,15 @@ node=$NODE
 configuration=/tmp/node.conf
 say() { echo "$node: $*"; }
 
+# A secret that was made with echo or in an editor ends with a line end. That is no part of it, here as in RedisLib.
+line_ends=$(printf '\n\r')
+trimmed() { printf %s "${1%"${1##*[!$line_ends]}"}"; }
+[ -z "${REDIS_PASSWORD-}" ] || REDIS_PASSWORD=$(trimmed "$REDIS_PASSWORD")
+[ -z "${PEER_SECRET-}" ] || PEER_SECRET=$(trimmed "$PEER_SECRET")
+case ${REDIS_PASSWORD-}${PEER_SECRET-} in
+  *[$line_ends]*) say 'does not start: REDIS_PASSWORD or PEER_SECRET has several lines. Give it a value of one line.' && exit 1 ;;
+esac
+
 # An empty password would let everybody in.
 [ -n "${REDIS_PASSWORD-none}" ] && [ -n "${PEER_SECRET-none}" ] ||
   { say 'does not start: REDIS_PASSWORD or PEER_SECRET is empty. Fill in all values of the published .env files.' && exit 1; }

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using TestServers;
 
 namespace Hosting.Tests.Publishing;
@@ -37,6 +38,18 @@ public sealed class ProgramTests
     }
 
     [Fact]
+    public async Task A_port_that_the_apphost_has_chosen_goes_to_no_other_program()
+    {
+        var files = await PublishAsync("compose", builder =>
+        {
+            builder.AddProject("first", Project, launchProfileName: null).WithHttpEndpoint().WithExternalHttpEndpoints().WithReplicas(2);
+            builder.AddProject("second", Project, launchProfileName: null).WithHttpEndpoint(port: 8081).WithExternalHttpEndpoints();
+        });
+
+        Assert.Matches("(?s)first:.*\"8082-8083:8080\".*second:.*\"8081:8080\"", files["compose/docker-compose.yaml"]);
+    }
+
+    [Fact]
     public async Task Volumes_have_names_that_kubernetes_takes()
     {
         var files = await PublishAsync("kubernetes", builder => builder.AddContainer("database", "postgres", "17")
@@ -73,6 +86,24 @@ public sealed class ProgramTests
         var refusal = await Assert.ThrowsAsync<DistributedApplicationException>(
             () => PublishAsync("manifest", builder => builder.AddRedisSentinel("a-cache-with-a-long-name").PublishAsContainer()));
         Assert.StartsWith("a-cache-with-a-long-name-sentinel-1: Azure Container Apps takes names of 32 characters at most", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_ingress_of_azure_serves_a_public_endpoint_and_the_log_names_the_rest()
+    {
+        using var application = new PublishedApp();
+
+        var files = await application.PublishAsync("manifest", builder => builder.AddContainer("shop", "shop")
+            .WithReference(builder.AddRedisRaft("cache")).WithVolume("/scratch").WithHttpEndpoint(targetPort: 9090, name: "admin")
+            .WithEndpoint(port: 81, targetPort: 8000, scheme: "http", isExternal: true)
+            .WithEndpoint(targetPort: 25, name: "mail", isExternal: true)
+            .WithEndpoint(targetPort: 53, name: "names", protocol: ProtocolType.Udp));
+
+        Assert.Contains(
+            "external: true, transport: 'http', allowInsecure: false, targetPort: 8000", files["shop.bicep"], StringComparison.Ordinal);
+        Assert.All(
+            ["UDP endpoint (names)", "without a name (/scratch)", "Port 81", "Public access to the endpoint mail"],
+            expected => Assert.Contains(expected, application.Log, StringComparison.Ordinal));
     }
 
     private static async Task<IReadOnlyDictionary<string, string>> PublishAsync(string target, Action<IDistributedApplicationBuilder> configure, bool isOwn = false)

@@ -1,7 +1,4 @@
-using System.Diagnostics;
-using System.Reflection;
 using RedisLib;
-using RedisTopologies.Hosting.Publishing;
 using RedisTopologies.Hosting.Publishing.Azure;
 using TestServers;
 
@@ -136,6 +133,7 @@ public sealed class PublicationTests
     [InlineData("config.json", """{ "infra": { "parameters": { "other": "value" } } }""", false)]
     [InlineData("config.json", "{}", false)]
     [InlineData(".env", "AZURE_ENV_NAME=\"test\"\nAZURE_CACHE_CONNECTIONSTRING=\"redis.example:6379,password=known\"\n", true)]
+    [InlineData(".env", "export AZURE_CACHE_CONNECTIONSTRING='redis.example:6379'\r\n", true)]
     [InlineData(".env", "AZURE_CACHE_CONNECTIONSTRING=\"\"\n", false)]
     public async Task What_azd_was_told_is_found_in_its_environments(string name, string text, bool isFound)
     {
@@ -165,8 +163,16 @@ public sealed class PublicationTests
     }
 
     [Fact]
-    public void What_people_have_filled_in_stays_when_the_application_is_published_again() =>
-        Assert.Equal("# mine\nA=1\nC=\n", PublishedFolder.WithMissing("# mine\nA=1\n", "# A remark.\nA=\nC=\n"));
+    public async Task An_excluded_topology_has_no_nodes_and_its_users_ask_for_a_connection_string()
+    {
+        using var application = new PublishedApp();
+
+        var files = await application.PublishAsync("compose", builder =>
+            builder.AddContainer("shop", "shop").WithReference(builder.AddRedisServer("cache").ExcludeFromManifest()));
+
+        Assert.DoesNotContain("cache-1", files["compose/docker-compose.yaml"], StringComparison.Ordinal);
+        Assert.Contains("CACHE_CONNECTIONSTRING=", files["compose/.env"], StringComparison.Ordinal);
+    }
 
     /// <summary>Azure's own compiler knows the resources and their properties. That a secret comes out of a text, and not of a parameter alone, it only warns of.</summary>
     [Fact]
@@ -177,20 +183,20 @@ public sealed class PublicationTests
         {
             PublishedApp.AddAll(builder);
             builder.AddRedisSentinel("own").PublishAsContainer();
+            builder.AddContainer("shop", "shop").WithReference(builder.AddRedisServer("app"));
         });
 
         using var folder = new TemporaryDirectory();
+        using var other = new PublishedApp();
+        var programs = await other.PublishAsync("manifest", builder => EveryMethod.Add(builder, isForAzure: true));
+        await File.WriteAllTextAsync(Path.Combine(folder.Path, "every-method.bicep"), programs["api.bicep"]);
         foreach (var (name, text) in files.Where(file => file.Key.EndsWith(".bicep", StringComparison.Ordinal)))
         {
             await File.WriteAllTextAsync(Path.Combine(folder.Path, Path.GetFileName(name)), text);
         }
 
-        var compiler = typeof(PublicationTests).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(one => one.Key == "Bicep").Value!;
-        using var process = Process.Start(new ProcessStartInfo(compiler, ["build", "--pattern", $"{folder.Path}/*.bicep"]) { RedirectStandardError = true, UseShellExecute = false })!;
-        var output = await process.StandardError.ReadToEndAsync();
-        await process.WaitForExitAsync();
+        await Tool.RunAsync(TargetTools.Bicep, ["build", "--pattern", $"{folder.Path}/*.bicep"]);
 
-        Assert.True(process.ExitCode == 0, output);
         Assert.Equal(Directory.GetFiles(folder.Path, "*.bicep").Length, Directory.GetFiles(folder.Path, "*.json").Length);
     }
 

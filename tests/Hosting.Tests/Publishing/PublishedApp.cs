@@ -1,4 +1,6 @@
 using System.Text.RegularExpressions;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using TestServers;
 
 namespace Hosting.Tests.Publishing;
@@ -7,11 +9,19 @@ namespace Hosting.Tests.Publishing;
 internal sealed class PublishedApp : IDisposable
 {
     private readonly TemporaryDirectory _folder = new();
+    private readonly RecordedLogs _logs = new();
+
+    /// <summary>The lines about differences between the AppHost and the published application.</summary>
+    public string Log =>
+        string.Concat(_logs.Entries.Where(line => line.Fields.ContainsKey("Subject")).Select(line => $"{line.Level}: {line.Text}\n"));
+
+    public string PathOf(string file) => Path.Combine(_folder.Path, file);
 
     /// <summary>Publishes all of it for a target as <c>dotnet run --project AppHost -- --publisher TARGET --output-path FOLDER</c> does.</summary>
     public async Task<IReadOnlyDictionary<string, string>> PublishAsync(string target, Action<IDistributedApplicationBuilder> configure)
     {
         var builder = TestApplication.NewBuilder("--publisher", target, "--output-path", _folder.Path);
+        builder.Services.AddSingleton<ILoggerProvider>(_logs);
         configure(builder);
         await using var application = builder.Build();
         await application.RunAsync();
@@ -42,7 +52,12 @@ internal sealed class PublishedApp : IDisposable
     }
 
     /// <summary>The manifest names projects by the way to them, which is another one on each machine.</summary>
-    private static string WithoutWay(string text) => Regex.Replace(text, @"""[^""]*/(?=ApiService/ApiService\.csproj"")", "\"", RegexOptions.None, TimeSpan.FromSeconds(5));
+    private static string WithoutWay(string text) =>
+        Regex.Replace(text, @"""[^""]*/(?=ApiService[/""])", "\"", RegexOptions.None, TimeSpan.FromSeconds(5));
 
-    public void Dispose() => _folder.Dispose();
+    public void Dispose()
+    {
+        _folder.Dispose();
+        _logs.Dispose();
+    }
 }

@@ -36,19 +36,35 @@ public sealed class PublishedFilesTests
         PublishedApp.AddAll(builder);
     });
 
+    [Theory]
+    [InlineData("compose")]
+    [InlineData("kubernetes")]
+    [InlineData("manifest")]
+    public Task Every_method_is_published_or_named_in_the_log(string target) =>
+        CompareAsync(target, $"{target}-of-every-method", builder => EveryMethod.Add(builder, isForAzure: target == "manifest"));
+
+    [Fact]
+    public Task The_log_names_what_azd_and_a_managed_redis_do_not_get() =>
+        CompareAsync("manifest", "managed-of-every-method", builder => EveryMethod.Add(builder, isForAzure: true, hasOwnServers: false));
+
     private static async Task CompareAsync(string target, string record, Action<IDistributedApplicationBuilder> configure)
     {
         using var application = new PublishedApp();
-        var published = await application.PublishAsync(target, configure);
+        var published = (await application.PublishAsync(target, configure)).ToDictionary(StringComparer.Ordinal);
+        published.Add("log.txt", application.Log);
         if (Environment.GetEnvironmentVariable(RecordVariable) is "1")
         {
             Record(record, published);
         }
 
-        // Only an application with servers of its own has their scripts.
-        var scripts = record is "compose" or "kubernetes" ? Directory.EnumerateFiles(FolderOf(record, ScriptEnding)) : [];
-        var recorded = Directory.EnumerateFiles(FolderOf(record, "")).Concat(scripts);
-        Assert.Equal(recorded.Select(file => Path.GetFileName(file)).Order(StringComparer.Ordinal), published.Keys.Select(file => Path.GetFileName(file)).Order(StringComparer.Ordinal));
+        // The recorded files name the shared ones that belong to them.
+        var own = Directory.GetFiles(FolderOf(record, ""));
+        var text = string.Concat(own.Where(file => Path.GetExtension(file) is ".yaml" or ".json").Select(File.ReadAllText));
+        var shared = Directory.EnumerateFiles(FolderOf(record, ScriptEnding))
+            .Where(file => text.Contains(Path.GetFileName(file), StringComparison.Ordinal));
+        Assert.Equal(
+            own.Concat(shared).Order(StringComparer.Ordinal),
+            published.Keys.Select(file => PathOf(record, file)).Order(StringComparer.Ordinal));
         Assert.All(published, file => Assert.Equal(File.ReadAllText(PathOf(record, file.Key)), file.Value));
     }
 
@@ -69,9 +85,15 @@ public sealed class PublishedFilesTests
 
     private static string PathOf(string record, string file) => Path.Combine(FolderOf(record, file), Path.GetFileName(file));
 
-    /// <summary>Nodes start by the same scripts wherever they are published, so there is one record of them.</summary>
-    private static string FolderOf(string record, string file) =>
-        Path.Combine(FolderOfThisFile(), "Recorded", file.EndsWith(ScriptEnding, StringComparison.Ordinal) ? "scripts" : record);
+    /// <summary>
+    /// The scripts of nodes and the fixed Bicep files are the same wherever they are published, so there is one record of them.
+    /// </summary>
+    private static string FolderOf(string record, string file) => Path.Combine(
+        FolderOfThisFile(),
+        "Recorded",
+        file.EndsWith(ScriptEnding, StringComparison.Ordinal) || file is "managed-redis.bicep" or "redis-environment.bicep"
+            ? "scripts"
+            : record);
 
     private static string FolderOfThisFile([CallerFilePath] string file = "") => Path.GetDirectoryName(file)!;
 }

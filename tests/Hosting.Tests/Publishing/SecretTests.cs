@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using RedisTopologies.Hosting.Files;
-using RedisTopologies.Hosting.Publishing;
 using TestServers;
 
 namespace Hosting.Tests.Publishing;
@@ -35,39 +33,55 @@ public sealed class SecretTests
         Assert.Contains("name: first-secrets", files["kubernetes/second.yaml"], StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task Files_that_secrets_are_filled_into_are_their_owners_alone()
-    {
-        using var folder = new TemporaryDirectory();
-        var file = Path.Combine(folder.Path, ".env");
-        await File.WriteAllTextAsync(file, "A=1\n");
-
-        await PublishedFolder.WriteAsync(folder.Path, new Dictionary<string, string>(StringComparer.Ordinal) { [".env"] = "A=\nB=\n" }, CancellationToken.None);
-
-        Assert.Equal("A=1\nB=\n", await File.ReadAllTextAsync(file));
-        Assert.Equal(PrivateFiles.FileMode, new FileInfo(file).UnixFileMode);
-    }
-
     /// <summary>Kubernetes makes a Secret of a file in which a value was forgotten, and such a server would let everybody in.</summary>
-    [Fact]
-    public async Task A_node_with_an_empty_password_does_not_start()
+    [Theory]
+    [InlineData("", "is empty")]
+    [InlineData("\r\n", "is empty")]
+    [InlineData("first\nsecond\n", "has several lines")]
+    public async Task A_node_without_a_usable_password_does_not_start(string password, string reason)
     {
         using var application = new PublishedApp();
-        var files = await application.PublishAsync("compose", builder => builder.AddRedisServer("cache"));
-        using var folder = new TemporaryDirectory();
-        var script = Path.Combine(folder.Path, "cache.sh");
-        await File.WriteAllTextAsync(script, files["compose/cache.sh"]);
+        var node = await PublishNodeAsync(application, password, "\n", FreePorts.Next());
 
-        using var process = Process.Start(new ProcessStartInfo("/bin/sh", [script])
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => Tool.RunAsync("env", node));
+
+        Assert.StartsWith(
+            $"env ended with 1:\ncache-1: does not start: REDIS_PASSWORD or PEER_SECRET {reason}",
+            refusal.Message,
+            StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("\n")]
+    [InlineData("\r\n")]
+    public async Task Line_ends_after_the_password_and_in_the_script_do_not_count(string lineEnd)
+    {
+        const string Password = "s*[e]\"c\\r$t";
+        using var application = new PublishedApp();
+        var port = FreePorts.Next();
+        var node = await PublishNodeAsync(application, Password + lineEnd, lineEnd, port);
+
+        using var process = Process.Start(new ProcessStartInfo("env", node) { RedirectStandardOutput = true, UseShellExecute = false })!;
+        try
         {
-            RedirectStandardOutput = true,
-            UseShellExecute = false,
-            Environment = { ["NODE"] = "cache-1", ["REDIS_PASSWORD"] = "" },
-        })!;
-        var output = await process.StandardOutput.ReadToEndAsync();
-        await process.WaitForExitAsync();
+            await Eventually.Is(async () => await Tool.RunAsync("env", [.. node, "ready"]) == "");
+            Assert.Equal("PONG\n", await Tool.RunAsync("redis-cli", ["-p", $"{port}", "-a", Password, "ping"]));
+        }
+        finally
+        {
+            process.Kill(entireProcessTree: true);
+        }
+    }
 
-        Assert.Equal(1, process.ExitCode);
-        Assert.StartsWith("cache-1: does not start: REDIS_PASSWORD", output, StringComparison.Ordinal);
+    /// <summary>Returns the arguments with which env runs a published node on this machine.</summary>
+    private static async Task<string[]> PublishNodeAsync(PublishedApp application, string password, string lineEnd, int port)
+    {
+        var files = await application.PublishAsync(
+            "compose", builder => builder.AddRedisServer("cache").WithRedisConfiguration("bind", "127.0.0.1"));
+        var script = files["compose/cache.sh"].Replace("6379", $"{port}", StringComparison.Ordinal)
+            .Replace("/tmp/node.conf", "/data/node.conf", StringComparison.Ordinal)
+            .Replace("/data", application.PathOf("compose"), StringComparison.Ordinal);
+        await File.WriteAllTextAsync(application.PathOf("cache.sh"), script.ReplaceLineEndings(lineEnd));
+        return ["NODE=cache-1", $"REDIS_PASSWORD={password}", "sh", application.PathOf("cache.sh")];
     }
 }

@@ -1,3 +1,4 @@
+# Publishing writes this file anew. Your own changes belong in docker-compose.override.yaml.
 services:
   api:
     image: ${API_IMAGE:-api:latest}
@@ -13,5 +14,5 @@ services:
       ConnectionStrings__group: ${GROUP_CONNECTIONSTRING:?set it in .env}
       ConnectionStrings__existing: ${EXISTING_CONNECTIONSTRING:?set it in .env}
     ports:
-      - 5180:5180
+      - "5180:5180"
     restart: unless-stopped

@@ -1,3 +1,4 @@
+# Publishing writes this file anew. Your own changes belong in docker-compose.override.yaml.
 services:
   single-1:
     image: valkey/valkey:9.1
@@ -9,19 +10,19 @@ services:
       NODE: single-1
     volumes:
       - single-1:/data
-      - ./single.sh:/topology/single.sh:ro
+      - "./single.sh:/topology/single.sh:ro"
     healthcheck:
       test:
         - CMD
         - /bin/sh
         - /topology/single.sh
         - ready
-      interval: 10s
-      timeout: 5s
-      start_period: 600s
+      interval: "10s"
+      timeout: "5s"
+      start_period: "600s"
     labels:
-      redis-topologies.script: fc84d9d6
-    stop_grace_period: 40s
+      redis-topologies.script: "49614f99"
+    stop_grace_period: "40s"
     restart: unless-stopped
   pair-1:
     image: redis:8.6
@@ -34,19 +35,19 @@ services:
       REDIS_PASSWORD: ${PAIR_PASSWORD:?set it in .env}
     volumes:
       - pair-1:/data
-      - ./pair.sh:/topology/pair.sh:ro
+      - "./pair.sh:/topology/pair.sh:ro"
     healthcheck:
       test:
         - CMD
         - /bin/sh
         - /topology/pair.sh
         - ready
-      interval: 10s
-      timeout: 5s
-      start_period: 600s
+      interval: "10s"
+      timeout: "5s"
+      start_period: "600s"
     labels:
-      redis-topologies.script: ba5210fa
-    stop_grace_period: 40s
+      redis-topologies.script: "11a2bbb0"
+    stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:
     extends:
@@ -66,19 +67,19 @@ services:
       REDIS_PASSWORD: ${WATCHED_PASSWORD:?set it in .env}
     volumes:
       - watched-1:/data
-      - ./watched.sh:/topology/watched.sh:ro
+      - "./watched.sh:/topology/watched.sh:ro"
     healthcheck:
       test:
         - CMD
         - /bin/sh
         - /topology/watched.sh
         - ready
-      interval: 10s
-      timeout: 5s
-      start_period: 600s
+      interval: "10s"
+      timeout: "5s"
+      start_period: "600s"
     labels:
-      redis-topologies.script: c0c640e9
-    stop_grace_period: 40s
+      redis-topologies.script: "5d169c81"
+    stop_grace_period: "40s"
     restart: unless-stopped
   watched-2:
     extends:
@@ -105,19 +106,19 @@ services:
       REDIS_PASSWORD: ${WATCHED_PASSWORD:?set it in .env}
     volumes:
       - watched-sentinel-1:/data
-      - ./watched-sentinel.sh:/topology/watched-sentinel.sh:ro
+      - "./watched-sentinel.sh:/topology/watched-sentinel.sh:ro"
     healthcheck:
       test:
         - CMD
         - /bin/sh
         - /topology/watched-sentinel.sh
         - ready
-      interval: 10s
-      timeout: 5s
-      start_period: 600s
+      interval: "10s"
+      timeout: "5s"
+      start_period: "600s"
     labels:
-      redis-topologies.script: d59d5275
-    stop_grace_period: 40s
+      redis-topologies.script: b949b73f
+    stop_grace_period: "40s"
     restart: unless-stopped
   watched-sentinel-2:
     extends:
@@ -144,19 +145,19 @@ services:
       REDIS_PASSWORD: ${CLUSTER_PASSWORD:?set it in .env}
     volumes:
       - cluster-1:/data
-      - ./cluster.sh:/topology/cluster.sh:ro
+      - "./cluster.sh:/topology/cluster.sh:ro"
     healthcheck:
       test:
         - CMD
         - /bin/sh
         - /topology/cluster.sh
         - ready
-      interval: 10s
-      timeout: 5s
-      start_period: 600s
+      interval: "10s"
+      timeout: "5s"
+      start_period: "600s"
     labels:
-      redis-topologies.script: f8f42951
-    stop_grace_period: 40s
+      redis-topologies.script: "01d63fdd"
+    stop_grace_period: "40s"
     restart: unless-stopped
   cluster-2:
     extends:
@@ -205,19 +206,19 @@ services:
       PEER_SECRET: ${GROUP_RAFT_SECRET:?set it in .env}
     volumes:
       - group-1:/data
-      - ./group.sh:/topology/group.sh:ro
+      - "./group.sh:/topology/group.sh:ro"
     healthcheck:
       test:
         - CMD
         - /bin/sh
         - /topology/group.sh
         - ready
-      interval: 10s
-      timeout: 5s
-      start_period: 600s
+      interval: "10s"
+      timeout: "5s"
+      start_period: "600s"
     labels:
-      redis-topologies.script: e8bd27ae
-    stop_grace_period: 40s
+      redis-topologies.script: "41fe2c9c"
+    stop_grace_period: "40s"
     restart: unless-stopped
   group-2:
     extends:
@@ -277,7 +278,7 @@ services:
       GROUP_MODE: raft
       ConnectionStrings__existing: ${EXISTING_CONNECTIONSTRING:?set it in .env}
     ports:
-      - 5180:5180
+      - "5180:5180"
     depends_on:
       single-1:
         condition: service_healthy

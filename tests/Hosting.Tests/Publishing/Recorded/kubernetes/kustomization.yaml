@@ -1,3 +1,4 @@
+# Publishing writes these files anew. Your own changes belong in a kustomization that includes this one.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -19,7 +19,7 @@ param single_outputs_name string
 param watched_outputs_hostname string
 param watched_outputs_name string
 
-resource cluster 'Microsoft.Cache/redisEnterprise@2025-07-01' existing = {
+resource cluster_redis 'Microsoft.Cache/redisEnterprise@2025-07-01' existing = {
   name: cluster_outputs_name
 
   resource database 'databases' existing = {
@@ -27,7 +27,7 @@ resource cluster 'Microsoft.Cache/redisEnterprise@2025-07-01' existing = {
   }
 }
 
-resource pair 'Microsoft.Cache/redisEnterprise@2025-07-01' existing = {
+resource pair_redis 'Microsoft.Cache/redisEnterprise@2025-07-01' existing = {
   name: pair_outputs_name
 
   resource database 'databases' existing = {
@@ -35,7 +35,7 @@ resource pair 'Microsoft.Cache/redisEnterprise@2025-07-01' existing = {
   }
 }
 
-resource single 'Microsoft.Cache/redisEnterprise@2025-07-01' existing = {
+resource single_redis 'Microsoft.Cache/redisEnterprise@2025-07-01' existing = {
   name: single_outputs_name
 
   resource database 'databases' existing = {
@@ -43,7 +43,7 @@ resource single 'Microsoft.Cache/redisEnterprise@2025-07-01' existing = {
   }
 }
 
-resource watched 'Microsoft.Cache/redisEnterprise@2025-07-01' existing = {
+resource watched_redis 'Microsoft.Cache/redisEnterprise@2025-07-01' existing = {
   name: watched_outputs_name
 
   resource database 'databases' existing = {
@@ -65,19 +65,27 @@ resource app 'Microsoft.App/containerApps@2025-07-01' = {
       registries: [{ server: redisenvironment_outputs_azure_container_registry_endpoint, identity: redisenvironment_outputs_azure_container_registry_managed_identity_id }]
       secrets: [
         { name: 'value-3', value: greeting_value }
-        { name: 'value-4', value: '${single.properties.hostName}:10000,ssl=true,password=${single::database.listKeys().primaryKey}' }
-        { name: 'value-9', value: '${pair.properties.hostName}:10000,ssl=true,password=${pair::database.listKeys().primaryKey}' }
-        { name: 'value-14', value: '${watched.properties.hostName}:10000,ssl=true,password=${watched::database.listKeys().primaryKey}' }
-        { name: 'value-19', value: '${cluster.properties.hostName}:10000,ssl=true,password=${cluster::database.listKeys().primaryKey}' }
+        { name: 'value-4', value: '${single_redis.properties.hostName}:10000,ssl=true,password=${single_redis::database.listKeys().primaryKey}' }
+        { name: 'value-9', value: '${pair_redis.properties.hostName}:10000,ssl=true,password=${pair_redis::database.listKeys().primaryKey}' }
+        { name: 'value-14', value: '${watched_redis.properties.hostName}:10000,ssl=true,password=${watched_redis::database.listKeys().primaryKey}' }
+        { name: 'value-19', value: '${cluster_redis.properties.hostName}:10000,ssl=true,password=${cluster_redis::database.listKeys().primaryKey}' }
         { name: 'value-24', value: 'group-1:6379,group-2:6379,group-3:6379,password=${group_password_value}' }
         { name: 'value-27', value: group_password_value }
-        { name: 'value-28', value: 'redis://:${group_password_value}@group-1:6379' }
+        { name: 'value-28', value: 'redis://:${uriComponent(group_password_value)}@group-1:6379' }
         { name: 'value-31', value: existing_connectionstring_value }
+        { name: 'value-32', value: single_redis::database.listKeys().primaryKey }
+        { name: 'value-33', value: 'rediss://:${uriComponent(single_redis::database.listKeys().primaryKey)}@${single_redis.properties.hostName}:10000' }
+        { name: 'value-34', value: pair_redis::database.listKeys().primaryKey }
+        { name: 'value-35', value: 'rediss://:${uriComponent(pair_redis::database.listKeys().primaryKey)}@${pair_redis.properties.hostName}:10000' }
+        { name: 'value-36', value: watched_redis::database.listKeys().primaryKey }
+        { name: 'value-37', value: 'rediss://:${uriComponent(watched_redis::database.listKeys().primaryKey)}@${watched_redis.properties.hostName}:10000' }
+        { name: 'value-38', value: cluster_redis::database.listKeys().primaryKey }
+        { name: 'value-39', value: 'rediss://:${uriComponent(cluster_redis::database.listKeys().primaryKey)}@${cluster_redis.properties.hostName}:10000' }
       ]
       ingress: { external: true, transport: 'http', allowInsecure: false, targetPort: 5180, additionalPortMappings: [] }
     }
     template: {
-      scale: { minReplicas: 1 }
+      scale: { minReplicas: 1, maxReplicas: 10 }
       containers: [
         {
           name: 'api'
@@ -116,6 +124,14 @@ resource app 'Microsoft.App/containerApps@2025-07-01' = {
             { name: 'GROUP_ENDPOINTS', value: 'group-1:6379,group-2:6379,group-3:6379' }
             { name: 'GROUP_MODE', value: 'raft' }
             { name: 'ConnectionStrings__existing', secretRef: 'value-31' }
+            { name: 'SINGLE_PASSWORD', secretRef: 'value-32' }
+            { name: 'SINGLE_URI', secretRef: 'value-33' }
+            { name: 'PAIR_PASSWORD', secretRef: 'value-34' }
+            { name: 'PAIR_URI', secretRef: 'value-35' }
+            { name: 'WATCHED_PASSWORD', secretRef: 'value-36' }
+            { name: 'WATCHED_URI', secretRef: 'value-37' }
+            { name: 'CLUSTER_PASSWORD', secretRef: 'value-38' }
+            { name: 'CLUSTER_URI', secretRef: 'value-39' }
           ]
         }
       ]

@@ -24,6 +24,9 @@ var group_nodes = ['group-1', 'group-2', 'group-3']
 var group_script = '''
 #!/bin/sh
 # Starts a node of group, forms the topology with the others and mends it: sh FILE [start|ready|alive|leave].
+# Editors and Git on Windows end lines with CR LF. The variable then holds a CR, and the script runs itself without them.
+line_end=
+[ -z "$line_end" ] || exec sh -c "$(tr -d '\r' <"$0")" "$0" "$@" # This comment takes the CR of its own line.
 
 nodes='group-1 group-2 group-3'
 port='6379'
@@ -37,6 +40,15 @@ sentinel_port='26379'
 node=$NODE
 configuration=/tmp/node.conf
 say() { echo "$node: $*"; }
+
+# A secret that was made with echo or in an editor ends with a line end. That is no part of it, here as in RedisLib.
+line_ends=$(printf '\n\r')
+trimmed() { printf %s "${1%"${1##*[!$line_ends]}"}"; }
+[ -z "${REDIS_PASSWORD-}" ] || REDIS_PASSWORD=$(trimmed "$REDIS_PASSWORD")
+[ -z "${PEER_SECRET-}" ] || PEER_SECRET=$(trimmed "$PEER_SECRET")
+case ${REDIS_PASSWORD-}${PEER_SECRET-} in
+  *[$line_ends]*) say 'does not start: REDIS_PASSWORD or PEER_SECRET has several lines. Give it a value of one line.' && exit 1 ;;
+esac
 
 # An empty password would let everybody in.
 [ -n "${REDIS_PASSWORD-none}" ] && [ -n "${PEER_SECRET-none}" ] ||

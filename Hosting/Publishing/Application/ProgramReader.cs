@@ -1,0 +1,139 @@
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace RedisTopologies.Hosting.Publishing.Application;
+
+/// <summary>Reads the projects and containers of an application out of its model.</summary>
+internal sealed class ProgramReader(IServiceProvider services, PublicationLog log)
+{
+    /// <summary>The variables that tell ASP.NET Core its ports, parted by semicolons.</summary>
+    private const string HttpPorts = "HTTP_PORTS";
+    private const string HttpsPorts = "HTTPS_PORTS";
+
+    private readonly DistributedApplicationExecutionContext _execution =
+        services.GetRequiredService<DistributedApplicationExecutionContext>();
+
+    private ValueReader Values => new(ImageOf, log);
+
+    /// <summary>
+    /// Whether a resource is published as a container that runs. An image without an entrypoint only holds files for others.
+    /// </summary>
+    public static bool IsProgram(IResource resource) => !resource.IsExcludedFromPublish()
+        && Last<DockerfileBuildAnnotation>(resource) is not { HasEntrypoint: false }
+        && (IsBuilt(resource) || resource.TryGetContainerImageName(out _));
+
+    public async Task<IReadOnlyList<PublishedService>> ReadAsync(DistributedApplicationModel model, CancellationToken cancellationToken)
+    {
+        var jobs = model.Resources.SelectMany(WaitsOf).Where(IsForCompletion).Select(wait => wait.Resource).ToHashSet();
+        var programs = new List<PublishedService>();
+        foreach (var resource in model.Resources.Where(IsProgram))
+        {
+            ReportBuild(resource);
+            programs.Add(new PublishedService(resource.Name, ImageOf(resource), IsBuilt(resource))
+            {
+                IsJob = jobs.Contains(resource),
+                Replicas = resource.GetReplicaCount(),
+                Volumes =
+                    [.. resource.Annotations.OfType<ContainerMountAnnotation>().Select(mount => VolumeOf(resource, mount)).Distinct()],
+                Environment = await EnvironmentOfAsync(resource, cancellationToken).ConfigureAwait(false),
+                Arguments = await ArgumentsOfAsync(resource, cancellationToken).ConfigureAwait(false),
+                Endpoints = PublishedEndpoint.AllOf(resource),
+                Entrypoint = (resource as ContainerResource)?.Entrypoint,
+                Probes = [.. ExperimentalSettings.ProbesOf(resource)],
+                ContainerName = Last<ContainerNameAnnotation>(resource)?.Name,
+                Aliases = [.. resource.Annotations.OfType<ContainerNetworkAliasAnnotation>().Select(alias => alias.Alias)],
+                PullPolicy = Last<ContainerImagePullPolicyAnnotation>(resource)?.ImagePullPolicy,
+                Waits = [.. WaitsOf(resource).OrderByDescending(IsForCompletion).DistinctBy(wait => wait.Resource)],
+            });
+        }
+
+        return programs;
+    }
+
+    private static T? Last<T>(IResource resource) => resource.Annotations.OfType<T>().LastOrDefault();
+
+    /// <summary>Projects have other types in other versions of Aspire, but always this annotation.</summary>
+    private static bool IsBuilt(IResource resource) =>
+        resource.Annotations.Any(one => one is IProjectMetadata or DockerfileBuildAnnotation);
+
+    private static IEnumerable<WaitAnnotation> WaitsOf(IResource resource) => resource.Annotations.OfType<WaitAnnotation>();
+
+    private static bool IsForCompletion(WaitAnnotation wait) => wait.WaitType == WaitType.WaitForCompletion;
+
+    private static PublishedVolume VolumeOf(IResource resource, ContainerMountAnnotation mount) => mount.Type == ContainerMountType.Volume
+        ? new(mount.Source is null ? null : PublishedName.Of(mount.Source), mount.Target, mount.IsReadOnly)
+        : throw new DistributedApplicationException(
+            $"{resource.Name} mounts {mount.Source}, which is on this machine alone. "
+            + $"Put it into an image of your own, or leave {resource.Name} out with ExcludeFromManifest().");
+
+    private string ImageOf(IResource resource) => !IsBuilt(resource) && resource.TryGetContainerImageName(out var name)
+        ? name
+        : services.GetRequiredService<IConfiguration>()[$"Images:{resource.Name}"] ?? $"{PublishedName.Of(resource.Name)}:latest";
+
+    /// <summary>Only azd builds images.</summary>
+    private void ReportBuild(IResource resource)
+    {
+        if (log.Target != PublishingTargets.ContainerApps && Last<DockerfileBuildAnnotation>(resource) is { } build)
+        {
+            string?[] inputs =
+            [
+                build.DockerfileFactory is null
+                    ? Path.GetFileName(build.DockerfilePath)
+                    : "the Dockerfile that --publisher manifest writes",
+                build.Stage is null ? null : $"--target {build.Stage}",
+                .. build.BuildArguments.Keys.Select(name => $"--build-arg {name}"),
+                .. build.BuildSecrets.Keys.Select(name => $"--secret id={name}"),
+            ];
+            log.LeftOut(resource.Name, "WithDockerfile", $"Build {ImageOf(resource)} with {string.Join(", ", inputs.OfType<string>())}.");
+        }
+    }
+
+    private async Task<Dictionary<string, PublishedValue>> EnvironmentOfAsync(IResource resource, CancellationToken cancellationToken)
+    {
+        var context = new EnvironmentCallbackContext(_execution, resource, cancellationToken: cancellationToken);
+        foreach (var annotation in resource.Annotations.OfType<EnvironmentCallbackAnnotation>())
+        {
+            await annotation.Callback(context).ConfigureAwait(false);
+        }
+
+        var variables = context.EnvironmentVariables.ToDictionary(one => one.Key, one => Values.Read(one.Value), StringComparer.Ordinal);
+        foreach (var endpoint in PublishedEndpoint.AllOf(resource).Where(endpoint => endpoint.HasLostTls))
+        {
+            log.Inform(resource.Name, $"TLS of the endpoint {endpoint.Declared.Name} is left out. It serves HTTP at port {endpoint.Port}.");
+            ListenWithoutTls(variables, $"{endpoint.Port}");
+        }
+
+        return variables;
+    }
+
+    /// <summary>A project that is told a port for HTTPS does not start without a certificate.</summary>
+    private static void ListenWithoutTls(Dictionary<string, PublishedValue> variables, string port)
+    {
+        string[] PortsOf(string name) => variables.GetValueOrDefault(name)?.Text?.Split(';', StringSplitOptions.RemoveEmptyEntries) ?? [];
+        if (PortsOf(HttpsPorts).Contains(port, StringComparer.Ordinal))
+        {
+            variables[HttpsPorts] = new([string.Join(';', PortsOf(HttpsPorts).Where(other => other != port))]);
+        }
+
+        if (variables.GetValueOrDefault(HttpPorts) is not { Text: null })
+        {
+            variables[HttpPorts] = new([string.Join(';', PortsOf(HttpPorts).Union([port], StringComparer.Ordinal))]);
+        }
+    }
+
+    private async Task<PublishedValue[]> ArgumentsOfAsync(IResource resource, CancellationToken cancellationToken)
+    {
+        var context = new CommandLineArgsCallbackContext([], resource, cancellationToken) { ExecutionContext = _execution };
+        foreach (var annotation in resource.Annotations.OfType<CommandLineArgsCallbackAnnotation>())
+        {
+            await annotation.Callback(context).ConfigureAwait(false);
+        }
+
+        var arguments = context.Args.Select(Values.Read).ToArray();
+
+        // Aspire's own AddRedis asks for a shell, and also writes the shell's command line itself.
+        return ExperimentalSettings.RunsInShell(resource) && arguments is not [{ Text: "-c" }, ..]
+            ? [new(["-c"]), new([.. arguments.SelectMany(argument => argument.Parts.Prepend(" ")).Skip(1)])]
+            : arguments;
+    }
+}

@@ -1,0 +1,95 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace RedisTopologies.Hosting.Publishing.Application;
+
+/// <summary>Reads the values of variables and arguments out of the application model.</summary>
+/// <param name="imageOf">Returns the image of a program.</param>
+/// <param name="log">The log, which also knows the target.</param>
+internal sealed partial class ValueReader(Func<IResource, string> imageOf, PublicationLog log)
+{
+    /// <summary>The port at which the ingress of a container app takes HTTP.</summary>
+    private const int IngressPort = 80;
+
+    private bool IsForAzure => log.Target == PublishingTargets.ContainerApps;
+
+    public PublishedValue Read(object? value) => new([.. PartsOf(value).Where(part => part is not "")]);
+
+    private IEnumerable<object> PartsOf(object? value) => value switch
+    {
+        null => [],
+        string or ParameterResource => [value],
+        IResourceBuilder<IResource> builder => PartsOf(builder.Resource),
+        ConnectionStringReference reference => PartsOf(reference.Resource.ConnectionStringExpression),
+        IResourceWithConnectionString resource => PartsOf(resource.ConnectionStringExpression),
+        EndpointReference endpoint => [Write(endpoint, EndpointProperty.Url)],
+        EndpointReferenceExpression endpoint => [Write(endpoint.Endpoint, endpoint.Property)],
+        HostUrl host => [host.Url],
+        ContainerImageReference image when !IsForAzure => [imageOf(image.Resource)],
+        ContainerPortReference port when PublishedEndpoint.AllOf(port.Resource) is [var first, ..] => PartsOf(first.Port),
+        ReferenceExpression { IsConditional: true } choice => PartsOf(IsMet(choice) ? choice.WhenTrue : choice.WhenFalse),
+        ReferenceExpression expression => FormatPiece().Matches(expression.Format).SelectMany(piece => PartsOf(expression, piece)),
+        IManifestExpressionProvider => [value],
+        _ => [Convert.ToString(value, CultureInfo.InvariantCulture)!],
+    };
+
+    private IEnumerable<object> PartsOf(ReferenceExpression expression, Match piece)
+    {
+        if (!int.TryParse(piece.Groups["index"].Value, CultureInfo.InvariantCulture, out var index))
+        {
+            return [piece.Value is "{{" or "}}" ? piece.Value[..1] : piece.Value];
+        }
+
+        var parts = PartsOf(expression.ValueProviders[index]);
+        return string.Equals(expression.StringFormats[index], "uri", StringComparison.OrdinalIgnoreCase) ? parts.Select(Encode) : parts;
+    }
+
+    private object Encode(object part)
+    {
+        // The files that people fill in ask for generated passwords of letters and digits.
+        if (!IsForAzure && part is ParameterResource { Default: not GenerateParameterDefault } parameter)
+        {
+            log.LeftOut(parameter.Name, "The encoding for URLs (:uri)", "Give the parameter a value of letters and digits.");
+        }
+
+        return part is string text ? Uri.EscapeDataString(text) : IsForAzure ? new UriPart(part) : part;
+    }
+
+    /// <summary>No target has conditions, so they are decided now.</summary>
+    private bool IsMet(ReferenceExpression choice)
+    {
+        var condition = Read(choice.Condition);
+        foreach (var parameter in condition.Parameters)
+        {
+            log.Warn(parameter.Name, "A condition was decided by its present value. Publish again when the value changes.");
+        }
+
+        var value = condition.Text ?? choice.Condition!.GetValueAsync(CancellationToken.None).AsTask().GetAwaiter().GetResult();
+        return string.Equals(value, choice.MatchValue, StringComparison.OrdinalIgnoreCase);
+    }
+
+    private string Write(EndpointReference reference, EndpointProperty property)
+    {
+        var host = PublishedName.Of(reference.Resource.Name);
+        var endpoint = PublishedEndpoint.Of(reference);
+        var hasIngress = IsForAzure && endpoint.IsHttp
+            && PublishedEndpoint.MainOf(PublishedEndpoint.AllOf(reference.Resource))?.Port == endpoint.Port;
+        var (scheme, port) = hasIngress ? ("http", IngressPort) : (endpoint.Scheme, endpoint.Port);
+        return property switch
+        {
+            EndpointProperty.Host or EndpointProperty.IPV4Host => host,
+            EndpointProperty.Port => $"{port}",
+            EndpointProperty.TargetPort => $"{endpoint.Port}",
+            EndpointProperty.Scheme => scheme,
+            EndpointProperty.HostAndPort => $"{host}:{port}",
+            EndpointProperty.TlsEnabled => $"{endpoint.Declared.TlsEnabled && scheme != "http"}",
+            EndpointProperty.Url => hasIngress ? $"http://{host}" : $"{scheme}://{host}:{port}",
+            _ => throw new DistributedApplicationException(
+                $"{reference.Resource.Name}: this package does not publish the property {property} of endpoints. Write it as a text."),
+        };
+    }
+
+    /// <summary>A piece of a format: a doubled brace, the place of a value such as <c>{0}</c>, or text.</summary>
+    [GeneratedRegex(@"\{\{|\}\}|\{(?<index>[0-9]+)\}|[^{}]+|.", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex FormatPiece();
+}

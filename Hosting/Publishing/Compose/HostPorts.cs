@@ -1,0 +1,49 @@
+using RedisTopologies.Hosting.Publishing.Application;
+
+namespace RedisTopologies.Hosting.Publishing.Compose;
+
+/// <summary>Shares out the ports of the one machine among the public endpoints of all programs and their replicas.</summary>
+internal static class HostPorts
+{
+    /// <summary>The entries of <c>ports</c>, such as <c>8080-8082:8080</c>, by the names of the programs.</summary>
+    /// <exception cref="DistributedApplicationException">No ports are left above the one that an endpoint asks for.</exception>
+    public static ILookup<string, string> Assign(IEnumerable<PublishedService> services, PublicationLog log)
+    {
+        var taken = new HashSet<(int Port, bool IsUdp)>();
+        var entries = new List<(string Service, string Text)>();
+
+        // Ports that the AppHost has chosen come first, and the replicas of one program take no such port from another.
+        var wishes = services.SelectMany(service => service.PublicEndpoints.Select(endpoint => (service, endpoint)))
+            .OrderBy(wish => wish.endpoint.HasFixedPort ? wish.service.Replicas : int.MaxValue);
+        foreach (var (service, endpoint) in wishes)
+        {
+            var name = endpoint.Declared.Name;
+            var count = Math.Max(service.Replicas, 1);
+            var first = endpoint.PublicPort!.Value;
+            IEnumerable<(int, bool)> From(int start) => Enumerable.Range(start, count).Select(port => (port, endpoint.IsUdp));
+            while (taken.Overlaps(From(first)))
+            {
+                first++;
+            }
+
+            var last = first + count - 1;
+            if (last > ushort.MaxValue)
+            {
+                throw new DistributedApplicationException(
+                    $"{service.Name}: no ports are free from {endpoint.PublicPort} on. Give the endpoint {name} a lower port.");
+            }
+
+            var ports = first == last ? $"{first}" : $"{first}-{last}";
+            if (last != endpoint.PublicPort)
+            {
+                log.Warn(
+                    service.Name, $"The endpoint {name} is at {ports} of the machine: containers can not share port {endpoint.PublicPort}.");
+            }
+
+            taken.UnionWith(From(first));
+            entries.Add((service.Name, $"{ports}:{endpoint.Port}{(endpoint.IsUdp ? "/udp" : string.Empty)}"));
+        }
+
+        return entries.ToLookup(entry => entry.Service, entry => entry.Text, StringComparer.Ordinal);
+    }
+}

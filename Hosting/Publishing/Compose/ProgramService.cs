@@ -1,0 +1,76 @@
+using RedisTopologies.Hosting.Publishing.Application;
+using static RedisTopologies.Hosting.Publishing.Application.PublishedValue;
+
+namespace RedisTopologies.Hosting.Publishing.Compose;
+
+/// <summary>Writes the service of a program.</summary>
+internal sealed class ProgramService(PublishedApplication application, PublishedService service, PublicationLog log)
+{
+    /// <summary>The variable that names another image for a program that is built.</summary>
+    public static string ImageVariableOf(PublishedService program) => $"{PublishedApplication.VariableOf(program.Name)}_IMAGE";
+
+    public object Write(IEnumerable<string> ports) => Yaml.Map(
+        ("image", service.IsBuilt ? $"${{{ImageVariableOf(service)}:-{service.Image}}}" : service.Image),
+        ("pull_policy", service.PullPolicy switch
+        {
+            ImagePullPolicy.Always => "always",
+            ImagePullPolicy.Missing => "if_not_present",
+            ImagePullPolicy.Never => "never",
+            _ => null,
+        }),
+        ("container_name", ContainerName()),
+        // Compose splits a single text into words, as a shell does.
+        ("entrypoint", service.Entrypoint is { } entrypoint ? (string[])[Escape(entrypoint)] : null),
+        ("command", service.Arguments.Select(argument => argument.Write(ComposeWriter.PlaceOf)).ToArray()),
+        ("environment", Yaml.Map(service.Environment, variable => (variable.Key, variable.Value.Write(ComposeWriter.PlaceOf)))),
+        ("volumes", service.Volumes.Select(volume => Yaml.Map(
+            ("type", "volume"),
+            ("source", volume.Name),
+            ("target", Escape(volume.Path)),
+            ("read_only", volume.IsReadOnly ? true : null))).ToArray()),
+        ("ports", ports.ToArray()),
+        ("networks", Yaml.Map(("default", Yaml.Map(("aliases", service.Aliases.Distinct(StringComparer.Ordinal).ToArray()))))),
+        ("deploy", service.Replicas == 1 ? null : Yaml.Map(("replicas", service.Replicas))),
+        ("depends_on", Yaml.Map(service.Waits.Select(DependencyOf), wait => (wait.Service, Yaml.Map(("condition", wait.Condition))))),
+        ("restart", service.IsJob ? "on-failure" : "unless-stopped"));
+
+    private string? ContainerName()
+    {
+        if (service is { ContainerName: not null, Replicas: > 1 })
+        {
+            log.LeftOut(service.Name, "WithContainerName", "Replicas can not share a name.");
+            return null;
+        }
+
+        return service.ContainerName;
+    }
+
+    /// <summary>The service to wait for and how far it has to be, which is null where nothing can be waited for.</summary>
+    private (string Service, string? Condition) DependencyOf(WaitAnnotation wait)
+    {
+        var name = wait.Resource.Name;
+        if (application.Topologies.FirstOrDefault(one => one.Topology == wait.Resource) is { } topology)
+        {
+            // One server is ready when the topology is.
+            return (topology.Seeds.Nodes[0], wait.WaitType == WaitType.WaitUntilStarted ? "service_started" : "service_healthy");
+        }
+
+        if (!ProgramReader.IsProgram(wait.Resource))
+        {
+            log.LeftOut(service.Name, $"WaitFor({name})", "That resource is no published container.");
+            return (name, null);
+        }
+
+        if (wait.ExitCode != 0)
+        {
+            log.LeftOut(service.Name, $"The exit code in WaitForCompletion({name})", "Only 0 counts as success.");
+        }
+
+        if (wait.WaitType == WaitType.WaitUntilHealthy && wait.Resource.HasAnnotationOfType<HealthCheckAnnotation>())
+        {
+            log.LeftOut(service.Name, $"The health check in WaitFor({name})", "The program waits until that container has started.");
+        }
+
+        return (PublishedName.Of(name), wait.WaitType == WaitType.WaitForCompletion ? "service_completed_successfully" : "service_started");
+    }
+}

@@ -1,0 +1,106 @@
+using Targets = RedisTopologies.Hosting.Publishing.PublishingTargets;
+
+namespace RedisTopologies.Hosting.Publishing.Omissions;
+
+/// <summary>
+/// The annotations that Aspire's methods leave on resources, and the targets that get each. An annotation without a row counts as left
+/// out. Rows have the names of the types, since many types are internal, experimental or absent in another version of Aspire.
+/// </summary>
+internal static class AnnotationTable
+{
+    private const string Ending = "Annotation";
+    private const string Unknown = "This package does not publish it.";
+    private const string Build = "Apply it when you build the image.";
+    private const string Image = "The setting Images:NAME has the whole name of a built image.";
+    private const string Certificates = "Put certificates into the image, or end TLS at a proxy.";
+
+    private static readonly Dictionary<string, AnnotationRow> Rows = ByType(
+    [
+        new("EnvironmentCallback", "WithEnvironment", Targets.All, Unknown),
+        new("CommandLineArgsCallback", "WithArgs", Targets.All, Unknown),
+        new("Endpoint", "WithEndpoint", Targets.All, Unknown),
+        new("ContainerImage", "WithImage", Targets.All, Unknown),
+        new("ContainerMount", "WithVolume", Targets.All, Unknown),
+        new("DockerfileBuild", "WithDockerfile", Targets.All, Build),
+        new("ConnectionStringRedirect", "WithConnectionStringRedirection", Targets.All, "Use PublishAsConnectionString()."),
+        new("Replica", "WithReplicas", Targets.All & ~Targets.Azd, "Set minReplicas after 'azd infra gen'."),
+        new("Wait", "WaitFor", Targets.Compose, "The resource starts without waiting."),
+        new("EndpointProbe", "WithHttpProbe", Targets.Kubernetes | Targets.ContainerApps, "The target's own checks apply."),
+        new("ContainerName", "WithContainerName", Targets.Compose, "The container has the name of its resource."),
+        new("ContainerNetworkAlias", "WithContainerNetworkAlias", Targets.Compose, "Call the program by the name of its resource."),
+        new("ContainerImagePullPolicy", "WithImagePullPolicy", Targets.Compose | Targets.Kubernetes, "Azure pulls at each start."),
+        new("ContainerFilesSource ContainerFilesDestination", "PublishWithContainerFiles", Targets.Azure, Build),
+        new("DockerfileBuilderCallback", "WithDockerfileBuilder", Targets.Azure, Build),
+
+        new("ContainerFileSystemCallback", "WithContainerFiles", Targets.None, "The files may hold secrets: mount them yourself."),
+        new("ContainerRuntimeArgsCallback", "WithContainerRuntimeArgs", Targets.None, "Add the target's own settings for them."),
+        new("ExplicitStartup", "WithExplicitStart", Targets.None, "The resource starts at once; ExcludeFromManifest() leaves it out."),
+        new("DockerfileBaseImage", "WithDockerfileBaseImage", Targets.None, Build),
+        new("ContainerImagePushOptionsCallback", "WithImagePushOptions (or WithRemoteImageName, WithRemoteImageTag)", Targets.None, Image),
+        new("ContainerRegistryReference", "WithContainerRegistry", Targets.None, Image),
+        new("HttpsCertificate", "WithHttpsCertificate", Targets.None, Certificates),
+        new("CertificateAuthorityCollection", "WithCertificateAuthorityCollection (or another trust setting)", Targets.None, Certificates),
+
+        // These serve the AppHost and its dashboard, which a deployment does not have. Aspire adds several of them to every project.
+        new("HealthCheck", "health checks"),
+        new("OtlpExporter", "WithOtlpExporter"),
+        new("ContainerBuildOptionsCallback", "WithContainerBuildOptions"),
+        new("CertificateTrustConfigurationCallback HttpsCertificateConfigurationCallback ContainerCertificatePaths", "certificate paths"),
+        new("LaunchProfile DefaultLaunchProfile", "the variables and arguments of the launch profile"),
+        new("ContainerLifetime Persistence", "WithLifetime"),
+        new("ProxySupport", "WithEndpointProxySupport"),
+        new("RequiredCommand", "WithRequiredCommand"),
+        new("ResourceCommand", "WithCommand"),
+        new("ResourceUrl ResourceUrlsCallback", "WithUrl"),
+        new("ResourceIcon", "WithIconName"),
+        new("Hidden", "WithHidden"),
+        new("ExcludeFromMcp", "ExcludeFromMcp"),
+        new("McpServerEndpoint", "WithMcpServer"),
+        new("InputGenerator", "WithCustomInput"),
+    ]);
+
+    /// <summary>
+    /// Aspire's own bookkeeping, and annotations that Aspire has turned into variables or endpoints before they are read.
+    /// </summary>
+    private static readonly HashSet<string> Applied = new(StringComparer.Ordinal)
+    {
+        "ConnectionProperty", "DisableForwardedHeaders", "EndpointEnvironmentInjectionFilter", "EndpointReference", "Http2Service",
+        "ReferenceEnvironmentInjection", "VolumeMountBinding", "ExcludeLaunchProfile", "ProjectLaunchDefaults", "DotnetProgramPublishing",
+        "DcpInstances", "Executable", "ExecutableLaunchRecipe", "ManifestPublishingCallback", "NameValidationPolicy",
+        "PipelineConfiguration", "PipelineStep", "RegistryTarget", "ResourceRelationship", "ResourceSnapshot", "SupportsDebugging",
+    };
+
+    /// <summary>The row of an annotation, or null for one that leaves nothing to publish.</summary>
+    public static AnnotationRow? Find(IResourceAnnotation annotation)
+    {
+        var names = AspireNamesOf(annotation.GetType()).ToArray();
+        var type = annotation.GetType().Name;
+        return annotation is IProjectMetadata || names.Any(Applied.Contains)
+            ? null
+            : names.Where(Rows.ContainsKey).Select(name => Rows[name]).FirstOrDefault(new AnnotationRow(type, type, Targets.None, Unknown));
+    }
+
+    /// <summary>
+    /// The names of a type and of its bases, as far as they are Aspire's: a type of another package may have the same name.
+    /// </summary>
+    private static IEnumerable<string> AspireNamesOf(Type annotation)
+    {
+        for (var type = annotation; type is not null; type = type.BaseType)
+        {
+            if (type.Assembly == typeof(IResourceAnnotation).Assembly)
+            {
+                yield return type.Name.Replace(Ending, string.Empty, StringComparison.Ordinal);
+            }
+        }
+    }
+
+    private static Dictionary<string, AnnotationRow> ByType(AnnotationRow[] rows) =>
+        rows.SelectMany(row => row.Types.Split(' ').Select(type => (type, row))).ToDictionary(StringComparer.Ordinal);
+}
+
+/// <summary>The fate of an annotation.</summary>
+/// <param name="Types">The names of its types without their common ending, parted by blanks.</param>
+/// <param name="Method">The name that users know it by.</param>
+/// <param name="Targets">The targets that get it on a program.</param>
+/// <param name="Advice">A sentence for the other targets, or null when only the AppHost has a use for it.</param>
+internal sealed record AnnotationRow(string Types, string Method, Targets Targets = Targets.None, string? Advice = null);

@@ -1,0 +1,82 @@
+using RedisTopologies.Hosting.Publishing.Application;
+
+namespace RedisTopologies.Hosting.Publishing.Omissions;
+
+/// <summary>Names the resources and the annotations that a target does not get.</summary>
+internal static class ResourceOmissions
+{
+    public static void Report(DistributedApplicationModel model, PublicationLog log)
+    {
+        foreach (var resource in model.Resources)
+        {
+            if (resource.IsExcludedFromPublish())
+            {
+                log.Inform(resource.Name, "The resource is left out by ExcludeFromManifest.");
+            }
+            else if (resource is RedisTopologyResource topology)
+            {
+                topology.Publication!.Omissions.Report(log);
+                ReportAnnotations(resource, isProgram: false, log);
+            }
+            else if (ProgramReader.IsProgram(resource))
+            {
+                ReportAnnotations(resource, isProgram: true, log);
+                ReportAzureLimits(resource, log);
+            }
+            else if (resource is ParameterResource or ConnectionStringResource)
+            {
+                ReportAnnotations(resource, isProgram: false, log);
+            }
+            else if (resource is ExecutableResource)
+            {
+                log.LeftOut(resource.Name, "The executable", "PublishAsDockerFile() or a container of its own publishes it.");
+            }
+            else if (!PublishingTargets.Azure.HasFlag(log.Target))
+            {
+                // Other resources write their own entries of azd's manifest.
+                log.LeftOut(
+                    resource.Name, $"The {resource.GetType().Name}", "It runs no container: create it yourself where it is needed.");
+            }
+        }
+    }
+
+    /// <summary>Aspire writes these two into the manifest, although the schema of the manifest has no form for them.</summary>
+    private static void ReportAzureLimits(IResource program, PublicationLog log)
+    {
+        if (!PublishingTargets.Azure.HasFlag(log.Target))
+        {
+            return;
+        }
+
+        var endpoints = PublishedEndpoint.AllOf(program).Where(one => one.IsUdp).Select(one => $"UDP endpoint ({one.Declared.Name})");
+        var mounts = program.Annotations.OfType<ContainerMountAnnotation>().Where(mount => mount.Source is null);
+        foreach (var part in endpoints.Concat(mounts.Select(mount => $"volume without a name ({mount.Target})")))
+        {
+            log.Warn(program.Name, $"Azure gets no {part}, and azd may refuse it. Add it only when ExecutionContext.IsRunMode.");
+        }
+    }
+
+    private static void ReportAnnotations(IResource resource, bool isProgram, PublicationLog log)
+    {
+        var local = new SortedSet<string>(StringComparer.Ordinal);
+
+        // Aspire has a connection string wait for its parts, but nothing starts there.
+        var annotations = resource.Annotations.Where(one => (resource, one) is not (ConnectionStringResource, WaitAnnotation));
+        foreach (var row in annotations.Select(AnnotationTable.Find).OfType<AnnotationRow>())
+        {
+            if (row.Advice is null)
+            {
+                local.Add(row.Method);
+            }
+            else if (!isProgram || !row.Targets.HasFlag(log.Target))
+            {
+                log.LeftOut(resource.Name, row.Method, row.Advice);
+            }
+        }
+
+        if (local.Count > 0)
+        {
+            log.Inform(resource.Name, $"Left out, since only the AppHost uses them: {string.Join(", ", local)}.");
+        }
+    }
+}

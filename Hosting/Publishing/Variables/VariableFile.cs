@@ -1,0 +1,73 @@
+using System.Text.RegularExpressions;
+
+namespace RedisTopologies.Hosting.Publishing.Variables;
+
+/// <summary>The text of a file of <c>NAME=value</c> lines, in the forms that people write for Docker Compose, kubectl and shells.</summary>
+/// <param name="text">The text.</param>
+/// <param name="hasQuotes">Whether its reader knows quotes, in which a value may have several lines. kubectl does not.</param>
+internal sealed partial class VariableFile(string text, bool hasQuotes)
+{
+    private const string Head = @"^(?:#.*\n)*[ \t]*(?<export>export[ \t]+)?(?<name>[A-Za-z0-9_.-]+)(?<gap>[ \t]*)";
+    private const RegexOptions Lines = RegexOptions.Multiline | RegexOptions.ExplicitCapture;
+
+    /// <summary>The files have some dozen lines, so only a stalled machine gets near this.</summary>
+    private const int MatchMilliseconds = 10_000;
+
+    /// <summary>Each variable with the comment above it. A name alone takes its value from the environment.</summary>
+    private readonly MatchCollection _entries = (hasQuotes ? QuotedEntry() : PlainEntry()).Matches(text);
+
+    /// <summary>The names of the variables whose last line has a value.</summary>
+    public IEnumerable<string> Filled => ByName.Where(lines => !IsEmpty(lines.Last())).Select(lines => lines.Key);
+
+    public IEnumerable<string> Names => ByName.Select(lines => lines.Key);
+
+    /// <summary>A sentence for each variable that the target would not read as its author meant it.</summary>
+    public IEnumerable<string> Problems => ByName.Select(ProblemOf).OfType<string>();
+
+    private IEnumerable<IGrouping<string, Match>> ByName => _entries.GroupBy(NameOf, StringComparer.Ordinal);
+
+    /// <summary>The text to append for the variables that only the other file has, with the line ends of this one.</summary>
+    public string MissingOf(VariableFile published)
+    {
+        var missing = string.Concat(published._entries.ExceptBy(Names, NameOf, StringComparer.Ordinal).Select(entry => $"{entry.Value}\n"));
+        var lines = missing.Length == 0 || text.Length == 0 || text.EndsWith('\n') ? missing : $"\n{missing}";
+        return text.Contains("\r\n", StringComparison.Ordinal) ? lines.Replace("\n", "\r\n", StringComparison.Ordinal) : lines;
+    }
+
+    private static string NameOf(Match entry) => entry.Groups["name"].Value;
+
+    private static bool IsEmpty(Match entry) =>
+        entry.Groups["value"] is { Success: true } value && value.Value.Trim() is "" or "''" or "\"\"";
+
+    private string? ProblemOf(IGrouping<string, Match> lines)
+    {
+        var last = lines.Last();
+        var value = last.Groups["value"].Value.TrimEnd('\r');
+        if (lines.Skip(1).Any())
+        {
+            return $"{lines.Key} stands on several lines. Keep only the one with its value.";
+        }
+
+        if (hasQuotes)
+        {
+            return value.Contains('$', StringComparison.Ordinal) && !value.StartsWith('\'')
+                ? $"A dollar sign in {lines.Key} begins a variable. Put the value between single quotes if the sign is a part of it."
+                : null;
+        }
+
+        if (last.Groups["export"].Success || last.Groups["gap"].Length > 0)
+        {
+            return $"kubectl reads only {lines.Key}=value, without 'export' and blanks.";
+        }
+
+        return value is ['"' or '\'' or ' ', ..] or [.., ' ']
+            ? $"kubectl takes the quotes or blanks around the value of {lines.Key} as a part of it."
+            : null;
+    }
+
+    [GeneratedRegex(Head + """([=:][ \t]*(?<value>'[^']*'|"(\\[\s\S]|[^"\\])*"|.*)|\r?$)""", Lines, MatchMilliseconds)]
+    private static partial Regex QuotedEntry();
+
+    [GeneratedRegex(Head + @"(=(?<value>.*)|\r?$)", Lines, MatchMilliseconds)]
+    private static partial Regex PlainEntry();
+}

@@ -1,0 +1,107 @@
+using System.Runtime.CompilerServices;
+using System.Text;
+using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Publishing;
+using TestServers;
+
+namespace Hosting.Tests.Publishing;
+
+/// <summary>Published files after people's editors and shells have had them.</summary>
+public sealed class EditedFileTests : IDisposable
+{
+    private readonly TemporaryDirectory _folder = new();
+    private readonly RecordedLogs _logs = new();
+
+    private string Settings => Path.Combine(_folder.Path, ".env");
+
+    public void Dispose()
+    {
+        _folder.Dispose();
+        _logs.Dispose();
+    }
+
+    [Theory]
+    [InlineData("# mine\nA=1\n", "B=\n")]
+    [InlineData("export A=1\n", "B=\n")]
+    [InlineData("  export\tA = '1' # mine", "\nB=\n")]
+    [InlineData("A=1\r\n", "B=\r\n")]
+    [InlineData("A: 1\n  # B=2\n", "B=\n")]
+    [InlineData("A\n", "B=\n")]
+    [InlineData("A=\"first \\\"\nB=second\"\n", "B=\n")]
+    [InlineData("B=2\nA=1", "")]
+    [InlineData("", "# About A.\nA=\nB=\n")]
+    public void Publishing_again_only_appends_the_missing_variables(string kept, string appended)
+    {
+        File.WriteAllText(Settings, kept);
+
+        Publish();
+
+        Assert.Equal(kept + appended, File.ReadAllText(Settings));
+        Assert.Equal(PrivateFiles.FileMode, new FileInfo(Settings).UnixFileMode);
+    }
+
+    [Theory]
+    [InlineData("utf-8", "utf-8")]
+    [InlineData("utf-16", "utf-8")]
+    [InlineData("utf-16BE", "utf-8")]
+    [InlineData("latin1", "latin1")]
+    public void A_linked_file_keeps_its_values_and_loses_its_byte_order_mark(string saved, string expected)
+    {
+        var linked = Path.Combine(_folder.Path, "secrets");
+        File.WriteAllText(linked, "A=é\n", Encoding.GetEncoding(saved));
+        File.CreateSymbolicLink(Settings, linked);
+
+        Publish();
+
+        Assert.Equal(Encoding.GetEncoding(expected).GetBytes("A=é\nB=\n"), File.ReadAllBytes(linked));
+        Assert.Equal(expected != "utf-8", _logs.Entries.Any(line => line.Text.Contains("not in UTF-8", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("Compose", "export A=hidden\nA=\n", "A stands on several lines")]
+    [InlineData("Compose", "A=hidden$1\n", "A dollar sign in A")]
+    [InlineData("Compose", "A=hidden\r\nB=''\r\n", "Fill in B.")]
+    [InlineData("Kubernetes", "export A=hidden\n", "only A=value")]
+    [InlineData("Kubernetes", "A=\"hidden\"\n", "quotes or blanks around the value of A")]
+    public void The_log_names_a_variable_that_the_target_would_misread_but_not_its_value(string target, string kept, string expected)
+    {
+        File.WriteAllText(Settings, kept);
+
+        Publish(Enum.Parse<PublishingTargets>(target));
+
+        Assert.Contains(_logs.Entries, line => line.Text.Contains(expected, StringComparison.Ordinal));
+        Assert.DoesNotContain(_logs.Entries, line => line.Text.Contains("hidden", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void The_user_of_a_node_can_read_its_script()
+    {
+        var script = Path.Combine(_folder.Path, "cache.sh");
+        PrivateFiles.Write(script, "");
+
+        Publish();
+
+        Assert.True(new FileInfo(script).UnixFileMode.HasFlag(UnixFileMode.OtherRead));
+    }
+
+    [Fact]
+    public async Task The_recipe_of_the_manual_fills_empty_secrets_and_changes_no_other_value()
+    {
+        await File.WriteAllTextAsync(Settings, "export A_PASSWORD=\r\nB_SECRET=\"\" \nC_PASSWORD=kept_SECRET=\n# D_SECRET=\nE=\n");
+        var recipe = (await File.ReadAllTextAsync(Manual())).Split("```")
+            .Single(block => block.Contains("openssl rand", StringComparison.Ordinal));
+
+        await Tool.RunAsync("sh", ["-c", recipe["sh".Length..]], _folder.Path);
+
+        Assert.Matches(
+            "^export A_PASSWORD=[0-9a-f]{32}\nB_SECRET=[0-9a-f]{32}\nC_PASSWORD=kept_SECRET=\n# D_SECRET=\nE=\n$",
+            await File.ReadAllTextAsync(Settings));
+    }
+
+    private static string Manual([CallerFilePath] string file = "") => Path.GetFullPath($"{file}/../../../../docs/deployment.md");
+
+    private void Publish(PublishingTargets target = PublishingTargets.Compose) => PublishedFolder.Write(
+        _folder.Path,
+        new Dictionary<string, string>(StringComparer.Ordinal) { [".env"] = "# A remark.\n\n# About A.\nA=\nB=\n", ["cache.sh"] = "" },
+        new PublicationLog(_logs.CreateLogger("publishing"), target));
+}

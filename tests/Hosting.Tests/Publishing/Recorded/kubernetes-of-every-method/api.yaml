@@ -1,0 +1,122 @@
+apiVersion: v1
+kind: Service
+metadata:
+  name: api
+spec:
+  type: ClusterIP
+  selector:
+    app.kubernetes.io/name: api
+  ports:
+    - name: port-15181
+      port: 15181
+      targetPort: 15181
+    - name: port-8080
+      port: 8080
+      targetPort: 8080
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: api-public
+spec:
+  type: LoadBalancer
+  selector:
+    app.kubernetes.io/name: api
+  ports:
+    - name: port-15181
+      port: 15181
+      targetPort: 15181
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: api
+  labels:
+    app.kubernetes.io/name: api
+spec:
+  replicas: 2
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: api
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: api
+    spec:
+      enableServiceLinks: false
+      containers:
+        - name: api
+          image: api:latest
+          args:
+            - "--Commit"
+            - "80412e7"
+          env:
+            - name: PARAMETER_OWN_PASSWORD
+              valueFrom:
+                secretKeyRef:
+                  name: pair-secrets
+                  key: OWN_PASSWORD
+            - name: OTEL_DOTNET_EXPERIMENTAL_OTLP_RETRY
+              value: in_memory
+            - name: ASPNETCORE_FORWARDEDHEADERS_ENABLED
+              value: "true"
+            - name: HTTP_PORTS
+              value: "15181;8080"
+            - name: HTTPS_PORTS
+              value: ""
+            - name: Redis__Mode
+              value: master-replica
+            - name: ConnectionStrings__master-replica
+              value: pair-1:6379,pair-2:6379,password=$(PARAMETER_OWN_PASSWORD)
+            - name: ConnectionStrings__master_replica
+              value: pair-1:6379,pair-2:6379,password=$(PARAMETER_OWN_PASSWORD)
+            - name: MASTER_REPLICA_HOST
+              value: pair-1
+            - name: MASTER_REPLICA_PORT
+              value: "6379"
+            - name: MASTER_REPLICA_PASSWORD
+              valueFrom:
+                secretKeyRef:
+                  name: pair-secrets
+                  key: OWN_PASSWORD
+            - name: MASTER_REPLICA_URI
+              value: redis://:$(PARAMETER_OWN_PASSWORD)@pair-1:6379
+            - name: MASTER_REPLICA_ENDPOINTS
+              value: pair-1:6379,pair-2:6379
+            - name: MASTER_REPLICA_MODE
+              value: master-replica
+            - name: MASTER_REPLICA_REGION
+              value: north
+          ports:
+            - containerPort: 15181
+            - containerPort: 8080
+          startupProbe:
+            httpGet:
+              path: /alive
+              port: 15181
+              scheme: HTTP
+            initialDelaySeconds: 5
+            periodSeconds: 5
+            timeoutSeconds: 1
+            failureThreshold: 3
+            successThreshold: 1
+          livenessProbe:
+            httpGet:
+              path: /topologies
+              port: 15181
+              scheme: HTTP
+            initialDelaySeconds: 5
+            periodSeconds: 30
+            timeoutSeconds: 1
+            failureThreshold: 3
+            successThreshold: 1
+          readinessProbe:
+            httpGet:
+              path: /health
+              port: 15181
+              scheme: HTTP
+            initialDelaySeconds: 5
+            periodSeconds: 5
+            timeoutSeconds: 1
+            failureThreshold: 3
+            successThreshold: 1

@@ -1,0 +1,21 @@
+# Publishing writes these files anew. Your own changes belong in a kustomization that includes this one.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+  - pair.yaml
+  - seed.yaml
+  - store.yaml
+  - api.yaml
+  - web.yaml
+  - built.yaml
+configMapGenerator:
+  - name: pair
+    files:
+      - pair.sh
+secretGenerator:
+  - name: pair-secrets
+    envs:
+      - pair.env
+  - name: testhost-secrets
+    envs:
+      - testhost.env

@@ -1,0 +1,62 @@
+// The container app of api.
+param location string = resourceGroup().location
+param api_containerimage string
+@secure()
+param own_password_value string
+param redisenvironment_outputs_azure_container_apps_environment_id string
+param redisenvironment_outputs_azure_container_registry_endpoint string
+param redisenvironment_outputs_azure_container_registry_managed_identity_id string
+
+resource app 'Microsoft.App/containerApps@2025-07-01' = {
+  name: 'api'
+  location: location
+  identity: {
+    type: 'UserAssigned'
+    userAssignedIdentities: { '${redisenvironment_outputs_azure_container_registry_managed_identity_id}': {} }
+  }
+  properties: {
+    environmentId: redisenvironment_outputs_azure_container_apps_environment_id
+    configuration: {
+      activeRevisionsMode: 'Single'
+      registries: [{ server: redisenvironment_outputs_azure_container_registry_endpoint, identity: redisenvironment_outputs_azure_container_registry_managed_identity_id }]
+      secrets: [
+        { name: 'value-5', value: 'pair-1:6379,pair-2:6379,password=${own_password_value}' }
+        { name: 'value-6', value: 'pair-1:6379,pair-2:6379,password=${own_password_value}' }
+        { name: 'value-9', value: own_password_value }
+        { name: 'value-10', value: 'redis://:${uriComponent(own_password_value)}@pair-1:6379' }
+      ]
+      ingress: { external: true, transport: 'http', allowInsecure: false, targetPort: 15181, additionalPortMappings: [{ external: false, targetPort: 8080, exposedPort: 8080 }] }
+    }
+    template: {
+      scale: { minReplicas: 2, maxReplicas: 10 }
+      containers: [
+        {
+          name: 'api'
+          image: api_containerimage
+          args: ['--Commit', '80412e7']
+          env: [
+            { name: 'OTEL_DOTNET_EXPERIMENTAL_OTLP_RETRY', value: 'in_memory' }
+            { name: 'ASPNETCORE_FORWARDEDHEADERS_ENABLED', value: 'true' }
+            { name: 'HTTP_PORTS', value: '15181;8080' }
+            { name: 'HTTPS_PORTS', value: '' }
+            { name: 'Redis__Mode', value: 'master-replica' }
+            { name: 'ConnectionStrings__master-replica', secretRef: 'value-5' }
+            { name: 'ConnectionStrings__master_replica', secretRef: 'value-6' }
+            { name: 'MASTER_REPLICA_HOST', value: 'pair-1' }
+            { name: 'MASTER_REPLICA_PORT', value: '6379' }
+            { name: 'MASTER_REPLICA_PASSWORD', secretRef: 'value-9' }
+            { name: 'MASTER_REPLICA_URI', secretRef: 'value-10' }
+            { name: 'MASTER_REPLICA_ENDPOINTS', value: 'pair-1:6379,pair-2:6379' }
+            { name: 'MASTER_REPLICA_MODE', value: 'master-replica' }
+            { name: 'MASTER_REPLICA_REGION', value: 'north' }
+          ]
+          probes: [
+            { type: 'Startup', httpGet: { path: '/alive', port: 15181, scheme: 'HTTP' }, initialDelaySeconds: 5, periodSeconds: 5, timeoutSeconds: 1, failureThreshold: 3, successThreshold: 1 }
+            { type: 'Liveness', httpGet: { path: '/topologies', port: 15181, scheme: 'HTTP' }, initialDelaySeconds: 5, periodSeconds: 30, timeoutSeconds: 1, failureThreshold: 3, successThreshold: 1 }
+            { type: 'Readiness', httpGet: { path: '/health', port: 15181, scheme: 'HTTP' }, initialDelaySeconds: 5, periodSeconds: 5, timeoutSeconds: 1, failureThreshold: 3, successThreshold: 1 }
+          ]
+        }
+      ]
+    }
+  }
+}

@@ -1,0 +1,36 @@
+// The container app of seed.
+param location string = resourceGroup().location
+param redisenvironment_outputs_azure_container_apps_environment_id string
+param redisenvironment_outputs_azure_container_registry_endpoint string
+param redisenvironment_outputs_azure_container_registry_managed_identity_id string
+
+resource app 'Microsoft.App/containerApps@2025-07-01' = {
+  name: 'seed'
+  location: location
+  identity: {
+    type: 'UserAssigned'
+    userAssignedIdentities: { '${redisenvironment_outputs_azure_container_registry_managed_identity_id}': {} }
+  }
+  properties: {
+    environmentId: redisenvironment_outputs_azure_container_apps_environment_id
+    configuration: {
+      activeRevisionsMode: 'Single'
+      registries: [{ server: redisenvironment_outputs_azure_container_registry_endpoint, identity: redisenvironment_outputs_azure_container_registry_managed_identity_id }]
+      secrets: [
+      ]
+    }
+    template: {
+      scale: { minReplicas: 1, maxReplicas: 10 }
+      containers: [
+        {
+          name: 'seed'
+          image: 'redis-topologies-test:7.0'
+          command: ['/bin/sh']
+          args: ['-c', 'echo seeded >/shared/note']
+          env: [
+          ]
+        }
+      ]
+    }
+  }
+}

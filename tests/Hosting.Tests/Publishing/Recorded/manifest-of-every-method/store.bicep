@@ -1,0 +1,57 @@
+// The container app of store.
+param location string = resourceGroup().location
+param greeting_value string
+@secure()
+param orders_connectionstring string
+param redisenvironment_outputs_azure_container_apps_environment_id string
+param redisenvironment_outputs_azure_container_registry_endpoint string
+param redisenvironment_outputs_azure_container_registry_managed_identity_id string
+param suffix_value string
+@secure()
+param token_value string
+param user_value string
+
+resource app 'Microsoft.App/containerApps@2025-07-01' = {
+  name: 'store'
+  location: location
+  identity: {
+    type: 'UserAssigned'
+    userAssignedIdentities: { '${redisenvironment_outputs_azure_container_registry_managed_identity_id}': {} }
+  }
+  properties: {
+    environmentId: redisenvironment_outputs_azure_container_apps_environment_id
+    configuration: {
+      activeRevisionsMode: 'Single'
+      registries: [{ server: redisenvironment_outputs_azure_container_registry_endpoint, identity: redisenvironment_outputs_azure_container_registry_managed_identity_id }]
+      secrets: [
+        { name: 'value-4', value: token_value }
+        { name: 'value-7', value: orders_connectionstring }
+      ]
+      ingress: { external: false, transport: 'tcp', exposedPort: 6400, targetPort: 6400, additionalPortMappings: [] }
+    }
+    template: {
+      scale: { minReplicas: 1, maxReplicas: 10 }
+      containers: [
+        {
+          name: 'store'
+          image: 'redis-topologies-test:7.0'
+          command: ['redis-server']
+          args: ['--port', '6400', '--protected-mode', 'no', '--save', '']
+          env: [
+            { name: 'PORT', value: '6400' }
+            { name: 'GREETING', value: greeting_value }
+            { name: 'PRICE', value: '$5 or $$6' }
+            { name: 'SUFFIX', value: suffix_value }
+            { name: 'TOKEN', secretRef: 'value-4' }
+            { name: 'OWNER', value: user_value }
+            { name: 'COLLECTOR', value: 'http://collector.example' }
+            { name: 'ConnectionStrings__orders', secretRef: 'value-7' }
+            { name: 'ConnectionStrings__banner', value: 'text=${greeting_value}' }
+            { name: 'API_TLS', value: 'False' }
+            { name: 'API_ADMIN', value: 'http://api:8080' }
+          ]
+        }
+      ]
+    }
+  }
+}
