@@ -4,53 +4,14 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . scripts/prerequisites.sh
+. tests/containers/compose.sh
 
 # Not that of the application itself, which may run beside this.
 port=15180
 topologies=(master-replica sentinel cluster raft)
-work=$(mktemp -d)
-# It comes before the name in the published folder, under which somebody may have the application running.
-export COMPOSE_PROJECT_NAME=check-$$
 
 need_dotnet
-install curl curl
 [ -f AppHost/bin/Release/net10.0/AppHost.dll ] || build AppHost
-if docker compose version >/dev/null 2>&1; then
-  compose=(docker compose)
-else
-  install docker-compose docker-compose
-  compose=(docker-compose)
-fi
-
-compose() { (cd "$work/compose" && "${compose[@]}" "$@"); }
-clean_up() {
-  [ ! -d "$work/compose" ] || compose down --volumes --timeout 1 >/dev/null 2>&1 || true
-  rm -rf "$work"
-}
-trap clean_up EXIT
-
-explain() {
-  {
-    tail -n 20 "$work/log"
-    compose ps
-    compose logs --tail=5
-  } >&2
-  fail "Docker Compose: $*"
-}
-
-# start: in the order of the file, in which programs wait for their topologies.
-start() { compose up --detach >"$work/log" 2>&1 || explain 'the application does not start'; }
-
-# check WHAT COMMAND...: within three minutes the command succeeds, or this ends with what the nodes have said.
-check() {
-  local what=$1 began=$SECONDS
-  shift
-  until "$@" >/dev/null 2>&1; do
-    [ $((SECONDS - began)) -lt 180 ] || explain "not so within 180 s: $what"
-    sleep 0.2
-  done
-  printf 'Docker Compose: %s (%s s)\n' "$what" "$((SECONDS - began))"
-}
 
 api() { curl --fail --silent --max-time 5 "http://127.0.0.1:$port/$1" "${@:2}"; }
 write() { api "$1/cache" --json "{\"key\":\"$2\",\"value\":\"$2 of $1\"}"; }
@@ -72,8 +33,8 @@ redis=()
 for topology in master-replica sentinel cluster; do redis+=("--Topologies:$topology:Image=redis-topologies-test" "--Topologies:$topology:Tag=7.0"); done
 (cd AppHost && dotnet bin/Release/net10.0/AppHost.dll --publisher compose --output-path "$work" --ApiPort=$port --Images:api=apiservice-test:local \
   "${redis[@]}" --Topologies:raft:Image=raftnode-test --Topologies:raft:Tag=local) >"$work/log" 2>&1 || { cat "$work/log" >&2 && fail 'The application cannot be published.'; }
-(cd "$work/compose" && while grep -q '=$' .env; do sed -i "0,/=\$/s//=$(openssl rand -hex 16)/" .env; done)
 
+prepare
 start
 check 'all topologies serve the API' api health
 check 'each takes a key' all write first
