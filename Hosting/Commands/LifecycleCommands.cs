@@ -40,7 +40,9 @@ internal static class LifecycleCommands
         var controller = context.Services.GetRequiredKeyedService<TopologyController>(topology.Name);
         return await controller.IsReachedAsync(now => now.Health == TopologyHealth.Healthy, HealthyPatience, context.CancellationToken).ConfigureAwait(false)
             ? CommandResults.Success($"All nodes of {topology.Name} run and the topology is healthy")
-            : CommandResults.Failure($"The nodes of {topology.Name} were started, but it was not healthy within {HealthyPatience.TotalSeconds} s.");
+            : CommandResults.Failure(
+                $"The nodes of {topology.Name} were started, but it was not healthy within {HealthyPatience.TotalSeconds} s. "
+                + "Its console log says what is missing.");
     }
 
     public static async Task<ExecuteCommandResult> RestartAllAsync(ExecuteCommandContext context, RedisTopologyResource topology)
@@ -78,7 +80,8 @@ internal static class LifecycleCommands
             }
 
             // Of a cancellation inside the command nothing but this is left, not even of whose command it was.
-            return result.Canceled && !context.CancellationToken.IsCancellationRequested ? NoEffect(node, step) : result;
+            context.CancellationToken.ThrowIfCancellationRequested();
+            return result.Canceled ? NoEffect(node, step) : CommandFailures.Explain(result, step.Command, node);
         }
         catch (OperationCanceledException) when (!context.CancellationToken.IsCancellationRequested)
         {

@@ -23,21 +23,21 @@ internal static class NodeCommands
         }
 
         node.Resource.Topology.AddNodeCommands(node);
-        node.WithCommand(Kill, "Kill", context => KillAsync(context, node.Resource), new CommandOptions
+        node.AddCommand(Kill, "Kill", context => KillAsync(context, node.Resource), new CommandOptions
         {
             Description = "Ends the server without warning, as a crash would.",
             ConfirmationMessage = $"Kill {node.Resource.Name}? {node.Resource.Topology.LossInCrash}",
             IconName = "Flash",
             UpdateState = WhenRunning,
         });
-        node.WithCommand(Pause, "Pause", context => PauseAsync(context, node.Resource), new CommandOptions
+        node.AddCommand(Pause, "Pause", context => PauseAsync(context, node.Resource), new CommandOptions
         {
             Description = "Freezes the server: connections stay open and nothing answers, as when a machine hangs.",
             ConfirmationMessage = $"Pause {node.Resource.Name}? It answers nobody until it is resumed.",
             IconName = "Pause",
             UpdateState = context => IsPaused(context.ResourceSnapshot) ? ResourceCommandState.Hidden : WhenRunning(context),
         });
-        node.WithCommand(Resume, "Resume", context => ResumeAsync(context, node.Resource), new CommandOptions
+        node.AddCommand(Resume, "Resume", context => ResumeAsync(context, node.Resource), new CommandOptions
         {
             Description = "Lets a paused server go on.",
             IconName = "PlayCircle",
@@ -48,7 +48,7 @@ internal static class NodeCommands
     private static void AddFailOver(IResourceBuilder<IRedisNodeResource> node)
     {
         var (command, roles) = (node.Resource.Topology.Failover, node.Resource.Topology.RoleNames);
-        node.WithCommand(command.NameOnNode, command.DisplayNameOnNode, context => FailOverAsync(context, node.Resource), new CommandOptions
+        node.AddCommand(command.NameOnNode, command.DisplayNameOnNode, context => FailOverAsync(context, node.Resource), new CommandOptions
         {
             Description = command.DescriptionOnNode(roles),
             IconName = "ArrowSwap",
@@ -101,7 +101,7 @@ internal static class NodeCommands
         return CommandResults.Success($"{node.Name} goes on");
     }
 
-    private static bool IsPaused(CustomResourceSnapshot snapshot) => Property(snapshot, NodeStatus.PausedProperty) is not null;
+    internal static bool IsPaused(CustomResourceSnapshot snapshot) => Property(snapshot, NodeStatus.PausedProperty) is not null;
 
     internal static string? Property(CustomResourceSnapshot snapshot, string name) =>
         snapshot.Properties.FirstOrDefault(property => property.Name == name)?.Value as string;

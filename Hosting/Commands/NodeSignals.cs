@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using System.Diagnostics;
 using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
 using RedisTopologies.Hosting.Lifecycle;
@@ -16,7 +18,7 @@ internal enum NodeSignal
 /// <summary>Kills, freezes and thaws the server behind a node.</summary>
 internal static class NodeSignals
 {
-    /// <summary>A signal takes no time; docker takes a moment.</summary>
+    /// <summary>A container engine takes a moment.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
 
     /// <summary>Sends the signal and answers null, or what prevented it.</summary>
@@ -29,14 +31,52 @@ internal static class NodeSignals
         var where = properties.FirstOrDefault(property => property.Name is "executable.pid" or "container.id")?.Value;
         if (!NodeStates.IsRunning(current.Snapshot.State?.Text) || Convert.ToString(where, CultureInfo.InvariantCulture) is not { Length: > 0 } id)
         {
-            return $"{node.Name} is not running.";
+            return $"{node.Name} is not running: start it first.";
         }
 
-        var result = await Task.Run(() => Run(node is RedisNodeContainerResource, signal, id)).ConfigureAwait(false);
-        return result.Succeeded ? null : $"{node.Name}: {(result.Problem.Length > 0 ? result.Problem : $"exit code {result.ExitCode}")}";
+        if (signal == NodeSignal.Pause && NodeCommands.IsPaused(current.Snapshot))
+        {
+            return null;
+        }
+
+        var problem = node is RedisNodeContainerResource
+            ? await Task.Run(() => SendToContainer(id, signal)).ConfigureAwait(false)
+            : SendToProcess(int.Parse(id, CultureInfo.InvariantCulture), signal);
+        return problem is null ? null : $"{node.Name}: {problem}";
     }
 
-    private static BoundedProcess.Result Run(bool isContainer, NodeSignal signal, string id) => isContainer
-        ? BoundedProcess.Run(Limit, Machine.ContainerRuntime.Command, signal switch { NodeSignal.Kill => "kill", NodeSignal.Pause => "pause", _ => "unpause" }, id)
-        : BoundedProcess.Run(Limit, "kill", signal switch { NodeSignal.Kill => "-KILL", NodeSignal.Pause => "-STOP", _ => "-CONT" }, id);
+    private static string? SendToContainer(string id, NodeSignal signal)
+    {
+        var engine = Machine.ContainerRuntime.Command;
+        var verb = signal switch { NodeSignal.Kill => "kill", NodeSignal.Pause => "pause", _ => "unpause" };
+        var result = BoundedProcess.Run(Limit, engine, verb, id);
+        var reason = result.Problem.Length > 0 ? result.Problem : $"exit code {result.ExitCode}";
+        return result.Succeeded ? null : $"'{engine} {verb}' failed ({reason}). Check the container with '{engine} ps --all'.";
+    }
+
+    private static string? SendToProcess(int id, NodeSignal signal)
+    {
+        // A signal to process 0 would go to the AppHost's whole process group.
+        if (id <= 0)
+        {
+            return "its process is not known yet. Try again in a moment.";
+        }
+
+        Action<Process> send = signal switch
+        {
+            NodeSignal.Kill => process => process.Kill(),
+            NodeSignal.Pause => ProcessControl.Pause,
+            _ => ProcessControl.Resume,
+        };
+        try
+        {
+            using var process = Process.GetProcessById(id);
+            send(process);
+            return null;
+        }
+        catch (Exception failure) when (failure is Win32Exception or ArgumentException or InvalidOperationException)
+        {
+            return $"its process {id} was not reached ({failure.Message}). Start the node again if it has ended.";
+        }
+    }
 }

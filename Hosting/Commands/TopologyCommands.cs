@@ -26,13 +26,13 @@ internal static class TopologyCommands
         }
 
         topology.Resource.AddCommands(topology);
-        topology.WithCommand(Fill, "Fill with test data", context => FillCommand.ExecuteAsync(context, topology.Resource), new CommandOptions
+        topology.AddCommand(Fill, "Fill with test data", context => FillCommand.ExecuteAsync(context, topology.Resource), new CommandOptions
         {
             Description = $"Writes {FillCommand.Count:N0} keys of test data and says how many went to which master.",
             IconName = "DatabaseArrowUp",
             UpdateState = WhenServing,
         });
-        topology.WithCommand(topology.Resource.NodeTable.Name, topology.Resource.NodeTable.DisplayName, context => ShowCommand.ExecuteAsync(context, topology.Resource), new CommandOptions
+        topology.AddCommand(topology.Resource.NodeTable.Name, topology.Resource.NodeTable.DisplayName, context => ShowCommand.ExecuteAsync(context, topology.Resource), new CommandOptions
         {
             Description = "Asks every node and shows what it says.",
             IconName = "TextBulletListSquare",
@@ -71,7 +71,7 @@ internal static class TopologyCommands
     private static void AddFailOver(IResourceBuilder<RedisTopologyResource> topology)
     {
         var command = topology.Resource.Failover;
-        topology.WithCommand(command.Name, command.DisplayName, context => FailOverAsync(context, topology.Resource, node: null), new CommandOptions
+        topology.AddCommand(command.Name, command.DisplayName, context => FailOverAsync(context, topology.Resource, node: null), new CommandOptions
         {
             Description = command.Description(topology.Resource.RoleNames),
             IconName = "ArrowSwap",
@@ -82,20 +82,20 @@ internal static class TopologyCommands
 
     private static void AddLifecycle(IResourceBuilder<RedisTopologyResource> topology)
     {
-        topology.WithCommand(StopAll, "Stop all nodes", context => LifecycleCommands.StopAllAsync(context, topology.Resource), new CommandOptions
+        topology.AddCommand(StopAll, "Stop all nodes", context => LifecycleCommands.StopAllAsync(context, topology.Resource), new CommandOptions
         {
             Description = "Stops every node of the topology.",
             ConfirmationMessage = $"Stop every node of {topology.Resource.Name}? Nothing is served until they are started again.",
             IconName = "Stop",
             UpdateState = WhenRunning,
         });
-        topology.WithCommand(StartAll, "Start all nodes", context => LifecycleCommands.StartAllAsync(context, topology.Resource), new CommandOptions
+        topology.AddCommand(StartAll, "Start all nodes", context => LifecycleCommands.StartAllAsync(context, topology.Resource), new CommandOptions
         {
             Description = "Starts the nodes that are not running and waits until the topology is healthy.",
             IconName = "Play",
             UpdateState = context => context.ResourceSnapshot.HealthStatus == HealthStatus.Healthy ? ResourceCommandState.Disabled : ResourceCommandState.Enabled,
         });
-        topology.WithCommand(RestartAll, "Restart all nodes", context => LifecycleCommands.RestartAllAsync(context, topology.Resource), new CommandOptions
+        topology.AddCommand(RestartAll, "Restart all nodes", context => LifecycleCommands.RestartAllAsync(context, topology.Resource), new CommandOptions
         {
             Description = "Stops every node, starts them again, and waits until the topology is healthy.",
             ConfirmationMessage = $"Restart every node of {topology.Resource.Name}? Nothing is served meanwhile.",

@@ -19,7 +19,7 @@ internal static class MemberCommands
     private static readonly TimeSpan JoinPatience = TimeSpan.FromMinutes(1);
 
     public static void AddToGroup(IResourceBuilder<RedisTopologyResource> group) =>
-        group.WithCommand(AddNode, "Add node", context => AddAsync(context, group.Resource), new CommandOptions
+        group.AddCommand(AddNode, "Add node", context => AddAsync(context, group.Resource), new CommandOptions
         {
             Description = "Starts the next spare node and has it join the group; done when it votes.",
             IconName = "AddCircle",
@@ -27,7 +27,7 @@ internal static class MemberCommands
         });
 
     public static void AddToNode(IResourceBuilder<IRedisNodeResource> node) =>
-        node.WithCommand(RemoveNode, "Remove node", context => RemoveAsync(context, node.Resource), new CommandOptions
+        node.AddCommand(RemoveNode, "Remove node", context => RemoveAsync(context, node.Resource), new CommandOptions
         {
             Description = "Removes the node from the group and stops it; a leader hands over first. It can be added again, as a new member.",
             ConfirmationMessage = $"Remove {node.Resource.Name} from {node.Resource.Topology.Name}? The others go on without it, and have all of its data.",
@@ -40,7 +40,7 @@ internal static class MemberCommands
         var controller = context.Services.GetRequiredKeyedService<TopologyController>(group.Name);
         if (controller.Description is not { Masters.Count: > 0 })
         {
-            return CommandResults.Failure($"{group.Name} has no leader now, so nobody can be added.");
+            return CommandResults.Failure($"{group.Name} has no leader now, so no node can be added: start or heal its members first.");
         }
 
         var membership = group.Plan!.Membership;

@@ -22,7 +22,7 @@ internal static class RaftCommands
     private static readonly TimeSpan NodePatience = TimeSpan.FromSeconds(2);
 
     public static void AddToGroup(IResourceBuilder<RedisTopologyResource> group) =>
-        group.WithCommand(TakeSnapshot, "Take snapshot", context => TakeSnapshotAsync(context, group.Resource), new CommandOptions
+        group.AddCommand(TakeSnapshot, "Take snapshot", context => TakeSnapshotAsync(context, group.Resource), new CommandOptions
         {
             Description = "Has every node that answers write a snapshot of its data and shorten its log.",
             IconName = "Camera",
@@ -31,14 +31,14 @@ internal static class RaftCommands
 
     public static void AddToNode(IResourceBuilder<IRedisNodeResource> node)
     {
-        node.WithCommand(Partition, "Partition from peers", context => PartitionAsync(context, node.Resource), new CommandOptions
+        node.AddCommand(Partition, "Partition from peers", context => PartitionAsync(context, node.Resource), new CommandOptions
         {
             Description = "Cuts the node off from the other nodes, as a broken network would; clients still reach it.",
             ConfirmationMessage = $"Cut {node.Resource.Name} off from the other nodes? Without a majority it serves neither reads nor writes.",
             IconName = "PlugDisconnected",
             UpdateState = context => IsPartitioned(context.ResourceSnapshot) ? ResourceCommandState.Hidden : NodeCommands.WhenRunning(context),
         });
-        node.WithCommand(Heal, "Heal", context => HealAsync(context, node.Resource), new CommandOptions
+        node.AddCommand(Heal, "Heal", context => HealAsync(context, node.Resource), new CommandOptions
         {
             Description = "Lets the node hear the other nodes again, and them hear it.",
             IconName = "PlugConnected",
