@@ -38,6 +38,7 @@ public static partial class RedisTopologyBuilderExtensions
             services.GetRequiredService<ILoggerFactory>(),
             services.GetService<TimeProvider>() ?? TimeProvider.System));
         topology.NodesInModel = new TopologyNodes(builder, topology);
+        builder.Services.TryAddEventingSubscriber<SecondStart>();
         builder.Services.TryAddEventingSubscriber<NodePlacement>();
         RuntimeAnnouncement.AddOnce(builder);
         TopologyHealthChecks.AddChecks(builder, topology);

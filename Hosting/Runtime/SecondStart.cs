@@ -1,0 +1,64 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using Aspire.Hosting.Eventing;
+using Aspire.Hosting.Lifecycle;
+using Microsoft.Extensions.Configuration;
+
+namespace RedisTopologies.Hosting.Runtime;
+
+/// <summary>
+/// Ends an AppHost whose dashboard's port is in use. Aspire would report a start, and its login link would lead to the other AppHost.
+/// </summary>
+internal sealed class SecondStart(DistributedApplicationOptions options, IConfiguration configuration)
+    : IDistributedApplicationEventingSubscriber
+{
+    private const string UrlsSetting = "ASPNETCORE_URLS";
+
+    /// <summary>Aspire's setting that replaces all fixed ports by free ones, as in tests.</summary>
+    private const string RandomPortsSetting = "DcpPublisher:RandomizePorts";
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>An IDE restarts an AppHost by killing it, and the former orchestrator keeps the port for some seconds.</summary>
+    public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(10);
+
+    public async Task SubscribeAsync(
+        IDistributedApplicationEventing eventing,
+        DistributedApplicationExecutionContext executionContext,
+        CancellationToken cancellationToken)
+    {
+        if (options.DisableDashboard || configuration.GetValue<bool>(RandomPortsSetting))
+        {
+            return;
+        }
+
+        for (var waited = TimeSpan.Zero; TakenUrl() is { } url; waited += PollInterval)
+        {
+            if (waited >= Patience)
+            {
+                throw new DistributedApplicationException(
+                    $"The dashboard's port {url.Port} is in use, probably by another start of this AppHost: end the process that has it, "
+                    + $"or choose another port (applicationUrl in Properties/launchSettings.json, or {UrlsSetting}).");
+            }
+
+            await Task.Delay(PollInterval, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private static bool Collides(IPAddress one, IPAddress other) => one.Equals(other) || IsAny(one) || IsAny(other);
+
+    private static bool IsAny(IPAddress address) => address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
+
+    private Uri? TakenUrl()
+    {
+        var listeners = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners();
+        var taken =
+            from text in (configuration[UrlsSetting] ?? "").Split(';')
+            let url = Uri.TryCreate(text, UriKind.Absolute, out var parsed) ? parsed : null
+            where url is not null
+            let address = IPAddress.TryParse(url.Host, out var literal) ? literal : IPAddress.Loopback
+            where listeners.Any(listener => listener.Port == url.Port && Collides(listener.Address, address))
+            select url;
+        return taken.FirstOrDefault();
+    }
+}
