@@ -35,6 +35,9 @@ internal sealed record NodeConfiguration
     /// <summary>The interval at which the server saves snapshots, or null for never.</summary>
     public SnapshotInterval? Snapshots { get; init; }
 
+    /// <summary>Whether the server is to end on SIGTERM even when it can not save. Redis refuses to once its directory is gone.</summary>
+    public bool EndsUnsaved { get; init; }
+
     /// <summary>Further lines of the user for servers that hold data.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Extra { get; init; } = [];
 
@@ -50,6 +53,7 @@ internal sealed record NodeConfiguration
     {
         var text = Begin(Name is null ? "Written by the AppHost at every start of the node." : "Written at every start of the node.").AddText("requirepass", Password);
         addLines(text);
+        text.AddText("shutdown-on-sigterm", EndsUnsaved ? "force" : null);
         foreach (var (key, value) in Extra)
         {
             text.Add(key, value);
@@ -61,7 +65,7 @@ internal sealed record NodeConfiguration
     /// <summary>Begins a file with where the node listens and where it has its data.</summary>
     public ConfigurationText Begin(string remark) => new ConfigurationText(remark)
         .Add("port", Address.Port)
-        .Add("bind", IsContainer ? "* -::*" : IsOnLoopback ? "127.0.0.1 -::1" : $"127.0.0.1 {Address.Host}")
+        .Add("bind", IsContainer ? "* -::*" : Address.Host is "127.0.0.1" or "::1" ? "127.0.0.1 -::1" : $"127.0.0.1 {Address.Host}")
         // The addresses above decide who may come; the default would also refuse the other containers.
         .Add("protected-mode", "no")
         .AddText("dir", Directory);

@@ -50,6 +50,7 @@ internal sealed class NodePreparation(RedisTopologyResource topology, TopologyPl
                 ? null
                 : AddressOf(topology.DataNodes.First(other => other.Name == master)),
             Snapshots = topology.Settings.Snapshots,
+            EndsUnsaved = !plan.Directory.IsKept && plan.Server is not null,
             Extra = topology.Settings.Configuration,
         };
         return topology.ConfigurationOf(node, configuration);

@@ -35,6 +35,9 @@ internal sealed record KeptState(
     /// <summary>The number of times that each node has left the topology, for those that ever did.</summary>
     public IReadOnlyDictionary<string, int> Departures { get; init; } = new Dictionary<string, int>();
 
+    /// <summary>The RDB format of the image that the nodes last ran as containers, or null. Files in volumes are out of sight.</summary>
+    public int? ContainerFormat { get; init; }
+
     public string ToJson() => JsonSerializer.Serialize(this, Json);
 
     /// <summary>Reads what <see cref="ToJson"/> wrote.</summary>

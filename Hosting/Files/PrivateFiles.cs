@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace RedisTopologies.Hosting.Files;
 
 /// <summary>Files and directories that nobody but the user who runs the AppHost reads or writes: there are passwords in some.</summary>
@@ -26,8 +28,11 @@ internal static class PrivateFiles
     public static void Write(string path, string text)
     {
         File.Delete(path);
-        using var writer = new StreamWriter(path, Options(System.IO.FileMode.CreateNew, FileAccess.Write));
-        writer.Write(text);
+        using var file = new FileStream(path, Options(System.IO.FileMode.CreateNew, FileAccess.Write));
+        file.Write(Encoding.UTF8.GetBytes(text));
+
+        // A file that is renamed before it is on the disk can be empty after a loss of power.
+        file.Flush(flushToDisk: true);
     }
 
     /// <summary>Returns the options for a file that nobody else opens meanwhile.</summary>

@@ -8,8 +8,9 @@ namespace RedisTopologies.Hosting.Files;
 /// process does not run when the process is killed, so a small shell waits for the end of its input, which is the end of
 /// this process.
 /// </summary>
-/// <remarks>Windows has no such shell: there a directory goes when the topology is disposed of, or with the next AppHost's start.</remarks>
-internal sealed class Remover : IDisposable
+/// <remarks>Windows has no such shell: there data goes when the topology is disposed of, or with the next AppHost's start.</remarks>
+/// <param name="hasShell">Whether the system has the shell.</param>
+internal sealed class Remover(bool hasShell = true) : IDisposable
 {
     /// <summary>Nodes may still be ending when this process is gone, so that removal is tried again, once a second and 30 times.</summary>
     private const string Script = """
@@ -40,7 +41,7 @@ internal sealed class Remover : IDisposable
     private Process? _shell;
 
     /// <summary>The one of this process.</summary>
-    public static Remover Shared { get; } = new();
+    public static Remover Shared { get; } = new(Platform.HasShell);
 
     public void RemoveDirectoryAtExit(TopologyDirectory directory)
     {
@@ -74,10 +75,10 @@ internal sealed class Remover : IDisposable
         }
     }
 
-    private static Process? Start()
+    private Process? Start()
     {
         TemporaryRoot.SweepAbandoned();
-        if (OperatingSystem.IsWindows())
+        if (!hasShell)
         {
             return null;
         }

@@ -6,6 +6,9 @@ namespace RedisTopologies.Hosting.Files;
 /// </summary>
 internal static class TemporaryRoot
 {
+    /// <summary>The ending of an empty file that has the name of a node whose volume is still to be removed.</summary>
+    public const string VolumeNote = ".volume";
+
     private const string Prefix = "redis-topologies-";
 
     /// <summary>
@@ -16,7 +19,8 @@ internal static class TemporaryRoot
         Path.Combine(Path.GetTempPath(), $"{Prefix}{Environment.ProcessId}-{Path.GetRandomFileName().Split('.')[0]}");
 
     /// <summary>Removes what AppHosts that were killed have left: the directories whose lock can be had.</summary>
-    public static void SweepAbandoned()
+    /// <param name="removeVolumes">Removes the volumes that a directory has notes of.</param>
+    public static void SweepAbandoned(Action<string>? removeVolumes = null)
     {
         foreach (var path in Directory.EnumerateDirectories(Path.GetTempPath(), Prefix + "*"))
         {
@@ -25,17 +29,27 @@ internal static class TemporaryRoot
                 && LockFile.TryHold(Path.Combine(path, TopologyDirectory.TemporaryLockName), FileMode.Open) is { } held)
             {
                 held.Dispose();
+                removeVolumes?.Invoke(path);
                 Remove(path);
             }
         }
     }
 
-    /// <summary>Removes a directory; one that a node still writes to is left to the next sweep.</summary>
+    /// <summary>Removes a directory; one that a node still writes to, or that has notes of volumes, is left to the next sweep.</summary>
     public static void Remove(string path)
     {
         try
         {
-            Directory.Delete(path, recursive: true);
+            // The lock's file goes last: Windows keeps the files of a node that still runs, and a sweep knows the rest by that file.
+            foreach (var node in Directory.GetDirectories(path))
+            {
+                Directory.Delete(node, recursive: true);
+            }
+
+            if (!Directory.EnumerateFiles(path, "*" + VolumeNote).Any())
+            {
+                Directory.Delete(path, recursive: true);
+            }
         }
         catch (DirectoryNotFoundException)
         {

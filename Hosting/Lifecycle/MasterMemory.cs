@@ -15,6 +15,7 @@ internal sealed class MasterMemory(RedisTopologyResource topology, TopologyPlan 
 {
     private readonly long _start = time.GetTimestamp();
     private volatile MasterKnowledge _known = new() { InSync = [.. plan.Kept?.InSync ?? []], Current = [.. plan.Kept?.Current ?? []] };
+    private int? _containerFormat = plan.Kept?.ContainerFormat;
     private bool _isTold;
 
     /// <summary>The name of the last master known: as it was seen, else as the data of a former run names it, else the first node. Null where the nodes remember by themselves.</summary>
@@ -44,6 +45,12 @@ internal sealed class MasterMemory(RedisTopologyResource topology, TopologyPlan 
     /// <summary>Takes note of what a look has shown. One at a time does, the newest look last; others may ask meanwhile.</summary>
     public void Learn(TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names)
     {
+        // The nodes run by now: an image that never started has written nothing.
+        if (plan.Decision.IsContainer)
+        {
+            _containerFormat = plan.Server?.Format;
+        }
+
         if (!topology.RemembersItsRoles)
         {
             _known = _known.After(description, names, time.GetElapsedTime(_start));
@@ -71,6 +78,7 @@ internal sealed class MasterMemory(RedisTopologyResource topology, TopologyPlan 
                 Current = Sorted(_known.Current),
                 Members = plan.Membership.Members,
                 Departures = plan.Membership.Departures,
+                ContainerFormat = _containerFormat,
             });
             _isTold = false;
         }

@@ -100,7 +100,7 @@ internal sealed class TopologyController : IAsyncDisposable
         }
         else
         {
-            Remover.Shared.RemoveVolumeAtExit(Machine.ContainerRuntime.Command, _plan.TemporaryVolumeOf(node.Name));
+            TemporaryVolumes.RemoveAtEnd(_plan.Directory, node.Name);
         }
 
         await ShowUnhinderedAsync(node).ConfigureAwait(false);
@@ -201,6 +201,7 @@ internal sealed class TopologyController : IAsyncDisposable
             await administrator.DisposeAsync().ConfigureAwait(false);
         }
 
+        TemporaryVolumes.RemoveNoted(_topology.TemporaryPath);
         _plan.Directory.Dispose();
         _ending.Dispose();
     }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using RedisLib;
+using RedisTopologies.Hosting.Configuration;
 using RedisTopologies.Hosting.Files;
 using RedisTopologies.Hosting.Runtime;
 
@@ -10,7 +11,6 @@ namespace RedisTopologies.Hosting.Model;
 internal sealed class TopologyPlan
 {
     private readonly IReadOnlyDictionary<string, NodePorts> _ports;
-    private readonly string _volumePrefix;
 
     private TopologyPlan(
         RuntimeDecision decision,
@@ -28,7 +28,6 @@ internal sealed class TopologyPlan
         ContainerCommand = containerCommand;
         Membership = membership;
         _ports = ports;
-        _volumePrefix = Path.GetFileName(directory.Path);
     }
 
     public RuntimeDecision Decision { get; }
@@ -47,6 +46,9 @@ internal sealed class TopologyPlan
     /// <summary>The nodes that are members. The others start only when they are added.</summary>
     public Membership Membership { get; }
 
+    /// <summary>The release of Redis or Valkey that the nodes run, or null where that is not known.</summary>
+    public ServerRelease? Server { get; private init; }
+
     /// <summary>Decides about the nodes by the settings, by what was kept, and by what this machine offers.</summary>
     /// <exception cref="DistributedApplicationException">The settings do not fit together, or not to what is kept.</exception>
     public static TopologyPlan Make(RedisTopologyResource topology)
@@ -62,14 +64,28 @@ internal sealed class TopologyPlan
         var decision = RuntimeDecision.Decide(settings, kept?.Runtime);
         var announced = settings.AnnounceAddress
             ?? (decision.IsContainer ? AnnounceAddresses.ForContainers() : AnnounceAddresses.ForProcesses);
-        return new TopologyPlan(
+        if (decision is { IsContainer: true, Problem: null } && settings.AnnounceAddress is null
+            && IPAddress.IsLoopback(announced) && topology.Shape.Nodes > 1)
+        {
+            decision = decision with
+            {
+                Problem = "this machine has no address at which containers reach each other: join a network, or set AnnounceAddress",
+            };
+        }
+
+        var server = decision.IsContainer ? ServerRelease.OfImage(settings.Image) : Machine.ServerProgram(settings.Executable).Release;
+        var plan = new TopologyPlan(
             decision,
             directory,
             kept,
             announced,
             Ports(topology, directory, kept, decision),
             settings.CommandInContainer,
-            Membership.Of(topology.Shape, topology.Name, kept));
+            Membership.Of(topology.Shape, topology.Name, kept))
+        {
+            Server = server,
+        };
+        return plan.FormatProblem(settings) is { } unfit ? throw new DistributedApplicationException($"{topology.Name}: {unfit}") : plan;
     }
 
     /// <summary>The ports of a node.</summary>
@@ -85,7 +101,14 @@ internal sealed class TopologyPlan
         : VolumeNameGenerator.Generate(node, "data");
 
     /// <summary>A volume that is removed with this process.</summary>
-    public string TemporaryVolumeOf(string node) => $"{_volumePrefix}-{node}";
+    public string TemporaryVolumeOf(string node) => TemporaryVolumes.NameOf(Directory.Path, node);
+
+    private string? FormatProblem(TopologySettings settings)
+    {
+        var files = Decision.IsContainer && settings.UseDataVolumes ? [] : Membership.Members.Select(Directory.OfNode);
+        var noted = Decision.IsContainer ? Kept?.ContainerFormat : null;
+        return Directory.IsKept && Server is { } server ? KeptFormats.ProblemOf(server, settings, files, noted) : null;
+    }
 
     /// <summary>The ports of the nodes: fixed ones, else those that they had, else free ones. A node that must not come back at its address gets others.</summary>
     /// <exception cref="DistributedApplicationException">Such a node would come back at its address, because that is fixed.</exception>

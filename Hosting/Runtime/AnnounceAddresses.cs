@@ -18,28 +18,42 @@ internal static class AnnounceAddresses
     public static IPAddress ForProcesses => IPAddress.Loopback;
 
     /// <summary>The address for containers: the gateway of Docker's bridge on Linux, else this machine's address in its network.</summary>
-    public static IPAddress ForContainers()
+    public static IPAddress ForContainers() => ForContainers(Adapters(), Platform.HasNativeContainers);
+
+    /// <summary>The same among given adapters; the loopback address where none will do.</summary>
+    /// <remarks>
+    /// A VPN often drops the traffic of containers, the switches of virtual machines have no gateway, and an adapter without a network
+    /// gives itself an address in 169.254.
+    /// </remarks>
+    internal static IPAddress ForContainers(IReadOnlyList<Adapter> adapters, bool usesBridge)
     {
-        var interfaces = NetworkInterface.GetAllNetworkInterfaces();
-        var bridge = OperatingSystem.IsLinux() ? interfaces.FirstOrDefault(one => one.Name == DockerBridge) : null;
-        return (bridge is null ? null : FirstIPv4(bridge)) ?? LanAddress(interfaces) ?? IPAddress.Loopback;
+        var networks = adapters
+            .Where(one => one.IsUp && one.Type != NetworkInterfaceType.Loopback && one.Address.GetAddressBytes() is not [169, 254, ..])
+            .OrderByDescending(one => one.Type is NetworkInterfaceType.Ethernet or NetworkInterfaceType.Wireless80211 && one.HasGateway)
+            .ThenByDescending(one => one.HasGateway);
+        var bridges = adapters.Where(one => usesBridge && one.Name == DockerBridge);
+        return bridges.Concat(networks).FirstOrDefault()?.Address ?? IPAddress.Loopback;
     }
 
     /// <summary>On which address the host publishes the port of a container that announces <paramref name="announced"/>.</summary>
     /// <remarks>The bridge's address is reached by nobody else, so publishing there exposes nothing; any other is published on all.</remarks>
     public static string PublishedOn(IPAddress announced)
     {
-        var isBridge = NetworkInterface.GetAllNetworkInterfaces().Any(one => one.Name == DockerBridge && announced.Equals(FirstIPv4(one)));
+        var isBridge = Adapters().Any(one => one.Name == DockerBridge && announced.Equals(one.Address));
         return isBridge || IPAddress.IsLoopback(announced) ? announced.ToString() : IPAddress.Any.ToString();
     }
 
-    private static IPAddress? LanAddress(IEnumerable<NetworkInterface> interfaces) => interfaces
-        .Where(one => one.OperationalStatus == OperationalStatus.Up && one.NetworkInterfaceType != NetworkInterfaceType.Loopback)
-        .OrderByDescending(one => one.GetIPProperties().GatewayAddresses.Count)
-        .Select(FirstIPv4)
-        .FirstOrDefault(address => address is not null);
+    private static Adapter[] Adapters() =>
+    [
+        .. from one in NetworkInterface.GetAllNetworkInterfaces()
+           let properties = one.GetIPProperties()
+           let hasGateway = properties.GatewayAddresses.Any(gateway => IsIPv4(gateway.Address))
+           from address in properties.UnicastAddresses.Select(unicast => unicast.Address).Where(IsIPv4)
+           select new Adapter(one.Name, one.NetworkInterfaceType, address, one.OperationalStatus == OperationalStatus.Up, hasGateway),
+    ];
 
-    private static IPAddress? FirstIPv4(NetworkInterface one) => one.GetIPProperties().UnicastAddresses
-        .Select(unicast => unicast.Address)
-        .FirstOrDefault(address => address.AddressFamily == AddressFamily.InterNetwork);
+    private static bool IsIPv4(IPAddress address) => address.AddressFamily == AddressFamily.InterNetwork && !address.Equals(IPAddress.Any);
+
+    /// <summary>A network interface with one of its IPv4 addresses.</summary>
+    internal sealed record Adapter(string Name, NetworkInterfaceType Type, IPAddress Address, bool IsUp, bool HasGateway);
 }

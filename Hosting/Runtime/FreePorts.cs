@@ -57,14 +57,17 @@ internal static class FreePorts
     /// <summary>Whether nobody listens on the port at this moment.</summary>
     /// <remarks>
     /// This does not listen itself. A program that is being started just now has a copy of this process's sockets for a moment,
-    /// and with a listening one the port would stay taken beyond the answer.
+    /// and with a listening one the port would stay taken beyond the answer. Windows and macOS grant all addresses beside a
+    /// listener on the loopback address, and the reverse, so both are tried.
     /// </remarks>
-    public static bool IsFree(int port)
+    public static bool IsFree(int port) => CanBind(IPAddress.Any, port) && CanBind(IPAddress.Loopback, port);
+
+    private static bool CanBind(IPAddress address, int port)
     {
         try
         {
             using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-            socket.Bind(new IPEndPoint(IPAddress.Any, port));
+            socket.Bind(new IPEndPoint(address, port));
             return true;
         }
         catch (SocketException)

@@ -7,12 +7,14 @@ namespace RedisTopologies.Hosting.Runtime;
 internal static class Machine
 {
     /// <summary>A runtime that is up answers in a tenth of a second; one that is stuck must not hold the AppHost.</summary>
-    private static readonly TimeSpan RuntimeProbeLimit = TimeSpan.FromSeconds(3);
+    /// <remarks>Docker Desktop may have to wake its virtual machine first.</remarks>
+    private static readonly TimeSpan RuntimeProbeLimit = TimeSpan.FromSeconds(Platform.HasNativeContainers ? 3 : 20);
 
     /// <summary>Asking a registry for an image takes about a second; without a network the answer is no.</summary>
     private static readonly TimeSpan RegistryProbeLimit = TimeSpan.FromSeconds(5);
 
-    private static readonly TimeSpan VersionProbeLimit = TimeSpan.FromSeconds(3);
+    /// <summary>The first start of a program waits for the virus scanner on Windows and macOS.</summary>
+    private static readonly TimeSpan VersionProbeLimit = TimeSpan.FromSeconds(20);
 
     private static readonly Lazy<ContainerRuntime> RuntimeFound = new(FindRuntime);
     private static readonly ConcurrentDictionary<string, string?> Images = new(StringComparer.Ordinal);
@@ -40,7 +42,9 @@ internal static class Machine
         var problems = new List<string>();
         foreach (var command in candidates)
         {
-            var result = BoundedProcess.Run(RuntimeProbeLimit, command, "version", "--format", "{{.Client.Version}} {{.Server.Version}}");
+            var system = command == "docker" && OperatingSystem.IsWindows() ? " {{.Server.Os}}" : "";
+            var format = "{{.Client.Version}} {{.Server.Version}}" + system;
+            var result = BoundedProcess.Run(RuntimeProbeLimit, command, "version", "--format", format);
             var problem = RuntimeDecision.WhyRuntimeIsUnfit(command, result);
             if (problem is null)
             {
@@ -69,7 +73,7 @@ internal static class Machine
     {
         var line = CommandLineOf(command);
         var result = BoundedProcess.Run(VersionProbeLimit, line[0], [.. line[1..], "--version"]);
-        return new ServerProgram(command, RuntimeDecision.WhyServerIsUnfit(command, result));
+        return new ServerProgram(command, RuntimeDecision.WhyServerIsUnfit(command, result), ServerRelease.OfProgram(result.Output));
     }
 }
 
@@ -81,4 +85,5 @@ internal sealed record ContainerRuntime(string Command, string? Problem);
 /// <summary>A Redis server that is installed on this machine.</summary>
 /// <param name="Command">Such as <c>redis-server</c>.</param>
 /// <param name="Problem">Why it can not be used, or null.</param>
-internal sealed record ServerProgram(string Command, string? Problem);
+/// <param name="Release">Its release, or null when it is neither Redis nor Valkey.</param>
+internal sealed record ServerProgram(string Command, string? Problem, ServerRelease? Release);

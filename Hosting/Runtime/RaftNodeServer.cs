@@ -24,10 +24,11 @@ internal static class RaftNodeServer
     /// <param name="path">The folders in which the system looks for programs.</param>
     internal static string Find(string folder, string path)
     {
-        string[] beside = [Path.Combine(folder, Names[0]), Path.Combine(folder, ProgramOfLibrary)];
+        var ending = OperatingSystem.IsWindows() ? ".exe" : "";
+        string[] beside = [Path.Combine(folder, Names[0] + ending), Path.Combine(folder, ProgramOfLibrary)];
         var folders = path.Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries);
         return beside.FirstOrDefault(File.Exists)
-            ?? Names.FirstOrDefault(name => folders.Any(one => File.Exists(Path.Combine(one, name))))
+            ?? Names.FirstOrDefault(name => folders.Any(one => File.Exists(Path.Combine(one, name + ending))))
             ?? Names[0];
     }
 

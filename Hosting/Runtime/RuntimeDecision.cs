@@ -67,6 +67,9 @@ internal sealed partial record RuntimeDecision(bool IsContainer, string Reason, 
                 return Process($"processes of {executable}, as the settings say", processProblem.Value, installation);
             case RedisRuntime.Auto when image is null:
                 return Process($"processes of {executable}, because no image of it is known", processProblem.Value, installation);
+            case RedisRuntime.Auto when engineProblem.Value is null && imageProblem.Value is not null && processProblem.Value is not null:
+                // A slow registry fails the look too. Without a server on the machine, as on Windows, the pull is the only chance.
+                return Container($"containers of {image}, because {processProblem.Value}", problem: null);
             default:
                 return (engineProblem.Value ?? imageProblem.Value) is { } problem
                     ? Process($"processes of {executable}, because {problem}", processProblem.Value, installation)
@@ -80,6 +83,11 @@ internal sealed partial record RuntimeDecision(bool IsContainer, string Reason, 
         if (!result.Succeeded)
         {
             return result.ExitCode is null ? result.Problem : $"{command} does not answer";
+        }
+
+        if (result.Output.EndsWith(" windows", StringComparison.Ordinal))
+        {
+            return $"{command} runs Windows containers (switch it to Linux containers)";
         }
 
         var isOld = command == "docker" && FirstNumber(result.Output) is { } version && version < LowestDockerVersion;

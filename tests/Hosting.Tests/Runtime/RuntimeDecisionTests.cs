@@ -75,7 +75,16 @@ public sealed class RuntimeDecisionTests
         Assert.Equal("processes of redis-server, because the image is gone", decision.Reason);
     }
 
+    [Fact]
+    public void Auto_leaves_the_image_to_the_engine_where_no_server_is_installed()
+    {
+        var decision = RuntimeDecision.Decide(RedisRuntime.Auto, None, new("no answer"), new("none is installed"), Image, "redis-server");
+        Assert.Equal(new RuntimeDecision(IsContainer: true, "containers of redis:8.6, because none is installed"), decision);
+    }
+
     [Theory]
+    [InlineData("28.2.2 28.2.2 linux", null)]
+    [InlineData("28.2.2 28.2.2 windows", "docker runs Windows containers (switch it to Linux containers)")]
     [InlineData("28.2.2 20.10.24", null)]
     [InlineData("20.10.24 20.10.24", "the docker client is older than version 25, which Aspire needs")]
     public void A_docker_client_that_the_orchestrator_refuses_does_not_count(string versions, string? problem) =>
