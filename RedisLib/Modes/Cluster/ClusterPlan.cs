@@ -1,3 +1,4 @@
+using System.Net;
 using RedisLib.Administration;
 using RedisLib.Administration.Replication;
 using RedisLib.Slots;
@@ -27,7 +28,7 @@ internal static class ClusterPlan
             // A new node is to be the replica of an heir rather than of a master that has replicas.
             steps.AddRange(reports.Any(report => IsOrphan(report, reports))
                 ? Heirs(reports).Select(heir => ClusterStep.Of(heir.Endpoint, "FAILOVER", "FORCE"))
-                : Replicas(reports));
+                : Replicas(reports).Concat(MovedMasters(reports)));
         }
 
         // Waiting brings no data back, so that whoever forms the cluster is told at once.
@@ -200,6 +201,17 @@ internal static class ClusterPlan
     private static ClusterStep Meet(RedisEndpoint node, TopologyNode other) => other.BusPort == 0
         ? ClusterStep.Of(node, "MEET", other.Endpoint.Host, $"{other.Endpoint.Port}")
         : ClusterStep.Of(node, "MEET", other.Endpoint.Host, $"{other.Endpoint.Port}", $"{other.BusPort}");
+
+    /// <summary>
+    /// Points replicas at their master again after its IP address has changed. A replica of Redis 7.0 that learns the new address from a
+    /// third node goes on connecting to the old one.
+    /// </summary>
+    private static IEnumerable<ClusterStep> MovedMasters(IReadOnlyList<ClusterNodeReport> reports) =>
+        from replica in reports
+        from master in reports
+        where master.Myself is { MasterId: null } myself && myself.Id == replica.Myself!.MasterId && IPAddress.IsValid(master.Endpoint.Host)
+        where replica.Role is { IsCutOff: true, Master: { } dialled } && dialled.Host != master.Endpoint.Host
+        select ClusterStep.Of(replica.Endpoint, "REPLICATE", master.Myself!.Id);
 
     private static bool Knows(ClusterNodeReport report, ClusterNodeReport other) => ReferenceEquals(report, other)
         || report.Nodes.Any(node => node.Id == other.Myself?.Id && node.Endpoint == other.Endpoint && !node.Flags.Contains("handshake"));

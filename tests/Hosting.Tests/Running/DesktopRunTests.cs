@@ -1,0 +1,46 @@
+using RedisLib;
+using TestServers;
+
+namespace Hosting.Tests.Running;
+
+/// <summary>
+/// The addresses of Docker Desktop, played by processes on loopback addresses: applications are given localhost, nodes announce another
+/// address, and that address changes when a laptop joins another network.
+/// </summary>
+public sealed class DesktopRunTests
+{
+    private static readonly RedisMode[] Modes = [RedisMode.MasterReplica, RedisMode.Sentinel, RedisMode.Cluster];
+
+    [Fact]
+    public async Task Kept_topologies_serve_by_localhost_and_go_on_at_another_address()
+    {
+        using var folder = new TemporaryDirectory();
+        for (var run = 1; run <= 2; run++)
+        {
+            var address = $"127.0.0.{run + 1}";
+            await using var application = await TestApplication.BeginAsync(builder =>
+            {
+                IResourceBuilder<RedisTopologyResource>[] topologies =
+                [
+                    builder.AddRedisReplication(nameof(RedisMode.MasterReplica)),
+                    builder.AddRedisSentinel(nameof(RedisMode.Sentinel)),
+                    builder.AddRedisCluster(nameof(RedisMode.Cluster)),
+                ];
+                Array.ForEach(topologies, topology => topology
+                    .WithRuntime(RedisRuntime.Process)
+                    .WithAnnounceAddress(address)
+                    .WithDataDirectory(Path.Combine(folder.Path, topology.Resource.Name)));
+            });
+            foreach (var mode in Modes)
+            {
+                await application.WaitUntilHealthyAsync($"{mode}");
+                var text = await application.ConnectionStringAsync($"{mode}");
+                text = text!.Replace(address, "localhost", StringComparison.Ordinal);
+                var options = RedisConnectionString.Parse(mode, text) with { OperationTimeout = TimeSpan.FromSeconds(30) };
+                await using var connection = RedisConnection.Create(options);
+                await connection.WriteAsync($"run-{run}", "kept"u8.ToArray());
+                await Eventually.Is(async () => (await connection.ReadAsync("run-1")).Text == "kept");
+            }
+        }
+    }
+}
