@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Diagnostics;
 
@@ -8,7 +9,7 @@ namespace RedisTopologies.Hosting.Files;
 /// process does not run when the process is killed, so a small shell waits for the end of its input, which is the end of
 /// this process.
 /// </summary>
-/// <remarks>Windows has no such shell: there data goes when the topology is disposed of, or with the next AppHost's start.</remarks>
+/// <remarks>Windows has no such shell: there data goes when this process ends in order, or with the next AppHost's start.</remarks>
 /// <param name="hasShell">Whether the system has the shell.</param>
 internal sealed class Remover(bool hasShell = true) : IDisposable
 {
@@ -38,26 +39,56 @@ internal sealed class Remover(bool hasShell = true) : IDisposable
 
     private readonly Lock _gate = new();
     private readonly HashSet<string> _items = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<TopologyDirectory, Action<string>?> _ownRemovals = new();
     private Process? _shell;
 
     /// <summary>The one of this process.</summary>
-    public static Remover Shared { get; } = new(Platform.HasShell);
+    public static Remover Shared { get; } = OfThisProcess();
 
-    public void RemoveDirectoryAtExit(TopologyDirectory directory)
+    /// <summary>Has a directory removed unless it is kept.</summary>
+    /// <param name="directory">The directory.</param>
+    /// <param name="removeVolumes">Removes the volumes that a directory has notes of, where there is no shell.</param>
+    public void RemoveDirectoryAtExit(TopologyDirectory directory, Action<string>? removeVolumes = null)
     {
-        if (!directory.IsKept)
+        if (directory.IsKept)
+        {
+            return;
+        }
+
+        if (hasShell)
         {
             Add($"directory {directory.Path}");
+        }
+        else if (_ownRemovals.TryAdd(directory, removeVolumes))
+        {
+            TemporaryRoot.SweepAbandoned(removeVolumes);
         }
     }
 
     public void RemoveVolumeAtExit(string containerRuntime, string volume) => Add($"{containerRuntime} {volume}");
 
-    /// <summary>Closes the shell's input, as the end of this process does.</summary>
+    /// <summary>Closes the shell's input, as the end of this process does. Without a shell it removes the data itself.</summary>
     public void Dispose()
     {
         _shell?.StandardInput.Dispose();
         _shell?.Dispose();
+        foreach (var (directory, removeVolumes) in _ownRemovals)
+        {
+            removeVolumes?.Invoke(directory.Path);
+            directory.Dispose();
+        }
+    }
+
+    private static Remover OfThisProcess()
+    {
+        var remover = new Remover(Platform.HasShell);
+        if (!Platform.HasShell)
+        {
+            // An AppHost that just calls Run never disposes of its topologies.
+            AppDomain.CurrentDomain.ProcessExit += (_, _) => remover.Dispose();
+        }
+
+        return remover;
     }
 
     private void Add(string item)
@@ -75,14 +106,9 @@ internal sealed class Remover(bool hasShell = true) : IDisposable
         }
     }
 
-    private Process? Start()
+    private static Process? Start()
     {
         TemporaryRoot.SweepAbandoned();
-        if (!hasShell)
-        {
-            return null;
-        }
-
         try
         {
             return Process.Start(new ProcessStartInfo("/bin/sh", ["-c", Script]) { RedirectStandardInput = true, UseShellExecute = false });

@@ -11,8 +11,6 @@ internal static class TemporaryVolumes
     /// <summary>An engine removes the volumes of a topology within a second or two. A stuck one must not hold up the end.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
 
-    private static bool HasSwept;
-
     public static string NameOf(string directory, string node) => $"{Path.GetFileName(directory)}-{node}";
 
     public static void RemoveAtEnd(TopologyDirectory directory, string node)
@@ -24,10 +22,7 @@ internal static class TemporaryVolumes
         }
 
         Note(directory, node);
-        if (!Interlocked.Exchange(ref HasSwept, true))
-        {
-            TemporaryRoot.SweepAbandoned(RemoveNoted);
-        }
+        Remover.Shared.RemoveDirectoryAtExit(directory, RemoveNoted);
     }
 
     /// <summary>Removes the volumes that a directory has notes of. The notes stay for the next sweep when that fails.</summary>

@@ -5,12 +5,14 @@ namespace Hosting.Tests.Files;
 
 public sealed class RemoverTests
 {
-    [Fact]
-    public async Task When_the_process_ends_its_temporary_directories_go_and_kept_ones_stay()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task When_the_process_ends_its_temporary_directories_go_and_kept_ones_stay(bool hasShell)
     {
         var temporary = NewDirectory(isKept: false);
         var kept = NewDirectory(isKept: true);
-        using (var remover = new Remover())
+        using (var remover = new Remover(hasShell))
         {
             remover.RemoveDirectoryAtExit(temporary);
             remover.RemoveDirectoryAtExit(kept);
