@@ -35,7 +35,7 @@ internal static unsafe partial class Heap
     {
         Count(Taken(bytes));
         var block = (nint)NativeMemory.Alloc((nuint)bytes);
-        if (bytes >= LongBytes && OperatingSystem.IsLinux())
+        if (bytes >= LongBytes && Platform.UsesLinuxCalls)
         {
             // A long block of small pages takes many times as long to fill, above all in a virtual machine.
             AdviseWholePages(block, bytes, PreferLargePages);

@@ -54,7 +54,9 @@ public sealed class AcceptorTests
         Assert.Equal(1, poller.Wait(ready, milliseconds: 10_000));
         acceptor.Accept(ready[0].Token);
 
+        // The runtime keeps the address that accept gave, so a portable socket is still known to be local, and ends at its first read.
+        var admitted = Platform.UsesLinuxCalls ? 0 : 1;
         Assert.Empty(log.Lines);
-        Assert.Equal((0, 1, 0), (sessions.Count, statistics.Connections, statistics.RejectedConnections));
+        Assert.Equal((admitted, 1, 0), (sessions.Count, statistics.Connections, statistics.RejectedConnections));
     }
 }

@@ -52,7 +52,7 @@ internal sealed class ServerSections(ServerParts server)
             ("os", RuntimeInformation.OSDescription),
             ("arch_bits", 64),
             ("runtime", RuntimeInformation.FrameworkDescription),
-            ("multiplexing_api", "epoll"),
+            ("multiplexing_api", Platform.UsesLinuxCalls ? "epoll" : "select"),
             ("process_id", Environment.ProcessId),
             ("process_supervised", "no"),
             ("run_id", server.Identity.RunId),

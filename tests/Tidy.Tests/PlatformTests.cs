@@ -1,0 +1,26 @@
+namespace Tidy.Tests;
+
+/// <summary>The rules that keep the code fit for Windows and macOS, where no test runs.</summary>
+public sealed class PlatformTests
+{
+    /// <summary>The analyzer of platforms (CA1416) takes a native call without such an attribute for one that every system has.</summary>
+    [Fact]
+    public void Every_native_call_or_its_class_names_the_systems_that_have_it()
+    {
+        var offences =
+            from file in Repository.CSharp()
+            where file.Split('/')[0] is not ("tests" or "bench")
+            let text = Repository.Read(file)
+            where !text.Contains("\n[SupportedOSPlatform(", StringComparison.Ordinal)
+            from member in text.Split("\n\n")
+            where member.Contains("[LibraryImport(", StringComparison.Ordinal) || member.Contains("[DllImport(", StringComparison.Ordinal)
+            where !member.Contains("SupportedOSPlatform(", StringComparison.OrdinalIgnoreCase)
+            select $"{file}: {member.Trim()}";
+
+        Assert.Empty(offences);
+    }
+
+    [Fact]
+    public void No_two_files_differ_only_in_letter_case() =>
+        Assert.DoesNotContain(Repository.Files.CountBy(file => file, StringComparer.OrdinalIgnoreCase), name => name.Value > 1);
+}
