@@ -25,7 +25,7 @@ static async Task<string?> TryAsync(Library library, Func<Task<Place>> startAsyn
     try
     {
         await using var place = await startAsync();
-        await library.UseAsync(place).WaitAsync(TimeSpan.FromMinutes(2));
+        await library.UseAsync(place).WaitAsync(TimeSpan.FromMinutes(5));
         return null;
     }
     catch (Exception exception)

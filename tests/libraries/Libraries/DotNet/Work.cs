@@ -14,6 +14,9 @@ internal static class Work
 {
     private const int Jobs = 20;
 
+    /// <summary>Hangfire looks for abandoned jobs once a minute, which no option changes, and needs up to three looks.</summary>
+    private static readonly TimeSpan RequeueDeadline = TimeSpan.FromMinutes(4);
+
     private static readonly ConcurrentDictionary<string, bool> Done = new(StringComparer.Ordinal);
 
     public static IEnumerable<Library> All { get; } =
@@ -28,7 +31,10 @@ internal static class Work
     {
         var run = Guid.NewGuid().ToString("N");
         await using var redis = await place.ConnectAsync();
-        var storage = new RedisStorage(redis);
+
+        // The settings of docs/recipes.md, shortened. With the defaults a lost message delays a job by 3 minutes, a lost reply by 30.
+        var options = new RedisStorageOptions { FetchTimeout = TimeSpan.FromSeconds(1), InvisibilityTimeout = TimeSpan.FromSeconds(10) };
+        var storage = new RedisStorage(redis, options);
         var client = new BackgroundJobClient(storage);
         using var server = new BackgroundJobServer(new BackgroundJobServerOptions { WorkerCount = 2, SchedulePollingInterval = TimeSpan.FromSeconds(1) }, storage);
 
@@ -44,7 +50,7 @@ internal static class Work
         }
 
         client.Schedule(() => Run($"{run}-later"), TimeSpan.FromSeconds(1));
-        await Eventually.Is(() => Done.Keys.Count(name => name.StartsWith(run, StringComparison.Ordinal)) == Jobs + 1, TimeSpan.FromSeconds(60));
+        await Eventually.Is(() => Done.Keys.Count(name => name.StartsWith(run, StringComparison.Ordinal)) == Jobs + 1, RequeueDeadline);
     }
 
     private static async Task OrleansAsync(Place place)
