@@ -10,7 +10,7 @@ namespace RaftNode.Consensus;
 /// The progress of the data through the log. A follower executes what is committed. A leader has executed all of its log, since it executes
 /// first and proposes then; should it be deposed and the end of its log be cut off, the data is loaded again.
 /// </summary>
-internal sealed class Execution : IDisposable
+internal sealed class Execution(RaftMember core, IGroupData data, SnapshotStore store, TimeProvider time) : IDisposable
 {
     /// <summary>The longest time for which clients and other members may wait for the execution without a break.</summary>
     private static readonly TimeSpan MaxSlice = TimeSpan.FromMilliseconds(5);
@@ -18,10 +18,6 @@ internal sealed class Execution : IDisposable
     /// <summary>Entries that are read from the log at a time, in bytes.</summary>
     private const long ReadBytes = 1 << 20;
 
-    private readonly RaftMember _member;
-    private readonly IGroupData _data;
-    private readonly SnapshotStore _store;
-    private readonly TimeProvider _time;
     private ISnapshotLoad? _load;
     private LogPosition _loading;
 
@@ -29,25 +25,10 @@ internal sealed class Execution : IDisposable
     private bool _mayTakeSnapshot;
 
     /// <summary>The last entry of which clients were told when it was executed, or that was there before this server was started.</summary>
-    private LogPosition _told;
-
-    /// <summary>Makes it.</summary>
-    /// <param name="member">Has the log.</param>
-    /// <param name="data">Has, to begin with, what the member's latest snapshot has.</param>
-    /// <param name="store">The snapshots.</param>
-    /// <param name="time">Measures slices.</param>
-    public Execution(RaftMember member, IGroupData data, SnapshotStore store, TimeProvider time)
-    {
-        _member = member;
-        _data = data;
-        _store = store;
-        _time = time;
-        Position = member.Snapshot.Position;
-        _told = member.Last;
-    }
+    private LogPosition _announced = core.Last;
 
     /// <summary>The last entry whose effect the data has.</summary>
-    public LogPosition Position { get; private set; }
+    public LogPosition Position { get; private set; } = core.Snapshot.Position;
 
     /// <summary>Whether the data is not there, since a snapshot is being loaded.</summary>
     public bool IsLoading => _load is not null;
@@ -67,7 +48,10 @@ internal sealed class Execution : IDisposable
     /// <summary>Whether all is executed that may be: what is committed, and as a leader all of the log.</summary>
     public bool IsComplete => _load is null && LoadProblem is null && Position.Index >= Limit;
 
-    private long Limit => _member.Role == RaftRole.Leader ? _member.Last.Index : _member.Commit;
+    /// <summary>Whether the data holds only committed changes. A deposed leader's may hold more.</summary>
+    public bool IsAgreed => !IsLoading && Position.Index <= core.Commit && core.Has(Position);
+
+    private long Limit => core.Role == RaftRole.Leader ? core.Last.Index : core.Commit;
 
     /// <summary>The leader proposes what it has executed.</summary>
     public void Proposed(LogPosition position, ReadOnlyMemory<byte> payload)
@@ -84,7 +68,7 @@ internal sealed class Execution : IDisposable
     /// <exception cref="Entries.EntryException">An entry cannot be executed.</exception>
     public bool Step()
     {
-        var start = _time.GetTimestamp();
+        var start = time.GetTimestamp();
         _mayTakeSnapshot = false;
         while (!IsComplete && LoadProblem is null)
         {
@@ -97,7 +81,7 @@ internal sealed class Execution : IDisposable
                 ExecuteSome();
             }
 
-            if (_time.GetElapsedTime(start) >= MaxSlice || _mayTakeSnapshot)
+            if (time.GetElapsedTime(start) >= MaxSlice || _mayTakeSnapshot)
             {
                 break;
             }
@@ -111,9 +95,9 @@ internal sealed class Execution : IDisposable
     /// </summary>
     public void NoteApplied()
     {
-        if (_load is null && _member.Has(Position) && Math.Min(Position.Index, _member.Commit) is var index && index > _member.Applied)
+        if (_load is null && core.Has(Position) && Math.Min(Position.Index, core.Commit) is var index && index > core.Applied)
         {
-            _member.NoteApplied(index);
+            core.NoteApplied(index);
         }
     }
 
@@ -126,14 +110,14 @@ internal sealed class Execution : IDisposable
         Position = LogPosition.Origin;
         IsWithinChunks = false;
         _loading = snapshot;
-        _load = _data.BeginLoad(_store.OpenRead(snapshot) ?? throw new IOException($"The snapshot up to {snapshot} is gone"));
+        _load = data.BeginLoad(store.OpenRead(snapshot) ?? throw new IOException($"The snapshot up to {snapshot} is gone"));
     }
 
     /// <summary>Begins anew: what the data has was never agreed upon.</summary>
     /// <exception cref="IOException">The latest snapshot cannot be read.</exception>
     public void Rebuild()
     {
-        if (_member.Snapshot.Position is var snapshot && snapshot != LogPosition.Origin)
+        if (core.Snapshot.Position is var snapshot && snapshot != LogPosition.Origin)
         {
             BeginLoad(snapshot);
             return;
@@ -141,7 +125,7 @@ internal sealed class Execution : IDisposable
 
         Dispose();
         LoadProblem = null;
-        _data.Clear();
+        data.Clear();
         Position = LogPosition.Origin;
         IsWithinChunks = false;
         BytesSinceSnapshot = 0;
@@ -175,7 +159,7 @@ internal sealed class Execution : IDisposable
 
     private void ExecuteSome()
     {
-        var entries = _member.Read(Position.Index + 1, ReadBytes)
+        var entries = core.Read(Position.Index + 1, ReadBytes)
             ?? throw new IOException($"The entries of the log after {Position} cannot be read from the disk");
         foreach (var entry in entries)
         {
@@ -186,15 +170,15 @@ internal sealed class Execution : IDisposable
 
             if (entry.Kind == EntryKind.Data)
             {
-                if (_data.CopySome(entry.Payload))
+                if (data.CopySome(entry.Payload))
                 {
                     return;
                 }
 
                 var isNews = IsNews(entry);
-                _told = isNews ? entry.Position : _told;
-                var spans = isNews ? EntrySpans.Begin("apply", entry, _time) : [];
-                _data.Execute(entry.Payload, isNews);
+                _announced = isNews ? entry.Position : _announced;
+                var spans = isNews ? EntrySpans.Begin("apply", entry, time) : [];
+                data.Execute(entry.Payload, isNews);
                 EntrySpans.End(spans);
             }
 
@@ -220,7 +204,7 @@ internal sealed class Execution : IDisposable
         {
             // What another leader was about to need is needed no more.
             IsWithinChunks = false;
-            _data.Execute(EntryChunk.End(_data.Time), isNews: false);
+            data.Execute(EntryChunk.End(data.Time), isNews: false);
         }
     }
 
@@ -230,5 +214,5 @@ internal sealed class Execution : IDisposable
     /// Whether clients are still to be told of an entry. What a deposed leader has executed and nobody agreed upon says nothing of that: its clients
     /// were not told, and other entries may stand in its place.
     /// </summary>
-    private bool IsNews(LogEntry entry) => entry.Index > _member.Applied && entry.Position > _told;
+    private bool IsNews(LogEntry entry) => entry.Index > core.Applied && entry.Position > _announced;
 }

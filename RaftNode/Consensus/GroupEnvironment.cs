@@ -13,8 +13,6 @@ namespace RaftNode.Consensus;
 /// <summary>The world as it is: folders, sockets, threads.</summary>
 internal sealed class GroupEnvironment(INetwork network, IPoller poller, TimeProvider time, ILogger log) : IGroupEnvironment
 {
-    public IBackground Background { get; } = new Background(poller.Wake);
-
     public LogLimits LogLimits => LogLimits.Default;
 
     public RaftSettings CoreLimits { get; } = new();
@@ -49,7 +47,7 @@ internal sealed class GroupEnvironment(INetwork network, IPoller poller, TimePro
             throw;
         }
 
-        return new Peers(transport);
+        return transport;
     }
 
     public IGroupData Around(IGroupData data) => data;
@@ -57,4 +55,10 @@ internal sealed class GroupEnvironment(INetwork network, IPoller poller, TimePro
     public int Draw() => RandomNumberGenerator.GetInt32(int.MaxValue);
 
     public void Wake() => poller.Wake();
+
+    public void RunInBackground(Action action) => ThreadPool.QueueUserWorkItem(_ =>
+    {
+        action();
+        Wake();
+    });
 }

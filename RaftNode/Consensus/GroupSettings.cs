@@ -1,3 +1,5 @@
+using RaftNode.Raft;
+
 namespace RaftNode.Consensus;
 
 /// <summary>The settings for a server's part in a Raft group. Names and, where they make sense, defaults are those that users of RedisRaft know (<c>raft.</c>).</summary>
@@ -77,4 +79,25 @@ internal sealed class GroupSettings
     /// of the leader has to do, which counts on clocks that run at about the same speed.
     /// </summary>
     public bool HasQuorumReads { get; set; } = true;
+
+    /// <summary>Returns the core's settings: the given limits, with the times that follow from these settings.</summary>
+    public RaftSettings ForCore(RaftSettings limits)
+    {
+        var heartbeat = TimeSpan.FromMilliseconds(Math.Min(HeartbeatMilliseconds, ElectionMilliseconds / 4));
+        TimeSpan Within(TimeSpan delay) => delay < heartbeat / 2 ? delay : heartbeat / 2;
+        return limits with
+        {
+            LoyaltyTime = TimeSpan.FromMilliseconds(ElectionMilliseconds / 2.0),
+            ElectionTimeoutMinimum = TimeSpan.FromMilliseconds(ElectionMilliseconds),
+            ElectionTimeoutMaximum = TimeSpan.FromMilliseconds(2 * ElectionMilliseconds),
+            HeartbeatInterval = heartbeat,
+            SpareVoterDelay = Within(limits.SpareVoterDelay),
+            CommittedDelay = Within(limits.CommittedDelay),
+            LeaseDriftMargin = TimeSpan.FromMilliseconds(ElectionMilliseconds / 10.0),
+            CachedBytes = CachedLogBytes,
+
+            // The limit applies before a command runs: the core must not refuse a change that was executed.
+            UncommittedBytes = long.MaxValue,
+        };
+    }
 }

@@ -1,6 +1,7 @@
 using RaftNode.Persistence.ConsensusLog;
 using RaftNode.Persistence.ConsensusLog.Disks;
 using RaftNode.Raft;
+using RaftNode.Transport;
 
 namespace RaftNode.Consensus;
 
@@ -10,10 +11,6 @@ namespace RaftNode.Consensus;
 /// </summary>
 internal interface IGroupEnvironment
 {
-    /// <summary>Runs what waits for the disk or the network.</summary>
-    IBackground Background { get; }
-
-    /// <summary>The limits of the log.</summary>
     LogLimits LogLimits { get; }
 
     /// <summary>The limits of the core; the times that it waits are a matter of <see cref="GroupSettings"/>.</summary>
@@ -42,4 +39,7 @@ internal interface IGroupEnvironment
 
     /// <summary>Makes the event loop look; any thread may call it.</summary>
     void Wake();
+
+    /// <summary>Runs work that waits for the disk on another thread, then wakes the event loop.</summary>
+    void RunInBackground(Action action);
 }

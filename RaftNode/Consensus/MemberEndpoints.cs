@@ -22,4 +22,9 @@ internal sealed record MemberEndpoints(HostAndPort Peer, HostAndPort Client, IRe
     /// <summary>Returns the addresses of the server for those who know it as a member already.</summary>
     public (HostAndPort Peer, HostAndPort Client) PlaceOf(Member known) =>
         HasHost ? (Peer, Client) : (Peer with { Host = known.Peer.Host }, Client with { Host = known.Client.Host });
+
+    /// <summary>Whether clients reach this very server at an address.</summary>
+    public bool IsOwn(HostAndPort address) => address.Port == Client.Port
+        && (address.Host == Client.Host || address.Host == "localhost"
+            || (IPAddress.TryParse(address.Host, out var ip) && IPAddress.IsLoopback(ip)));
 }

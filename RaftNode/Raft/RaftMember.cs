@@ -221,7 +221,7 @@ internal sealed class RaftMember
         return _roles.Leadership?.Transfer(target) ?? TransferRefusal.NotLeader;
     }
 
-    /// <summary>Asks whether a read of the state is linearizable; <see cref="Effects.Reads"/> tells, at once under a lease.</summary>
+    /// <summary>Asks whether a read of the state is linearizable; <see cref="RaftEffects.Reads"/> tells, at once under a lease.</summary>
     /// <param name="token">The caller's number for it.</param>
     /// <param name="mayUseLease">Whether the clocks of the group may be trusted to run about equally fast.</param>
     /// <param name="now">The time, taken after the state was read: under a lease it is the time for which the read is right.</param>
@@ -238,7 +238,7 @@ internal sealed class RaftMember
         }
     }
 
-    /// <summary>A write, <see cref="Effects.Write"/>, and all before it are on disk.</summary>
+    /// <summary>A write, <see cref="RaftEffects.Write"/>, and all before it are on disk.</summary>
     public void Persisted(long write)
     {
         _state.Outbox.Persisted(write);
@@ -282,7 +282,7 @@ internal sealed class RaftMember
     }
 
     /// <summary>Returns the work that is to be done now, after any number of inputs. It is valid until the next call.</summary>
-    public Effects TakeEffects()
+    public RaftEffects TakeEffects()
     {
         _roles.Leadership?.Flush();
         return _state.Outbox.Take(_state.Log.Last.Index);

@@ -12,13 +12,12 @@ namespace RaftNode.Server;
 internal delegate void ExecutedCommand(Session session, in RespRequest request, IReadOnlyList<int> hidden);
 
 /// <summary>
-/// Takes each request on its way through the server, in steps that <see cref="Execute(Session, in RespRequest, RespWriter)"/> has the same numbers for:
+/// Takes each request through the server. <see cref="Execute(Session, in RespRequest, RespWriter)"/> has the same numbers:
 /// <code>
-/// request -> 1 find the command -> 2 refuse it? -> 3 let it wait? -> 4 queue it? -> 5 have the leader execute it? -> 6 execute it -> 7 serve who waited for that -> reply
+/// 1 find the command -> 2 the group decides, and it or a guard may refuse -> 3 a guard may delay
+///   -> 4 the group delays or forwards, as decided -> 5 queue it? -> 6 execute it -> 7 serve the clients that waited for it
 /// </code>
 /// </summary>
-/// <param name="server">Has the commands, and what they are given.</param>
-/// <param name="guards">The guards, which say what features have against a command.</param>
 internal sealed class Dispatcher(ServerParts server, Guards guards)
 {
     /// <summary>The error when <see cref="ServerSettings.DebugAccess"/> does not include the client.</summary>
@@ -34,18 +33,22 @@ internal sealed class Dispatcher(ServerParts server, Guards guards)
     private readonly HttpGuard _http = new(server.Outputs, server.State, server.Log);
 
     /// <summary>Null for a server on its own, which pays a comparison for all that a group would ask.</summary>
-    private readonly IReplication? _group = server.Configuration.Group.IsOn ? server.Replication : null;
+    private readonly IGroupGate? _group = server.Replication.Gate;
+    private Decision _decision;
 
     private static ReadOnlySpan<byte> TransactionFailed => "EXECABORT Transaction discarded because of previous errors."u8;
 
     /// <summary>Is told of each command that is executed; null while nobody wants to know.</summary>
     public ExecutedCommand? Executed { get; set; }
 
+    /// <summary>The route that the group has chosen for the command that the guards are judging.</summary>
+    public Route Route => _decision.Route;
+
     /// <summary>Answers one request.</summary>
     public void Execute(Session session, in RespRequest request, RespWriter reply)
     {
         // 1 and 2
-        if (server.IsOver || Find(session, request, reply) is not { } command)
+        if (server.IsOver || Admit(session, request, reply) is not { } command)
         {
             return;
         }
@@ -58,17 +61,25 @@ internal sealed class Dispatcher(ServerParts server, Guards guards)
         }
 
         // 4
-        if (Transaction.Queues(session, command))
+        if (_group is not null && _group.Carry(_decision, session, command, request, reply) is not Route.Here and var route)
         {
-            session.Transaction!.Queue(request, command.Flags);
-            reply.WriteSimpleString("QUEUED"u8);
+            if (route == Route.Leader)
+            {
+                Executed?.Invoke(session, request, []);
+            }
+            else
+            {
+                session.Reader.Unread();
+            }
+
             return;
         }
 
         // 5
-        if (_group is not null && _group.TryForward(session, command, request, reply))
+        if (Transaction.Queues(session, command))
         {
-            Executed?.Invoke(session, request, []);
+            session.Transaction!.Queue(request, command.Flags);
+            reply.WriteSimpleString("QUEUED"u8);
             return;
         }
 
@@ -141,7 +152,7 @@ internal sealed class Dispatcher(ServerParts server, Guards guards)
     {
         var (outer, own, ownReply) = (_context.Command, _context.Request, _context.Reply);
         var mayHaveChanged = false;
-        if (Find(session, request, reply) is { } command)
+        if (Admit(session, request, reply) is { } command)
         {
             if ((command.Flags & (CommandFlags.NoMulti | CommandFlags.NoQueue)) != CommandFlags.None)
             {
@@ -189,7 +200,7 @@ internal sealed class Dispatcher(ServerParts server, Guards guards)
     }
 
     /// <summary>The command of a request that may run now; else the error is answered.</summary>
-    private Command? Find(Session session, in RespRequest request, RespWriter reply)
+    private Command? Admit(Session session, in RespRequest request, RespWriter reply)
     {
         var command = _table.Find(request);
         session.LastCommand = command?.Name ?? Session.NoCommand;
@@ -198,20 +209,16 @@ internal sealed class Dispatcher(ServerParts server, Guards guards)
             return null;
         }
 
-        // A long request that the group has accepted as a write stays one.
-        if (command is { OnlyReads: not null } && _group?.HasAccepted(session) != true)
-        {
-            command = command.For(request, isQueued: session.Transaction is not null);
-        }
-
-        var problem = command is null ? Errors.UnknownCommand(request, _table) : ProblemOf(session, command, request);
+        command = command?.For(request, isQueued: session.Transaction is not null);
+        var problem = command is null ? Errors.UnknownCommand(request, _table) : ProblemOf(session, command, request) ?? Judge(session, command, request);
         if (problem is null)
         {
             return command;
         }
 
-        if (_group is not null && _group.HoldsAnswer(session))
+        if (_group is not null && _group.OwesReplies(session))
         {
+            _group.AwaitReplies(session);
             session.Reader.Unread();
             return null;
         }
@@ -228,11 +235,6 @@ internal sealed class Dispatcher(ServerParts server, Guards guards)
     /// <summary>Why a command may not run now, or null. It is the first reason that counts.</summary>
     private string? ProblemOf(Session session, Command command, in RespRequest request)
     {
-        if (_group is not null && _group.HasAccepted(session))
-        {
-            return null;
-        }
-
         if (!command.Accepts(request.Count))
         {
             return Errors.WrongArity(command.Name);
@@ -248,12 +250,29 @@ internal sealed class Dispatcher(ServerParts server, Guards guards)
             return Errors.NotAuthenticated;
         }
 
-        if (session.Transaction is not null && command.Flags.HasFlag(CommandFlags.NoMulti))
+        return session.Transaction is not null && command.Flags.HasFlag(CommandFlags.NoMulti) ? Errors.NotInTransaction : null;
+    }
+
+    /// <summary>Takes the decision of the group, then asks the guards. All refusals come before any wait.</summary>
+    /// <returns>The first error, or null.</returns>
+    private string? Judge(Session session, Command command, in RespRequest request)
+    {
+        if (_group is not null)
         {
-            return Errors.NotInTransaction;
+            _decision = _group.Decide(session, command, request);
+            if (_decision.Route == Route.Refused)
+            {
+                _group.NoteRefused(_decision, session);
+                return _decision.Error;
+            }
+
+            if (_decision.IsSentAhead)
+            {
+                return null;
+            }
         }
 
-        if (guards.AreOn && guards.ProblemOf(session, command, request) is { } problem)
+        if (guards.AreOn && guards.Judge(session, command, request) is { } problem)
         {
             return problem;
         }

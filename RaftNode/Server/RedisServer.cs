@@ -40,7 +40,7 @@ internal sealed class RedisServer : IDisposable
     public MetricsCache Metrics { get; }
 
     /// <summary>The server's part in a group.</summary>
-    public GroupMember Group => _server.Replication.Member;
+    public GroupLifecycle Group => _server.Replication.Lifecycle;
 
     /// <summary>The time for which there is nothing to do but what comes from outside, in milliseconds.</summary>
     public int MillisecondsToWait => _loop.MillisecondsToWait();

@@ -15,7 +15,7 @@ namespace RaftNode.Transport;
 /// for the tokens that are its own, then <see cref="Advance"/>, <see cref="Send"/> as often as there is something to say, and
 /// <see cref="Flush"/> in the end. Nothing of it waits. Times are of one clock that only goes forward.
 /// </summary>
-internal sealed class PeerTransport : IDisposable
+internal sealed class PeerTransport : IPeers
 {
     /// <summary>The first of its tokens; those below are clients', those above the server's listeners'.</summary>
     public const int FirstToken = 1 << 29;
@@ -114,6 +114,8 @@ internal sealed class PeerTransport : IDisposable
 
     /// <summary>Whether a token that the poller told is one of its own.</summary>
     public static bool Owns(int token) => token is >= FirstToken and < FirstToken + TokenCount;
+
+    public bool IsConnected(ulong id) => _peers.Find(id)?.Active is not null;
 
     /// <summary>Accepts connections at an address.</summary>
     /// <returns>The port, which the system chooses when 0 was asked for.</returns>

@@ -81,7 +81,7 @@ internal sealed class Life
     /// <summary>Whether all members that are up have executed the whole log of the leader.</summary>
     public bool AreEquallyFar => Leader?.Core is { } leader && leader.Commit == leader.Last.Index && Nodes
         .Where(node => node.Core is { } core && Members.Contains(core.Id))
-        .All(node => node.Group!.Active is { ExecutedIndex: var executed, IsLoading: false } && executed == leader.Commit);
+        .All(node => node.Group!.Node?.Execution is { Position.Index: var executed, IsLoading: false } && executed == leader.Commit);
 
     /// <summary>Returns the node at which a client that reaches only some tries its luck: mostly the leader's.</summary>
     public SimulatedNode SomeNode(Func<SimulatedNode, bool> isReached)

@@ -46,6 +46,14 @@ internal sealed class EntryWriter
     /// <summary>The number of bytes that were added since the last <see cref="Clear"/>.</summary>
     public long Bytes { get; private set; }
 
+    /// <summary>Returns the payload of an entry that changes nothing.</summary>
+    public static ReadOnlyMemory<byte> Empty(long time)
+    {
+        var writer = new EntryWriter();
+        writer.Finish(time);
+        return writer._payloads[0];
+    }
+
     /// <summary>Adds what belongs together.</summary>
     /// <param name="effects">Not overflowed.</param>
     /// <param name="time">The time at which it came to be, in milliseconds of Unix time.</param>
@@ -92,15 +100,6 @@ internal sealed class EntryWriter
     {
         _payloads.Clear();
         Bytes = 0;
-    }
-
-    /// <summary>Forgets all that was added.</summary>
-    public void Discard()
-    {
-        Clear();
-        _traces.Clear();
-        _count = HeaderBytes;
-        _run = -1;
     }
 
     private void Add(int database, ReadOnlySpan<byte> request)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using RaftNode.Persistence.ConsensusLog.Snapshots;
 using RaftNode.Raft;
 using RaftNode.Raft.Log;
@@ -5,12 +6,48 @@ using RaftNode.Raft.Log;
 namespace RaftNode.Consensus.Snapshots;
 
 /// <summary>Reads parts of this member's snapshots for those that they are sent to. A file is open while it is being sent.</summary>
-internal sealed class SnapshotParts(SnapshotStore store) : IDisposable
+internal sealed class SnapshotParts(SnapshotStore store, IGroupEnvironment environment) : IDisposable
 {
     private readonly Dictionary<LogPosition, Stream> _files = [];
 
-    /// <summary>Reads a part; null where it cannot be.</summary>
-    public SnapshotPart? Read(SnapshotPartWanted wanted)
+    /// <summary>The parts that are ready to be sent. A part is null if its file is gone, unreadable or damaged.</summary>
+    public ConcurrentQueue<(SnapshotPartWanted Wanted, SnapshotPart? Part)> Results { get; } = new();
+
+    public void Read(SnapshotPartWanted wanted)
+    {
+        var part = ReadFile(wanted);
+        if (part is { } read && read.Offset + read.Data.Length == read.Total)
+        {
+            // The receiver replaces its data when the last part arrives, so that part waits for the file's checksum.
+            environment.RunInBackground(() => Results.Enqueue((wanted, store.IsIntact(wanted.Position) ? part : null)));
+        }
+        else
+        {
+            Results.Enqueue((wanted, part));
+        }
+    }
+
+    /// <summary>Closes the files of all but one, which nobody begins to be sent any more.</summary>
+    public void CloseAllBut(LogPosition position)
+    {
+        foreach (var other in _files.Keys.Where(other => other != position).ToArray())
+        {
+            _files.Remove(other, out var file);
+            file!.Dispose();
+        }
+    }
+
+    public void Dispose()
+    {
+        foreach (var file in _files.Values)
+        {
+            file.Dispose();
+        }
+
+        _files.Clear();
+    }
+
+    private SnapshotPart? ReadFile(SnapshotPartWanted wanted)
     {
         try
         {
@@ -35,25 +72,5 @@ internal sealed class SnapshotParts(SnapshotStore store) : IDisposable
         {
             return null;
         }
-    }
-
-    /// <summary>Closes the files of all but one, which nobody begins to be sent any more.</summary>
-    public void CloseAllBut(LogPosition position)
-    {
-        foreach (var other in _files.Keys.Where(other => other != position).ToArray())
-        {
-            _files.Remove(other, out var file);
-            file!.Dispose();
-        }
-    }
-
-    public void Dispose()
-    {
-        foreach (var file in _files.Values)
-        {
-            file.Dispose();
-        }
-
-        _files.Clear();
     }
 }

@@ -5,9 +5,7 @@ using RaftNode.Raft.Log;
 namespace RaftNode.Consensus.Snapshots;
 
 /// <summary>A snapshot that the leader sends: a file that grows by what comes, and counts when all of it is on the disk.</summary>
-/// <param name="store">The store that gets the snapshot.</param>
-/// <param name="background">Runs what waits for the disk.</param>
-internal sealed class SnapshotReception(SnapshotStore store, IBackground background) : IDisposable
+internal sealed class SnapshotReception(SnapshotStore store, IGroupEnvironment environment) : IDisposable
 {
     private SnapshotDraft? _draft;
     private Ending? _ending;
@@ -37,7 +35,7 @@ internal sealed class SnapshotReception(SnapshotStore store, IBackground backgro
         {
             _draft = null;
             var ending = _ending = new Ending();
-            background.Run(() => ending.Commit(draft));
+            environment.RunInBackground(() => ending.Commit(draft));
         }
     }
 

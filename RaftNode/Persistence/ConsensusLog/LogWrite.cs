@@ -6,7 +6,7 @@ namespace RaftNode.Persistence.ConsensusLog;
 /// <summary>The write of one round of the core. It comes to the disk as a whole, before any write that is posted later.</summary>
 internal sealed record LogWrite
 {
-    /// <summary>The number that the writer reports once the write is on the disk (<see cref="Effects.Write"/>).</summary>
+    /// <summary>The number that the writer reports once the write is on the disk (<see cref="RaftEffects.Write"/>).</summary>
     public required long Number { get; init; }
 
     /// <summary>The log is to be empty and to begin after this position, which a snapshot on the disk has; null if not.</summary>
@@ -25,7 +25,7 @@ internal sealed record LogWrite
     internal long Size => LogEntry.OverheadBytes + Entries.Sum(entry => (long)entry.Size);
 
     /// <summary>Copies the write that a round of the core wants, since the core may change its effects afterwards.</summary>
-    public static LogWrite Of(Effects effects) => new()
+    public static LogWrite Of(RaftEffects effects) => new()
     {
         Number = effects.Write,
         Reset = effects.Reset,

@@ -12,13 +12,13 @@ internal sealed class Outbox
 {
     private readonly Queue<(long Write, RaftMessage Message)> _held = new();
     private readonly Queue<(long Write, long LastIndex)> _underWay = new();
-    private Effects _filling = new();
-    private Effects _taken = new();
+    private RaftEffects _filling = new();
+    private RaftEffects _taken = new();
     private long _lastTaken;
     private long _persisted;
 
     /// <summary>The effects that are being collected.</summary>
-    public Effects Filling => _filling;
+    public RaftEffects Filling => _filling;
 
     /// <summary>The index up to which the log, as it is now, is on disk.</summary>
     public long PersistedIndex { get; private set; }
@@ -98,7 +98,7 @@ internal sealed class Outbox
 
     /// <summary>Hands out what was collected.</summary>
     /// <param name="lastIndex">The end of the log.</param>
-    public Effects Take(long lastIndex)
+    public RaftEffects Take(long lastIndex)
     {
         if (_filling.Write > 0)
         {

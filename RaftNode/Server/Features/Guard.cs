@@ -21,6 +21,11 @@ internal abstract class Guard
     /// <summary>Is told that it may be on now, or off.</summary>
     public Action Switched { get; set; } = static () => { };
 
+    /// <summary>Does the work that may spare the next command a refusal.</summary>
+    public virtual void Prepare()
+    {
+    }
+
     /// <summary>Why a command is refused, or null.</summary>
     public virtual string? ProblemOf(Session session, Command command, in RespRequest request) => null;
 

@@ -19,12 +19,18 @@ internal sealed class Guards
     /// <summary>Whether one of them is to be asked.</summary>
     public bool AreOn { get; private set; }
 
-    /// <summary>Why a command is refused, or null. It is the first reason that counts.</summary>
-    public string? ProblemOf(Session session, Command command, in RespRequest request)
+    /// <summary>Prepares and asks each guard in turn. Returns the first error, or null.</summary>
+    public string? Judge(Session session, Command command, in RespRequest request)
     {
         foreach (var guard in _all)
         {
-            if (guard.IsOn && guard.ProblemOf(session, command, request) is { } problem)
+            if (!guard.IsOn)
+            {
+                continue;
+            }
+
+            guard.Prepare();
+            if (guard.ProblemOf(session, command, request) is { } problem)
             {
                 return problem;
             }

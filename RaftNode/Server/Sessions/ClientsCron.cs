@@ -47,5 +47,6 @@ internal sealed class ClientsCron(ServerParts server)
 
     /// <summary>Whether it is its turn to ask for something: it neither waits for what it has asked for nor listens.</summary>
     private bool MayAsk(Session session) =>
-        session is { SubscriptionCount: 0, IsMonitor: false, IsWaiting: false, IsPending: false } && !server.Replication.IsAsking(session);
+        session is { SubscriptionCount: 0, IsMonitor: false, IsWaiting: false, IsPending: false }
+        && server.Replication.Gate?.OwesReplies(session) != true;
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using RaftNode.Commands;
+using RaftNode.Consensus;
 using RaftNode.Server.Telemetry;
 
 namespace RaftNode.Server.Sessions;
@@ -83,23 +84,19 @@ internal sealed class HeldReplies(Outputs outputs, TimeProvider time)
         }
     }
 
-    /// <summary>Says until when the replies of this round wait: for an entry to be committed, and for a round of heartbeats that began after them.</summary>
-    /// <param name="index">The index of the entry.</param>
-    /// <param name="read">The number of the read that stands for the heartbeats, 0 when none is needed. It never gets less.</param>
-    public void EndRound(long index, long read)
+    /// <summary>Closes the round. Its replies wait for all that is needed.</summary>
+    public void EndRound(Agreement needed)
     {
-        _rounds.Enqueue(new Round(index, read, time.GetTimestamp(), _current, _spans?.Begin()));
+        _rounds.Enqueue(new Round(needed, time.GetTimestamp(), _current, _spans?.Begin()));
         _spans = null;
         NeedsLeaseOnly = true;
         _current = _spareLists.TryPop(out var spare) ? spare : [];
     }
 
-    /// <summary>Lets go what need not wait any longer.</summary>
-    /// <param name="committed">The index up to which the log is committed.</param>
-    /// <param name="confirmedRead">The number of the last read that is confirmed.</param>
-    public void Release(long committed, long confirmedRead)
+    /// <summary>Releases, in order, the rounds whose needs are met.</summary>
+    public void Release(Agreement reached)
     {
-        while (_rounds.TryPeek(out var round) && round.Index <= committed && round.Read <= confirmedRead)
+        while (_rounds.TryPeek(out var round) && reached.Covers(round.Needed))
         {
             _rounds.Dequeue();
             Durations.Add((long)((time.GetTimestamp() - round.BegunAt) * _nanosecondsInTick));
@@ -108,7 +105,7 @@ internal sealed class HeldReplies(Outputs outputs, TimeProvider time)
                 if (!session.IsClosed)
                 {
                     session.HeldFrom = end < session.HeldTo ? end : Session.NothingHeld;
-                    session.AgreedIndex = round.Index;
+                    session.AgreedIndex = round.Needed.Index;
                     outputs.MarkPending(session);
                 }
             }
@@ -151,5 +148,5 @@ internal sealed class HeldReplies(Outputs outputs, TimeProvider time)
     }
 
     /// <summary>The replies that are held of one round, and what they wait for.</summary>
-    private readonly record struct Round(long Index, long Read, long BegunAt, List<(Session Session, long End)> Replies, AgreementSpans? Spans);
+    private readonly record struct Round(Agreement Needed, long BegunAt, List<(Session Session, long End)> Replies, AgreementSpans? Spans);
 }

@@ -17,6 +17,7 @@ internal sealed class Inputs(ServerParts server)
     public const long MostReplyBytes = 256L << 20;
 
     private readonly Dispatcher _dispatcher = server.Dispatcher;
+    private readonly IGroupGate? _group = server.Replication.Gate;
     private readonly TracedRequests _traced = new(server.Dispatcher, server.Propagation, server.Held);
     private readonly CommandMeter _meter = server.Meter;
     private readonly Outputs _outputs = server.Outputs;
@@ -71,7 +72,7 @@ internal sealed class Inputs(ServerParts server)
     /// <summary>Whether a client that sends nothing more is still to be told what the group agrees upon, or the leader answers. Who waits for a key gets none.</summary>
     private bool IsStillServed(Session session)
     {
-        if (WaitsForKey(session) || !(session.IsHeld || session.Holds.HasFlag(Hold.Group) || server.Replication.IsAsking(session)))
+        if (WaitsForKey(session) || !(session.IsHeld || session.Holds.HasFlag(Hold.Group) || _group?.OwesReplies(session) == true))
         {
             return false;
         }
@@ -81,7 +82,7 @@ internal sealed class Inputs(ServerParts server)
         return true;
     }
 
-    private bool WaitsForKey(Session session) => session.Blocked is not null || server.Replication.MayTakeLong(session);
+    private bool WaitsForKey(Session session) => session.Blocked is not null || _group?.MayTakeLong(session) == true;
 
     private void EndOnceServed(Session session)
     {
@@ -91,7 +92,11 @@ internal sealed class Inputs(ServerParts server)
             session.IsKilled = true;
             _outputs.MarkPending(session);
         }
-        else if (!session.IsWaiting && !server.Replication.HoldsAnswer(session))
+        else if (!session.IsWaiting && _group?.OwesReplies(session) == true)
+        {
+            _group.AwaitReplies(session);
+        }
+        else if (!session.IsWaiting)
         {
             _outputs.CloseAfterReply(session);
         }
@@ -131,7 +136,7 @@ internal sealed class Inputs(ServerParts server)
         catch (RespProtocolException malformed)
         {
             server.Log.MalformedRequest(malformed.Message, ClientText.NameOf(session));
-            server.Replication.GiveUp(session);
+            _group?.AbandonReplies(session);
             _outputs.Fail(_outputs.WriterOf(session), Encoding.UTF8.GetBytes("ERR " + malformed.Problem));
             _outputs.CloseAfterReply(session);
         }

@@ -5,6 +5,7 @@ using RaftNode.Raft;
 using RaftNode.Raft.Log;
 using RaftNode.Raft.Membership;
 using RaftNode.Raft.Messages;
+using RaftNode.Transport;
 using Simulation.World;
 
 namespace Simulation.Mutants;

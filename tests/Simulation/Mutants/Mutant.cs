@@ -1,6 +1,7 @@
 using RaftNode.Consensus;
 using RaftNode.Persistence.ConsensusLog.Disks;
 using RaftNode.Raft;
+using RaftNode.Transport;
 using Simulation.World;
 
 namespace Simulation.Mutants;

@@ -1,4 +1,4 @@
-using RaftNode.Consensus;
+using RaftNode.Consensus.Joining;
 using RaftNode.Raft;
 using RaftNode.Raft.Membership;
 using RedisLib.Resp;

@@ -1,4 +1,5 @@
 using RaftNode.Consensus;
+using RaftNode.Consensus.Joining;
 using RaftNode.Persistence.ConsensusLog;
 using RaftNode.Persistence.Rdb;
 using RaftNode.Raft;
@@ -72,11 +73,11 @@ internal sealed class SimulatedNode
     /// <summary>Whether the disk fails it, so that it may end.</summary>
     public bool HasDiskFault { get; set; }
 
-    public GroupMember? Group => _server?.Group;
+    public GroupLifecycle? Group => _server?.Group;
 
-    public RaftMember? Core => Group?.Active?.Core;
+    public RaftMember? Core => Group?.Node?.Core;
 
-    public bool IsLeader => IsRunning && Group is { IsServing: true };
+    public bool IsLeader => IsRunning && Group is { Node.Lead: not null };
 
     /// <summary>The longest time that a write takes.</summary>
     public TimeSpan SlowestWrite
@@ -102,7 +103,7 @@ internal sealed class SimulatedNode
         {
             server = RedisServer.Create(Setup(), machine, _life.LoggerOf(this));
             server.Open();
-            machine.IsSnapshotUndecided = () => server.Group.Active is { Snapshots.IsUndecided: true };
+            machine.IsSnapshotUndecided = () => server.Group.Node is { Snapshots.IsUndecided: true };
             _server = server;
             _life.Trace($"{Name} starts");
             Wake(machine);
@@ -278,8 +279,8 @@ internal sealed class SimulatedNode
     }
 
     public override string ToString() => Core is { } core
-        ? $"{Name}: member {Id}, {core.Role} of {core.Leader} in {core.Term}, last {core.Last}, start {core.LogStart}, commit {core.Commit}, executed {Group!.Active!.Executed}, "
-            + $"on disk {core.PersistedIndex}, members {core.Members}{(IsPaused ? ", paused" : "")}{(core.IsRepairing ? ", repairing" : "")}{(IsDamaged ? ", damaged" : "")}{(Group.Active.IsLoading ? ", loading" : "")}{(core.IsLoading ? ", installing" : "")}{(IsLeader ? ", serving" : "")}"
+        ? $"{Name}: member {Id}, {core.Role} of {core.Leader} in {core.Term}, last {core.Last}, start {core.LogStart}, commit {core.Commit}, executed {Group!.Node!.Execution.Position}, "
+            + $"on disk {core.PersistedIndex}, members {core.Members}{(IsPaused ? ", paused" : "")}{(core.IsRepairing ? ", repairing" : "")}{(IsDamaged ? ", damaged" : "")}{(Group.Node.Execution.IsLoading ? ", loading" : "")}{(core.IsLoading ? ", installing" : "")}{(IsLeader ? ", serving" : "")}"
         : $"{Name}: member {Id}, {(IsUp ? $"{Group!.Phase}" : "down")}{(IsDamaged ? ", damaged" : "")}";
 
     private void Admit(SimulatedSocket socket)
@@ -327,7 +328,7 @@ internal sealed class SimulatedNode
         _cutShort = server.IsCutShort ? _cutShort + 1 : 0;
         ViolationException.Require(_cutShort < MaxCutShort, "I7", $"{Name} lets clients go and has them wait again, by turns");
         ViolationException.Require(
-            server.MillisecondsToWait == 0 || server.Group.Active is not { } active || active.Core.TakeEffects().IsEmpty,
+            server.MillisecondsToWait == 0 || server.Group.Node is not { } active || active.Core.TakeEffects().IsEmpty,
             "I7",
             $"{Name} is to send or to write something, and waits for something else to happen first");
         Observe(server);
@@ -337,7 +338,7 @@ internal sealed class SimulatedNode
 
     private void Observe(RedisServer server)
     {
-        if (server.Group.Active is not { } active)
+        if (server.Group.Node is not { } active)
         {
             return;
         }
@@ -358,7 +359,8 @@ internal sealed class SimulatedNode
             }
         }
 
-        if (active is { IsLoading: false, HasUnproposed: false } && active.Executed is var executed && executed != _seenState && core.Has(executed))
+        if (active is { Execution.IsLoading: false, Lead: not { HasUnproposed: true } }
+            && active.Execution.Position is var executed && executed != _seenState && core.Has(executed))
         {
             _seenState = executed;
             _life.States.Has(Id, executed, server.DigestOfData());

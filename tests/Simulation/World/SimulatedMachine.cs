@@ -6,12 +6,13 @@ using RaftNode.Persistence.ConsensusLog.Disks;
 using RaftNode.Persistence.Snapshots;
 using RaftNode.Raft;
 using RaftNode.Server;
+using RaftNode.Transport;
 using Simulation.Disks;
 
 namespace Simulation.World;
 
 /// <summary>One life of a machine, from a start to a crash, as a server sees it: all that the server does ends with it.</summary>
-internal sealed class SimulatedMachine : IMachine, IGroupEnvironment, IBackground
+internal sealed class SimulatedMachine : IMachine, IGroupEnvironment
 {
     private static readonly TimeSpan ThreadPause = TimeSpan.FromMilliseconds(2);
 
@@ -41,8 +42,6 @@ internal sealed class SimulatedMachine : IMachine, IGroupEnvironment, IBackgroun
     public SimulatedPoller Poller { get; }
 
     public StartThread? SnapshotThread => StartSnapshot;
-
-    public IBackground Background => this;
 
     public LogLimits LogLimits => _machinery.Tuning.Log;
 
@@ -97,7 +96,7 @@ internal sealed class SimulatedMachine : IMachine, IGroupEnvironment, IBackgroun
 
     public int Draw() => _random.Next();
 
-    public void Run(Action action) => Later(DiskDelay(), () =>
+    public void RunInBackground(Action action) => Later(DiskDelay(), () =>
     {
         action();
         Wake();

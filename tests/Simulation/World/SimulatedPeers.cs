@@ -1,7 +1,7 @@
-using RaftNode.Consensus;
 using RaftNode.Network;
 using RaftNode.Raft.Membership;
 using RaftNode.Raft.Messages;
+using RaftNode.Transport;
 using RaftNode.Transport.Handshakes;
 using RaftNode.Transport.Statistics;
 

@@ -80,6 +80,19 @@ internal sealed class SnapshotStore
         }
     }
 
+    /// <summary>Whether a snapshot is still readable and matches its checksum. The whole file is read.</summary>
+    public bool IsIntact(LogPosition position)
+    {
+        try
+        {
+            return Check(SnapshotName.Of(position)) is not null;
+        }
+        catch (Exception problem) when (problem is IOException or LogException)
+        {
+            return false;
+        }
+    }
+
     internal void PutInPlace(string draft, StoredSnapshot snapshot)
     {
         lock (_lock)

@@ -229,7 +229,7 @@ internal sealed class ConnectionCommands(ServerParts server)
         reply.WriteBulkString("mode"u8);
         reply.WriteBulkString("standalone"u8);
         reply.WriteBulkString("role"u8);
-        reply.WriteBulkString(server.Replication.Member.IsReplica ? "replica"u8 : "master"u8);
+        reply.WriteBulkString(server.Replication.IsReplica ? "replica"u8 : "master"u8);
         reply.WriteBulkString("modules"u8);
         reply.WriteArrayHeader(1);
         reply.WriteMapHeader(2);

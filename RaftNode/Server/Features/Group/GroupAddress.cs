@@ -31,4 +31,7 @@ internal static class GroupAddress
         address = new HostAndPort(host, port);
         return true;
     }
+
+    /// <summary>Writes an address as Redis does, without brackets around an IPv6 address.</summary>
+    public static string Text(HostAndPort address) => $"{address.Host}:{address.Port}";
 }

@@ -40,9 +40,6 @@ internal sealed class GroupData(ServerParts server, RetryTable retries) : IGroup
 
     public bool IsTakingSnapshot => _snapshots.IsRunning;
 
-    /// <summary>Has keys end by what the log says from now on, and not by this server's clock.</summary>
-    public void Follow() => _state.IsReplaying = true;
-
     public bool CopySome(ReadOnlyMemory<byte> payload)
     {
         if (!EntryReader.NamesChunks(payload.Span))

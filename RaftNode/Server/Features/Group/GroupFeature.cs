@@ -3,6 +3,7 @@ using RaftNode.Consensus;
 using RaftNode.Consensus.Retries;
 using RaftNode.Server.Configuration;
 using RaftNode.Server.Features.Group.Administration;
+using RaftNode.Server.Features.Group.Discovery;
 using RaftNode.Server.Features.Group.Proxying;
 
 namespace RaftNode.Server.Features.Group;
@@ -14,47 +15,59 @@ internal sealed class GroupFeature : Feature
 
     public override Offer Join(ServerParts server)
     {
-        var (settings, state, outputs, time) = (server.Configuration.Group, server.State, server.Outputs, server.Time);
-        var group = new GroupMember(
-            settings, () => AnnouncedEndpoints.Of(settings, server.Settings), () => server.Configuration.Snapshots.Folder, server.Machine.EnvironmentOf(server.Poller, server.Log), time, server.Log);
-        var transfer = new LeadershipTransfer(group, settings, state);
-        var proxies = new ProxyConnections(server.Machine.Network, server.Poller, server.Sessions, outputs, settings, state, server.Holds);
+        var (settings, state) = (server.Configuration.Group, server.State);
+        var retries = new RetryTable();
+        var lifecycle = CreateLifecycle(server, new GroupData(server, retries));
+        var group = new GroupView(lifecycle, settings);
+        var handover = new Handover(group, settings, state);
+        var proxies = new ProxyConnections(
+            server.Machine.Network, server.Poller, server.Sessions, server.Outputs, settings, state, server.Holds);
         var longRequests = new LongRequests(group, settings, server.Propagation, state, server.Holds);
-        var gate = new GroupGate(group, transfer, longRequests, new FollowerProxy(proxies, group, server), proxies, new FormerLeaderClients(outputs, state), server.Holds) { IsOn = true };
+        var gate = new GroupGate(server, group, handover, longRequests, proxies);
         var waits = new GroupBlockedClients(server.Blocked);
         var events = new SentinelEvents(group, server);
-        var retries = new RetryTable();
         var section = new RaftSection(group, server.Held, proxies);
-        server.Replication = new GroupReplication(server, group, gate, proxies, longRequests, waits, transfer, events);
-        return new Offer
+        server.Replication = new GroupReplication(server, lifecycle, group, gate, proxies, longRequests, waits, handover, events.Step);
+        var always = new Offer
         {
             Commands =
             [
                 .. CommandGroup.Generic.Of(new WaitCommand(group, waits).Rows),
                 .. CommandGroup.Server.Of(new RoleCommand(group).Rows),
                 .. CommandGroup.Cluster.Of(new ClusterCommands(group, server.Databases).Rows),
-                .. group.IsOn ? CommandGroup.Cluster.Of(
-                    [new FormationCommand(group, settings, waits, state).Row, new MembershipCommand(group).Row],
-                    new OperatorCommands(group, settings, transfer, waits, section).Rows,
-                    new SentinelCommands(group, events).Rows,
-                    new OnceCommands(retries, server).Rows,
-                    ReadsCommand.Rows,
-                    new ProxyCommand(group).Rows) : [],
             ],
-            Info = [new ReplicationSection(group, server.Identity).Section, section.Section, new InfoSection("Cluster", () => [("cluster_enabled", group.IsOn ? 1 : 0)])],
-            Guard = group.IsOn ? gate : null,
-            Open = () => Open(group, new GroupData(server, retries)),
-            Tick = group.IsOn ? gate.Tick : null,
-            Forget = group.IsOn ? gate.Forget : null,
+            Info =
+            [
+                new ReplicationSection(group, server.Identity).Section,
+                section.Section,
+                new InfoSection("Cluster", () => [("cluster_enabled", group.IsOn ? 1 : 0)]),
+            ],
+        };
+        return !group.IsOn ? always : always with
+        {
+            Commands = always.Commands.Concat(CommandGroup.Cluster.Of(
+                [new FormationCommand(lifecycle, group, settings, waits, state).Row, new MembershipCommand(group).Row],
+                new OperatorCommands(group, settings, handover, waits, section).Rows,
+                new SentinelCommands(group, events).Rows,
+                new OnceCommands(retries, server).Rows,
+                new SessionCommands(group).Rows)),
+            Open = () =>
+            {
+                // A member begins as a follower, whose keys expire by the log.
+                state.IsReplaying = true;
+                lifecycle.Open();
+            },
+            Tick = () => proxies.Tick(group.Leader),
+            Forget = gate.Forget,
         };
     }
 
-    private static void Open(GroupMember group, GroupData data)
+    private static GroupLifecycle CreateLifecycle(ServerParts server, GroupData data)
     {
-        if (group.IsOn)
-        {
-            data.Follow();
-            group.Open(data);
-        }
+        var (settings, environment) = (server.Configuration.Group, server.Machine.EnvironmentOf(server.Poller, server.Log));
+        return new GroupLifecycle(
+            new GroupContext(settings, environment.Around(data), environment, server.Time, server.Log),
+            () => AnnouncedEndpoints.Of(settings, server.Settings),
+            () => server.Configuration.Snapshots.Folder);
     }
 }

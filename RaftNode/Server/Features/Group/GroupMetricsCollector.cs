@@ -1,4 +1,3 @@
-using RaftNode.Consensus;
 using RaftNode.Raft;
 using RaftNode.Server.Metrics;
 using RaftNode.Server.Sessions;
@@ -6,25 +5,25 @@ using RaftNode.Server.Sessions;
 namespace RaftNode.Server.Features.Group;
 
 /// <summary>Collects the metrics of a server as a member of its group.</summary>
-internal sealed class GroupMetricsCollector(GroupMember group, HeldReplies held)
+internal static class GroupMetricsCollector
 {
     /// <summary>The metrics; null while it is no member.</summary>
-    public GroupMetrics? Collect()
+    public static GroupMetrics? Collect(GroupView group, HeldReplies held)
     {
-        if (group.Active is not { } active || group.LogStatistics is not { } log)
+        if (group.Node is not { } node)
         {
             return null;
         }
 
-        var core = active.Core;
+        var (core, log) = (node.Core, node.Log.Statistics);
         return new GroupMetrics
         {
             IsLeader = core.Role == RaftRole.Leader,
             HasLeader = core.Leader != 0,
             Term = core.Term,
-            LeaderChanges = active.ElectionsWon,
+            LeaderChanges = node.ElectionsWon,
             CommitIndex = core.Commit,
-            AppliedIndex = Math.Min(active.ExecutedIndex, core.Commit),
+            AppliedIndex = Math.Min(node.Execution.Position.Index, core.Commit),
             LogEntries = core.Last.Index - core.LogStart.Index,
             LogBytes = log.Bytes,
             HeldRounds = held.Count,
@@ -32,16 +31,16 @@ internal sealed class GroupMetricsCollector(GroupMember group, HeldReplies held)
             Agreements = DurationMetrics.Of(held.Durations),
             Syncs = log.Syncs,
             SyncTime = log.TotalSync,
-            SnapshotsTaken = active.Snapshots.Taken,
-            SnapshotsReceived = active.Snapshots.Received,
-            IsTakingSnapshot = active.Snapshots.IsTaking,
+            SnapshotsTaken = node.Snapshots.Taken,
+            SnapshotsReceived = node.Snapshots.Received,
+            IsTakingSnapshot = node.Snapshots.IsTaking,
             Peers =
             [
-                .. group.PeerStatistics.Where(peer => core.Members.Contains(peer.Id)).Select(peer => new PeerMetrics(
+                .. node.Peers.Statistics.Where(peer => core.Members.Contains(peer.Id)).Select(peer => new PeerMetrics(
                     peer.Id,
-                    active.IsConnected(peer.Id),
-                    core.Role == RaftRole.Leader ? core.Last.Index - active.MatchOf(peer.Id) : null,
-                    active.RoundTripOf(peer.Id),
+                    group.IsConnected(peer.Id),
+                    core.Role == RaftRole.Leader ? core.Last.Index - group.MatchOf(peer.Id) : null,
+                    core.Progress.FirstOrDefault(other => other.Id == peer.Id)?.RoundTrip,
                     peer.WaitingBytes)),
             ],
         };

@@ -5,69 +5,72 @@ using RaftNode.Server.Features.Group.Proxying;
 using RaftNode.Server.Metrics;
 using RaftNode.Server.Sessions;
 using RaftNode.Store.Keys;
-using RedisLib.Resp;
+using RaftNode.Transport;
 
 namespace RaftNode.Server.Features.Group;
 
-/// <summary>
-/// Replicates the changes of each round of the event loop: they are proposed, and the replies wait until the group has agreed. A server
-/// that leads no more tells its clients so.
-/// </summary>
+/// <summary>Proposes the changes of each round of the event loop, and holds its replies until the group has agreed.</summary>
 internal sealed class GroupReplication(
-    ServerParts server, GroupMember group, GroupGate gate, ProxyConnections proxies, LongRequests longRequests, GroupBlockedClients waits, LeadershipTransfer transfer, SentinelEvents events)
-    : IReplication, IEffectFollower
+    ServerParts server, GroupLifecycle lifecycle, GroupView group, GroupGate gate, ProxyConnections proxies, LongRequests longRequests,
+    GroupBlockedClients waits, Handover handover, Action announceLeader) : IReplication, IEffectFollower
 {
     /// <summary>
-    /// The number of rounds that are being agreed upon at a time; what comes meanwhile becomes one more. So a batch is as long as agreement takes: less
-    /// work for each request where there are many, and no waiting where there are few.
+    /// The rounds that wait for agreement at a time. Requests that arrive meanwhile form the next one, so batches grow under load and a
+    /// single request does not wait.
     /// </summary>
     private const int MaxOpenRounds = 1;
 
-    /// <summary>The time after which all others know of the next leader, in milliseconds: they hear of it when it is elected.</summary>
+    /// <summary>The time in which all members hear of a new leader, in milliseconds.</summary>
     private const int NewsTime = 100;
 
-    /// <summary>A server that is to end waits no longer for what the next leader is asked through it, in milliseconds.</summary>
+    /// <summary>The longest wait of a shutdown for replies to forwarded requests, in milliseconds.</summary>
     private const int LongestDrain = 1000;
 
-    private readonly GroupMetricsCollector _metrics = new(group, server.Held);
     private readonly HeldReplies _held = server.Held;
     private readonly StoreState _state = server.State;
-    private bool _serves;
+
+    /// <summary>The term to which the held replies belong; null while this server does not serve.</summary>
+    private LeaderTerm? _lead;
     private bool _isEnding;
     private long? _endsAt;
 
-    /// <summary>The answer to those that wait on a master which becomes a replica, as Redis words it.</summary>
-    private static ReadOnlySpan<byte> ForceUnblocked => "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)"u8;
+    private static ReadOnlySpan<byte> ForceUnblocked =>
+        "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)"u8;
 
-    public GroupMember Member => group;
+    public IGroupGate? Gate => group.IsOn ? gate : null;
 
-    public GroupMetrics? Metrics => _metrics.Collect();
+    public GroupLifecycle Lifecycle => lifecycle;
 
-    public bool MayRemove => !group.IsOn || (group.MayWrite && !transfer.IsOn);
+    public bool IsReplica => group.IsReplica;
 
-    public long LogBytes => group.Active?.Core.CachedBytes ?? 0;
+    public GroupMetrics? Metrics => GroupMetricsCollector.Collect(group, _held);
 
-    public bool HasMore => group.HasMore || waits.HasReady;
+    public bool MayRemove => !group.IsOn || (_lead is { MayWrite: true } && !handover.IsOn);
 
-    public TimeSpan? NextDeadline => group.NextDeadline;
+    public long LogBytes => lifecycle.Node?.Core.CachedBytes ?? 0;
+
+    public bool HasMore => lifecycle.Node is { HasMore: true } || waits.HasReady;
+
+    public TimeSpan? NextDeadline => lifecycle.TimeToStep;
+
+    public bool MayEnd => _endsAt <= _state.Now && !waits.HasReady && (proxies.Owed == 0 || _endsAt + LongestDrain <= _state.Now);
 
     public bool TryServe(int token, Readiness readiness)
     {
-        if (!GroupMember.Owns(token))
+        if (!PeerTransport.Owns(token))
         {
-            return gate.TryServe(token, readiness);
+            return proxies.TryServe(token, readiness);
         }
 
-        group.Ready(token, readiness);
+        lifecycle.Node?.Peers.Ready(token, readiness, lifecycle.Node.Now);
         return true;
     }
 
-    /// <summary>Takes what a command has changed.</summary>
     public void Take(Effects effects)
     {
         if (_state.IsReplaying)
         {
-            // It is in the log already: proposed again, it would have its effect twice.
+            // These changes come from the log. Proposed again, they would take effect twice.
             return;
         }
 
@@ -76,7 +79,7 @@ internal sealed class GroupReplication(
             throw new IOException("A command or transaction has changed more than 2 GB, which the log of the group cannot take");
         }
 
-        group.Take(effects, _state.Now);
+        _lead!.Add(effects);
     }
 
     public void EndRound()
@@ -87,115 +90,105 @@ internal sealed class GroupReplication(
             return;
         }
 
-        events.Step();
+        announceLeader();
         _held.Take();
         TryPropose();
-        group.Step();
-        if (group.IsServing != _serves)
-        {
-            _serves = group.IsServing;
-            Switch();
-        }
+        lifecycle.Step();
 
-        if (_serves)
+        // A term that has just ended still answers the rounds that it has committed.
+        ReleaseAgreed();
+        if (lifecycle.Node?.Lead != _lead)
         {
-            _held.Release(group.CommitIndex, group.Active!.ConfirmedRead);
+            Switch(lifecycle.Node?.Lead);
         }
 
         var isProposed = TryPropose();
         if (longRequests.TryPropose() || isProposed)
         {
-            group.Flush();
+            lifecycle.Node!.Flush(lifecycle.Node.Now);
 
-            // Under a lease reads are confirmed already.
-            _held.Release(group.CommitIndex, group.Active!.ConfirmedRead);
+            // A lease confirms reads at once.
+            ReleaseAgreed();
         }
 
-        transfer.Step(isQuiet: _serves && _held is { Count: 0, HasCurrent: false } && !group.Active!.HasUnproposed);
+        if (handover.IsOn)
+        {
+            handover.Step(isQuiet: _lead is { HasUnproposed: false } && _held is { Count: 0, HasCurrent: false });
+        }
+
         gate.Step();
     }
 
-    public bool WriteLast() => group.WriteLast();
+    public bool WriteLast() => lifecycle.Node?.WriteLast() == true;
 
     public bool TryTransferLeadership()
     {
-        if (_isEnding || (!transfer.IsOn && (!_serves || group.Members.VoterCount < 2)))
+        if (_isEnding || (!handover.IsOn && (_lead is null || group.Members.VoterCount < 2 || !group.ReachesMajority)))
         {
             return false;
         }
 
         _isEnding = true;
-        transfer.BeginToEnd(() => _endsAt = _state.Now + NewsTime);
+        handover.BeginForShutdown(_ => _endsAt = _state.Now + NewsTime);
         return true;
     }
 
-    /// <summary>Whether the others know of the next leader by now, and all has its answer that was still forwarded here before.</summary>
-    public bool MayEnd => _endsAt <= _state.Now && !waits.HasReady && (proxies.Owed == 0 || _endsAt + LongestDrain <= _state.Now);
-
-    public bool HasAccepted(Session session) => gate.HasAccepted(session);
-
-    public bool Forwards(Session session, Command command) => gate.Forwards(session, command);
-
-    public bool TryForward(Session session, Command command, in RespRequest request, RespWriter reply) => gate.TryForward(session, command, request, reply);
-
-    public bool IsAsking(Session session) => group.IsOn && GroupSession.Of(session).Proxy is { IsQuiet: false };
-
-    public bool MayTakeLong(Session session) => group.IsOn && GroupSession.Of(session).Proxy is { Exchange.OwesWhatMayTakeLong: true };
-
-    public bool HoldsAnswer(Session session) => GroupGate.HoldsAnswer(session);
-
-    public void GiveUp(Session session) => gate.GiveUp(session);
-
     public void Dispose()
     {
-        group.Dispose();
+        lifecycle.Dispose();
         proxies.Dispose();
     }
 
-    /// <summary>Has the group agree on what was executed, and on who leads where replies tell of data that did not change.</summary>
+    /// <summary>Proposes the changes of the round, and gives its replies the list of what they wait for.</summary>
     private bool TryPropose()
     {
-        if (!_serves || group.Active is not { } active || (_held.Count >= MaxOpenRounds && !active.HasMemberChange) || !(_held.HasCurrent || active.HasUnproposed))
+        if (_lead is not { } lead || (_held.Count >= MaxOpenRounds && !lead.HasMemberChange) || !(_held.HasCurrent || lead.HasUnproposed))
         {
             return false;
         }
 
-        if (active is { HasUnproposed: true, Core.TransferTarget: not 0 })
+        if (lead is { HasUnproposed: true, IsTransferring: true })
         {
-            // A key has ended while the lead is handed over: what tells of that waits until it is known who leads.
+            // A key has expired during a transfer. Replies that may show this wait until the next leader is known.
             return false;
         }
 
         _state.LeastNow = Math.Max(_state.LeastNow, _state.Now);
-        var isProposed = active.Propose(_state.Now);
+        var isProposed = lead.TryProposeChanges();
         if (_held.HasCurrent)
         {
-            _held.EndRound(active.ChangedIndex, isProposed ? 0 : group.Read(_held.NeedsLeaseOnly));
+            _held.EndRound(new Agreement(lead.ChangedIndex, Read: isProposed ? 0 : lifecycle.Node!.BeginRead(_held.NeedsLeaseOnly)));
         }
 
         return true;
     }
 
-    /// <summary>Begins or ends to lead.</summary>
-    private void Switch()
+    private void ReleaseAgreed()
     {
-        _held.IsOn = _serves;
+        if (_lead is { } lead)
+        {
+            _held.Release(lead.Reached);
+        }
+    }
 
-        // What others have decided ends by what they say, and not by this server's clock.
-        _state.IsReplaying = !_serves;
-        if (_serves)
+    /// <summary>Begins or ends to serve.</summary>
+    private void Switch(LeaderTerm? lead)
+    {
+        _lead = lead;
+        _held.IsOn = lead is not null;
+
+        // A follower's keys expire by the log, not by its clock.
+        _state.IsReplaying = lead is null;
+        if (lead is not null)
         {
             server.Propagation.Follow(this);
             return;
         }
 
         server.Propagation.Unfollow(this);
-
-        // What was agreed upon just before is true, whoever leads now.
-        _held.Release(group.Active?.CommittedAsLeader ?? 0, group.Active?.ConfirmedRead ?? 0);
         _held.Cancel();
-
-        foreach (var session in server.Sessions.All.Where(session => session.Blocked is { Request: { KeyCount: > 0 } or { Command.Name: WaitCommand.Name } }).ToArray())
+        var blocked = server.Sessions.All.Where(one => one.Blocked?.Request is { KeyCount: > 0 } or { Command.Name: WaitCommand.Name });
+        foreach (var session in blocked.ToArray())
         {
             server.Blocked.Unblock(session, ForceUnblocked);
         }

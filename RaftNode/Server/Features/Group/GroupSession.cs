@@ -10,7 +10,7 @@ internal sealed class GroupSession
     public TimeSpan MaxStaleness { get; set; }
 
     /// <summary>Which of its reads a follower may answer.</summary>
-    public ConfirmedReads ConfirmedReads { get; set; }
+    public (long ReceivedBytes, long Index) ConfirmedReads { get; set; }
 
     /// <summary>Whether the leader was asked about its next command and has not confirmed that this may be read of a follower's data.</summary>
     public bool IsReadRefused { get; set; }

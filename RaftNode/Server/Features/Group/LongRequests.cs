@@ -12,7 +12,7 @@ namespace RaftNode.Server.Features.Group;
 /// Sends long requests to the other members before they are executed, in chunks between which everybody else is served. What they change names what
 /// was sent, so the group agrees on it as quickly as on anything else. One request goes after the other.
 /// </summary>
-internal sealed class LongRequests(GroupMember group, GroupSettings settings, Propagation propagation, StoreState state, ClientHolds holds)
+internal sealed class LongRequests(GroupView group, GroupSettings settings, Propagation propagation, StoreState state, ClientHolds holds)
 {
     /// <summary>The longest that others can put together again, in bytes: an array has little more.</summary>
     public const long MaxBytes = 2_000_000_000;
@@ -44,24 +44,21 @@ internal sealed class LongRequests(GroupMember group, GroupSettings settings, Pr
     /// <summary>Whether the others have the next request of a client. It has to be executed then: what came after it would be taken for it.</summary>
     public bool IsSent(Session session) => session == _session && group.IsServing;
 
-    /// <summary>Whether a command that changes data has to wait until the others have it. Else it is executed now.</summary>
-    public bool Holds(Session session, Command command, in RespRequest request)
+    public bool NeedsChunks(Session session, Command command, in RespRequest request) =>
+        IsLong(session, command, request) && !group.HasOlderMember;
+
+    /// <summary>Holds a client until its next request is in the log.</summary>
+    public void Add(Session session)
     {
-        if (session == _session)
-        {
-            propagation.SentAhead = new SentStrings(session.Transaction?.Requests ?? [request]);
-            _session = null;
-            return false;
-        }
-
-        if (!IsLong(session, command, request) || group.Active is not { AreAllCurrent: true })
-        {
-            return false;
-        }
-
         ClientHolds.Hold(session, Hold.Group);
         _waiting.Add(session);
-        return true;
+    }
+
+    /// <summary>Makes the changes of the request that was sent refer to its chunks.</summary>
+    public void BeginExecution(Session session, in RespRequest request)
+    {
+        propagation.SentAhead = new SentStrings(session.Transaction?.Requests ?? [request]);
+        _session = null;
     }
 
     /// <summary>Proposes the next chunks, as many as may wait to be agreed upon.</summary>
@@ -73,14 +70,14 @@ internal sealed class LongRequests(GroupMember group, GroupSettings settings, Pr
             return false;
         }
 
-        if (group.Active is not { IsServing: true } active)
+        if (group.Node?.Lead is not { } lead)
         {
             GiveUp();
             _isOpen = false;
             return false;
         }
 
-        if (!active.AreAllCurrent)
+        if (group.HasOlderMember)
         {
             GiveUp();
         }
@@ -90,8 +87,8 @@ internal sealed class LongRequests(GroupMember group, GroupSettings settings, Pr
             state.StringAhead.Clear();
         }
 
-        return active.MayProposeChunk
-            && (_session is null && _isOpen ? TryEnd(active) : (_session is not null || TryBegin(active)) && TrySend(active, _session!));
+        return lead.MayProposeChunk
+            && (_session is null && _isOpen ? TryEnd(lead) : (_session is not null || TryBegin()) && TrySend(lead, _session!));
     }
 
     /// <summary>A client has gone.</summary>
@@ -106,9 +103,9 @@ internal sealed class LongRequests(GroupMember group, GroupSettings settings, Pr
         ? command.Name == Transaction.ExecName && !transaction.HasFailed && transaction.Bytes >= settings.LongRequestBytes
         : session.Reader.BufferBytes >= settings.LongRequestBytes && request.Bytes >= settings.LongRequestBytes;
 
-    private bool TryBegin(ActiveMember active)
+    private bool TryBegin()
     {
-        if (_waiting.Count == 0 || active.Snapshots.IsAwaited)
+        if (_waiting.Count == 0 || group.Node!.Snapshots.IsAwaited)
         {
             return false;
         }
@@ -128,7 +125,7 @@ internal sealed class LongRequests(GroupMember group, GroupSettings settings, Pr
         return true;
     }
 
-    private bool TrySend(ActiveMember active, Session session)
+    private bool TrySend(LeaderTerm lead, Session session)
     {
         if (_sent == _total)
         {
@@ -136,11 +133,11 @@ internal sealed class LongRequests(GroupMember group, GroupSettings settings, Pr
         }
 
         var requests = Read(session);
-        while (_sent < _total && active.MayProposeChunk)
+        while (_sent < _total && lead.MayProposeChunk)
         {
             var chunk = EntryChunk.Create(state.Now, _total, _sent, Math.Min(settings.ChunkBytes, _total - _sent));
             _sent += _stream.Read(requests, chunk.AsSpan(EntryChunk.HeaderBytes));
-            active.Propose(chunk);
+            lead.Propose(chunk);
             if (state.StringAhead.IsBegun)
             {
                 state.StringAhead.Step(chunk.Length);
@@ -158,14 +155,14 @@ internal sealed class LongRequests(GroupMember group, GroupSettings settings, Pr
     }
 
     /// <summary>Others need nothing more of what was sent, once all is proposed that names it.</summary>
-    private bool TryEnd(ActiveMember active)
+    private bool TryEnd(LeaderTerm lead)
     {
-        if (active.HasUnproposed)
+        if (lead.HasUnproposed)
         {
             return false;
         }
 
-        active.Propose(EntryChunk.End(state.Now));
+        lead.Propose(EntryChunk.End(state.Now));
         _isOpen = false;
         return true;
     }

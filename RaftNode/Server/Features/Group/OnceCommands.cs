@@ -13,24 +13,23 @@ internal sealed class OnceCommands(RetryTable retries, ServerParts server)
     /// <summary>The words before the request: the command's name, session, sequence, acknowledged.</summary>
     public const int FirstInner = 4;
 
-    private const string Since = "7.0.0";
-    private const string Difference = "is RaftNode's own; it is unknown unless raft.enabled is yes";
+    private const CommandFlags Flags = CommandFlags.Write | CommandFlags.NoScript | CommandFlags.NoMulti;
 
     private static ReadOnlySpan<byte> NotKept => "-ERR the request was executed before, and its answer was too long to be kept\r\n"u8;
 
     public IEnumerable<Command> Rows =>
     [
-        new("raft.done", 6, CommandFlags.Write | CommandFlags.NoScript | CommandFlags.NoMulti, KeySpecification.None, Done)
+        RaftRow.Own("raft.done", 6, Flags, Done) with
         {
-            Summary = "An internal command of the log, for what RAFT.ONCE has answered", Since = Since, Complexity = "O(1)",
-            Arguments = "session:integer sequence:integer acknowledged:integer time:integer reply:string", Difference = Difference,
+            Summary = "An internal command of the log, for what RAFT.ONCE has answered",
+            Arguments = "session:integer sequence:integer acknowledged:integer time:integer reply:string",
         },
-        new(
-            "raft.once", -5, CommandFlags.Write | CommandFlags.NoScript | CommandFlags.NoMulti,
-            new KeySpecification(KeyRange.Unknown("The keys are those of the command that is executed", KeyUse.ReadWrite)) { Finder = FindKeys }, Once)
+        RaftRow.Own("raft.once", -5, Flags, Once) with
         {
-            Summary = "Execute a command, or answer what was answered when the same client has sent the same number before", Since = Since, Complexity = "that of the command",
-            Arguments = "session:integer sequence:integer acknowledged:integer command:string [argument...]", Difference = Difference,
+            Keys = new(KeyRange.Unknown("The keys are those of the command that is executed", KeyUse.ReadWrite)) { Finder = FindKeys },
+            Summary = "Execute a command, or answer what was answered when the same client has sent the same number before",
+            Complexity = "that of the command",
+            Arguments = "session:integer sequence:integer acknowledged:integer command:string [argument...]",
         },
     ];
 

@@ -9,7 +9,7 @@ namespace RaftNode.Server.Features.Group;
 /// WAIT: how many others have the last write of a connection. In a group they have it on their disks, and no fewer than a majority needs once the
 /// write was answered. A server on its own has no others. https://redis.io/docs/latest/commands/wait/
 /// </summary>
-internal sealed class WaitCommand(GroupMember group, GroupBlockedClients waits)
+internal sealed class WaitCommand(GroupView group, GroupBlockedClients waits)
 {
     public const string Name = "wait";
 
@@ -39,15 +39,16 @@ internal sealed class WaitCommand(GroupMember group, GroupBlockedClients waits)
         {
             Answer(context, wanted, deadline, static () => 0);
         }
-        else if (group.Active is { IsServing: true } active)
+        else if (group.Node is { Lead: not null } node)
         {
-            var index = LastIndexOf((Session)context.Client, active, context.Now);
-            if (active.CountOthersWith(index) < wanted)
+            var index = Math.Max(1, ProposeLastWrite((Session)context.Client, node));
+            int Count() => node.Core.Progress.Count(other => other.Match >= index);
+            if (Count() < wanted)
             {
-                active.HastenAll();
+                node.Core.HastenAll();
             }
 
-            Answer(context, wanted, deadline, () => active.CountOthersWith(index));
+            Answer(context, wanted, deadline, Count);
         }
         else
         {
@@ -69,14 +70,14 @@ internal sealed class WaitCommand(GroupMember group, GroupBlockedClients waits)
     }
 
     /// <summary>The entry that has the last write of a client, or one after it where the client has not been answered yet.</summary>
-    private static long LastIndexOf(Session session, ActiveMember active, long time)
+    private static long ProposeLastWrite(Session session, GroupNode node)
     {
         if (session is { TellsOfData: false, IsHeld: false })
         {
             return session.AgreedIndex;
         }
 
-        active.Propose(time);
-        return active.ExecutedIndex;
+        node.Lead!.TryProposeChanges();
+        return node.Execution.Position.Index;
     }
 }

@@ -7,18 +7,20 @@ namespace RaftNode.Server.Features.Memory;
 /// <summary>Has keys make room before a command runs, and refuses those that take memory while more is in use than may be (<c>maxmemory</c>).</summary>
 internal sealed class MemoryLimit(ServerParts server, KeyEviction eviction) : Guard
 {
-    public override string? ProblemOf(Session session, Command command, in RespRequest request)
+    public override void Prepare()
     {
         // No key goes in the middle of a script: the commands that it calls find memory as it was when the script began.
         if (!(eviction.IsOn && server.Propagation.IsOpen))
         {
             server.Memory.IsShort = !eviction.TryMakeRoom();
         }
+    }
 
-        return server.Memory.IsShort && NeedsMemory(session, command) && !server.Memory.MayExceedLimit && !server.Replication.Forwards(session, command)
+    public override string? ProblemOf(Session session, Command command, in RespRequest request) =>
+        server.Memory is { IsShort: true, MayExceedLimit: false }
+        && NeedsMemory(session, command) && server.Dispatcher.Route != Route.Leader
             ? Errors.OutOfMemory
             : null;
-    }
 
     /// <summary>Whether it may take more memory. Whatever is queued does, so that with none left a transaction can but end.</summary>
     private static bool NeedsMemory(Session session, Command command) =>

@@ -21,7 +21,7 @@ internal sealed class SimulatedDisk(RecoveredState first) : ILogReader
     /// <summary>The number of writes that wait.</summary>
     public int Waiting => _posted.Count;
 
-    public void Post(Effects effects)
+    public void Post(RaftEffects effects)
     {
         if (effects.Write > 0)
         {

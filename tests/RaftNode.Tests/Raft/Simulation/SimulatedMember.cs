@@ -191,7 +191,7 @@ internal sealed class SimulatedMember(ulong id, RaftGroup group, RecoveredState 
         }
     }
 
-    private void Note(RaftMember raft, Effects effects)
+    private void Note(RaftMember raft, RaftEffects effects)
     {
         if (effects.HasNewRole && raft.Role == RaftRole.Leader)
         {

@@ -19,13 +19,13 @@ public sealed class HeldRepliesTests
     {
         Reply("held");
         _held.Take();
-        _held.EndRound(index: 5, read: 0);
+        _held.EndRound(new(Index: 5, Read: 0));
         Write("news");
 
         Assert.Equal("", Sendable());
-        _held.Release(committed: 4, confirmedRead: 9);
+        _held.Release(new(Index: 4, Read: 9));
         Assert.Equal("", Sendable());
-        _held.Release(committed: 5, confirmedRead: 0);
+        _held.Release(new(Index: 5, Read: 0));
         Assert.Equal("+held\r\n+news\r\n", Sendable());
     }
 
@@ -45,14 +45,14 @@ public sealed class HeldRepliesTests
     {
         Reply("one");
         _held.Take();
-        _held.EndRound(index: 1, read: 0);
+        _held.EndRound(new(Index: 1, Read: 0));
         Reply("two");
         _held.Take();
-        _held.EndRound(index: 2, read: 0);
+        _held.EndRound(new(Index: 2, Read: 0));
 
-        _held.Release(committed: 1, confirmedRead: 0);
+        _held.Release(new(Index: 1, Read: 0));
         Assert.Equal("+one\r\n", Sendable());
-        _held.Release(committed: 2, confirmedRead: 0);
+        _held.Release(new(Index: 2, Read: 0));
         Assert.Equal("+one\r\n+two\r\n", Sendable());
     }
 
@@ -64,7 +64,7 @@ public sealed class HeldRepliesTests
         _held.Take();
         Reply("lost");
         _held.Take();
-        _held.EndRound(index: 5, read: 0);
+        _held.EndRound(new(Index: 5, Read: 0));
         Write("an error that somebody waits for");
 
         _held.Cancel();
@@ -92,11 +92,11 @@ public sealed class HeldRepliesTests
     {
         Reply("written");
         _held.Take();
-        _held.EndRound(index: 7, read: 0);
+        _held.EndRound(new(Index: 7, Read: 0));
 
-        _held.Release(committed: 6, confirmedRead: 0);
+        _held.Release(new(Index: 6, Read: 0));
         Assert.Equal(0, _session.AgreedIndex);
-        _held.Release(committed: 7, confirmedRead: 0);
+        _held.Release(new(Index: 7, Read: 0));
         Assert.Equal(7, _session.AgreedIndex);
     }
 

@@ -7,7 +7,8 @@ using RaftNode.Store.Keys;
 namespace RaftNode.Server.Features.Group.Administration;
 
 /// <summary>RAFT.CLUSTER founds a group or joins one. The reply waits until the next command of a set-up script can succeed.</summary>
-internal sealed class FormationCommand(GroupMember group, GroupSettings settings, GroupBlockedClients waits, StoreState state)
+internal sealed class FormationCommand(
+    GroupLifecycle lifecycle, GroupView group, GroupSettings settings, GroupBlockedClients waits, StoreState state)
 {
     /// <summary>The time in which running members connect to each other or refuse to, in milliseconds. It mostly takes a few.</summary>
     private const long ConnectTime = 1000;
@@ -20,9 +21,6 @@ internal sealed class FormationCommand(GroupMember group, GroupSettings settings
     };
 
     private bool IsSoleVoter => group.Members.VoterCount == 1 && group.Members.IsVoter(group.Id);
-
-    private bool ReachesMajority =>
-        group.Members.Members.Count(member => member.Role == MemberRole.Voter && group.IsConnected(member.Id)) >= group.Members.Quorum;
 
     private void Cluster(CommandContext context)
     {
@@ -49,7 +47,8 @@ internal sealed class FormationCommand(GroupMember group, GroupSettings settings
         var clusterId = BitConverter.ToUInt128(RandomNumberGenerator.GetBytes(2 * sizeof(ulong)));
         if (RequireNoGroup(context) && (context.Count == 2 || context.TryReadClusterId(2, out clusterId)))
         {
-            AnswerFounded(context, group.Found(clusterId));
+            var own = new Member((ulong)Math.Max(1, settings.Id), lifecycle.Endpoints.Peer, lifecycle.Endpoints.Client, MemberRole.Voter);
+            AnswerFounded(context, lifecycle.Found(clusterId, own.Id, MemberSet.Of([own])));
         }
     }
 
@@ -79,7 +78,7 @@ internal sealed class FormationCommand(GroupMember group, GroupSettings settings
             return;
         }
 
-        AnswerFounded(context, group.Found(clusterId, own, MemberSet.Of(members)));
+        AnswerFounded(context, lifecycle.Found(clusterId, own, MemberSet.Of(members)));
     }
 
     private void AnswerFounded(CommandContext context, string? problem)
@@ -97,7 +96,7 @@ internal sealed class FormationCommand(GroupMember group, GroupSettings settings
     private void Join(CommandContext context)
     {
         // A member without a leader may have moved, and the others too. A sole voter is about to lead.
-        var isMember = group is { Phase: GroupPhase.Up or GroupPhase.Loading, Active: not null, Leader: null } && !IsSoleVoter;
+        var isMember = group is { Phase: GroupPhase.Up or GroupPhase.Loading, Node: not null, Leader: null } && !IsSoleVoter;
         if (!isMember && group.Phase != GroupPhase.Joining && !RequireNoGroup(context))
         {
             return;
@@ -115,7 +114,7 @@ internal sealed class FormationCommand(GroupMember group, GroupSettings settings
         }
 
         // Set-up scripts mostly give each server the same list.
-        addresses.RemoveAll(group.IsOwn);
+        addresses.RemoveAll(lifecycle.Endpoints.IsOwn);
         if (addresses.Count == 0)
         {
             context.Fail("ERR a server cannot join itself: name another member of the group"u8);
@@ -124,11 +123,11 @@ internal sealed class FormationCommand(GroupMember group, GroupSettings settings
 
         if (isMember)
         {
-            waits.Await(context, done => group.Rejoin(addresses, done), waited => IsElectionOver(waited) ? ExclusionError() ?? "OK" : null);
+            waits.Await(context, done => lifecycle.Joining.Rejoin(addresses, done), OutcomeOfRejoin);
         }
         else
         {
-            waits.Await(context, done => group.Join(addresses, done), OutcomeOfJoin);
+            waits.Await(context, done => lifecycle.Joining.Join(addresses, done), OutcomeOfJoin);
         }
     }
 
@@ -137,17 +136,19 @@ internal sealed class FormationCommand(GroupMember group, GroupSettings settings
     /// wait for a majority.
     /// </summary>
     private bool IsElectionOver(long waited) =>
-        group.HasReadyMaster || waited >= ConnectTime + (ReachesMajority ? 2L * settings.LeaderlessMilliseconds : 0);
+        group.HasReadyMaster || waited >= ConnectTime + (group.ReachesMajority ? 2L * settings.LeaderlessMilliseconds : 0);
 
     /// <summary>The reply for a server that the group has taken in; null until its vote counts.</summary>
     private string? OutcomeOfJoin(long waited) =>
-        group is { HasReadyMaster: true, Active.Core.AreMembersCommitted: true } && group.Members.IsVoter(group.Id) ? "OK"
+        group is { HasReadyMaster: true, Node.Core.AreMembersCommitted: true } && group.Members.IsVoter(group.Id) ? "OK"
         : waited >= ConnectTime && ExclusionError() is { } error ? error
         : waited < settings.JoinMilliseconds ? null
         : $"ERR this server is member {group.Id} of the group now, but has not caught up within raft.join-timeout. It goes on trying: "
             + "RAFT.INFO shows whether it reaches the leader";
 
-    private string? ExclusionError() => group is { Leader: null, Exclusion: { } reason }
+    private string? OutcomeOfRejoin(long waited) => IsElectionOver(waited) ? ExclusionError() ?? "OK" : null;
+
+    private string? ExclusionError() => group is { Leader: null, Node.Peers.Exclusion: { } reason }
         ? $"ERR this server is member {group.Id} of the group now, but speaks with no other one: {reason}. Mend that, and start it again"
         : null;
 
@@ -161,7 +162,7 @@ internal sealed class FormationCommand(GroupMember group, GroupSettings settings
         context.Fail(group.Phase switch
         {
             GroupPhase.Joining => "ERR Already joining a cluster",
-            GroupPhase.Removed => GroupErrors.Removed,
+            GroupPhase.Removed => GroupView.RemovedError,
             _ => "ERR Already cluster member",
         });
         return false;

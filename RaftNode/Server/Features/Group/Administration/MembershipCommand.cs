@@ -1,12 +1,13 @@
 using RaftNode.Commands;
 using RaftNode.Consensus;
+using RaftNode.Consensus.Joining;
 using RaftNode.Raft.Membership;
 using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Group.Administration;
 
 /// <summary>RAFT.NODE adds, removes and moves members. The reply waits until the change is committed.</summary>
-internal sealed class MembershipCommand(GroupMember group)
+internal sealed class MembershipCommand(GroupView group)
 {
     public Command Row => RaftRow.OfRedisRaft("raft.node", -3, Node) with
     {
@@ -75,7 +76,7 @@ internal sealed class MembershipCommand(GroupMember group)
     {
         if (group.IsConnected(former.Id))
         {
-            context.Fail($"ERR member {former.Id} is at {GroupNames.Text(former.Peer)} and answers: another server needs another raft.port");
+            context.Fail($"ERR member {former.Id} is at {GroupAddress.Text(former.Peer)} and answers: another server needs another raft.port");
         }
         else if (TryChange(context, new RemoveMember(former.Id)))
         {
@@ -108,7 +109,7 @@ internal sealed class MembershipCommand(GroupMember group)
 
         if (group is { IsServing: false, Leader: null })
         {
-            group.MayBeAt(id, peer);
+            group.Node!.Peers.MayBeAt(id, peer);
             context.Reply.WriteOk();
         }
         else if (RequireLeader(context) && ((member.Peer == peer && member.Client == client) || TryChange(context, new MoveMember(id, peer, client))))
@@ -119,7 +120,7 @@ internal sealed class MembershipCommand(GroupMember group)
 
     private bool TryChange(CommandContext context, MembersChange change)
     {
-        var refusal = group.Change(change);
+        var refusal = group.Node!.Lead!.ChangeMembers(change);
         if (refusal == ChangeRefusal.None)
         {
             ((Session)context.Client).TellsOfData = true;
@@ -132,7 +133,7 @@ internal sealed class MembershipCommand(GroupMember group)
             ChangeRefusal.UnknownMember => "ERR node id does not exist",
             ChangeRefusal.TooMany => GroupRefusals.TooMany,
             ChangeRefusal.LastVoter => "ERR the last voting member can not be removed",
-            ChangeRefusal.Transferring => "ERR leader transfer is in progress",
+            ChangeRefusal.Transferring => Handover.InProgress,
             ChangeRefusal.NotReady => "ERR the leader has just been elected and is not ready yet, try again",
             ChangeRefusal.TooMuchInFlight => "ERR too much waits to be committed, try again",
             _ => "ERR one voting change only",
@@ -144,9 +145,9 @@ internal sealed class MembershipCommand(GroupMember group)
     {
         if (!group.IsServing)
         {
-            context.Fail(group.Master is { } master && group.Phase == GroupPhase.Up ? $"MOVED 0 {GroupNames.Text(master.Client)}"
-                : group.Phase is GroupPhase.None or GroupPhase.Joining ? GroupErrors.WithoutGroup(group)
-                : GroupErrors.WithoutLeader(group));
+            context.Fail(group.Master is { } master && group.Phase == GroupPhase.Up ? $"MOVED 0 {GroupAddress.Text(master.Client)}"
+                : group.Phase is GroupPhase.None or GroupPhase.Joining ? group.NoGroupError
+                : group.NoLeaderError);
         }
 
         return group.IsServing;

@@ -6,7 +6,7 @@ namespace RaftNode.Server.Features.Group.Administration;
 
 /// <summary>The commands that inspect and maintain a running group.</summary>
 internal sealed class OperatorCommands(
-    GroupMember group, GroupSettings settings, LeadershipTransfer transfer, GroupBlockedClients waits, RaftSection info)
+    GroupView group, GroupSettings settings, Handover handover, GroupBlockedClients waits, RaftSection info)
 {
     public IEnumerable<Command> Rows =>
     [
@@ -28,13 +28,13 @@ internal sealed class OperatorCommands(
 
     private void Snapshot(CommandContext context)
     {
-        if (group.Active is { Snapshots: var snapshots })
+        if (group.Node is { Snapshots: var snapshots })
         {
             waits.Await(context, snapshots.Want, static _ => "OK");
         }
         else
         {
-            context.Fail(group.Phase is GroupPhase.None or GroupPhase.Joining ? GroupErrors.WithoutGroup(group) : SnapshotWork.Away);
+            context.Fail(group.Phase is GroupPhase.None or GroupPhase.Joining ? group.NoGroupError : MemberSnapshots.Away);
         }
     }
 
@@ -62,8 +62,8 @@ internal sealed class OperatorCommands(
 
         waits.Await(
             context,
-            done => transfer.Begin(target, done),
-            waited => group.HasReadyMaster ? "OK" : waited >= settings.LeaderlessMilliseconds ? LeadershipTransfer.TimedOut : null);
+            done => handover.Begin(target, done),
+            waited => group.HasReadyMaster ? "OK" : waited >= settings.LeaderlessMilliseconds ? Handover.TimedOut : null);
     }
 
     private void Debug(CommandContext context)
@@ -74,7 +74,7 @@ internal sealed class OperatorCommands(
             return;
         }
 
-        var ids = new List<ulong>();
+        var ids = new HashSet<ulong>();
         for (var i = 2; i < context.Count; i++)
         {
             if (!context.TryReadMemberId(i, out var id))
@@ -85,14 +85,14 @@ internal sealed class OperatorCommands(
             ids.Add(id);
         }
 
-        if (group.Active is { } active)
+        if (group.Node is { } node)
         {
-            active.CutOff(ids);
+            node.Inbox.CutOff = ids;
             context.Reply.WriteOk();
         }
         else
         {
-            context.Fail(GroupErrors.WithoutGroup(group));
+            context.Fail(group.NoGroupError);
         }
     }
 }

@@ -1,5 +1,6 @@
 using RaftNode.Commands;
 using RaftNode.Consensus;
+using RaftNode.Raft.Membership;
 using RaftNode.Server.Sessions;
 using RaftNode.Store.Keys;
 using RedisLib.Resp;
@@ -11,8 +12,7 @@ namespace RaftNode.Server.Features.Group.Proxying;
 /// leader can be asked. MULTI and what it queues stay here until EXEC, so that nothing of a transaction is lost with a leader; what a client watches
 /// is watched by the leader.
 /// </summary>
-internal sealed class FollowerProxy(
-    ProxyConnections connections, GroupMember group, ServerParts server)
+internal sealed class FollowerProxy(ProxyConnections connections, GroupView group, ServerParts server)
 {
     private readonly GroupSettings _settings = server.Configuration.Group;
     private readonly Outputs _outputs = server.Outputs;
@@ -33,91 +33,86 @@ internal sealed class FollowerProxy(
     public bool Serves(Session session, Command command) =>
         (_settings.IsProxy || Publishes(session, command)) && GroupSession.Of(session).Forwarding != Forwarding.No && group is { IsServing: false, Phase: GroupPhase.Up } && (HasLeader || AwaitsLeader);
 
-    /// <summary>The client is told why its request is not executed; for the next one the leader is tried again.</summary>
-    public void Refused(Session session)
+    /// <summary>Whether a command goes to the leader, given that <see cref="Serves"/> holds.</summary>
+    public static bool IsForLeader(Session session, Command command, bool needsLeadersData) => session.Transaction is null
+        ? needsLeadersData || command.Name is "watch" or WaitCommand.Name
+        : command.Name == Transaction.ExecName && (needsLeadersData || GroupSession.Of(session).Proxy is { Watches: true });
+
+    /// <summary>Drops a client's failed connection, so that its next request tries the leader again.</summary>
+    public void DropFailedConnection(Session session)
     {
         if (GroupSession.Of(session).Proxy is { Problem: not null } connection)
         {
-            GiveUp(connection);
+            connections.Statistics.FailedRequests++;
+            connections.Close(connection);
         }
     }
 
-    /// <summary>Notes whether there is a leader; to be called each round.</summary>
+    /// <summary>Sends the requests of this round.</summary>
     public void Step()
     {
-        if (_settings.IsProxy && group.Leader is not null)
-        {
-            _leaderSeenAt = _state.Now;
-        }
+        var leader = group.Leader;
+        _leaderSeenAt = _settings.IsProxy && leader is not null ? _state.Now : _leaderSeenAt;
+        connections.Step(leader);
     }
 
-    /// <summary>Whether a client's answer has to wait, since the leader owes it replies to what it has asked for before.</summary>
-    public static bool HoldsAnswer(Session session) => GroupSession.Of(session).Proxy is { IsQuiet: false } connection && ProxyConnections.Hold(connection, owed: 0);
-
-    /// <summary>Whether a command that this server executes has to wait for replies of the leader.</summary>
-    public bool HoldsOwn(Session session, Command command)
+    /// <summary>Closes a connection before a local command if it has failed, this server leads, or the client stops watching.</summary>
+    public void CloseIfUnneeded(ProxyConnection connection, Command command)
     {
-        if (GroupSession.Of(session).Proxy is not { } connection)
-        {
-            return false;
-        }
-
-        if (HoldsAnswer(session))
-        {
-            return true;
-        }
-
-        // Whoever stops to watch, and whoever this server can serve by now, needs no connection; another one is made when it does.
         if (group.IsServing || connection.Problem is not null || (connection.Watches && command.Name is "discard" or "unwatch" or "reset"))
         {
             connections.Close(connection);
         }
-
-        return false;
     }
 
-    /// <summary>Whether a command that the leader is to execute has to wait until it can be asked.</summary>
-    public bool HoldsForwarded(Session session)
+    /// <summary>Forwards a request, or answers why the leader cannot be reached.</summary>
+    /// <returns>False if the client is held until its connection can take the request.</returns>
+    public bool TryForward(Session session, Command command, in RespRequest request, RespWriter reply)
     {
-        var leader = group.Leader!;
-        if (GroupSession.Of(session).Proxy is { } earlier && (earlier.Leader.Id != leader.Id || earlier.Leader.Client != leader.Client))
+        if (Connect(session, group.Leader!) is { } owed)
         {
-            if (HoldsAnswer(session))
+            GroupSession.Of(session).Proxy!.HoldClient(owed);
+            return false;
+        }
+
+        Forward(session, command, request, reply);
+        return true;
+    }
+
+    /// <summary>Takes the next step towards a connection with the client's protocol and database.</summary>
+    /// <returns>Null if the connection is ready or has failed; else the number of owed replies at which to try again.</returns>
+    private int? Connect(Session session, Member leader)
+    {
+        if (GroupSession.Of(session).Proxy is { } earlier && !earlier.LeadsTo(leader))
+        {
+            if (!earlier.IsQuiet)
             {
-                return true;
+                return 0;
             }
 
             connections.Close(earlier);
         }
 
         var connection = GroupSession.Of(session).Proxy ?? connections.Open(session, leader);
-        if (connection.Problem is not null)
+        if (connection.Problem is not null || !connection.IsConnected)
         {
-            return false;
-        }
-
-        if (!connection.IsConnected)
-        {
-            return ProxyConnections.Hold(connection, owed: 0);
+            return connection.Problem is null ? 0 : null;
         }
 
         if (!connection.Exchange.IsPreparedFor(session.Version, session.Database))
         {
             connection.Exchange.Prepare(session.Version, session.Database, server.Settings.Password);
             connections.SendLater(connection);
-            return ProxyConnections.Hold(connection, owed: 0);
+            return 0;
         }
 
-        return ProxyConnections.HoldIfFull(connection);
+        return ProxyConnections.IsFull(connection) ? ProxyConnections.MaxOwed / 2 : null;
     }
 
-    /// <summary>Asks the leader for a client, after <see cref="HoldsForwarded"/> has let it.</summary>
-    /// <param name="session">The client.</param>
-    /// <param name="command">The command.</param>
-    /// <param name="request">The client's request.</param>
-    /// <param name="reply">The writer for the reason why the leader is not asked.</param>
-    public void Forward(Session session, Command command, in RespRequest request, RespWriter reply)
+    private void Forward(Session session, Command command, in RespRequest request, RespWriter reply)
     {
+        GroupSession.Of(session).IsReadRefused = false;
+
         // What is read here from now on has to have what is written now.
         GroupSession.Of(session).ConfirmedReads = default;
         if (session.Transaction is { } transaction)
@@ -127,7 +122,7 @@ internal sealed class FollowerProxy(
         else if (!TryRefuse(session, reply))
         {
             var connection = GroupSession.Of(session).Proxy!;
-            var mayTakeLong = command.Flags.HasFlag(CommandFlags.Blocking) || command.Name == Group.WaitCommand.Name || request.Bytes >= _settings.LongRequestBytes;
+            var mayTakeLong = command.Flags.HasFlag(CommandFlags.Blocking) || command.Name == WaitCommand.Name || request.Bytes >= _settings.LongRequestBytes;
             connection.Exchange.Ask(request, UseOfReply(session), mayTakeLong, session.Span?.Id, SubscribersOf(command, request));
             connection.Watches |= command.Name == "watch";
             Sent(connection);
@@ -197,12 +192,6 @@ internal sealed class FollowerProxy(
         connections.SendLater(connection);
     }
 
-    private void GiveUp(ProxyConnection connection)
-    {
-        connections.Statistics.FailedRequests++;
-        connections.Close(connection);
-    }
-
     /// <summary>Tells a client that the leader cannot be asked, if it cannot; the next request tries again.</summary>
     private bool TryRefuse(Session session, RespWriter reply)
     {
@@ -211,7 +200,7 @@ internal sealed class FollowerProxy(
             return false;
         }
 
-        GiveUp(connection);
+        DropFailedConnection(session);
         _outputs.Fail(reply, Errors.BytesOf($"NOTLEADER Failed to proxy command: the leader at {connection.Leader.Client} cannot be asked: {problem}"));
         return true;
     }

@@ -51,4 +51,13 @@ internal sealed class ProxyConnection(Session session, Member leader, Func<RespW
 
     /// <summary>Whether nothing is received, since the client does not take what is there already.</summary>
     public bool Rests { get; set; }
+
+    public bool LeadsTo(Member? member) => member?.Id == Leader.Id && member.Client == Leader.Client;
+
+    /// <summary>Holds the client's next request until at most so many replies are owed.</summary>
+    public void HoldClient(int untilOwed)
+    {
+        ResumesAt = untilOwed;
+        ClientHolds.Hold(Session, Hold.Group);
+    }
 }

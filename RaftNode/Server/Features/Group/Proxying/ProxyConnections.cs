@@ -13,7 +13,8 @@ namespace RaftNode.Server.Features.Group.Proxying;
 /// of it waits.
 /// </summary>
 internal sealed class ProxyConnections(
-    INetwork network, IPoller poller, SessionTable sessions, Outputs outputs, GroupSettings settings, StoreState state, ClientHolds holds) : IDisposable
+    INetwork network, IPoller poller, SessionTable sessions, Outputs outputs, GroupSettings settings, StoreState state, ClientHolds holds)
+    : IDisposable
 {
     /// <summary>The first of the tokens; each is so much above its client's. Those from <see cref="EndToken"/> on are others'.</summary>
     private const int FirstToken = 1 << 28;
@@ -30,7 +31,7 @@ internal sealed class ProxyConnections(
     private const int MaxRoundBytes = 1 << 20;
 
     /// <summary>The most replies that may be owed to a client: as many as the leader answers in the time that a request takes to it and back.</summary>
-    private const int MaxOwed = 4096;
+    public const int MaxOwed = 4096;
 
     /// <summary>A deposed leader knows it within two election timeouts, and what it has to say of what it was asked has come by then.</summary>
     private const int ElectionTimeouts = 2;
@@ -49,19 +50,9 @@ internal sealed class ProxyConnections(
     /// <summary>The number of replies that are owed to clients.</summary>
     public int Owed => _open.Sum(connection => connection.Exchange.OwedCount);
 
-    /// <summary>Has a client's next request wait until no more than so many replies are owed to it.</summary>
-    /// <returns>True.</returns>
-    public static bool Hold(ProxyConnection connection, int owed)
-    {
-        connection.ResumesAt = owed;
-        ClientHolds.Hold(connection.Session, Sessions.Hold.Group);
-        return true;
-    }
-
-    /// <summary>Has a client's next request wait where the leader takes or answers less than the client asks for.</summary>
-    /// <returns>Whether it waits.</returns>
-    public static bool HoldIfFull(ProxyConnection connection) =>
-        (connection.Exchange.OwedCount >= MaxOwed || connection.Exchange.Unsent.Length > MaxUnsentBytes) && Hold(connection, MaxOwed / 2);
+    /// <summary>Whether the leader takes or answers less than the client sends.</summary>
+    public static bool IsFull(ProxyConnection connection) =>
+        connection.Exchange.OwedCount >= MaxOwed || connection.Exchange.Unsent.Length > MaxUnsentBytes;
 
     /// <summary>Begins to connect with the leader for a client.</summary>
     public ProxyConnection Open(Session session, Member leader)
@@ -184,7 +175,7 @@ internal sealed class ProxyConnections(
         if (connection.Problem is not null)
         {
             // Another one leads, or this one is elsewhere by now.
-            if (leader?.Id != connection.Leader.Id || leader.Client != connection.Leader.Client || state.Now - connection.WaitsSince > settings.LeaderlessMilliseconds)
+            if (!connection.LeadsTo(leader) || state.Now - connection.WaitsSince > settings.LeaderlessMilliseconds)
             {
                 _open.Remove(connection);
                 Resume(connection);
@@ -352,7 +343,7 @@ internal sealed class ProxyConnections(
         if (connection.ResumesAt is not null)
         {
             connection.ResumesAt = null;
-            holds.Release(connection.Session, Sessions.Hold.Group);
+            holds.Release(connection.Session, Hold.Group);
         }
     }
 

@@ -1,4 +1,4 @@
-namespace RaftNode.Consensus;
+namespace RaftNode.Consensus.Joining;
 
 /// <summary>The refusals of a group that asking again does not change.</summary>
 internal static class GroupRefusals

@@ -5,7 +5,7 @@ namespace RaftNode.Raft;
 
 /// <summary>The work that has to be done for a member. Its order does not matter but for what <see cref="Write"/> says.</summary>
 /// <remarks>It is valid until the next <see cref="RaftMember.TakeEffects"/>: the lists are used again.</remarks>
-internal sealed class Effects
+internal sealed class RaftEffects
 {
     /// <summary>
     /// 0 when nothing is to be written. Else <see cref="Reset"/>, <see cref="TruncateFrom"/>, <see cref="Entries"/> and

@@ -1,20 +1,19 @@
 using System.Globalization;
 using System.Text;
 using RaftNode.Commands;
-using RaftNode.Consensus;
 using RaftNode.Raft.Membership;
 using RaftNode.Store.Keys;
 using RaftNode.Store.Tables;
 using RedisLib.Resp;
 using RedisLib.Slots;
 
-namespace RaftNode.Server.Features.Group;
+namespace RaftNode.Server.Features.Group.Discovery;
 
 /// <summary>
 /// CLUSTER: clients of Redis Cluster find in a Raft group one shard with all slots, whose master is the leader.
 /// https://redis.io/docs/latest/commands/cluster-slots/
 /// </summary>
-internal sealed class ClusterCommands(GroupMember group, IReadOnlyList<Keyspace> databases)
+internal sealed class ClusterCommands(GroupView group, IReadOnlyList<Keyspace> databases)
 {
     private const CommandFlags Flags = CommandFlags.Loading | CommandFlags.Stale;
     private const string Complexity = "O(N) of the members";
@@ -96,7 +95,7 @@ internal sealed class ClusterCommands(GroupMember group, IReadOnlyList<Keyspace>
 
     private void ReadOnly(CommandContext context) => Run(context, static context => context.Reply.WriteOk());
 
-    private void MyId(CommandContext context) => context.Reply.WriteBulkString(GroupNames.NodeId(group, group.Id));
+    private void MyId(CommandContext context) => context.Reply.WriteBulkString(group.NodeIdOf(group.Id));
 
     private void KeySlot(CommandContext context) => context.Reply.WriteInteger(HashSlot.Of(context[2]));
 
@@ -169,17 +168,17 @@ internal sealed class ClusterCommands(GroupMember group, IReadOnlyList<Keyspace>
     private void Replicas(CommandContext context)
     {
         var id = Encoding.UTF8.GetString(context[2]);
-        if (!group.Members.Members.Any(member => GroupNames.NodeId(group, member.Id) == id))
+        if (!group.Members.Members.Any(member => group.NodeIdOf(member.Id) == id))
         {
             context.Fail($"ERR Unknown node {Errors.Repeated(context[2])}");
         }
-        else if (group.Master is not { } master || GroupNames.NodeId(group, master.Id) != id)
+        else if (group.Master is not { } master || group.NodeIdOf(master.Id) != id)
         {
             context.Fail("ERR The specified node is not a master"u8);
         }
         else
         {
-            var replicas = GroupNames.Replicas(group).ToArray();
+            var replicas = group.Replicas.ToArray();
             context.Reply.WriteArrayHeader(replicas.Length);
             Array.ForEach(replicas, replica => context.Reply.WriteBulkString(LineOf(replica)));
         }
@@ -188,10 +187,10 @@ internal sealed class ClusterCommands(GroupMember group, IReadOnlyList<Keyspace>
     private string LineOf(Member member)
     {
         var isMaster = member.Id == group.Master?.Id;
-        var masterId = !isMaster && group.Master is { } master ? GroupNames.NodeId(group, master.Id) : "-";
+        var masterId = !isMaster && group.Master is { } master ? group.NodeIdOf(master.Id) : "-";
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{GroupNames.NodeId(group, member.Id)} {GroupNames.Text(member.Client)}@{member.Peer.Port} {(member.Id == group.Id ? "myself," : "")}{(isMaster ? "master" : "slave")}")
+            $"{group.NodeIdOf(member.Id)} {GroupAddress.Text(member.Client)}@{member.Peer.Port} {(member.Id == group.Id ? "myself," : "")}{(isMaster ? "master" : "slave")}")
             + string.Create(
                 CultureInfo.InvariantCulture,
                 $" {masterId} 0 0 {group.Term} {(group.IsConnected(member.Id) ? "connected" : "disconnected")}{(isMaster ? $" 0-{LastSlot}" : "")}");
@@ -206,7 +205,7 @@ internal sealed class ClusterCommands(GroupMember group, IReadOnlyList<Keyspace>
             return;
         }
 
-        Member[] members = [master, .. GroupNames.Replicas(group)];
+        Member[] members = [master, .. group.Replicas];
         reply.WriteArrayHeader(1);
         reply.WriteArrayHeader(2 + members.Length);
         reply.WriteInteger(0);
@@ -216,7 +215,7 @@ internal sealed class ClusterCommands(GroupMember group, IReadOnlyList<Keyspace>
             reply.WriteArrayHeader(4);
             reply.WriteBulkString(member.Client.Host);
             reply.WriteInteger(member.Client.Port);
-            reply.WriteBulkString(GroupNames.NodeId(group, member.Id));
+            reply.WriteBulkString(group.NodeIdOf(member.Id));
             reply.WriteArrayHeader(0);
         }
     }
@@ -242,7 +241,7 @@ internal sealed class ClusterCommands(GroupMember group, IReadOnlyList<Keyspace>
     {
         reply.WriteMapHeader(7);
         reply.WriteBulkString("id");
-        reply.WriteBulkString(GroupNames.NodeId(group, member.Id));
+        reply.WriteBulkString(group.NodeIdOf(member.Id));
         reply.WriteBulkString("port");
         reply.WriteInteger(member.Client.Port);
         reply.WriteBulkString("ip");

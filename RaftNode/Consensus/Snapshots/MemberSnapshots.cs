@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using RaftNode.Observability;
 using RaftNode.Persistence.ConsensusLog.Snapshots;
 using RaftNode.Persistence.Rdb;
@@ -9,7 +8,8 @@ using RaftNode.Raft.Log;
 namespace RaftNode.Consensus.Snapshots;
 
 /// <summary>The snapshots of a member: it takes its own when the log gets long, sends them to who lags too far, and takes in the leader's.</summary>
-internal sealed class SnapshotWork : IDisposable
+internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGroupLog log, SnapshotStore store, GroupContext context)
+    : IDisposable
 {
     /// <summary>The answer to who wants a snapshot of a member whose disk fails it.</summary>
     public const string Away = "ERR no snapshot can be taken: the disk of this member takes nothing";
@@ -17,36 +17,22 @@ internal sealed class SnapshotWork : IDisposable
     /// <summary>A snapshot that could not be written is tried again so much later: a disk that is full is no emptier at once.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 
-    private readonly RaftMember _member;
-    private readonly Execution _execution;
-    private readonly IGroupData _data;
-    private readonly IGroupLog _log;
-    private readonly GroupSettings _settings;
-    private readonly SnapshotStore _store;
-    private readonly ILogger _logger;
-    private readonly SnapshotParts _parts;
-    private readonly SnapshotReception _reception;
+    private readonly SnapshotParts _parts = new(store, context.Environment);
+    private readonly SnapshotReception _reception = new(store, context.Environment);
     private readonly List<Action<string?>> _waiting = [];
     private SnapshotFile? _taking;
     private LogPosition? _installing;
     private TimeSpan _triesAt;
     private long _lastBytes;
 
-    public SnapshotWork(
-        RaftMember member, Execution execution, IGroupData data, IGroupLog log, GroupSettings settings, SnapshotStore store, IBackground background, ILogger logger)
-    {
-        _member = member;
-        _execution = execution;
-        _data = data;
-        _log = log;
-        _settings = settings;
-        _store = store;
-        _logger = logger;
-        _parts = new SnapshotParts(store);
-        _reception = new SnapshotReception(store, background);
-    }
+    /// <summary>The position of a snapshot that could not be sent, because its file is damaged or unreadable.</summary>
+    private LogPosition? _damaged;
 
-    /// <summary>Whether one is being taken.</summary>
+    /// <summary>
+    /// Whether the log has to grow before a damaged snapshot is replaced. A follower would mix the parts of two files of one position.
+    /// </summary>
+    public bool NeedsNewEntry => _damaged == execution.Position;
+
     public bool IsTaking => _taking is not null;
 
     /// <summary>Whether the one that is being taken waits until the group agrees on what it has.</summary>
@@ -63,20 +49,14 @@ internal sealed class SnapshotWork : IDisposable
     public void Want(Action<string?> done) => _waiting.Add(done);
 
     /// <summary>Reads what is to be sent, and takes in what was.</summary>
-    public void CarryOut(Effects effects)
+    public void CarryOut(RaftEffects effects)
     {
         foreach (var wanted in effects.SnapshotPartsWanted)
         {
-            if (_parts.Read(wanted) is { } part)
-            {
-                _member.SendSnapshotPart(part);
-            }
-            else
-            {
-                _member.SnapshotUnavailable(wanted.To);
-            }
+            _parts.Read(wanted);
         }
 
+        SendParts();
         foreach (var part in effects.SnapshotPartsReceived)
         {
             Take(part);
@@ -89,7 +69,7 @@ internal sealed class SnapshotWork : IDisposable
     }
 
     /// <summary>Whether one is to be begun. Between chunks that belong together none is.</summary>
-    public bool IsDue(TimeSpan now) => now >= _triesAt && !_execution.IsWithinChunks && IsWanted;
+    public bool IsDue(TimeSpan now) => now >= _triesAt && !execution.IsWithinChunks && IsWanted;
 
     /// <summary>Whether one is about to begin, for which no request may be between its chunks.</summary>
     public bool IsAwaited { get; private set; }
@@ -97,9 +77,10 @@ internal sealed class SnapshotWork : IDisposable
     /// <summary>Goes on with what is under way, and begins what is due.</summary>
     public void Step(TimeSpan now)
     {
+        SendParts();
         Decide();
         InstallReceived();
-        if (_installing is { } installed && !_execution.IsLoading)
+        if (_installing is { } installed && !execution.IsLoading)
         {
             Installed(installed);
         }
@@ -115,23 +96,26 @@ internal sealed class SnapshotWork : IDisposable
     /// <summary>The snapshot that was being loaded is damaged, or cannot be read: what was there before has to do.</summary>
     public void LoadFailed(Exception problem)
     {
-        var position = _installing ?? _member.Snapshot.Position;
-        _logger.SnapshotUnusable(position.Index, problem.Message);
+        var position = _installing ?? core.Snapshot.Position;
+        context.Logger.SnapshotUnusable(position.Index, problem.Message);
         if (_installing is null)
         {
-            throw new RdbException($"The snapshot up to entry {position.Index} can not be loaded, and the data before it is gone: {problem.Message}. Start the server again", offset: 0);
+            throw new RdbException(
+                $"The snapshot up to entry {position.Index} can not be loaded, and the data before it is gone: {problem.Message}. "
+                    + "Start the server again",
+                offset: 0);
         }
 
         _installing = null;
-        _member.SnapshotFailed(position);
-        _execution.Rebuild();
+        core.SnapshotFailed(position);
+        execution.Rebuild();
     }
 
     /// <summary>The data is about to be another's: what is being taken of it is not wanted.</summary>
     public void GiveUp()
     {
         _taking?.Decide(counts: false);
-        _data.StopSnapshot();
+        context.Data.StopSnapshot();
     }
 
     public void Dispose()
@@ -142,7 +126,28 @@ internal sealed class SnapshotWork : IDisposable
         _reception.Dispose();
     }
 
-    private bool IsWanted => _waiting.Count > 0 || _execution.BytesSinceSnapshot > Math.Max(_settings.SnapshotLogBytes, _lastBytes);
+    private bool IsWanted => _waiting.Count > 0 || execution.BytesSinceSnapshot > Math.Max(context.Settings.SnapshotLogBytes, _lastBytes);
+
+    private void SendParts()
+    {
+        while (_parts.Results.TryDequeue(out var result))
+        {
+            // A damaged snapshot is not sent again while its replacement is being written.
+            if (result.Part is { } part && !(IsTaking && part.Position == _damaged))
+            {
+                core.SendSnapshotPart(part);
+                continue;
+            }
+
+            core.SnapshotUnavailable(result.Wanted.To);
+            if (result.Wanted.Position == core.Snapshot.Position && !IsTaking && _waiting.Count == 0)
+            {
+                _damaged = core.Snapshot.Position;
+                context.Logger.SnapshotUnusable(core.Snapshot.Position.Index, "its file is damaged or unreadable, so a new one is taken");
+                Want(static _ => { });
+            }
+        }
+    }
 
     private void Decide()
     {
@@ -151,11 +156,11 @@ internal sealed class SnapshotWork : IDisposable
             return;
         }
 
-        if (!_member.Has(file.Position))
+        if (!core.Has(file.Position))
         {
             GiveUp();
         }
-        else if (_member.Commit >= file.Position.Index)
+        else if (core.Commit >= file.Position.Index)
         {
             file.Decide(counts: true);
         }
@@ -163,25 +168,25 @@ internal sealed class SnapshotWork : IDisposable
 
     private void TryBegin(TimeSpan now)
     {
-        var position = _execution.Position;
-        if (_taking is not null || _data.IsTakingSnapshot || _execution.IsLoading || _installing is not null)
+        var position = execution.Position;
+        if (_taking is not null || context.Data.IsTakingSnapshot || execution.IsLoading || _installing is not null)
         {
             return;
         }
 
-        if (position.Index <= _member.Snapshot.Position.Index)
+        if (position.Index <= core.Snapshot.Position.Index)
         {
             Answer(null);
             return;
         }
 
-        var file = new SnapshotFile(_store, _member.ContentAt(position.Index));
+        var file = new SnapshotFile(store, core.ContentAt(position.Index));
         _taking = file;
         _triesAt = now + RetryDelay;
-        var bytes = _execution.BytesSinceSnapshot;
+        var bytes = execution.BytesSinceSnapshot;
         var answered = _waiting.ToArray();
         _waiting.Clear();
-        _data.BeginSnapshot(file, result => Ended(file, result, bytes, answered));
+        context.Data.BeginSnapshot(file, result => Ended(file, result, bytes, answered));
     }
 
     private void Ended(SnapshotFile file, SnapshotResult result, long bytes, IReadOnlyList<Action<string?>> answered)
@@ -191,16 +196,16 @@ internal sealed class SnapshotWork : IDisposable
         {
             _triesAt = TimeSpan.Zero;
             Taken++;
-            _lastBytes = _store.Latest?.DataLength ?? 0;
-            _execution.BytesSinceSnapshot -= bytes;
-            _execution.NoteApplied();
-            _member.SnapshotTaken(file.Position.Index);
+            _lastBytes = store.Latest?.DataLength ?? 0;
+            execution.BytesSinceSnapshot -= bytes;
+            execution.NoteApplied();
+            core.SnapshotTaken(file.Position.Index);
             Compact();
-            _logger.SnapshotTaken(file.Position.Index, _lastBytes);
+            context.Logger.SnapshotTaken(file.Position.Index, _lastBytes);
         }
         else
         {
-            _logger.SnapshotNotTaken(file.Position.Index, result.Problem?.Message ?? "it was given up");
+            context.Logger.SnapshotNotTaken(file.Position.Index, result.Problem?.Message ?? "it was given up");
         }
 
         var problem = result.IsWhole ? null : $"ERR the snapshot was not taken: {result.Problem?.Message ?? "it was given up"}";
@@ -223,10 +228,10 @@ internal sealed class SnapshotWork : IDisposable
     /// <summary>The log keeps what follows the snapshot before the latest: should the disk lose a byte of that one, nothing is lost.</summary>
     private void Compact()
     {
-        _parts.CloseAllBut(_member.Snapshot.Position);
-        if (_store.Previous is { } previous)
+        _parts.CloseAllBut(core.Snapshot.Position);
+        if (store.Previous is { } previous)
         {
-            _log.PostCompact(_member.Compact(previous.Content.Position.Index));
+            log.PostCompact(core.Compact(previous.Content.Position.Index));
         }
     }
 
@@ -238,9 +243,9 @@ internal sealed class SnapshotWork : IDisposable
         }
         catch (IOException problem)
         {
-            _logger.SnapshotUnusable(part.Content.Position.Index, problem.Message);
+            context.Logger.SnapshotUnusable(part.Content.Position.Index, problem.Message);
             _reception.Dispose();
-            _member.SnapshotFailed(part.Content.Position);
+            core.SnapshotFailed(part.Content.Position);
         }
     }
 
@@ -254,22 +259,22 @@ internal sealed class SnapshotWork : IDisposable
         var position = _reception.Position;
         if (problem is not null)
         {
-            _logger.SnapshotUnusable(position.Index, problem.Message);
-            _member.SnapshotFailed(position);
+            context.Logger.SnapshotUnusable(position.Index, problem.Message);
+            core.SnapshotFailed(position);
             return;
         }
 
         GiveUp();
         _installing = position;
-        _execution.BeginLoad(position);
+        execution.BeginLoad(position);
     }
 
     private void Installed(LogPosition position)
     {
         _installing = null;
         Received++;
-        _member.SnapshotInstalled(position);
+        core.SnapshotInstalled(position);
         Compact();
-        _logger.SnapshotInstalled(position.Index);
+        context.Logger.SnapshotInstalled(position.Index);
     }
 }

@@ -1,16 +1,16 @@
 using RaftNode.Consensus;
 
-namespace RaftNode.Server.Features.Group;
+namespace RaftNode.Server.Features.Group.Discovery;
 
 /// <summary>INFO replication: the leader of a group is its master, the others are replicas of it. A server on its own is a master without replicas.</summary>
-internal sealed class ReplicationSection(GroupMember group, ServerIdentity identity)
+internal sealed class ReplicationSection(GroupView group, ServerIdentity identity)
 {
     public InfoSection Section => new("Replication", () => [.. group.IsReplica ? Replica() : Master(), .. Always()]);
 
     private IEnumerable<(string Name, object Value)> Master()
     {
         yield return ("role", "master");
-        var replicas = GroupNames.Replicas(group).ToArray();
+        var replicas = group.Replicas.ToArray();
         yield return ("connected_slaves", replicas.Count(replica => group.IsConnected(replica.Id)));
         for (var i = 0; i < replicas.Length; i++)
         {
@@ -26,7 +26,7 @@ internal sealed class ReplicationSection(GroupMember group, ServerIdentity ident
         ("master_host", group.Master?.Client.Host ?? ""),
         ("master_port", group.Master?.Client.Port ?? 0),
         ("master_link_status", group.Master is null ? "down" : "up"),
-        ("master_last_io_seconds_ago", group.Active is { } active && group.Master is not null ? (long)active.SinceLeader.TotalSeconds : -1),
+        ("master_last_io_seconds_ago", group.Node is { } node && group.Master is not null ? (long)(node.Now - node.Core.LeaderContact).TotalSeconds : -1),
         ("master_sync_in_progress", group.Phase == GroupPhase.Loading ? 1 : 0),
         ("slave_repl_offset", group.CommitIndex),
         ("slave_priority", 100),

@@ -1,12 +1,11 @@
 using RaftNode.Commands;
-using RaftNode.Consensus;
 using RaftNode.Raft.Membership;
 using RedisLib.Resp;
 
-namespace RaftNode.Server.Features.Group;
+namespace RaftNode.Server.Features.Group.Discovery;
 
 /// <summary>ROLE: the leader of a group is its master, the others are replicas of it. https://redis.io/docs/latest/commands/role/</summary>
-internal sealed class RoleCommand(GroupMember group)
+internal sealed class RoleCommand(GroupView group)
 {
     public IEnumerable<Command> Rows =>
     [
@@ -34,7 +33,7 @@ internal sealed class RoleCommand(GroupMember group)
         reply.WriteArrayHeader(3);
         reply.WriteBulkString("master");
         reply.WriteInteger(group.CommitIndex);
-        var replicas = GroupNames.Replicas(group).ToArray();
+        var replicas = group.Replicas.ToArray();
         reply.WriteArrayHeader(replicas.Length);
         foreach (var replica in replicas)
         {

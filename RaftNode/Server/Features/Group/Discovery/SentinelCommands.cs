@@ -1,16 +1,15 @@
 using System.Globalization;
 using RaftNode.Commands;
-using RaftNode.Consensus;
 using RaftNode.Raft.Membership;
 using RedisLib.Resp;
 
-namespace RaftNode.Server.Features.Group;
+namespace RaftNode.Server.Features.Group.Discovery;
 
 /// <summary>
 /// SENTINEL, for clients that find their master that way: each member of a group knows the leader, whatever the group is called there.
 /// https://redis.io/docs/latest/develop/reference/sentinel-clients/
 /// </summary>
-internal sealed class SentinelCommands(GroupMember group, SentinelEvents events)
+internal sealed class SentinelCommands(GroupView group, SentinelEvents events)
 {
     private const string Complexity = "O(N) of the members";
 
@@ -75,11 +74,11 @@ internal sealed class SentinelCommands(GroupMember group, SentinelEvents events)
 
     private void Replicas(CommandContext context)
     {
-        var replicas = GroupNames.Replicas(group).ToArray();
+        var replicas = group.Replicas.ToArray();
         context.Reply.WriteArrayHeader(replicas.Length);
         foreach (var replica in replicas)
         {
-            WriteFields(context.Reply, replica, GroupNames.Text(replica.Client), "slave", [
+            WriteFields(context.Reply, replica, GroupAddress.Text(replica.Client), "slave", [
                 ("master-link-status", group.IsConnected(replica.Id) ? "ok" : "err"),
                 ("master-host", group.Master?.Client.Host ?? "?"),
                 ("master-port", Number(group.Master?.Client.Port ?? 0)),
@@ -95,7 +94,7 @@ internal sealed class SentinelCommands(GroupMember group, SentinelEvents events)
         context.Reply.WriteArrayHeader(others.Length);
         foreach (var other in others)
         {
-            WriteFields(context.Reply, other, GroupNames.NodeId(group, other.Id), "sentinel", []);
+            WriteFields(context.Reply, other, group.NodeIdOf(other.Id), "sentinel", []);
         }
     }
 
@@ -114,7 +113,7 @@ internal sealed class SentinelCommands(GroupMember group, SentinelEvents events)
             ("name", name),
             ("ip", member.Client.Host),
             ("port", Number(member.Client.Port)),
-            ("runid", GroupNames.NodeId(group, member.Id)),
+            ("runid", group.NodeIdOf(member.Id)),
             ("flags", isConnected ? kind : $"{kind},disconnected"),
             .. more,
         ];

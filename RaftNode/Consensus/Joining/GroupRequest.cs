@@ -4,7 +4,7 @@ using RedisLib;
 using RedisLib.Connections;
 using RedisLib.Resp;
 
-namespace RaftNode.Consensus;
+namespace RaftNode.Consensus.Joining;
 
 /// <summary>The answer of a group to a server that asked to become a member.</summary>
 /// <param name="Id">The id of the server from now on.</param>

@@ -3,7 +3,7 @@ using RaftNode.Raft.Membership;
 using RaftNode.Raft.Messages;
 using RaftNode.Transport.Statistics;
 
-namespace RaftNode.Consensus;
+namespace RaftNode.Transport;
 
 /// <summary>The way to the other members, as the event loop has it: nothing waits, and everything may be lost.</summary>
 internal interface IPeers : IDisposable

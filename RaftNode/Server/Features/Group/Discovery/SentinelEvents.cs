@@ -1,14 +1,13 @@
 using System.Text;
-using RaftNode.Consensus;
 using RaftNode.Raft.Membership;
 
-namespace RaftNode.Server.Features.Group;
+namespace RaftNode.Server.Features.Group.Discovery;
 
 /// <summary>
 /// Tells those who have subscribed to it, as they do at a sentinel, that another member leads: <c>+switch-master mymaster old-ip old-port new-ip
 /// new-port</c>, and then <c>+slave</c> for each that follows it. https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/
 /// </summary>
-internal sealed class SentinelEvents(GroupMember group, ServerParts server)
+internal sealed class SentinelEvents(GroupView group, ServerParts server)
 {
     /// <summary>The name that clients use unless they are told otherwise.</summary>
     public const string UsualName = "mymaster";
@@ -54,9 +53,9 @@ internal sealed class SentinelEvents(GroupMember group, ServerParts server)
         {
             var now = $"{master.Client.Host} {master.Client.Port}";
             Publish("+switch-master", $"{name} {former!.Client.Host} {former.Client.Port} {now}");
-            foreach (var replica in GroupNames.Replicas(group))
+            foreach (var replica in group.Replicas)
             {
-                Publish("+slave", $"slave {GroupNames.Text(replica.Client)} {replica.Client.Host} {replica.Client.Port} @ {name} {now}");
+                Publish("+slave", $"slave {GroupAddress.Text(replica.Client)} {replica.Client.Host} {replica.Client.Port} @ {name} {now}");
             }
         }
     }

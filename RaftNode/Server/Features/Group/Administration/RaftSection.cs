@@ -3,16 +3,16 @@ using RaftNode.Consensus;
 using RaftNode.Server.Features.Group.Proxying;
 using RaftNode.Server.Sessions;
 
-namespace RaftNode.Server.Features.Group;
+namespace RaftNode.Server.Features.Group.Administration;
 
 /// <summary>INFO raft, with the names that RedisRaft has.</summary>
-internal sealed class RaftSection(GroupMember group, HeldReplies held, ProxyConnections proxies)
+internal sealed class RaftSection(GroupView group, HeldReplies held, ProxyConnections proxies)
 {
     public InfoSection Section => new("Raft", Lines) { IsUsual = false };
 
     /// <summary>Its lines.</summary>
-    public IEnumerable<(string Name, object Value)> Lines() => group.Active is { } active
-        ? [.. General(active), .. Problem(), .. Members(active), .. Log(active), .. Snapshots(active), .. Clients(active)]
+    public IEnumerable<(string Name, object Value)> Lines() => group.Node is { } node
+        ? [.. General(node), .. Problem(), .. Members(node), .. Log(node), .. Snapshots(node), .. Clients(node)]
         : [("raft_version", ServerVersion.Own), ("raft_state", StateOf(group.Phase)), ("raft_role", "(none)"), ("raft_node_id", 0)];
 
     private static string StateOf(GroupPhase phase) => phase switch
@@ -25,9 +25,9 @@ internal sealed class RaftSection(GroupMember group, HeldReplies held, ProxyConn
 
     private static string YesNo(bool value) => value ? "yes" : "no";
 
-    private IEnumerable<(string Name, object Value)> General(ActiveMember active)
+    private IEnumerable<(string Name, object Value)> General(GroupNode node)
     {
-        var core = active.Core;
+        var core = node.Core;
         return
         [
             ("raft_version", ServerVersion.Own),
@@ -45,32 +45,32 @@ internal sealed class RaftSection(GroupMember group, HeldReplies held, ProxyConn
 
     /// <summary>Why it is of no use to its group, where waiting does not change that.</summary>
     private IEnumerable<(string Name, object Value)> Problem() =>
-        GroupErrors.LastingProblemOf(group) is { } problem ? [("raft_problem", problem)] : [];
+        group.LastingProblem is { } problem ? [("raft_problem", problem)] : [];
 
-    private IEnumerable<(string Name, object Value)> Members(ActiveMember active)
+    private IEnumerable<(string Name, object Value)> Members(GroupNode node)
     {
-        var peers = group.PeerStatistics.ToDictionary(peer => peer.Id);
+        var peers = node.Peers.Statistics.ToDictionary(peer => peer.Id);
         var number = 0;
-        foreach (var member in active.Core.Members.Members.Where(member => member.Id != group.Id))
+        foreach (var member in node.Core.Members.Members.Where(member => member.Id != group.Id))
         {
             var peer = peers.GetValueOrDefault(member.Id);
             var state = peer?.State is { } known ? known.ToString().ToLowerInvariant() : "disconnected";
             yield return ($"raft_node{++number}", string.Create(
                 CultureInfo.InvariantCulture,
-                $"id={member.Id},state={state},voting={YesNo(member.Role == Raft.Membership.MemberRole.Voter)},addr={member.Peer.Host},port={member.Peer.Port},client={member.Client},conn_errors={peer?.Errors ?? 0},conn_oks={peer?.Connects ?? 0},match={active.MatchOf(member.Id)},waiting_bytes={peer?.WaitingBytes ?? 0}"));
+                $"id={member.Id},state={state},voting={YesNo(member.Role == Raft.Membership.MemberRole.Voter)},addr={member.Peer.Host},port={member.Peer.Port},client={member.Client},conn_errors={peer?.Errors ?? 0},conn_oks={peer?.Connects ?? 0},match={group.MatchOf(member.Id)},waiting_bytes={peer?.WaitingBytes ?? 0}"));
         }
     }
 
-    private IEnumerable<(string Name, object Value)> Log(ActiveMember active)
+    private static IEnumerable<(string Name, object Value)> Log(GroupNode node)
     {
-        var core = active.Core;
-        var statistics = group.LogStatistics!;
+        var core = node.Core;
+        var statistics = node.Log.Statistics;
         return
         [
             ("raft_log_entries", core.Last.Index - core.LogStart.Index),
             ("raft_current_index", core.Last.Index),
             ("raft_commit_index", core.Commit),
-            ("raft_last_applied_index", Math.Min(active.ExecutedIndex, core.Commit)),
+            ("raft_last_applied_index", Math.Min(node.Execution.Position.Index, core.Commit)),
             ("raft_persisted_index", core.PersistedIndex),
             ("raft_file_size", statistics.Bytes),
             ("raft_files", statistics.Segments),
@@ -80,24 +80,24 @@ internal sealed class RaftSection(GroupMember group, HeldReplies held, ProxyConn
         ];
     }
 
-    private static IEnumerable<(string Name, object Value)> Snapshots(ActiveMember active)
+    private static IEnumerable<(string Name, object Value)> Snapshots(GroupNode node)
     {
-        var position = active.Core.Snapshot.Position;
+        var position = node.Core.Snapshot.Position;
         return
         [
             ("raft_snapshot_last_idx", position.Index),
             ("raft_snapshot_last_term", position.Term),
-            ("raft_snapshots_created", active.Snapshots.Taken),
-            ("raft_snapshots_received", active.Snapshots.Received),
-            ("raft_snapshot_in_progress", YesNo(active.Snapshots.IsTaking)),
+            ("raft_snapshots_created", node.Snapshots.Taken),
+            ("raft_snapshots_received", node.Snapshots.Received),
+            ("raft_snapshot_in_progress", YesNo(node.Snapshots.IsTaking)),
         ];
     }
 
-    private IEnumerable<(string Name, object Value)> Clients(ActiveMember active) =>
+    private IEnumerable<(string Name, object Value)> Clients(GroupNode node) =>
     [
         ("raft_held_rounds", held.Count),
-        ("raft_read_rounds", active.ReadRounds),
-        ("raft_elections_won", active.ElectionsWon),
+        ("raft_read_rounds", node.ReadRounds),
+        ("raft_elections_won", node.ElectionsWon),
         ("raft_proxy_reqs", proxies.Statistics.Requests),
         ("raft_proxy_failed_reqs", proxies.Statistics.FailedRequests),
         ("raft_proxy_failed_responses", proxies.Statistics.FailedReplies),

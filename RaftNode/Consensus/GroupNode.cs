@@ -1,0 +1,293 @@
+using RaftNode.Consensus.Entries;
+using RaftNode.Consensus.Snapshots;
+using RaftNode.Observability;
+using RaftNode.Persistence.ConsensusLog;
+using RaftNode.Persistence.ConsensusLog.Snapshots;
+using RaftNode.Raft;
+using RaftNode.Raft.Log;
+using RaftNode.Raft.Membership;
+using RaftNode.Transport;
+
+namespace RaftNode.Consensus;
+
+/// <summary>
+/// A running member, which owns the Raft core. Each round it feeds the core messages, finished writes and the time, and carries out the
+/// effects.
+/// </summary>
+internal sealed class GroupNode : IDisposable
+{
+    private readonly GroupContext _context;
+    private long _persisted;
+
+    public GroupNode(RaftMember core, IGroupLog log, IPeers peers, PeerInbox inbox, SnapshotStore store, GroupContext context)
+    {
+        (Core, Log, Peers, Inbox, _context) = (core, log, peers, inbox, context);
+        Execution = new Execution(core, context.Data, store, context.Time);
+        Snapshots = new MemberSnapshots(core, Execution, log, store, context);
+        UpdatePeers();
+    }
+
+    public RaftMember Core { get; }
+
+    public IGroupLog Log { get; }
+
+    public IPeers Peers { get; }
+
+    public PeerInbox Inbox { get; }
+
+    public Execution Execution { get; }
+
+    public MemberSnapshots Snapshots { get; }
+
+    /// <summary>The term in which this member serves; null unless it leads and has executed its whole log.</summary>
+    public LeaderTerm? Lead { get; private set; }
+
+    /// <summary>The outcomes of <see cref="BeginRead"/> while this member does not serve.</summary>
+    public Queue<ReadOutcome> ReadOutcomes { get; } = new();
+
+    public long ReadRounds { get; private set; }
+
+    public long ElectionsWon { get; private set; }
+
+    /// <summary>Whether the next round should begin at once.</summary>
+    public bool HasMore { get; private set; }
+
+    public TimeSpan Now => _context.Now;
+
+    public TimeSpan NextDeadline => Peers.NextDeadline is { } next && next < Core.NextDeadline ? next : Core.NextDeadline;
+
+    /// <summary>The greatest age that a follower's data can have; null if it is unknown.</summary>
+    public TimeSpan? DataAge => Execution.IsAgreed && Execution.Position.Index == Core.Commit ? Now - Core.CaughtUpAt : null;
+
+    /// <summary>Whether this member's removal is committed. Absence proves nothing: a newcomer reads older member sets first.</summary>
+    public bool IsRemoved => Core is { Role: not RaftRole.Leader, AreMembersCommitted: true, Members.VoterCount: > 0, Commit: > 0 }
+        && Core.Members.Retired.Contains(Core.Id);
+
+    /// <summary>Whether followers write at the same time, so that this member's disk can come last.</summary>
+    private bool WritesLast => Core.Role == RaftRole.Leader && Core.Members.VoterCount > 1;
+
+    /// <summary>Begins a check that this member still leads. On a follower it asks the leader for the commit index.</summary>
+    /// <returns>The number of the check.</returns>
+    public long BeginRead(bool mayUseLease)
+    {
+        // The clock is read after the data: the lease may have ended since the round began.
+        Core.Read(++ReadRounds, mayUseLease || !_context.Settings.HasQuorumReads, Now);
+        return ReadRounds;
+    }
+
+    /// <summary>Does the work of a round.</summary>
+    /// <exception cref="IOException">The data cannot be loaded or executed: the server has to end.</exception>
+    /// <exception cref="EntryException">An entry cannot be executed: the server has to end.</exception>
+    public void Step()
+    {
+        var now = Now;
+        Lead?.HasMemberChange = false;
+        Inbox.Deliver(Core, now);
+        TryTakeDurable();
+        Core.Tick(now);
+        CarryOut();
+        if (Core.Role == RaftRole.Follower)
+        {
+            // The leader waits for this disk and not for this data, so writing goes before executing.
+            Flush(now);
+        }
+
+        if (Lead is { IsCurrent: false } ended)
+        {
+            EndLead(ended);
+        }
+        else
+        {
+            Execute();
+            StepSnapshots(now);
+            HasMore |= Execution.IsLoading;
+            CarryOut();
+            BeginLead();
+        }
+
+        Peers.Advance(now);
+        Flush(now);
+    }
+
+    /// <summary>Sends and writes all that was proposed or asked since <see cref="Step"/>.</summary>
+    public void Flush(TimeSpan now)
+    {
+        do
+        {
+            CarryOut();
+
+            // Messages go first: the other members write while this one waits for its disk.
+            Peers.Flush(now);
+            if (WritesLast)
+            {
+                break;
+            }
+
+            Log.Flush(DiskNeed.Caller);
+        }
+        while (TryTakeDurable());
+
+        Execution.NoteApplied();
+    }
+
+    /// <summary>Writes a leader's log, after followers have their entries and clients their replies.</summary>
+    /// <returns>Whether that has committed more entries.</returns>
+    public bool WriteLast()
+    {
+        if (!WritesLast)
+        {
+            return false;
+        }
+
+        var committed = Core.Commit;
+        Log.Flush(DiskNeed.Clients);
+        if (TryTakeDurable())
+        {
+            CarryOut();
+            Peers.Flush(Now);
+        }
+
+        return Core.Commit > committed;
+    }
+
+    public void Dispose()
+    {
+        Snapshots.Dispose();
+        Execution.Dispose();
+        Log.Dispose();
+        Peers.Dispose();
+    }
+
+    /// <summary>
+    /// Gives the transport the members. Only committed removals count, since others can be undone. The list may lack members unless it
+    /// has the leader.
+    /// </summary>
+    private void UpdatePeers() =>
+        Peers.SetMembers(MemberSet.Of(Core.Members.Members, Core.Removed), areLatest: Core.Members.Contains(Core.Leader));
+
+    private bool TryTakeDurable()
+    {
+        if (Log.Durable is var durable && durable <= _persisted)
+        {
+            return false;
+        }
+
+        _persisted = durable;
+        Core.Persisted(durable);
+        return true;
+    }
+
+    private void CarryOut()
+    {
+        for (var effects = Core.TakeEffects(); !effects.IsEmpty; effects = Core.TakeEffects())
+        {
+            CarryOut(effects);
+        }
+    }
+
+    private void CarryOut(RaftEffects effects)
+    {
+        if (effects.Write != 0)
+        {
+            Log.Post(LogWrite.Of(effects));
+        }
+
+        // The transport has to know a new member before the first message to it.
+        if (effects.HasNewRole || effects.HasNewMembers || effects.Committed.Exists(entry => entry.Kind == EntryKind.Members))
+        {
+            UpdatePeers();
+        }
+
+        foreach (var message in effects.Messages)
+        {
+            if (!Inbox.CutOff.Contains(message.To))
+            {
+                Peers.Send(message);
+            }
+        }
+
+        if (Lead is { } lead)
+        {
+            lead.Note(effects);
+        }
+        else if (effects.Reads.Count > 0)
+        {
+            effects.Reads.ForEach(ReadOutcomes.Enqueue);
+        }
+
+        Snapshots.CarryOut(effects);
+        if (effects.HasNewRole)
+        {
+            _context.Logger.RoleChanged(Core.Term, Core.Role.ToString(), Core.Leader);
+        }
+
+        if (effects.HasNewMembers)
+        {
+            _context.Logger.MembersChanged(Core.Members.ToString());
+        }
+    }
+
+    private void Execute()
+    {
+        if (Execution is { IsLoading: false, LoadProblem: null } && !Core.Has(Execution.Position))
+        {
+            Rebuild();
+        }
+
+        HasMore = Execution.Step();
+        Execution.NoteApplied();
+        if (Execution.LoadProblem is { } problem)
+        {
+            Snapshots.LoadFailed(problem);
+        }
+    }
+
+    private void Rebuild()
+    {
+        _context.Logger.DataRebuilt(Execution.Position.ToString());
+        Snapshots.GiveUp();
+        Execution.Rebuild();
+    }
+
+    private void StepSnapshots(TimeSpan now)
+    {
+        if (Lead is { } lead && Snapshots.IsDue(now))
+        {
+            // A snapshot must hold no change that the log lacks.
+            lead.TryProposeChanges();
+            if (lead.HasUnproposed)
+            {
+                return;
+            }
+
+            if (Snapshots.NeedsNewEntry && lead.MayWrite)
+            {
+                lead.Propose(EntryWriter.Empty(_context.Data.Now));
+            }
+        }
+
+        Snapshots.Step(now);
+    }
+
+    private void BeginLead()
+    {
+        if (Lead is null && Core.Role == RaftRole.Leader && Execution.IsComplete)
+        {
+            Lead = new LeaderTerm(Core, Execution, Log, _context);
+            ElectionsWon++;
+        }
+    }
+
+    private void EndLead(LeaderTerm ended)
+    {
+        Lead = null;
+        ended.End();
+        if (ended.HasUnproposed)
+        {
+            Rebuild();
+        }
+
+        // Entries wait for the next round: the server would still take their changes for those of its clients.
+        HasMore = true;
+    }
+}

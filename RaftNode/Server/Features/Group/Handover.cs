@@ -1,0 +1,104 @@
+using RaftNode.Consensus;
+using RaftNode.Raft;
+using RaftNode.Store.Keys;
+
+namespace RaftNode.Server.Features.Group;
+
+/// <summary>
+/// Hands the lead over without a failed request. This server stops serving data, answers the open rounds, and only then asks the other
+/// member to campaign. Requests that arrive meanwhile wait, and are redirected afterwards.
+/// </summary>
+internal sealed class Handover(GroupView group, GroupSettings settings, StoreState state)
+{
+    public const string TimedOut = "ERR transfer timed out";
+    public const string InProgress = "ERR leader transfer is in progress";
+
+    /// <summary>The limit at a shutdown, in milliseconds: half of the ten seconds after which orchestrators kill a process.</summary>
+    private const long LongestBeforeShutdown = 5000;
+
+    private Action<string?>? _done;
+    private ulong _target;
+    private long _giveUpAt;
+    private bool _isTransferring;
+
+    /// <summary>Whether commands on data have to wait.</summary>
+    public bool IsOn => _done is not null;
+
+    /// <summary>Begins a handover.</summary>
+    /// <param name="target">The next leader; 0 chooses the connected voter with the longest log.</param>
+    /// <param name="done">Gets null once the target leads, or the error.</param>
+    public void Begin(ulong target, Action<string?> done)
+    {
+        if (IsOn)
+        {
+            done(InProgress);
+            return;
+        }
+
+        (_done, _target, _isTransferring) = (done, target, false);
+        _giveUpAt = state.Now + settings.LeaderlessMilliseconds;
+    }
+
+    /// <summary>Begins a handover before a shutdown, or waits for the one that is under way.</summary>
+    public void BeginForShutdown(Action<string?> done)
+    {
+        if (IsOn)
+        {
+            _done += done;
+        }
+        else
+        {
+            Begin(target: 0, done);
+        }
+
+        _giveUpAt = Math.Min(_giveUpAt, state.Now + LongestBeforeShutdown);
+    }
+
+    /// <summary>Advances a handover that is on.</summary>
+    /// <param name="isQuiet">Whether this server serves and has no open round.</param>
+    public void Step(bool isQuiet)
+    {
+        var core = group.Node?.Core;
+        var hasFailed = _isTransferring ? core is { Role: RaftRole.Leader, TransferTarget: 0 } : !group.IsServing;
+        if (isQuiet && !_isTransferring)
+        {
+            Transfer(group.Node!);
+        }
+        else if (_isTransferring && core is { Role: not RaftRole.Leader, Leader: not 0 })
+        {
+            End(core.Leader == _target ? null : "ERR different node elected leader");
+        }
+        else if (hasFailed || state.Now >= _giveUpAt)
+        {
+            End(TimedOut);
+        }
+    }
+
+    private void Transfer(GroupNode node)
+    {
+        // A dead member's log is as long as any if nothing was written since, so the connection counts first.
+        var best = node.Core.Progress.Where(other => other.IsVoter).MaxBy(one => (group.IsConnected(one.Id), one.Match, one.Contact));
+        _target = _target != 0 ? _target : best?.Id ?? 0;
+        var refusal = node.Core.TransferTo(_target, node.Now);
+        _isTransferring = refusal == TransferRefusal.None;
+        if (_isTransferring)
+        {
+            node.Flush(node.Now);
+            return;
+        }
+
+        End(refusal switch
+        {
+            TransferRefusal.NotLeader => "ERR not leader",
+            TransferRefusal.InProgress => InProgress,
+            _ => "ERR invalid node id",
+        });
+    }
+
+    private void End(string? problem)
+    {
+        var done = _done;
+        _done = null;
+        done?.Invoke(problem);
+    }
+}
