@@ -21,31 +21,27 @@ internal sealed class Execution(RaftMember core, IGroupData data, SnapshotStore 
     private ISnapshotLoad? _load;
     private LogPosition _loading;
 
-    /// <summary>Whether a snapshot can be taken that could not be just before, and may not be soon after: whoever has to take one does it now.</summary>
+    /// <summary>Whether the last chunk of a request has just passed. Execution pauses there, so that a snapshot can begin.</summary>
     private bool _mayTakeSnapshot;
 
-    /// <summary>The last entry of which clients were told when it was executed, or that was there before this server was started.</summary>
+    /// <summary>The last entry that subscribers have seen, or that was in the log at the start.</summary>
     private LogPosition _announced = core.Last;
 
     /// <summary>The last entry whose effect the data has.</summary>
     public LogPosition Position { get; private set; } = core.Snapshot.Position;
 
-    /// <summary>Whether the data is not there, since a snapshot is being loaded.</summary>
     public bool IsLoading => _load is not null;
 
     /// <summary>The size of the entries that were executed since the last snapshot, in bytes.</summary>
     public long BytesSinceSnapshot { get; set; }
 
-    /// <summary>
-    /// Whether the data is between chunks that belong together, and the entry that needs them: whoever began with a snapshot of this would lack those
-    /// before it.
-    /// </summary>
+    /// <summary>Whether a long request is only partly in the log. A snapshot taken now would lack its first chunks.</summary>
     public bool IsWithinChunks { get; private set; }
 
-    /// <summary>Why the snapshot that was being loaded cannot be, or null; the data is empty then.</summary>
+    /// <summary>The reason why a snapshot failed to load, or null. The data is empty then.</summary>
     public Exception? LoadProblem { get; private set; }
 
-    /// <summary>Whether all is executed that may be: what is committed, and as a leader all of the log.</summary>
+    /// <summary>Whether a follower has executed all committed entries, or a leader its whole log.</summary>
     public bool IsComplete => _load is null && LoadProblem is null && Position.Index >= Limit;
 
     /// <summary>Whether the data holds only committed changes. A deposed leader's may hold more.</summary>
@@ -53,7 +49,7 @@ internal sealed class Execution(RaftMember core, IGroupData data, SnapshotStore 
 
     private long Limit => core.Role == RaftRole.Leader ? core.Last.Index : core.Commit;
 
-    /// <summary>The leader proposes what it has executed.</summary>
+    /// <summary>Notes an entry that the leader has executed before proposing it.</summary>
     public void Proposed(LogPosition position, ReadOnlyMemory<byte> payload)
     {
         Invariant.Holds(position.Index == Position.Index + 1, "a leader proposes what follows the last that it has executed");
@@ -90,9 +86,7 @@ internal sealed class Execution(RaftMember core, IGroupData data, SnapshotStore 
         return !IsComplete;
     }
 
-    /// <summary>
-    /// Tells the member how far committed entries have had their effect. Those that another leader has put in place of executed ones have not.
-    /// </summary>
+    /// <summary>Reports to the core how far committed entries are executed. Entries that replaced executed ones are not.</summary>
     public void NoteApplied()
     {
         if (_load is null && core.Has(Position) && Math.Min(Position.Index, core.Commit) is var index && index > core.Applied)
@@ -101,7 +95,7 @@ internal sealed class Execution(RaftMember core, IGroupData data, SnapshotStore 
         }
     }
 
-    /// <summary>Begins with what a snapshot has, in place of what is there.</summary>
+    /// <summary>Begins to replace the data with a snapshot.</summary>
     /// <exception cref="IOException">It cannot be read.</exception>
     public void BeginLoad(LogPosition snapshot)
     {
@@ -113,7 +107,7 @@ internal sealed class Execution(RaftMember core, IGroupData data, SnapshotStore 
         _load = data.BeginLoad(store.OpenRead(snapshot) ?? throw new IOException($"The snapshot up to {snapshot} is gone"));
     }
 
-    /// <summary>Begins anew: what the data has was never agreed upon.</summary>
+    /// <summary>Starts again from the latest snapshot, since the data holds changes that were never committed.</summary>
     /// <exception cref="IOException">The latest snapshot cannot be read.</exception>
     public void Rebuild()
     {
@@ -202,17 +196,15 @@ internal sealed class Execution(RaftMember core, IGroupData data, SnapshotStore 
         }
         else if (entry.Kind == EntryKind.TermStart && IsWithinChunks)
         {
-            // What another leader was about to need is needed no more.
+            // The chunks of a former leader are not needed any more.
             IsWithinChunks = false;
             data.Execute(EntryChunk.End(data.Time), isNews: false);
         }
     }
 
-    private void NoteChunk(ReadOnlySpan<byte> payload) => IsWithinChunks = EntryChunk.Is(payload) ? EntryChunk.TotalOf(payload) > 0 : IsWithinChunks;
+    private void NoteChunk(ReadOnlySpan<byte> payload) =>
+        IsWithinChunks = EntryChunk.Is(payload) ? EntryChunk.TotalOf(payload) > 0 : IsWithinChunks;
 
-    /// <summary>
-    /// Whether clients are still to be told of an entry. What a deposed leader has executed and nobody agreed upon says nothing of that: its clients
-    /// were not told, and other entries may stand in its place.
-    /// </summary>
+    /// <summary>Whether subscribers have yet to see an entry. They saw nothing of a deposed leader's uncommitted entries.</summary>
     private bool IsNews(LogEntry entry) => entry.Index > core.Applied && entry.Position > _announced;
 }

@@ -10,14 +10,15 @@ using RaftNode.Transport;
 
 namespace RaftNode.Consensus;
 
-/// <summary>The world as it is: folders, sockets, threads.</summary>
+/// <summary>The real environment: folders, sockets and threads.</summary>
 internal sealed class GroupEnvironment(INetwork network, IPoller poller, TimeProvider time, ILogger log) : IGroupEnvironment
 {
     public LogLimits LogLimits => LogLimits.Default;
 
     public RaftSettings CoreLimits { get; } = new();
 
-    public IDisk OpenDisk(string folder) => new FolderDisk(folder, FolderDisk.Patience, problem => log.FolderAwaited(folder, FolderDisk.Patience.TotalSeconds, problem));
+    public IDisk OpenDisk(string folder) =>
+        new FolderDisk(folder, FolderDisk.Patience, problem => log.FolderAwaited(folder, FolderDisk.Patience.TotalSeconds, problem));
 
     public IGroupLog BeginLog(RecoveredLog recovered)
     {

@@ -6,31 +6,25 @@ namespace RaftNode.Consensus;
 /// <summary>The log on the disk, with the thread that writes it while the disk is slow or much is to be written.</summary>
 internal sealed class GroupLogWriter : IGroupLog
 {
-    /// <summary>More takes the disk longer than it takes to hand it to another thread.</summary>
+    /// <summary>A larger write takes longer than handing it to the writing thread.</summary>
     private const long MaxBytesAtOnce = 256 * 1024;
 
-    /// <summary>
-    /// A disk that takes longer than this is left to the other thread for a while, since clients and other members are not to wait for it. It is
-    /// half a heartbeat: a shorter wait nobody notices, and every disk has one now and then.
-    /// </summary>
+    /// <summary>After a write this slow, the writing thread takes over for a while. It is half a heartbeat.</summary>
     private static readonly TimeSpan SlowWrite = TimeSpan.FromMilliseconds(30);
 
-    /// <summary>
-    /// A leader has clients to serve while it waits for its disk. Where that takes no longer than this on average, their requests gather meanwhile and are one
-    /// round; handing the write over and being told costs two switches of threads, on processors that others need too.
-    /// </summary>
+    /// <summary>A leader writes on the event loop while writes average less than this. A hand-off costs two thread switches.</summary>
     private static readonly TimeSpan QuickWrite = TimeSpan.FromMilliseconds(1);
 
     /// <summary>The number of the last writes that make the average time of a write, about.</summary>
     private const int AveragedWrites = 8;
 
     /// <summary>
-    /// The last write is marked so often at most: where one follows the other, each proves that the one before it was there, and the mark of each would cost a
-    /// tenth of what the write does. What has no mark is written again after a restart.
+    /// The least interval between marks. A mark costs a tenth of a write, and the next write is as good a proof. Unmarked entries are
+    /// written again after a restart.
     /// </summary>
     private static readonly TimeSpan MarkInterval = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>The time for which a slow disk is left to the other thread: a disk that is busy with something else is for about as long.</summary>
+    /// <summary>The time for which the writing thread keeps a slow disk: about as long as a busy disk stays busy.</summary>
     private static readonly TimeSpan SlowTime = TimeSpan.FromSeconds(1);
 
     private readonly RecoveredLog _recovered;
@@ -43,10 +37,6 @@ internal sealed class GroupLogWriter : IGroupLog
     private long? _unmarkedSince;
     private TimeSpan _average;
 
-    /// <summary>Starts the thread.</summary>
-    /// <param name="recovered">The log as it was found.</param>
-    /// <param name="time">Measures the disk.</param>
-    /// <param name="wake">Makes the event loop look; any thread may call it.</param>
     public GroupLogWriter(RecoveredLog recovered, TimeProvider time, Action wake)
     {
         _recovered = recovered;
@@ -119,7 +109,7 @@ internal sealed class GroupLogWriter : IGroupLog
             return false;
         }
 
-        // One long wait is every disk's now and then, and says little of the next ones.
+        // Every disk stalls now and then, so one slow write counts only up to a limit.
         var elapsed = _time.GetElapsedTime(start);
         _average += (TimeSpan.FromTicks(Math.Min(elapsed.Ticks, 2 * QuickWrite.Ticks)) - _average) / AveragedWrites;
         _slowAt = null;

@@ -2,76 +2,64 @@ using RaftNode.Raft;
 
 namespace RaftNode.Consensus;
 
-/// <summary>The settings for a server's part in a Raft group. Names and, where they make sense, defaults are those that users of RedisRaft know (<c>raft.</c>).</summary>
+/// <summary>The <c>raft.</c> settings. Names, and defaults where they make sense, are those of RedisRaft.</summary>
 internal sealed class GroupSettings
 {
     /// <summary>Below this a garbage collection or a slow disk would be taken for a dead leader.</summary>
     public const int LeastElectionMilliseconds = 100;
 
-    /// <summary>Whether it is a server of a group at all (<c>raft.enabled</c>). Its data is then the group's, and not in RDB or AOF files.</summary>
+    /// <summary><c>raft.enabled</c>: the data is kept in the group's log, not in RDB or AOF files.</summary>
     public bool IsOn { get; set; }
 
     /// <summary>The id of this member (<c>raft.id</c>); 0 lets the group choose. It does not change once the server is a member.</summary>
     public long Id { get; set; }
 
-    /// <summary>The address for other members, as <c>host:port</c> (<c>raft.addr</c>); empty for the first address that the server listens on, and the port below.</summary>
+    /// <summary><c>raft.addr</c>: <c>host:port</c> for other members; empty for the first bound address and <see cref="Port"/>.</summary>
     public string Address { get; set; } = "";
 
-    /// <summary>The address to which clients of this server are sent, as <c>host:port</c> (<c>raft.client-addr</c>); empty for the host above and <c>port</c>.</summary>
+    /// <summary><c>raft.client-addr</c>: <c>host:port</c> for clients; empty for the host above and <c>port</c>.</summary>
     public string ClientAddress { get; set; } = "";
 
-    /// <summary>The port that other members connect to (<c>raft.port</c>); 0 for <c>port</c> and 10000 more, as Redis Cluster has it.</summary>
+    /// <summary><c>raft.port</c>: the port for other members; 0 for <c>port</c> plus 10000, as in Redis Cluster.</summary>
     public int Port { get; set; }
 
-    /// <summary>The secret that members prove to know when they connect to each other (<c>raft.secret</c>). When it is empty, whoever reaches the port can be a member.</summary>
+    /// <summary><c>raft.secret</c>: members prove that they know it. If it is empty, any process can pose as a member.</summary>
     public string Secret { get; set; } = "";
 
     /// <summary>The folder of log and snapshots, in the server's own (<c>raft.folder</c>).</summary>
     public string FolderName { get; set; } = "raft";
 
-    /// <summary>
-    /// Without a word of the leader for between one and two times as long, in milliseconds, another one is elected (<c>raft.election-timeout</c>);
-    /// after half as long where its process is known to have ended.
-    /// </summary>
+    /// <summary><c>raft.election-timeout</c>: a silent leader is replaced after one to two of these, a dead one after half.</summary>
     public int ElectionMilliseconds { get; set; } = 600;
 
-    /// <summary>
-    /// The time without a leader, in milliseconds, after which whoever waits for one gives up: an election takes as long as twice the timeout, and
-    /// not each one elects somebody.
-    /// </summary>
+    /// <summary>The longest wait for a leader. An election takes up to two timeouts, and the first may fail.</summary>
     public int LeaderlessMilliseconds => 4 * ElectionMilliseconds;
 
-    /// <summary>The interval at which the leader says that it is there, in milliseconds (<c>raft.request-timeout</c>, the name that RedisRaft has for it).</summary>
+    /// <summary><c>raft.request-timeout</c>, as RedisRaft calls the interval between heartbeats.</summary>
     public int HeartbeatMilliseconds { get; set; } = 60;
 
-    /// <summary>Whether a follower forwards what its clients ask of data to the leader, instead of naming the leader (<c>raft.follower-proxy</c>).</summary>
+    /// <summary><c>raft.follower-proxy</c>: a follower forwards commands to the leader instead of answering MOVED.</summary>
     public bool IsProxy { get; set; }
 
-    /// <summary>The time that a follower waits for the leader's answer to what it has forwarded, in milliseconds (<c>raft.proxy-response-timeout</c>).</summary>
+    /// <summary><c>raft.proxy-response-timeout</c>: the longest wait for the reply to a forwarded command.</summary>
     public int ProxyMilliseconds { get; set; } = 10_000;
 
     /// <summary>The time that joining a group may take, in milliseconds (<c>raft.join-timeout</c>).</summary>
     public int JoinMilliseconds { get; set; } = 120_000;
 
-    /// <summary>A log that got as long since the last snapshot, in bytes, is followed by a new one (<c>raft.log-max-file-size</c>).</summary>
+    /// <summary><c>raft.log-max-file-size</c>: the growth of the log that triggers a snapshot.</summary>
     public long SnapshotLogBytes { get; set; } = 128L << 20;
 
-    /// <summary>The part of the log that is kept in memory for members that lag a little, in bytes (<c>raft.log-max-cache-size</c>).</summary>
+    /// <summary><c>raft.log-max-cache-size</c>: the part of the log that stays in memory for members that lag a little.</summary>
     public long CachedLogBytes { get; set; } = 64L << 20;
 
-    /// <summary>
-    /// A request that is as long, in bytes, is sent to the other members in chunks before it is executed. Shorter ones are agreed upon as a whole, which
-    /// holds up others for less time than one more message takes.
-    /// </summary>
+    /// <summary>A request of this size goes ahead in chunks. A shorter one delays others less than one more message would.</summary>
     public int LongRequestBytes { get; set; } = 1 << 20;
 
     /// <summary>The length of a chunk, in bytes: as long as entries usually get, which fit into one frame between members.</summary>
     public int ChunkBytes { get; set; } = 48 * 1024;
 
-    /// <summary>
-    /// The most bytes that may wait to be agreed upon when the next chunk is proposed: what other clients change waits behind them, for 50 ms where the
-    /// disks take 10 MB a second.
-    /// </summary>
+    /// <summary>The uncommitted bytes at which chunks pause. Other writes wait behind them: 50 ms at 10 MB a second.</summary>
     public long ChunksInFlightBytes { get; set; } = 512 * 1024;
 
     /// <summary>

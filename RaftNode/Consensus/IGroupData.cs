@@ -13,32 +13,25 @@ internal interface IGroupData
     /// <summary>The time of this server, in milliseconds of Unix time; it never goes back behind <see cref="Time"/>.</summary>
     long Now { get; }
 
-    /// <summary>Whether a snapshot is being taken.</summary>
     bool IsTakingSnapshot { get; }
 
-    /// <summary>Does a part of what <see cref="Execute"/> would take long for, an entry that names what was sent ahead in chunks.</summary>
+    /// <summary>Copies a slice of an entry's long string ahead, so that <see cref="Execute"/> is quick.</summary>
     /// <returns>Whether there is more to do before it is executed.</returns>
     bool CopySome(ReadOnlyMemory<byte> payload);
 
-    /// <summary>Executes the changes of an entry that another server has made, or this one in an earlier life.</summary>
-    /// <param name="payload">The payload of the entry, as <see cref="EntryWriter"/> has packed it.</param>
-    /// <param name="isNews">Whether clients are to be told of it: messages that were published before a restart are not published again.</param>
+    /// <summary>Executes an entry. Subscribers get its messages only if <paramref name="isNews"/>.</summary>
     /// <exception cref="EntryException">It cannot be executed, and the data is not the group's any more.</exception>
     void Execute(ReadOnlyMemory<byte> payload, bool isNews);
 
-    /// <summary>Begins to write all data as it is now.</summary>
-    /// <param name="target">The target that the data is written to.</param>
-    /// <param name="done">Told how it ended, on the thread of the event loop.</param>
+    /// <summary>Begins to write the present data. The result is reported on the thread of the event loop.</summary>
     void BeginSnapshot(ISnapshotTarget target, Action<SnapshotResult> done);
 
-    /// <summary>Gives up the snapshot that is being taken, if there is one, and returns when its end was told.</summary>
+    /// <summary>Cancels a running snapshot, and returns once its result is reported.</summary>
     void StopSnapshot();
 
-    /// <summary>Empties the data and begins to load a snapshot; it goes on with <see cref="ISnapshotLoad.Step"/>.</summary>
-    /// <param name="snapshot">Its data, which is closed in the end.</param>
+    /// <summary>Empties the data and begins to load a snapshot. The load closes the stream.</summary>
     ISnapshotLoad BeginLoad(Stream snapshot);
 
-    /// <summary>Empties the data: that of a group that has no snapshot.</summary>
     void Clear();
 }
 

@@ -3,7 +3,7 @@ using RaftNode.Persistence.ConsensusLog;
 
 namespace RaftNode.Consensus;
 
-/// <summary>The log of a member on its disk, as the event loop has it: nothing waits.</summary>
+/// <summary>A member's log on its disk, as the event loop uses it.</summary>
 internal interface IGroupLog : IDisposable
 {
     /// <summary>The number of the last write that is on the disk, with all before it.</summary>
@@ -15,14 +15,12 @@ internal interface IGroupLog : IDisposable
     /// <summary>The number of bytes that were posted and are not on the disk.</summary>
     long PendingBytes { get; }
 
-    /// <summary>Statistics of the log.</summary>
     LogStatistics Statistics { get; }
 
-    /// <summary>Has something written with the next <see cref="Flush"/>, after all that was posted before.</summary>
+    /// <summary>Queues a write for the next <see cref="Flush"/>.</summary>
     void Post(LogWrite write);
 
-    /// <summary>Begins to write what was posted.</summary>
-    /// <param name="need">The one that waits for it.</param>
+    /// <summary>Begins the queued writes.</summary>
     void Flush(DiskNeed need);
 
     /// <summary>Lets go of entries up to an index, which a snapshot on the disk contains.</summary>

@@ -5,12 +5,12 @@ using RaftNode.Persistence.ConsensusLog.Disks;
 
 namespace RaftNode.Consensus;
 
-/// <summary>A log that tells how long entries that belong to a trace take to the disk.</summary>
+/// <summary>A log that records a span for the write of each traced entry.</summary>
 internal sealed class TracedLog(IGroupLog log, TimeProvider time) : IGroupLog
 {
     private readonly Queue<(long Write, IReadOnlyList<Activity> Spans)> _open = new();
 
-    /// <summary>Whoever looks whether something is on the disk ends the spans of what is.</summary>
+    /// <summary>Reading it ends the spans of finished writes.</summary>
     public long Durable
     {
         get

@@ -8,7 +8,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server;
 
-/// <summary>Says what is executed: who asked for it, what that was, and which of its strings are nobody's business, by their number.</summary>
+/// <summary>Reports an executed request, with the positions of its secret arguments.</summary>
 internal delegate void ExecutedCommand(Session session, in RespRequest request, IReadOnlyList<int> hidden);
 
 /// <summary>
@@ -32,13 +32,13 @@ internal sealed class Dispatcher(ServerParts server, Guards guards)
     private readonly ServerSettings _settings = server.Settings;
     private readonly HttpGuard _http = new(server.Outputs, server.State, server.Log);
 
-    /// <summary>Null for a server on its own, which pays a comparison for all that a group would ask.</summary>
+    /// <summary>Null on a single server, which then pays only for null checks.</summary>
     private readonly IGroupGate? _group = server.Replication.Gate;
     private Decision _decision;
 
     private static ReadOnlySpan<byte> TransactionFailed => "EXECABORT Transaction discarded because of previous errors."u8;
 
-    /// <summary>Is told of each command that is executed; null while nobody wants to know.</summary>
+    /// <summary>Gets each executed command; null without a listener.</summary>
     public ExecutedCommand? Executed { get; set; }
 
     /// <summary>The route that the group has chosen for the command that the guards are judging.</summary>
@@ -100,7 +100,7 @@ internal sealed class Dispatcher(ServerParts server, Guards guards)
         }
     }
 
-    /// <summary>Executes a request of a log: it was accepted when it was written there, and nobody waits for the reply.</summary>
+    /// <summary>Executes a request of a log. Guards are skipped, since it was accepted when it was logged.</summary>
     /// <returns>Why it cannot be executed at all, or null.</returns>
     public string? Replay(Session session, in RespRequest request, RespWriter reply)
     {
@@ -125,7 +125,7 @@ internal sealed class Dispatcher(ServerParts server, Guards guards)
         return null;
     }
 
-    /// <summary>Answers what was queued, as one.</summary>
+    /// <summary>Executes the queued commands of a transaction.</summary>
     public void Execute(Session session, Transaction transaction, RespWriter reply)
     {
         if (transaction.HasFailed)
@@ -142,7 +142,7 @@ internal sealed class Dispatcher(ServerParts server, Guards guards)
             Call(_table.Whole.Find(request)!, request, session, reply, mayBlock: false);
         }
 
-        // What the commands answered is theirs: EXEC itself has not failed.
+        // Errors of the queued commands are not failures of EXEC.
         _context.Begin(exec, own, session, reply);
     }
 
@@ -165,7 +165,7 @@ internal sealed class Dispatcher(ServerParts server, Guards guards)
             }
         }
 
-        // What the inner command has answered is its own: the outer one has not failed.
+        // An error of the inner command is not a failure of the outer one.
         _context.Begin(outer, own, session, ownReply);
         return mayHaveChanged;
     }
@@ -182,7 +182,7 @@ internal sealed class Dispatcher(ServerParts server, Guards guards)
         }
     }
 
-    /// <summary>Executes the commands of those who wait for keys that are ready now. That may make further keys ready.</summary>
+    /// <summary>Serves the blocked clients whose keys are ready. That may make further keys ready.</summary>
     private void ServeBlocked()
     {
         while (_blocked.Next() is var (client, key))
@@ -199,7 +199,7 @@ internal sealed class Dispatcher(ServerParts server, Guards guards)
         }
     }
 
-    /// <summary>The command of a request that may run now; else the error is answered.</summary>
+    /// <summary>Returns the command of a request, or answers its error and returns null.</summary>
     private Command? Admit(Session session, in RespRequest request, RespWriter reply)
     {
         var command = _table.Find(request);
@@ -210,7 +210,9 @@ internal sealed class Dispatcher(ServerParts server, Guards guards)
         }
 
         command = command?.For(request, isQueued: session.Transaction is not null);
-        var problem = command is null ? Errors.UnknownCommand(request, _table) : ProblemOf(session, command, request) ?? Judge(session, command, request);
+        var problem = command is null
+            ? Errors.UnknownCommand(request, _table)
+            : ProblemOf(session, command, request) ?? Judge(session, command, request);
         if (problem is null)
         {
             return command;
@@ -232,7 +234,7 @@ internal sealed class Dispatcher(ServerParts server, Guards guards)
         return null;
     }
 
-    /// <summary>Why a command may not run now, or null. It is the first reason that counts.</summary>
+    /// <summary>Returns the error of a request that its connection may not make, or null.</summary>
     private string? ProblemOf(Session session, Command command, in RespRequest request)
     {
         if (!command.Accepts(request.Count))

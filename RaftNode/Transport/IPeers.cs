@@ -5,39 +5,41 @@ using RaftNode.Transport.Statistics;
 
 namespace RaftNode.Transport;
 
-/// <summary>The way to the other members, as the event loop has it: nothing waits, and everything may be lost.</summary>
+/// <summary>
+/// The connections to the other members. No call blocks, and any message may be lost. A round calls <see cref="Ready"/>,
+/// <see cref="Advance"/>, <see cref="Send"/> and <see cref="Flush"/>, with times of one monotonic clock.
+/// </summary>
 internal interface IPeers : IDisposable
 {
-    /// <summary>The next time at which something is to be done by the clock; null for never.</summary>
+    /// <summary>The time at which <see cref="Advance"/> is due; null for never.</summary>
     TimeSpan? NextDeadline { get; }
 
-    /// <summary>Statistics of each.</summary>
     IReadOnlyList<PeerStatistics> Statistics { get; }
 
-    /// <summary>The oldest version of the protocol that is spoken with a member, or was when it was met last; the newest where all speak that.</summary>
+    /// <summary>The oldest protocol version among the members' last handshakes.</summary>
     int OldestVersion { get; }
 
-    /// <summary>Why this member speaks with none of the others, where trying again mends nothing; null where it may.</summary>
+    /// <summary>The lasting reason why this member is connected to no other one, or null.</summary>
     string? Exclusion { get; }
 
-    /// <summary>Whether messages can be sent to a member now.</summary>
     bool IsConnected(ulong id);
 
-    /// <summary>Says who the members are, and whether they are the latest, so that nobody else is one.</summary>
+    /// <summary>
+    /// Sets the members. Strangers are refused only if these are the latest: a member that lags may not know the leader yet. Former members
+    /// get a moment to take their last messages.
+    /// </summary>
     void SetMembers(MemberSet members, bool areLatest);
 
-    /// <summary>Looks for a member at another address, too.</summary>
+    /// <summary>Dials a member at a second address too, in turns, since it may have moved.</summary>
     void MayBeAt(ulong id, HostAndPort address);
 
-    /// <summary>Has a message sent.</summary>
+    /// <summary>Queues a message for the next <see cref="Flush"/>. A message to an unknown member is dropped.</summary>
     void Send(RaftMessage message);
 
-    /// <summary>Serves a connection that is ready.</summary>
     void Ready(int token, Readiness readiness, TimeSpan now);
 
-    /// <summary>Does what is to be done by the clock.</summary>
+    /// <summary>Handles timeouts. It follows <see cref="Ready"/>, so that a member with unread bytes does not count as silent.</summary>
     void Advance(TimeSpan now);
 
-    /// <summary>Sends what waits.</summary>
     void Flush(TimeSpan now);
 }

@@ -10,17 +10,12 @@ using RaftNode.Transport.Handshakes;
 
 namespace RaftNode.Transport;
 
-/// <summary>
-/// Brings messages to other members and theirs to this one, on the thread and with the poller of the event loop. Each round: <see cref="Ready"/>
-/// for the tokens that are its own, then <see cref="Advance"/>, <see cref="Send"/> as often as there is something to say, and
-/// <see cref="Flush"/> in the end. Nothing of it waits. Times are of one clock that only goes forward.
-/// </summary>
+/// <summary>The connections to the other members over TCP, on the thread and the poller of the event loop.</summary>
 internal sealed class PeerTransport : IPeers
 {
     /// <summary>The first of its tokens; those below are clients', those above the server's listeners'.</summary>
     public const int FirstToken = 1 << 29;
 
-    /// <summary>The number of tokens that are its own.</summary>
     public const int TokenCount = 1 << 20;
 
     private readonly TransportSettings _settings;
@@ -33,13 +28,6 @@ internal sealed class PeerTransport : IPeers
     private readonly PeerListeners _listeners;
     private TimeSpan _now;
 
-    /// <summary>Makes it; it knows nobody yet and listens nowhere.</summary>
-    /// <param name="settings">The identity of this member, and the limits.</param>
-    /// <param name="network">The network that the sockets come from.</param>
-    /// <param name="poller">The event loop's; it outlives this.</param>
-    /// <param name="events">Is told what comes.</param>
-    /// <param name="log">Is told who is refused and why.</param>
-    /// <exception cref="ArgumentException">The cluster's id or the member's is none.</exception>
     public PeerTransport(TransportSettings settings, INetwork network, IPoller poller, IPeerEvents events, ILogger log)
     {
         var self = new HandshakeSelf(settings.Cluster, new PeerIdentity(settings.Id, settings.Instance), settings.Secret);
@@ -54,7 +42,6 @@ internal sealed class PeerTransport : IPeers
         _listeners = new PeerListeners(network, poller, FirstToken, settings, _connections, _service, journal);
     }
 
-    /// <summary>The time at which <see cref="Advance"/> is to be called next, if nothing else happens; null for never.</summary>
     public TimeSpan? NextDeadline
     {
         get
@@ -74,10 +61,8 @@ internal sealed class PeerTransport : IPeers
         }
     }
 
-    /// <summary>Statistics of each member, by id.</summary>
     public IReadOnlyList<PeerStatistics> Statistics => [.. _peers.All.OrderBy(peer => peer.Id).Select(StatisticsOf)];
 
-    /// <summary>The oldest version of the protocol that was spoken with a member when it was met last; the newest where all speak that.</summary>
     public int OldestVersion
     {
         get
@@ -92,7 +77,6 @@ internal sealed class PeerTransport : IPeers
         }
     }
 
-    /// <summary>Why this member speaks with none of the others, where trying again mends nothing; null where it may.</summary>
     public string? Exclusion
     {
         get
@@ -112,22 +96,15 @@ internal sealed class PeerTransport : IPeers
         }
     }
 
-    /// <summary>Whether a token that the poller told is one of its own.</summary>
     public static bool Owns(int token) => token is >= FirstToken and < FirstToken + TokenCount;
 
     public bool IsConnected(ulong id) => _peers.Find(id)?.Active is not null;
 
     /// <summary>Accepts connections at an address.</summary>
     /// <returns>The port, which the system chooses when 0 was asked for.</returns>
-    /// <exception cref="IOException">Somebody else has the port, or the address is not this machine's.</exception>
+    /// <exception cref="IOException">The port is taken, or the address is not this machine's.</exception>
     public int Listen(IPEndPoint endpoint) => _listeners.Listen(endpoint);
 
-    /// <summary>Says who is a member now. New ones are connected with, former ones are given what waits for them and a moment to take it.</summary>
-    /// <param name="members">The members.</param>
-    /// <param name="areLatest">
-    /// Whether nobody else is one, so that strangers are refused. A member that is behind must let in whoever knows the secret and was never
-    /// removed: the leader may be one of those.
-    /// </param>
     public void SetMembers(MemberSet members, bool areLatest)
     {
         foreach (var peer in _peers.Update(members, areLatest, _now))
@@ -141,7 +118,6 @@ internal sealed class PeerTransport : IPeers
         }
     }
 
-    /// <summary>Looks for a member at another address too, by turns with the one that is known: it may have moved.</summary>
     public void MayBeAt(ulong id, HostAndPort address)
     {
         if (_peers.Find(id) is { } peer)
@@ -151,10 +127,10 @@ internal sealed class PeerTransport : IPeers
         }
     }
 
-    /// <summary>
-    /// Puts a message where it waits for the next <see cref="Flush"/>; it may be lost, like every message. One to nobody who is known is.
-    /// </summary>
-    /// <exception cref="ArgumentException">It is no message that can be sent: too long, or entries that do not follow each other.</exception>
+    /// <summary>Encodes and queues a message.</summary>
+    /// <exception cref="ArgumentException">
+    /// It is no message that can be sent: too long, or entries that do not follow each other.
+    /// </exception>
     public void Send(RaftMessage message)
     {
         var outgoing = MessageCodec.Encode(message);
@@ -170,10 +146,6 @@ internal sealed class PeerTransport : IPeers
         }
     }
 
-    /// <summary>Serves what the poller says is ready.</summary>
-    /// <param name="token">One of its own tokens.</param>
-    /// <param name="readiness">Its readiness.</param>
-    /// <param name="now">The time.</param>
     public void Ready(int token, Readiness readiness, TimeSpan now)
     {
         _now = now;
@@ -205,7 +177,6 @@ internal sealed class PeerTransport : IPeers
         }
     }
 
-    /// <summary>Does what is to be done by the clock; to be called after <see cref="Ready"/>, so that nobody counts as silent who was not heard yet.</summary>
     public void Advance(TimeSpan now)
     {
         _now = now;
@@ -233,7 +204,6 @@ internal sealed class PeerTransport : IPeers
         }
     }
 
-    /// <summary>Sends what waits, as far as the system takes it.</summary>
     public void Flush(TimeSpan now)
     {
         _now = now;
@@ -246,7 +216,6 @@ internal sealed class PeerTransport : IPeers
         }
     }
 
-    /// <summary>Closes everything.</summary>
     public void Dispose()
     {
         _resolver.Dispose();
@@ -261,13 +230,14 @@ internal sealed class PeerTransport : IPeers
 
     private void EndLeaving(Peer peer, TimeSpan now)
     {
-        // What it is to be told may still wait for this member's disk: a leader that is removed counts on the acknowledgement.
+        // The last messages may still wait for this member's disk, and a removed leader needs that acknowledgement.
         if (peer.LeavesAt is not { } leavesAt || (peer.Active is not null && now < leavesAt))
         {
             return;
         }
 
-        var refusal = _peers.Judge(new PeerIdentity(peer.Id, Guid.Empty)) is { Reason: RefusalReason.Removed or RefusalReason.Stranger } known
+        var verdict = _peers.Judge(new PeerIdentity(peer.Id, Guid.Empty));
+        var refusal = verdict is { Reason: RefusalReason.Removed or RefusalReason.Stranger } known
             ? known
             : new Refusal(RefusalReason.Stranger, $"member {peer.Id} is no member of the cluster any more");
         _dialer.Forget(peer);

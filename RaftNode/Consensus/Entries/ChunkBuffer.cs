@@ -3,12 +3,12 @@ using RedisLib.Resp;
 
 namespace RaftNode.Consensus.Entries;
 
-/// <summary>Puts together what was sent ahead in an <see cref="EntryChunk"/> after the other, for the entry that names parts of it.</summary>
+/// <summary>Joins the <see cref="EntryChunk"/>s of a long request, for the entry that refers to parts of it.</summary>
 internal sealed class ChunkBuffer
 {
     /// <summary>
-    /// Room before and behind what was sent, in bytes: the words that an entry has around a part are put there, and the part stays where it is. More
-    /// than any command has around its long string but for a long key.
+    /// Spare bytes before and behind the request. An entry's words around a part go there, so the part is not copied. Only a long key needs
+    /// more.
     /// </summary>
     private const int RoomBytes = 1024;
 
@@ -63,7 +63,7 @@ internal sealed class ChunkBuffer
         return new ArraySegment<byte>(_bytes, start - before.Length, before.Length + part.Length + behind.Length);
     }
 
-    /// <summary>Puts back what <see cref="Join"/> has covered of other parts.</summary>
+    /// <summary>Restores the bytes of other parts that <see cref="Join"/> has overwritten.</summary>
     public void Uncover()
     {
         foreach (var (at, bytes) in _covered)
@@ -74,7 +74,6 @@ internal sealed class ChunkBuffer
         _covered.Clear();
     }
 
-    /// <summary>Forgets all, and what <see cref="Join"/> has covered of it.</summary>
     public void Clear()
     {
         _covered.Clear();

@@ -5,10 +5,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Consensus.Entries;
 
-/// <summary>
-/// Reads the requests of one payload after the other, as <see cref="EntryWriter"/> has packed them. A payload that is an <see cref="EntryChunk"/> has
-/// none: it is kept for those that name it.
-/// </summary>
+/// <summary>Reads the requests that <see cref="EntryWriter"/> has packed. Chunks are kept for the entries that refer to them.</summary>
 internal sealed class EntryReader
 {
     private readonly RespLogReader _reader = new();
@@ -49,10 +46,12 @@ internal sealed class EntryReader
         var start = payload.Span[0] switch
         {
             EntryWriter.Version => EntryWriter.HeaderBytes,
-            EntryTraces.Version => EntryTraces.EndOf(payload.Span) ?? throw new EntryException("An entry of the log ends within its traces"),
+            EntryTraces.Version =>
+                EntryTraces.EndOf(payload.Span) ?? throw new EntryException("An entry of the log ends within its traces"),
             EntryChunk.Version => TakeChunk(payload),
             var version => throw new EntryException(
-                $"An entry of the log has version {version}, and this server reads versions up to {EntryChunk.Version}: a newer server wrote it, so update this one"),
+                $"An entry of the log has version {version}, and this server reads versions up to {EntryChunk.Version}: "
+                + "a newer server wrote it, so update this one"),
         };
 
         var array = MemoryMarshal.TryGetArray(payload, out var segment) ? segment : new ArraySegment<byte>(payload.ToArray());
@@ -87,7 +86,7 @@ internal sealed class EntryReader
         }
     }
 
-    /// <summary>Forgets what was sent ahead: what is read next begins anew.</summary>
+    /// <summary>Drops the chunks that were kept.</summary>
     public void Clear() => _chunks.Clear();
 
     private int TakeChunk(ReadOnlyMemory<byte> payload)
@@ -116,7 +115,6 @@ internal sealed class EntryReader
         return true;
     }
 
-    /// <summary>Reads a request that names what was sent ahead.</summary>
     private ArraySegment<byte> JoinNamed()
     {
         var part = new SentPart(TakeNumber(), TakeNumber());

@@ -3,13 +3,10 @@ using System.Diagnostics;
 
 namespace RaftNode.Consensus.Entries;
 
-/// <summary>
-/// The traces to which the changes of an entry belong, so that every member can tell its part in them. They are no changes themselves: whoever
-/// executes the entry passes over them.
-/// </summary>
+/// <summary>The traces of an entry's changes, to which each member adds its spans. Execution skips them.</summary>
 /// <remarks>
-/// An entry with traces has a version of its own, and they stand before all requests: <c>version (1), time (8), length (4), then for each trace its
-/// id (16) and that of the leader's span (8), then runs of requests</c>. Most entries have none.
+/// An entry with traces has a version of its own, and they stand before all requests: <c>version (1), time (8), length (4), then for each
+/// trace its id (16) and that of the leader's span (8), then runs of requests</c>. Most entries have none.
 /// </remarks>
 internal static class EntryTraces
 {
@@ -19,8 +16,8 @@ internal static class EntryTraces
     private const int TraceIdBytes = 16;
     private const int TraceBytes = TraceIdBytes + sizeof(long);
 
-    /// <summary>Whether an entry has any.</summary>
-    public static bool AreIn(ReadOnlySpan<byte> payload) => payload.Length > EntryWriter.HeaderBytes && payload[0] == Version && EndOf(payload) is not null;
+    public static bool AreIn(ReadOnlySpan<byte> payload) =>
+        payload.Length > EntryWriter.HeaderBytes && payload[0] == Version && EndOf(payload) is not null;
 
     /// <summary>Returns the position at which the requests of an entry of this version begin; null when it is cut off before.</summary>
     public static int? EndOf(ReadOnlySpan<byte> payload)
@@ -30,7 +27,6 @@ internal static class EntryTraces
         return length >= 0 && length <= rest.Length - sizeof(int) ? EntryWriter.HeaderBytes + sizeof(int) + length : null;
     }
 
-    /// <summary>Reads the traces of an entry that has some.</summary>
     public static ActivityContext[] Read(ReadOnlySpan<byte> payload)
     {
         var bytes = payload[(EntryWriter.HeaderBytes + sizeof(int))..EndOf(payload)!.Value];
@@ -38,15 +34,16 @@ internal static class EntryTraces
         for (var i = 0; i < traces.Length; i++, bytes = bytes[TraceBytes..])
         {
             traces[i] = new ActivityContext(
-                ActivityTraceId.CreateFromBytes(bytes[..TraceIdBytes]), ActivitySpanId.CreateFromBytes(bytes[TraceIdBytes..TraceBytes]), ActivityTraceFlags.Recorded, isRemote: true);
+                ActivityTraceId.CreateFromBytes(bytes[..TraceIdBytes]),
+                ActivitySpanId.CreateFromBytes(bytes[TraceIdBytes..TraceBytes]),
+                ActivityTraceFlags.Recorded,
+                isRemote: true);
         }
 
         return traces;
     }
 
-    /// <summary>An entry with traces put before its requests.</summary>
-    /// <param name="payload">The entry without any.</param>
-    /// <param name="traces">At least one.</param>
+    /// <summary>Returns a payload with at least one trace inserted before its requests.</summary>
     public static byte[] Insert(ReadOnlySpan<byte> payload, IReadOnlyList<ActivityContext> traces)
     {
         var length = traces.Count * TraceBytes;

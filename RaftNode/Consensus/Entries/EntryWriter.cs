@@ -4,16 +4,17 @@ using RaftNode.Commands;
 
 namespace RaftNode.Consensus.Entries;
 
-/// <summary>Packs what commands change into the payloads of log entries: as few as a round of the event loop allows.</summary>
+/// <summary>Packs the changes of a round into as few log entries as possible.</summary>
 /// <remarks>
 /// A payload is <c>version (1), time (8), then runs of requests for one database: database (4), length (4), requests in RESP</c>, numbers
-/// little-endian. What belongs together, a transaction above all, is in one entry. One that belongs to traces has them as well
-/// (<see cref="EntryTraces"/>). Where a long string was sent ahead (<see cref="EntryChunk"/>), a run is a single request that names it: <c>database
-/// (4), -1 (4), where its part begins (4) and how long it is (4), how many bytes come before it (4) and behind it (4), these bytes</c>.
+/// little-endian. The changes of a command or transaction are in one entry. One that belongs to traces has them as well
+/// (<see cref="EntryTraces"/>). Where a long string was sent ahead (<see cref="EntryChunk"/>), a run is a single request that names it:
+/// <c>database (4), -1 (4), where its part begins (4) and how long it is (4), how many bytes come before it (4) and behind it (4), these
+/// bytes</c>.
 /// </remarks>
 internal sealed class EntryWriter
 {
-    /// <summary>The first byte of a payload. Another format gets another number, and a server that does not know it must not guess.</summary>
+    /// <summary>The first byte of a payload. A server refuses a version that it does not know.</summary>
     public const byte Version = 1;
 
     /// <summary>Version and time.</summary>
@@ -25,10 +26,9 @@ internal sealed class EntryWriter
     /// <summary>The marker in place of the length of a run whose request names strings that were sent ahead.</summary>
     public const int NamedRun = -1;
 
-    /// <summary>All before the bytes of such a run.</summary>
     public const int NamedRunHeaderBytes = 6 * sizeof(int);
 
-    /// <summary>An entry that is as long is not made any longer: beyond 85 KB arrays are costly to the garbage collector.</summary>
+    /// <summary>An entry of this size is closed: arrays beyond 85 KB are costly to the garbage collector.</summary>
     private const int FullBytes = 48 * 1024;
 
     private const int FirstBytes = 512;
@@ -54,9 +54,7 @@ internal sealed class EntryWriter
         return writer._payloads[0];
     }
 
-    /// <summary>Adds what belongs together.</summary>
-    /// <param name="effects">Not overflowed.</param>
-    /// <param name="time">The time at which it came to be, in milliseconds of Unix time.</param>
+    /// <summary>Adds changes that must stay in one entry. Times are milliseconds of Unix time.</summary>
     public void Add(Effects effects, long time)
     {
         if (_count >= FullBytes)
@@ -83,8 +81,7 @@ internal sealed class EntryWriter
         }
     }
 
-    /// <summary>The payloads of all that was added, in order; they are the caller's, the list is gone with the next call.</summary>
-    /// <param name="time">The time, in milliseconds of Unix time.</param>
+    /// <summary>Returns the payloads in order. The caller owns them, but the list is reused.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Seal(long time)
     {
         if (_count > HeaderBytes)
@@ -95,7 +92,6 @@ internal sealed class EntryWriter
         return _payloads;
     }
 
-    /// <summary>Forgets what was sealed.</summary>
     public void Clear()
     {
         _payloads.Clear();

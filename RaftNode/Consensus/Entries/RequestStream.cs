@@ -15,10 +15,7 @@ internal sealed class RequestStream
 
     private static ReadOnlySpan<byte> LineEnd => "\r\n"u8;
 
-    /// <summary>Returns the length of some strings of a request in the stream, in bytes.</summary>
-    /// <param name="request">The request.</param>
-    /// <param name="first">The first of the strings.</param>
-    /// <param name="end">The one after the last.</param>
+    /// <summary>Returns the bytes that the strings from <paramref name="first"/> to before <paramref name="end"/> take.</summary>
     public static long LengthOf(in RespRequest request, int first, int end)
     {
         Span<byte> header = stackalloc byte[MaxHeaderBytes];
@@ -31,9 +28,7 @@ internal sealed class RequestStream
         return length;
     }
 
-    /// <summary>Reads on.</summary>
-    /// <param name="requests">The same each time.</param>
-    /// <param name="target">Takes the next bytes.</param>
+    /// <summary>Reads the next bytes. Each call gets the same requests.</summary>
     /// <returns>The number of bytes; fewer than there is room for only at the end.</returns>
     public int Read(IReadOnlyList<RespRequest> requests, Span<byte> target)
     {

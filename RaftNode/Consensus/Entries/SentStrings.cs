@@ -9,10 +9,10 @@ namespace RaftNode.Consensus.Entries;
 /// <param name="requests">The requests, which are executed in their order; strings are told by where they lie.</param>
 internal sealed class SentStrings(IReadOnlyList<RespRequest> requests) : ISentAhead
 {
-    /// <summary>The position of the longest string in each request: a request has one name, so of single strings only that one is worth it.</summary>
+    /// <summary>The position of each request's longest string. A request can refer to only one part.</summary>
     private readonly int[] _longest = [.. requests.Select(LongestOf)];
 
-    /// <summary>The lengths of these strings: what was not sent, such as the members that SPOP removes, is seldom looked for any further.</summary>
+    /// <summary>The lengths of these strings, which rule out most other strings quickly.</summary>
     private readonly HashSet<int> _lengths = [.. requests.Select(request => request[LongestOf(request)].Length)];
 
     private int _next;

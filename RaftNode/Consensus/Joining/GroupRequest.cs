@@ -14,30 +14,25 @@ internal sealed record Joined(ulong Id, UInt128 ClusterId, MemberSet Members)
 {
     /// <summary>Reads the answer to <c>RAFT.NODE ADD</c>; null when it is none.</summary>
     public static Joined? Read(RespValue reply) => reply.Type == RespType.Array && reply.AsArray() is [var id, var cluster, var members]
-        ? new Joined((ulong)id.AsInt64(), UInt128.Parse(cluster.AsString(), NumberStyles.HexNumber, CultureInfo.InvariantCulture), MemberSetCodec.Decode(members.AsBytes()))
+        ? new Joined(
+            (ulong)id.AsInt64(),
+            UInt128.Parse(cluster.AsString(), NumberStyles.HexNumber, CultureInfo.InvariantCulture),
+            MemberSetCodec.Decode(members.AsBytes()))
         : null;
 }
 
-/// <summary>The outcome of a request to a group.</summary>
-/// <param name="Answer">The answer; null when nobody has agreed.</param>
-/// <param name="Problem">What the last one that was asked said instead, and who it was; null when nobody was.</param>
+/// <summary>The answer of a group, or else the last address that was tried and its problem.</summary>
 internal readonly record struct GroupAnswer<T>(T? Answer, string? Problem)
     where T : class;
 
-/// <summary>
-/// Asks a group for something: connects to the client port of one of its members, and asks where it is sent to when that is no leader.
-/// </summary>
-/// <typeparam name="T">What it is answered.</typeparam>
-/// <param name="password">The password of the group's members, which have one and the same; empty for none.</param>
-/// <param name="command">The command that the group is asked with.</param>
-/// <param name="read">Reads the answer; null when it is none that a member gives.</param>
+/// <summary>Sends a command to a group over its members' client ports, and follows redirections.</summary>
 internal sealed class GroupRequest<T>(string password, RedisCommand command, Func<RespValue, T?> read)
     where T : class
 {
-    /// <summary>Between two attempts: an election takes as long.</summary>
+    /// <summary>The pause between attempts, in which an election can end.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>A member that does not answer for so long is not worth waiting for; another one is asked. It is less where there is not twice as much time, so that the reason is known in the end.</summary>
+    /// <summary>The wait for one member. It is at most half the request's limit, so that the final error has a reason.</summary>
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>More redirections than servers of a group can have reason to give.</summary>
@@ -52,15 +47,13 @@ internal sealed class GroupRequest<T>(string password, RedisCommand command, Fun
     /// <summary>Whether a group without a password refuses a server that has one. HELLO accepts any password then; AUTH does not.</summary>
     public bool RequiresSamePassword { get; init; }
 
-    /// <summary>Asks until one agrees, all have refused for good, or the time is over.</summary>
-    /// <param name="addresses">Client addresses of members.</param>
-    /// <param name="limit">The time after which it gives up.</param>
-    /// <param name="failed">Told of each attempt that failed: whom it asked, and why.</param>
-    /// <param name="cancellation">Ends it.</param>
-    public async Task<GroupAnswer<T>> AskAsync(IReadOnlyList<HostAndPort> addresses, TimeSpan limit, Action<string, string> failed, CancellationToken cancellation)
+    /// <summary>Tries the addresses in turn until one answers, all refuse for good, or the time is over.</summary>
+    public async Task<GroupAnswer<T>> AskAsync(
+        IReadOnlyList<HostAndPort> addresses, TimeSpan limit, Action<string, string> failed, CancellationToken cancellation)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         patience.CancelAfter(limit);
+        var timeout = limit / 2 < AnswerTimeout ? limit / 2 : AnswerTimeout;
         string? last = null;
         try
         {
@@ -70,7 +63,7 @@ internal sealed class GroupRequest<T>(string password, RedisCommand command, Fun
                 var address = addresses[i % addresses.Count];
                 for (var redirections = 0; redirections < MaxRedirections; redirections++)
                 {
-                    var (answer, elsewhere, problem) = await AskAsync(address, limit / 2 < AnswerTimeout ? limit / 2 : AnswerTimeout, patience.Token).ConfigureAwait(false);
+                    var (answer, elsewhere, problem) = await AskAsync(address, timeout, patience.Token).ConfigureAwait(false);
                     if (answer is not null)
                     {
                         return new(answer, null);
@@ -92,13 +85,14 @@ internal sealed class GroupRequest<T>(string password, RedisCommand command, Fun
         }
         catch (OperationCanceledException)
         {
-            // What is known is told below.
+            // The last problem is the outcome.
         }
 
         return new(null, last);
     }
 
-    private async Task<(T? Answer, HostAndPort? Elsewhere, string Problem)> AskAsync(HostAndPort address, TimeSpan timeout, CancellationToken cancellation)
+    private async Task<(T? Answer, HostAndPort? Elsewhere, string Problem)> AskAsync(
+        HostAndPort address, TimeSpan timeout, CancellationToken cancellation)
     {
         try
         {
@@ -115,7 +109,9 @@ internal sealed class GroupRequest<T>(string password, RedisCommand command, Fun
             {
                 await connection.WaitUntilConnectedAsync(cancellation).ConfigureAwait(false);
                 var reply = await connection.SendAsync(command, cancellation).ConfigureAwait(false);
-                return reply.IsError ? (null, ElsewhereOf(reply.AsString()), reply.AsString()) : (read(reply), null, "it gave another answer than a member gives");
+                return reply.IsError
+                    ? (null, ElsewhereOf(reply.AsString()), reply.AsString())
+                    : (read(reply), null, "it gave another answer than a member gives");
             }
         }
         catch (RedisConnectionException problem) when (problem.InnerException is RedisServerException refusal)

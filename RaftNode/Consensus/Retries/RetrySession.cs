@@ -1,7 +1,6 @@
 namespace RaftNode.Consensus.Retries;
 
 /// <summary>A client that numbers its requests.</summary>
-/// <param name="id">Its number for itself.</param>
 internal sealed class RetrySession(ulong id)
 {
     /// <summary>The memory that a reply takes beside its own bytes, in bytes: so that many short replies count too.</summary>
@@ -24,7 +23,8 @@ internal sealed class RetrySession(ulong id)
     public long Bytes { get; private set; }
 
     /// <summary>Returns the memory of the replies to requests above a number, in bytes.</summary>
-    public long BytesAbove(long sequence) => _replies.Where(reply => reply.Key > sequence).Sum(reply => (long)reply.Value.Length + AnswerBytes);
+    public long BytesAbove(long sequence) =>
+        _replies.Where(reply => reply.Key > sequence).Sum(reply => (long)reply.Value.Length + AnswerBytes);
 
     /// <summary>Remembers an answer, and forgets those that the client has.</summary>
     public void Record(long sequence, long acknowledged, long time, byte[] reply)
@@ -43,14 +43,12 @@ internal sealed class RetrySession(ulong id)
         Add(sequence, reply);
     }
 
-    /// <summary>Restores the session from a snapshot.</summary>
     public void Restore(long acknowledged, long time)
     {
         Acknowledged = acknowledged;
         Time = time;
     }
 
-    /// <summary>Puts back an answer.</summary>
     public void Add(long sequence, byte[] reply)
     {
         _replies.Add(sequence, reply);

@@ -1,29 +1,29 @@
 namespace RaftNode.Consensus.Retries;
 
 /// <summary>
-/// The replies to clients that number their requests, kept until the clients acknowledge them. A client that cannot know the outcome of a request sends
-/// it again, and the request still has its effect only once (Raft thesis 6.3).
+/// The replies to clients that number their requests, kept until the clients acknowledge them. A client that cannot know the outcome of a
+/// request sends it again, and the request still has its effect only once (Raft thesis 6.3).
 /// </summary>
 /// <remarks>
-/// It is part of the data that members have in common: what is recorded, when, and what is forgotten follow from the log alone. Writes that found nothing
-/// to change are recorded, too: one that was held up on its way may come when its client has been answered, and there is something by then.
+/// It is part of the data that members have in common: what is recorded, when, and what is forgotten follow from the log alone. Writes that
+/// found nothing to change are recorded, too: one that was held up on its way may come when its client has been answered, and there is
+/// something by then.
 /// </remarks>
 internal sealed class RetryTable
 {
-    /// <summary>More clients than a group serves at a time; beyond that, who was not heard of for the longest time is forgotten.</summary>
+    /// <summary>More clients than a group serves at a time. Beyond it, the least recently used is forgotten.</summary>
     public const int MaxSessions = 10_000;
 
     /// <summary>
-    /// The limit for the memory of all replies, in bytes; the client that was heard of last is kept even beyond it. A snapshot has the replies in one
-    /// field, which takes several times as much while it is made. Beyond the limit, too, the client that was not heard of for the longest time is
-    /// forgotten. Most clients have one short reply here.
+    /// The memory for all replies. Beyond it the least recently used clients are forgotten, but never the latest. A snapshot has the
+    /// replies in one field, which takes several times as much while it is built.
     /// </summary>
     public const long MaxBytes = 64L << 20;
 
-    /// <summary>The most bytes of replies that a client may leave unacknowledged: far more than any has under way, and too few to make others forgotten.</summary>
+    /// <summary>The unacknowledged replies of one client: far more than any needs, and too little to push out the others.</summary>
     public const long MaxSessionBytes = 16L << 20;
 
-    /// <summary>The silence after which a client is forgotten, in milliseconds of the log's time: it does not repeat a request any more.</summary>
+    /// <summary>The silence after which a client repeats no request and is forgotten, in milliseconds of the log's time.</summary>
     public const long ForgottenAfter = 3_600_000;
 
     private readonly Dictionary<ulong, LinkedListNode<RetrySession>> _sessions = [];
@@ -32,17 +32,12 @@ internal sealed class RetryTable
     private readonly LinkedList<RetrySession> _byUse = new();
     private long _bytes;
 
-    /// <summary>The number of clients that are remembered.</summary>
     public int Count => _sessions.Count;
 
-    /// <summary>All of them, the one first that was not heard of for the longest time.</summary>
+    /// <summary>The sessions, least recently used first.</summary>
     public IEnumerable<RetrySession> Sessions => _byUse;
 
-    /// <summary>Finds the outcome of a request, as far as it is known.</summary>
-    /// <param name="session">The client's number for itself.</param>
-    /// <param name="sequence">Its number for the request.</param>
-    /// <param name="acknowledged">The number up to which the client acknowledges its replies.</param>
-    /// <param name="reply">The reply, where the request was executed.</param>
+    /// <summary>Finds the outcome of a request, and its reply if it was executed.</summary>
     public RetryOutcome Find(ulong session, long sequence, long acknowledged, out byte[]? reply)
     {
         reply = null;
@@ -53,12 +48,7 @@ internal sealed class RetryTable
             : RetryOutcome.TooMuch;
     }
 
-    /// <summary>Remembers what was answered.</summary>
-    /// <param name="session">The client's number for itself.</param>
-    /// <param name="sequence">Its number for the request.</param>
-    /// <param name="acknowledged">Up to where it has its answers: they are forgotten.</param>
-    /// <param name="time">The time of the log, in milliseconds.</param>
-    /// <param name="reply">The answer, in RESP.</param>
+    /// <summary>Records a RESP reply at a time of the log, and drops the acknowledged ones.</summary>
     public void Record(ulong session, long sequence, long acknowledged, long time, byte[] reply)
     {
         if (_sessions.TryGetValue(session, out var node))
@@ -85,7 +75,6 @@ internal sealed class RetryTable
         _bytes += session.Bytes;
     }
 
-    /// <summary>Forgets all.</summary>
     public void Clear()
     {
         _sessions.Clear();

@@ -1,7 +1,10 @@
 namespace RaftNode.Consensus.Retries;
 
 /// <summary>A <see cref="RetryTable"/> as text, for a field of a snapshot.</summary>
-/// <remarks>Base64 of <c>version (1), sessions (4), then each: id, acknowledged, time (8 each), replies (4), then each: sequence (8), length (4), bytes</c>.</remarks>
+/// <remarks>
+/// Base64 of <c>version (1), sessions (4), then each: id, acknowledged, time (8 each), replies (4), then each: sequence (8), length (4),
+/// bytes</c>.
+/// </remarks>
 internal static class RetryTableCodec
 {
     private const byte Version = 1;
@@ -38,7 +41,8 @@ internal static class RetryTableCodec
         {
             if (reader.ReadByte() is var version and not Version)
             {
-                throw new FormatException($"The answers of a snapshot are written in version {version}, this server reads version {Version}");
+                throw new FormatException(
+                    $"The answers of a snapshot are written in version {version}, this server reads version {Version}");
             }
 
             for (var sessions = reader.ReadInt32(); sessions > 0; sessions--)

@@ -7,11 +7,11 @@ using RaftNode.Raft.Log;
 
 namespace RaftNode.Consensus.Snapshots;
 
-/// <summary>The snapshots of a member: it takes its own when the log gets long, sends them to who lags too far, and takes in the leader's.</summary>
+/// <summary>Takes snapshots when the log gets long, sends them to members that lag, and installs those of the leader.</summary>
 internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGroupLog log, SnapshotStore store, GroupContext context)
     : IDisposable
 {
-    /// <summary>The answer to who wants a snapshot of a member whose disk fails it.</summary>
+    /// <summary>The error of RAFT.SNAPSHOT while the disk fails.</summary>
     public const string Away = "ERR no snapshot can be taken: the disk of this member takes nothing";
 
     /// <summary>A snapshot that could not be written is tried again so much later: a disk that is full is no emptier at once.</summary>
@@ -35,20 +35,17 @@ internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGro
 
     public bool IsTaking => _taking is not null;
 
-    /// <summary>Whether the one that is being taken waits until the group agrees on what it has.</summary>
+    /// <summary>Whether the running snapshot waits for its entries to be committed.</summary>
     public bool IsUndecided => _taking is { IsDecided: false };
 
-    /// <summary>The number of snapshots that this member has taken.</summary>
     public long Taken { get; private set; }
 
-    /// <summary>The number of snapshots that this member was sent.</summary>
     public long Received { get; private set; }
 
-    /// <summary>Has one taken as soon as may be.</summary>
-    /// <param name="done">Told null when it is there, or why not.</param>
+    /// <summary>Requests a snapshot. The callback gets null or the error.</summary>
     public void Want(Action<string?> done) => _waiting.Add(done);
 
-    /// <summary>Reads what is to be sent, and takes in what was.</summary>
+    /// <summary>Reads the parts that the core wants to send, and stores those that it has received.</summary>
     public void CarryOut(RaftEffects effects)
     {
         foreach (var wanted in effects.SnapshotPartsWanted)
@@ -68,13 +65,11 @@ internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGro
         }
     }
 
-    /// <summary>Whether one is to be begun. Between chunks that belong together none is.</summary>
     public bool IsDue(TimeSpan now) => now >= _triesAt && !execution.IsWithinChunks && IsWanted;
 
-    /// <summary>Whether one is about to begin, for which no request may be between its chunks.</summary>
+    /// <summary>Whether a snapshot is about to begin, so that no long request should.</summary>
     public bool IsAwaited { get; private set; }
 
-    /// <summary>Goes on with what is under way, and begins what is due.</summary>
     public void Step(TimeSpan now)
     {
         SendParts();
@@ -93,7 +88,7 @@ internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGro
         IsAwaited = !IsTaking && now >= _triesAt && IsWanted;
     }
 
-    /// <summary>The snapshot that was being loaded is damaged, or cannot be read: what was there before has to do.</summary>
+    /// <summary>Falls back to the earlier data after a snapshot has failed to load.</summary>
     public void LoadFailed(Exception problem)
     {
         var position = _installing ?? core.Snapshot.Position;
@@ -111,7 +106,7 @@ internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGro
         execution.Rebuild();
     }
 
-    /// <summary>The data is about to be another's: what is being taken of it is not wanted.</summary>
+    /// <summary>Cancels the running snapshot, since the data is about to be replaced.</summary>
     public void GiveUp()
     {
         _taking?.Decide(counts: false);
@@ -225,7 +220,7 @@ internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGro
         }
     }
 
-    /// <summary>The log keeps what follows the snapshot before the latest: should the disk lose a byte of that one, nothing is lost.</summary>
+    /// <summary>Shortens the log up to the previous snapshot, so that damage to the latest loses nothing.</summary>
     private void Compact()
     {
         _parts.CloseAllBut(core.Snapshot.Position);

@@ -6,26 +6,22 @@ using RaftNode.Raft.Log;
 namespace RaftNode.Consensus.Snapshots;
 
 /// <summary>
-/// The file of a snapshot that is being taken. A leader's data has what is not decided yet: its snapshot counts only once the group has
-/// agreed on all that it has, and the thread that writes it waits for that.
+/// The file of a running snapshot. A leader's data is ahead of the commit index, so the writing thread waits until all entries in the
+/// snapshot are committed.
 /// </summary>
-/// <param name="store">The store that gets the snapshot; the thread that writes the file begins it there.</param>
-/// <param name="content">The facts that Raft has to know of the snapshot.</param>
 internal sealed class SnapshotFile(SnapshotStore store, SnapshotContent content) : ISnapshotTarget
 {
     private readonly Lazy<SnapshotDraft> _draft = new(() => store.Begin(content, isReceived: false));
     private readonly ManualResetEventSlim _decided = new();
     private volatile bool _counts;
 
-    /// <summary>The last entry whose effect it has.</summary>
     public LogPosition Position => content.Position;
 
-    /// <summary>Whether the group has agreed on all that it has, or something else.</summary>
     public bool IsDecided => _decided.IsSet;
 
     public Stream Stream => _draft.Value.Stream;
 
-    /// <summary>Says, once, whether the group has agreed on all that it has. The thread of the event loop calls it.</summary>
+    /// <summary>Reports once, from the event loop, whether the snapshot's entries were committed or replaced.</summary>
     public void Decide(bool counts)
     {
         if (!_decided.IsSet)
@@ -36,7 +32,7 @@ internal sealed class SnapshotFile(SnapshotStore store, SnapshotContent content)
     }
 
     /// <summary>Returns when it is on the disk, and is to count.</summary>
-    /// <exception cref="IOException">It is not, or is not to.</exception>
+    /// <exception cref="IOException">The write has failed, or the entries were replaced.</exception>
     public void Complete()
     {
         _draft.Value.Complete();

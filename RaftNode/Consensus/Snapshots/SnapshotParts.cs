@@ -5,7 +5,7 @@ using RaftNode.Raft.Log;
 
 namespace RaftNode.Consensus.Snapshots;
 
-/// <summary>Reads parts of this member's snapshots for those that they are sent to. A file is open while it is being sent.</summary>
+/// <summary>Reads parts of snapshots for other members. A file stays open while it is being sent.</summary>
 internal sealed class SnapshotParts(SnapshotStore store, IGroupEnvironment environment) : IDisposable
 {
     private readonly Dictionary<LogPosition, Stream> _files = [];
@@ -27,7 +27,6 @@ internal sealed class SnapshotParts(SnapshotStore store, IGroupEnvironment envir
         }
     }
 
-    /// <summary>Closes the files of all but one, which nobody begins to be sent any more.</summary>
     public void CloseAllBut(LogPosition position)
     {
         foreach (var other in _files.Keys.Where(other => other != position).ToArray())

@@ -4,13 +4,12 @@ using RaftNode.Raft.Log;
 
 namespace RaftNode.Consensus.Snapshots;
 
-/// <summary>A snapshot that the leader sends: a file that grows by what comes, and counts when all of it is on the disk.</summary>
+/// <summary>A snapshot that arrives from the leader. It counts once all of it is on the disk.</summary>
 internal sealed class SnapshotReception(SnapshotStore store, IGroupEnvironment environment) : IDisposable
 {
     private SnapshotDraft? _draft;
     private Ending? _ending;
 
-    /// <summary>Which snapshot it is.</summary>
     public LogPosition Position { get; private set; }
 
     /// <summary>Takes a part.</summary>
@@ -39,7 +38,7 @@ internal sealed class SnapshotReception(SnapshotStore store, IGroupEnvironment e
         }
     }
 
-    /// <summary>Whether it is in its place, or <paramref name="problem"/> says why not; false while it is on its way.</summary>
+    /// <summary>Takes the result of storing the snapshot; false until there is one.</summary>
     public bool TryEnd(out IOException? problem)
     {
         problem = _ending?.Problem;
@@ -52,7 +51,7 @@ internal sealed class SnapshotReception(SnapshotStore store, IGroupEnvironment e
         return true;
     }
 
-    /// <summary>Gives up what has come of it, unless all has.</summary>
+    /// <summary>Drops an incomplete snapshot.</summary>
     public void Dispose()
     {
         _draft?.Dispose();

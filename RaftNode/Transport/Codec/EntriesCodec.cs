@@ -5,7 +5,8 @@ namespace RaftNode.Transport.Codec;
 
 /// <summary>
 /// Entries in messages: <c>previous commit:i64 count:i32 { term:i64 kind:u8 length:i32 } payloads</c>. They follow each other, so their
-/// indexes are not told. Payloads come last, so that they go out from where the log has them; at the other end they stay where they arrived.
+/// indexes are not told. Payloads come last, so that they go out from where the log has them; at the other end they stay where they
+/// arrived.
 /// </summary>
 internal static class EntriesCodec
 {
@@ -40,7 +41,6 @@ internal static class EntriesCodec
         }
     }
 
-    /// <summary>Reads what follows the beginning that all messages have.</summary>
     public static AppendRequest Read(ref MessageReader reader, ulong from, ulong to, long term)
     {
         var previous = reader.Position();

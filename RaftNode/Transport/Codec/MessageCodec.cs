@@ -36,7 +36,7 @@ internal static class MessageCodec
         return new OutgoingMessage((byte)kind, PrecedenceOf(kind), writer.Written, PayloadsOf(message));
     }
 
-    /// <summary>Reads a message. The bytes of entries stay in the memory that is handed in, which nobody may use for anything else.</summary>
+    /// <summary>Reads a message. Entries point into the given memory, which must not be reused.</summary>
     /// <exception cref="PeerProtocolException">The bytes are no message.</exception>
     public static RaftMessage Decode(ReadOnlyMemory<byte> bytes)
     {
@@ -67,8 +67,8 @@ internal static class MessageCodec
 
     private static Precedence PrecedenceOf(MessageKind kind) => kind switch
     {
-        MessageKind.PreVoteRequest or MessageKind.PreVoteReply or MessageKind.VoteRequest or MessageKind.VoteReply or MessageKind.TransferRequest =>
-            Precedence.Vote,
+        MessageKind.PreVoteRequest or MessageKind.PreVoteReply or MessageKind.VoteRequest or MessageKind.VoteReply
+            or MessageKind.TransferRequest => Precedence.Vote,
         MessageKind.AppendRequest or MessageKind.SnapshotRequest => Precedence.Bulk,
         _ => Precedence.Urgent,
     };
@@ -140,7 +140,8 @@ internal static class MessageCodec
         MessageKind.TransferRequest => new TransferRequest(from, to, term),
         MessageKind.AppendRequest => EntriesCodec.Read(ref reader, from, to, term),
         MessageKind.AppendReply => new AppendReply(from, to, term, reader.Flag(), reader.Number(), reader.Position(), reader.Flag()),
-        MessageKind.HeartbeatRequest => new HeartbeatRequest(from, to, term, reader.Number(), reader.Number()) { LeaderCommit = reader.Number() },
+        MessageKind.HeartbeatRequest =>
+            new HeartbeatRequest(from, to, term, reader.Number(), reader.Number()) { LeaderCommit = reader.Number() },
         MessageKind.HeartbeatReply => new HeartbeatReply(from, to, term, reader.Number()),
         MessageKind.SnapshotRequest => SnapshotsCodec.ReadRequest(ref reader, from, to, term),
         MessageKind.SnapshotReply => SnapshotsCodec.ReadReply(ref reader, from, to, term),

@@ -4,15 +4,13 @@ using RaftNode.Raft.Membership;
 
 namespace RaftNode.Transport.Codec;
 
-/// <summary>Reads what <see cref="MessageWriter"/> has written. What is no message is told by <see cref="PeerProtocolException"/>, and by nothing else.</summary>
+/// <summary>Reads the fields of a message. Malformed bytes cause a <see cref="PeerProtocolException"/>, and no other.</summary>
 internal struct MessageReader(ReadOnlyMemory<byte> bytes)
 {
     private ReadOnlyMemory<byte> _rest = bytes;
 
-    /// <summary>The number of bytes that are left.</summary>
     public readonly int Remaining => _rest.Length;
 
-    /// <summary>Members, as <see cref="MemberSetCodec"/> has written them.</summary>
     public static MemberSet Members(ReadOnlySpan<byte> bytes)
     {
         try
@@ -34,7 +32,6 @@ internal struct MessageReader(ReadOnlyMemory<byte> bytes)
         var value => throw new PeerProtocolException($"a message says {value} where it can say 0 or 1"),
     };
 
-    /// <summary>The id of a member.</summary>
     public ulong Id()
     {
         var id = BinaryPrimitives.ReadUInt64LittleEndian(Take(sizeof(ulong)).Span);
@@ -73,7 +70,6 @@ internal struct MessageReader(ReadOnlyMemory<byte> bytes)
         return taken;
     }
 
-    /// <summary>All that is left.</summary>
     public ReadOnlyMemory<byte> TakeRest() => Take(_rest.Length);
 
     /// <summary>Nothing may be left.</summary>

@@ -22,7 +22,6 @@ internal sealed class MessageWriter
         Number(message.Term);
     }
 
-    /// <summary>The bytes that have been written.</summary>
     public ReadOnlyMemory<byte> Written => _bytes.AsMemory(0, _count);
 
     public void Byte(byte value) => Room(sizeof(byte))[0] = value;

@@ -3,7 +3,10 @@ using RaftNode.Raft.Messages;
 
 namespace RaftNode.Transport.Codec;
 
-/// <summary>Parts of snapshots, and what is answered: <c>position offset:i64 total:i64 length:i32 members data</c>, <c>position progress:u8 offset:i64</c>.</summary>
+/// <summary>
+/// Parts of snapshots, and what is answered: <c>position offset:i64 total:i64 length:i32 members data</c>, <c>position progress:u8
+/// offset:i64</c>.
+/// </summary>
 internal static class SnapshotsCodec
 {
     /// <summary>Writes all but the data.</summary>
@@ -15,7 +18,6 @@ internal static class SnapshotsCodec
         writer.Bytes(MemberSetCodec.Encode(request.Members));
     }
 
-    /// <summary>Writes an answer.</summary>
     public static void Write(MessageWriter writer, SnapshotReply reply)
     {
         writer.Position(reply.Position);
@@ -23,7 +25,6 @@ internal static class SnapshotsCodec
         writer.Number(reply.Offset);
     }
 
-    /// <summary>Reads what follows the beginning that all messages have.</summary>
     public static SnapshotRequest ReadRequest(ref MessageReader reader, ulong from, ulong to, long term)
     {
         var position = reader.Position();
@@ -36,7 +37,6 @@ internal static class SnapshotsCodec
             : throw new PeerProtocolException($"{data.Length} bytes at {offset} are more than a snapshot of {total}");
     }
 
-    /// <summary>Reads what follows the beginning that all messages have.</summary>
     public static SnapshotReply ReadReply(ref MessageReader reader, ulong from, ulong to, long term) =>
         new(from, to, term, reader.Position(), Progress(reader.Byte()), reader.Number());
 

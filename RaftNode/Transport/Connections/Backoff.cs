@@ -5,13 +5,11 @@ internal sealed class Backoff(TimeSpan first, TimeSpan longest)
 {
     private TimeSpan? _last;
 
-    /// <summary>Returns the time to wait now.</summary>
     public TimeSpan Next()
     {
         _last = _last is not { } last ? first : last * 2 < longest ? last * 2 : longest;
         return _last.Value;
     }
 
-    /// <summary>An attempt has succeeded.</summary>
     public void Reset() => _last = null;
 }

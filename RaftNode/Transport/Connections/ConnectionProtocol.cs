@@ -26,13 +26,10 @@ internal sealed class ConnectionProtocol(Handshake handshake, int maxMessageByte
     /// <summary>Whether a message has been sent in part.</summary>
     public bool IsWithinMessage => _parts is not null;
 
-    /// <summary>The bytes that are to be sent.</summary>
     public ReadOnlyMemory<byte> Unsent => _output.Unsent;
 
-    /// <summary>The number of bytes that wait here.</summary>
     public long UnsentBytes => _output.Unsent.Length + (_parts?.Remaining ?? 0);
 
-    /// <summary>The first bytes of what is to be sent have been sent.</summary>
     public void Sent(int count) => _output.Sent(count);
 
     public void Begin() => handshake.Begin(_output);
@@ -70,7 +67,7 @@ internal sealed class ConnectionProtocol(Handshake handshake, int maxMessageByte
         return null;
     }
 
-    /// <summary>Moves on what waits, as much as there is room for: what is urgent first, and between the parts of what is long.</summary>
+    /// <summary>Fills the send buffer. Urgent messages go first, and between the parts of long ones.</summary>
     /// <param name="queue">The messages that wait, or null when only what has been begun is to be finished.</param>
     public void Fill(SendQueue? queue)
     {
@@ -87,7 +84,6 @@ internal sealed class ConnectionProtocol(Handshake handshake, int maxMessageByte
         }
     }
 
-    /// <summary>Says that this end is there.</summary>
     public void Ping()
     {
         if (_output.HasRoom(0))

@@ -78,7 +78,6 @@ internal sealed class ConnectionService(
         Send(connection, now);
     }
 
-    /// <summary>Takes in what has arrived.</summary>
     public void Receive(PeerConnection connection, TimeSpan now)
     {
         for (var received = 0; received < settings.MaxRoundBytes && !connection.IsClosed;)
@@ -149,7 +148,6 @@ internal sealed class ConnectionService(
         EndRefused(connection, now);
     }
 
-    /// <summary>Closes a connection for what went wrong.</summary>
     public void Close(PeerConnection connection, string problem, TimeSpan now)
     {
         if (connection.Phase is not (ConnectionPhase.Ending or ConnectionPhase.Closed))
@@ -168,7 +166,6 @@ internal sealed class ConnectionService(
         Close(connection, now);
     }
 
-    /// <summary>Closes a connection that is not needed any more.</summary>
     public void Close(PeerConnection connection, TimeSpan now)
     {
         if (!connection.IsClosed)
@@ -255,7 +252,8 @@ internal sealed class ConnectionService(
     private void EndRefused(PeerConnection connection, TimeSpan now)
     {
         var isByPeer = connection.Protocol.IsRefusedByPeer;
-        journal.Refused(connection, connection.Peer ?? peers.Find(connection.Protocol.Peer.Id), connection.Protocol.Refusal!, isByPeer, now);
+        journal.Refused(
+            connection, connection.Peer ?? peers.Find(connection.Protocol.Peer.Id), connection.Protocol.Refusal!, isByPeer, now);
         connection.Peer?.Refusal = connection.Protocol.Refusal;
         if (isByPeer)
         {
@@ -268,7 +266,7 @@ internal sealed class ConnectionService(
         Send(connection, now);
     }
 
-    /// <summary>Nobody sends by this connection any more.</summary>
+    /// <summary>Takes a connection away from its peer.</summary>
     private void Detach(PeerConnection connection, TimeSpan now)
     {
         if (connection.Peer is not { } peer)

@@ -2,17 +2,16 @@ using RaftNode.Network;
 
 namespace RaftNode.Transport.Connections;
 
-/// <summary>All connections, by the tokens that the poller names them by. A token is not used again for long, so that what the poller told of one is not taken for another's.</summary>
+/// <summary>The connections by poller token. Tokens are reused late, so that a stale event meets no other connection.</summary>
 internal sealed class ConnectionTable(IPoller poller, int firstToken, int tokenCount)
 {
     private readonly Dictionary<int, PeerConnection> _connections = [];
     private PeerConnection[]? _all;
     private int _next;
 
-    /// <summary>All that are open now, whatever is opened and closed while they are gone through.</summary>
+    /// <summary>A copy, so that connections can open and close during a loop over it.</summary>
     public PeerConnection[] All => _all ??= [.. _connections.Values];
 
-    /// <summary>A token that nobody has.</summary>
     public int NextToken()
     {
         do
@@ -23,10 +22,8 @@ internal sealed class ConnectionTable(IPoller poller, int firstToken, int tokenC
         return firstToken + _next;
     }
 
-    /// <summary>The connection of a token, or null when it is closed.</summary>
     public PeerConnection? Find(int token) => _connections.GetValueOrDefault(token);
 
-    /// <summary>Watches a connection from now on.</summary>
     public void Add(PeerConnection connection)
     {
         _all = null;

@@ -1,6 +1,6 @@
 namespace RaftNode.Transport.Connections;
 
-/// <summary>Keeps what happens again and again, twice a second for hours, from filling the log.</summary>
+/// <summary>Keeps repeated lines from filling the log.</summary>
 internal sealed class LogThrottle
 {
     /// <summary>The time within which the same line is not logged again.</summary>
@@ -11,7 +11,6 @@ internal sealed class LogThrottle
 
     private readonly Dictionary<string, TimeSpan> _saidAt = [];
 
-    /// <summary>Whether a line is to be logged now.</summary>
     public bool Admits(string line, TimeSpan now)
     {
         if (_saidAt.TryGetValue(line, out var saidAt) && now - saidAt < Silence)

@@ -6,12 +6,11 @@ using RaftNode.Transport.Sending;
 namespace RaftNode.Transport.Connections;
 
 /// <summary>
-/// Another member, and what there is with it: a connection that this end has made, and one that the other end has made. Each sends on its own
-/// one, and while there is none on the other's, so that a member can be answered whose address is not known here yet.
+/// Another member, with a dialed and an accepted connection. Messages go out on the dialed one, or else on the accepted one: so a member
+/// can be answered before its address is known.
 /// </summary>
 internal sealed class Peer(ulong id, TransportSettings settings)
 {
-    /// <summary>The member's id.</summary>
     public ulong Id => id;
 
     /// <summary>The address at which the member listens; null when it is no member, or not yet known to be one.</summary>
@@ -23,13 +22,12 @@ internal sealed class Peer(ulong id, TransportSettings settings)
     /// <summary>Whether the last attempt to connect went there.</summary>
     public bool IsSoughtElsewhere { get; set; }
 
-    /// <summary>The version of the protocol that was spoken with it last; null when it was not met yet.</summary>
+    /// <summary>The protocol version of the last handshake; null before the first.</summary>
     public int? Version { get; set; }
 
-    /// <summary>Why it and this member parted when it was met last; null once they have met well, and while it was not met.</summary>
+    /// <summary>The refusal of the last handshake, or null.</summary>
     public Refusal? Refusal { get; set; }
 
-    /// <summary>The messages that wait for it.</summary>
     public SendQueue Queue { get; } = new(settings.Limits);
 
     /// <summary>The connection that this end has made or is making.</summary>
@@ -44,10 +42,10 @@ internal sealed class Peer(ulong id, TransportSettings settings)
     /// <summary>The time at which the connections with a member that has left are closed; null for all others.</summary>
     public TimeSpan? LeavesAt { get; set; }
 
-    /// <summary>Whether something was lost that was sent to it, which is still to be told.</summary>
+    /// <summary>Whether a loss of messages is still to be reported.</summary>
     public bool IsUnreachable { get; set; }
 
-    /// <summary>Whether its process was found to have ended, which is still to be told.</summary>
+    /// <summary>Whether the end of its process is still to be reported.</summary>
     public bool IsGone { get; set; }
 
     public Backoff Backoff { get; } = new(settings.MinRedial, settings.MaxRedial);

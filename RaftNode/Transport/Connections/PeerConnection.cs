@@ -8,10 +8,9 @@ internal enum ConnectionPhase
     /// <summary>The system is connecting.</summary>
     Connecting,
 
-    /// <summary>The ends prove who they are.</summary>
+    /// <summary>The ends authenticate each other.</summary>
     Handshaking,
 
-    /// <summary>Messages go to and fro.</summary>
     Established,
 
     /// <summary>One end has refused the other, which is given the time to hear why.</summary>
@@ -44,13 +43,10 @@ internal sealed class PeerConnection(int token, INetworkSocket socket, Connectio
     /// <summary>The time when the connection began, or began to end.</summary>
     public TimeSpan PhaseAt { get; set; } = openedAt;
 
-    /// <summary>The time at which something came last.</summary>
     public TimeSpan HeardAt { get; set; } = openedAt;
 
-    /// <summary>The time at which something was sent last.</summary>
     public TimeSpan SentAt { get; set; } = openedAt;
 
-    /// <summary>The operations for which the poller watches the socket.</summary>
     public Readiness Watched { get; set; } = Readiness.Read;
 
     /// <summary>Whether the system takes no more bytes now.</summary>

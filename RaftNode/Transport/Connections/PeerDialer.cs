@@ -10,7 +10,6 @@ internal sealed class PeerDialer(INetwork network, NameResolver resolver, Connec
     private readonly Dictionary<Peer, (HostAndPort Place, Task<IPAddress[]> Addresses)> _resolving = [];
     private int _attempts;
 
-    /// <summary>Whether the addresses of a member's name are asked for.</summary>
     public bool IsResolving(Peer peer) => _resolving.ContainsKey(peer);
 
     /// <summary>Returns the time at which there is something to do for a member; null when there is nothing.</summary>
@@ -19,7 +18,6 @@ internal sealed class PeerDialer(INetwork network, NameResolver resolver, Connec
         : _resolving.TryGetValue(peer, out var resolving) ? resolving.Addresses.IsCompleted ? TimeSpan.Zero : null
         : peer.DialsAt;
 
-    /// <summary>Goes on with connecting, if it is time.</summary>
     public void Advance(Peer peer, TimeSpan now)
     {
         if (peer.Address is not { } address || peer.Dialed is not null || now < DeadlineOf(peer))
@@ -45,12 +43,11 @@ internal sealed class PeerDialer(INetwork network, NameResolver resolver, Connec
         }
         else
         {
-            // However long it takes, which where a nameserver is dead are many seconds: another question would wait for this one.
+            // There is no timeout: a second lookup would only wait behind this one.
             _resolving[peer] = resolving;
         }
     }
 
-    /// <summary>Forgets the addresses that were asked for: they are not needed any more.</summary>
     public void Forget(Peer peer) => _resolving.Remove(peer);
 
     private void Connect(Peer peer, IPEndPoint endpoint, TimeSpan now)

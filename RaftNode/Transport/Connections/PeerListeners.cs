@@ -34,7 +34,7 @@ internal sealed class PeerListeners(
 
     /// <summary>Accepts connections at an address.</summary>
     /// <returns>The port, which the system chooses when 0 was asked for.</returns>
-    /// <exception cref="IOException">Somebody else has the port, or the address is not this machine's.</exception>
+    /// <exception cref="IOException">The port is taken, or the address is not this machine's.</exception>
     public int Listen(IPEndPoint endpoint)
     {
         if (_listeners.Count == MaxListeners)
@@ -52,14 +52,13 @@ internal sealed class PeerListeners(
         }
         catch (SocketException problem)
         {
-            throw new IOException($"Other members cannot connect at {endpoint}: {problem.Message}. Another raft.port may be free.", problem);
+            throw new IOException(
+                $"Other members cannot connect at {endpoint}: {problem.Message}. Another raft.port may be free.", problem);
         }
     }
 
-    /// <summary>Whether a token is a listener's.</summary>
     public bool Owns(int token) => token >= firstToken && token < firstToken + _listeners.Count;
 
-    /// <summary>Accepts those who wait at a listener.</summary>
     public void Accept(int token, TimeSpan now)
     {
         for (var i = 0; i < MaxAccepts; i++)
@@ -111,7 +110,7 @@ internal sealed class PeerListeners(
 
     private void Admit(INetworkSocket socket, TimeSpan now)
     {
-        // Whoever connects and says nothing must not keep members out, so the oldest of those goes.
+        // Silent connections must not keep members out, so the oldest is closed.
         var unproven = connections.All.Where(connection => connection is { IsDialed: false, Phase: ConnectionPhase.Handshaking }).ToList();
         if (unproven.Count >= settings.MaxUnproven)
         {

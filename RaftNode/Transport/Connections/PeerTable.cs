@@ -3,10 +3,10 @@ using RaftNode.Transport.Handshakes;
 
 namespace RaftNode.Transport.Connections;
 
-/// <summary>The other members, and those who have proved to know the secret and may become members, or are already without it being known here.</summary>
+/// <summary>The other members, and strangers that know the secret: they may be members that this one has not heard of yet.</summary>
 internal sealed class PeerTable(TransportSettings settings)
 {
-    /// <summary>More of them than a cluster can have members are none.</summary>
+    /// <summary>More strangers than this cannot all be members.</summary>
     private const int MaxStrangers = MemberSet.MaxMembers;
 
     private readonly Dictionary<ulong, Peer> _peers = [];
@@ -14,7 +14,7 @@ internal sealed class PeerTable(TransportSettings settings)
     private bool _areLatest;
     private Peer[]? _all;
 
-    /// <summary>All of them now, whoever comes and goes while they are gone through.</summary>
+    /// <summary>A copy, so that peers can come and go during a loop over it.</summary>
     public Peer[] All => _all ??= [.. _peers.Values];
 
     public Peer? Find(ulong id) => _peers.GetValueOrDefault(id);
@@ -22,18 +22,13 @@ internal sealed class PeerTable(TransportSettings settings)
     /// <summary>Returns the peer of an id, which is added if it is not known yet.</summary>
     public Peer Meet(ulong id) => Find(id) ?? Add(id);
 
-    /// <summary>Nobody is connected as it any more, and it is no member.</summary>
     public void Forget(Peer peer)
     {
         _all = null;
         _peers.Remove(peer.Id);
     }
 
-    /// <summary>Takes over who is a member now.</summary>
-    /// <param name="members">The members.</param>
-    /// <param name="areLatest">Whether nobody else is one.</param>
-    /// <param name="now">The time.</param>
-    /// <returns>The members whose address is another than before.</returns>
+    /// <summary>Takes the present members, and returns the peers whose address has changed.</summary>
     public List<Peer> Update(MemberSet members, bool areLatest, TimeSpan now)
     {
         _members = members;
@@ -49,19 +44,23 @@ internal sealed class PeerTable(TransportSettings settings)
             .Select(pair => pair.Peer)];
     }
 
-    /// <summary>Whether somebody who has proved to know the secret may stay.</summary>
-    /// <returns>Null, or why not.</returns>
+    /// <summary>Returns the refusal for a peer that knows the secret, or null if it may stay.</summary>
     public Refusal? Judge(PeerIdentity newcomer)
     {
         var isMember = _members.Contains(newcomer.Id);
         if (!isMember && _members.IsTaken(newcomer.Id))
         {
-            return new Refusal(RefusalReason.Removed, $"member {newcomer.Id} was removed from the cluster, and its id is never used again: it joins anew with an empty raft.folder");
+            return new Refusal(
+                RefusalReason.Removed,
+                $"member {newcomer.Id} was removed from the cluster, and its id is never used again: "
+                    + "it joins anew with an empty raft.folder");
         }
 
         if (!isMember && (_areLatest || _peers.Values.Count(peer => peer.Address is null && peer.Id != newcomer.Id) >= MaxStrangers))
         {
-            return new Refusal(RefusalReason.Stranger, $"member {settings.Id} knows of no member {newcomer.Id} in the cluster, which has to join it first");
+            return new Refusal(
+                RefusalReason.Stranger,
+                $"member {settings.Id} knows of no member {newcomer.Id} in the cluster, which has to join it first");
         }
 
         return Find(newcomer.Id)?.IsOther(newcomer) == true

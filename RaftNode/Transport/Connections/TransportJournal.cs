@@ -9,7 +9,6 @@ internal sealed class TransportJournal(ILogger log)
 {
     private readonly LogThrottle _throttle = new();
 
-    /// <summary>Both ends have proved who they are.</summary>
     public void Connected(PeerConnection connection, Peer peer, TimeSpan now)
     {
         peer.Counters.Connects++;
@@ -20,7 +19,6 @@ internal sealed class TransportJournal(ILogger log)
         }
     }
 
-    /// <summary>A connection is over.</summary>
     public void Disconnected(PeerConnection connection, Peer? peer, string problem, TimeSpan now)
     {
         Count(peer, problem);
@@ -30,7 +28,6 @@ internal sealed class TransportJournal(ILogger log)
         }
     }
 
-    /// <summary>No connection could be made.</summary>
     public void NotReached(Peer peer, string problem, TimeSpan now)
     {
         Count(peer, problem);
@@ -40,7 +37,6 @@ internal sealed class TransportJournal(ILogger log)
         }
     }
 
-    /// <summary>Notes that one end has refused the other.</summary>
     public void Refused(PeerConnection connection, Peer? peer, Refusal refusal, bool isByPeer, TimeSpan now)
     {
         if (peer is not null)
@@ -64,7 +60,6 @@ internal sealed class TransportJournal(ILogger log)
         }
     }
 
-    /// <summary>Notes that the other end has broken the protocol between members.</summary>
     public void Broken(PeerConnection connection, Peer? peer, string problem, TimeSpan now)
     {
         Count(peer, problem);
@@ -83,7 +78,7 @@ internal sealed class TransportJournal(ILogger log)
         }
     }
 
-    /// <summary>Returns a name for the other end that stays the same: those who have not even said who they are come from another port each time.</summary>
+    /// <summary>Returns a stable name for the other end. An unidentified one comes from another port each time.</summary>
     private static string SourceOf(PeerConnection connection) => connection.Protocol.Peer.Id == 0 ? "somebody" : connection.Name;
 
     private static void Count(Peer? peer, string problem)

@@ -3,15 +3,12 @@ using System.Numerics;
 
 namespace RaftNode.Transport.Framing;
 
-/// <summary>CRC-32C (Castagnoli), which processors compute. TCP's own checksum of 16 bits misses what a bad switch or driver does to gigabytes a day.</summary>
+/// <summary>CRC-32C, which processors compute. TCP's 16-bit checksum misses damage at gigabytes a day.</summary>
 internal static class FrameChecksum
 {
-    /// <summary>Of nothing yet.</summary>
     public const uint Start = uint.MaxValue;
 
-    /// <summary>Takes in more bytes.</summary>
-    /// <param name="state">The state after the bytes before, or <see cref="Start"/>.</param>
-    /// <param name="bytes">The bytes; how they are divided between calls does not matter.</param>
+    /// <summary>Adds bytes to a state that begins as <see cref="Start"/>.</summary>
     public static uint Append(uint state, ReadOnlySpan<byte> bytes)
     {
         while (bytes.Length >= sizeof(ulong))

@@ -5,10 +5,10 @@ namespace RaftNode.Transport.Framing;
 /// <summary>The kind of a frame. The numbers stand on the wire and never change.</summary>
 internal enum FrameKind : byte
 {
-    /// <summary>The end that has connected says who it is and whom it looks for.</summary>
+    /// <summary>The dialer names itself and the member that it looks for.</summary>
     Hello = 1,
 
-    /// <summary>The end that has accepted says who it is, and asks for proof.</summary>
+    /// <summary>The acceptor names itself, and asks for proof.</summary>
     Challenge = 2,
 
     /// <summary>The end that has connected proves that it knows the secret.</summary>
@@ -20,7 +20,7 @@ internal enum FrameKind : byte
     /// <summary>The reason why the connection is about to be closed, for the log of the other end.</summary>
     Refusal = 5,
 
-    /// <summary>The sender is there, and has nothing to say.</summary>
+    /// <summary>A keep-alive.</summary>
     Ping = 6,
 
     /// <summary>A whole message.</summary>
@@ -33,7 +33,7 @@ internal enum FrameKind : byte
     Part = 9,
 }
 
-/// <summary>The header of a frame, which stands before its bytes.</summary>
+/// <summary>The header of a frame. Its checksum is the CRC-32C of the payload.</summary>
 /// <remarks>
 /// All numbers are little-endian:
 /// <code>
@@ -41,12 +41,8 @@ internal enum FrameKind : byte
 /// </code>
 /// The check is of the six bytes before it, so that a wrong length is found before so many bytes are waited for.
 /// </remarks>
-/// <param name="Kind">The kind of the frame.</param>
-/// <param name="Length">The number of bytes that follow.</param>
-/// <param name="Checksum">The CRC-32C of the bytes that follow.</param>
 internal readonly record struct FrameHeader(FrameKind Kind, int Length, uint Checksum)
 {
-    /// <summary>The length of the header, in bytes.</summary>
     public const int Bytes = 12;
 
     /// <summary>Between two parts of a long message other ones may go: at 100 MB/s a part takes less than a millisecond.</summary>
@@ -54,7 +50,6 @@ internal readonly record struct FrameHeader(FrameKind Kind, int Length, uint Che
 
     private const int CheckedBytes = 6;
 
-    /// <summary>Writes it.</summary>
     public void Write(Span<byte> target)
     {
         BinaryPrimitives.WriteInt32LittleEndian(target, Length);
@@ -65,7 +60,7 @@ internal readonly record struct FrameHeader(FrameKind Kind, int Length, uint Che
     }
 
     /// <summary>Reads one.</summary>
-    /// <exception cref="PeerProtocolException">It is none.</exception>
+    /// <exception cref="PeerProtocolException">The bytes are malformed.</exception>
     public static FrameHeader Read(ReadOnlySpan<byte> bytes)
     {
         if (BinaryPrimitives.ReadUInt16LittleEndian(bytes[CheckedBytes..]) != CheckOf(bytes) || bytes[5] != 0)

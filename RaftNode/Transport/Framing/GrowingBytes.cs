@@ -1,7 +1,6 @@
 namespace RaftNode.Transport.Framing;
 
-/// <summary>Bytes of which so many are announced. Memory follows what has arrived, not what was announced.</summary>
-/// <param name="length">The number of bytes that are announced.</param>
+/// <summary>A buffer of an announced length. Memory grows with the bytes that arrive, not with the announcement.</summary>
 internal sealed class GrowingBytes(int length)
 {
     /// <summary>The first piece of memory, unless fewer bytes are announced: as long as a frame, so most need no other.</summary>
@@ -9,13 +8,10 @@ internal sealed class GrowingBytes(int length)
 
     private byte[] _bytes = GC.AllocateUninitializedArray<byte>(Math.Min(length, FirstBytes));
 
-    /// <summary>The number of bytes that have arrived.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The memory that is taken for them, in bytes.</summary>
     public int Capacity => _bytes.Length;
 
-    /// <summary>The number of bytes that are still to come.</summary>
     public int Missing => length - Count;
 
     /// <summary>All that were announced, once they are there.</summary>

@@ -14,7 +14,6 @@ internal sealed record Challenge(ushort Version, PeerIdentity From, ReadOnlyMemo
     private const int NonceAt = InstanceAt + 16;
     private const int Bytes = NonceAt + Hello.NonceBytes;
 
-    /// <summary>Its bytes.</summary>
     public byte[] Encode()
     {
         var bytes = new byte[Bytes];
@@ -26,7 +25,7 @@ internal sealed record Challenge(ushort Version, PeerIdentity From, ReadOnlyMemo
     }
 
     /// <summary>Reads one.</summary>
-    /// <exception cref="PeerProtocolException">It is none.</exception>
+    /// <exception cref="PeerProtocolException">The bytes are malformed.</exception>
     public static Challenge Decode(ReadOnlySpan<byte> bytes) => bytes.Length == Bytes
         ? new Challenge(
             BinaryPrimitives.ReadUInt16LittleEndian(bytes),

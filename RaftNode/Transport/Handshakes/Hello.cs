@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace RaftNode.Transport.Handshakes;
 
-/// <summary>The first that is said on a connection.</summary>
+/// <summary>The first frame of a connection.</summary>
 /// <remarks>
 /// All numbers are little-endian:
 /// <code>
@@ -15,7 +15,8 @@ namespace RaftNode.Transport.Handshakes;
 /// <param name="To">The id of the member that it looks for.</param>
 /// <param name="Nonce">Chosen by chance, so that no proof of an earlier connection is good for this one.</param>
 /// <param name="Cluster">The sender's cluster, in UTF-8.</param>
-internal sealed record Hello(ushort OldestVersion, ushort NewestVersion, PeerIdentity From, ulong To, ReadOnlyMemory<byte> Nonce, ReadOnlyMemory<byte> Cluster)
+internal sealed record Hello(
+    ushort OldestVersion, ushort NewestVersion, PeerIdentity From, ulong To, ReadOnlyMemory<byte> Nonce, ReadOnlyMemory<byte> Cluster)
 {
     /// <summary>The length of a nonce, that of what it is mixed into.</summary>
     public const int NonceBytes = 32;
@@ -30,7 +31,6 @@ internal sealed record Hello(ushort OldestVersion, ushort NewestVersion, PeerIde
 
     private static ReadOnlySpan<byte> Magic => "RaftNode"u8;
 
-    /// <summary>Its bytes.</summary>
     public byte[] Encode()
     {
         var bytes = new byte[ClusterAt + Cluster.Length];
@@ -46,7 +46,7 @@ internal sealed record Hello(ushort OldestVersion, ushort NewestVersion, PeerIde
     }
 
     /// <summary>Reads one.</summary>
-    /// <exception cref="PeerProtocolException">It is none.</exception>
+    /// <exception cref="PeerProtocolException">The bytes are malformed.</exception>
     public static Hello Decode(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length <= ClusterAt || bytes.Length > ClusterAt + HandshakeSelf.MaxClusterBytes || !bytes.StartsWith(Magic))

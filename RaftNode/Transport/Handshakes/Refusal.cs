@@ -24,19 +24,17 @@ internal enum RefusalReason : ushort
     /// <summary>The other one was a member once, and its id is never used again (B19).</summary>
     Removed = 6,
 
-    /// <summary>Somebody else with the same id is connected (B19).</summary>
+    /// <summary>Another process with the same id is connected (B19).</summary>
     Duplicate = 7,
 }
 
-/// <summary>A refusal, for the logs of both ends. Nothing but that may follow from one: it comes before the other end has proved who it is.</summary>
-/// <param name="Reason">Why.</param>
-/// <param name="Text">The same for people.</param>
+/// <summary>A refusal, for the logs of both ends. It is not authenticated, so nothing else may follow from it.</summary>
 internal sealed record Refusal(RefusalReason Reason, string Text)
 {
     /// <summary>Longer than any of ours; the rest of a longer one is left out.</summary>
     public const int MaxTextBytes = 512;
 
-    /// <summary>Whether trying again mends nothing: members that know each other too little, or look at the wrong address, find each other by themselves.</summary>
+    /// <summary>Whether retries cannot help. Outdated members or addresses mend themselves.</summary>
     public bool IsLasting => Reason is not (RefusalReason.Stranger or RefusalReason.Target);
 
     /// <summary>Its bytes: <c>reason:u16 text:utf8</c>.</summary>
@@ -49,7 +47,7 @@ internal sealed record Refusal(RefusalReason Reason, string Text)
     }
 
     /// <summary>Reads one. What would break a line of a log is replaced.</summary>
-    /// <exception cref="PeerProtocolException">It is none.</exception>
+    /// <exception cref="PeerProtocolException">The bytes are malformed.</exception>
     public static Refusal Decode(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length < sizeof(ushort))
@@ -58,7 +56,8 @@ internal sealed record Refusal(RefusalReason Reason, string Text)
         }
 
         var text = bytes[sizeof(ushort)..];
-        var readable = Encoding.UTF8.GetString(text[..Math.Min(text.Length, MaxTextBytes)]).Select(character => char.IsControl(character) ? '?' : character);
+        var readable = Encoding.UTF8.GetString(text[..Math.Min(text.Length, MaxTextBytes)])
+            .Select(character => char.IsControl(character) ? '?' : character);
         return new Refusal((RefusalReason)BinaryPrimitives.ReadUInt16LittleEndian(bytes), string.Concat(readable));
     }
 }

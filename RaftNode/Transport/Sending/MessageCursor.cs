@@ -6,7 +6,6 @@ internal sealed class MessageCursor(OutgoingMessage message)
     private int _nextPayload;
     private ReadOnlyMemory<byte> _piece = message.Head;
 
-    /// <summary>The number of bytes that are left.</summary>
     public long Remaining { get; private set; } = message.Length;
 
     /// <summary>Takes the next bytes, as many as there is room for or are left.</summary>

@@ -2,26 +2,24 @@ using RaftNode.Transport.Framing;
 
 namespace RaftNode.Transport.Sending;
 
-/// <summary>Frames on their way to the socket. What is in it goes out in its order, so it is short: whatever is urgent waits for no more than this.</summary>
+/// <summary>Frames on their way to the socket. The buffer is short, since urgent messages wait behind it.</summary>
 internal sealed class SendBuffer
 {
     /// <summary>Two parts: while one is being sent the next one is there.</summary>
     public const int MaxBytes = 2 * (FrameHeader.MaxPayloadBytes + FrameHeader.Bytes);
 
-    /// <summary>Room for a handshake: who has proved nothing yet is given no more memory than this.</summary>
+    /// <summary>Room for a handshake. An unauthenticated peer gets no more memory.</summary>
     private const int HandshakeBytes = 2048;
 
     private byte[] _bytes = new byte[HandshakeBytes];
     private int _start;
     private int _end;
 
-    /// <summary>The bytes that are to be sent.</summary>
     public ReadOnlyMemory<byte> Unsent => _bytes.AsMemory(_start, _end - _start);
 
     /// <summary>Makes room for messages.</summary>
     public void Expand() => Array.Resize(ref _bytes, MaxBytes);
 
-    /// <summary>The first bytes have been sent.</summary>
     public void Sent(int count)
     {
         _start += count;
@@ -32,13 +30,12 @@ internal sealed class SendBuffer
         }
     }
 
-    /// <summary>Whether there is room for a frame.</summary>
     public bool HasRoom(int payloadBytes)
     {
         var needed = FrameHeader.Bytes + payloadBytes;
         if (_bytes.Length - _end < needed && _start >= _end - _start)
         {
-            // What is left is the smaller part, so that moving it costs less than sending the other did.
+            // The rest is the smaller part, so moving it costs less than sending the other did.
             _bytes.AsSpan(_start.._end).CopyTo(_bytes);
             _end -= _start;
             _start = 0;

@@ -9,18 +9,17 @@ internal sealed record SendLimits
     /// </summary>
     public long MaxBulkBytes { get; init; } = 16 * 1024 * 1024;
 
-    /// <summary>The longest message of entries that waits while there is no connection: four times what the leader usually packs into one.</summary>
+    /// <summary>The longest message of entries that waits without a connection: four usual ones.</summary>
     public long MaxWaitingBytes { get; init; } = 1024 * 1024;
 
     /// <summary>Heartbeats and replies: a leader sends sixteen heartbeats a second, and each message of entries has one reply.</summary>
     public int MaxUrgent { get; init; } = 1024;
 
-    /// <summary>The same while there is no connection: a member that is back after an hour has no use for the heartbeats of that hour.</summary>
+    /// <summary>The same without a connection: old heartbeats are useless to a member that comes back.</summary>
     public int MaxWaitingUrgent { get; init; } = 16;
 }
 
-/// <summary>The messages that wait for one member, with limits: a member that is slow, or gone, costs no more memory than they say (B21).</summary>
-/// <param name="limits">The limits of what may wait.</param>
+/// <summary>The bounded queue of messages for one member, so that a slow or dead member costs little memory (B21).</summary>
 internal sealed class SendQueue(SendLimits limits)
 {
     private readonly List<OutgoingMessage> _votes = [];
@@ -28,7 +27,6 @@ internal sealed class SendQueue(SendLimits limits)
     private readonly Queue<OutgoingMessage> _bulk = new();
     private long _bulkBytes;
 
-    /// <summary>The number of bytes that wait.</summary>
     public long Bytes { get; private set; }
 
     public bool IsEmpty => _votes.Count == 0 && _urgent.Count == 0 && _bulk.Count == 0;
@@ -36,10 +34,7 @@ internal sealed class SendQueue(SendLimits limits)
     /// <summary>The number of messages that were lost for want of room.</summary>
     public long Dropped { get; private set; }
 
-    /// <summary>Adds a message.</summary>
-    /// <param name="message">The message.</param>
-    /// <param name="isConnected">Whether there is a connection that it can go out on.</param>
-    /// <returns>Whether no entries and no part of a snapshot were lost by that, be it this message or others.</returns>
+    /// <summary>Adds a message. Returns false if that has dropped entries or parts of a snapshot.</summary>
     public bool Add(OutgoingMessage message, bool isConnected)
     {
         switch (message.Precedence)
@@ -55,7 +50,6 @@ internal sealed class SendQueue(SendLimits limits)
         }
     }
 
-    /// <summary>Takes the next message that goes before all that is long.</summary>
     public OutgoingMessage? TakeUrgent()
     {
         if (_votes.Count > 0)
@@ -74,7 +68,6 @@ internal sealed class SendQueue(SendLimits limits)
         return message;
     }
 
-    /// <summary>Takes the next message of those that are long.</summary>
     public OutgoingMessage? TakeBulk()
     {
         if (_bulk.TryDequeue(out var message))

@@ -8,16 +8,19 @@ namespace RaftNode.Server.Features.Group;
 /// <summary>The endpoints that a server announces to its group, from its settings.</summary>
 internal static class AnnouncedEndpoints
 {
-    /// <summary>The port for members is so much above that for clients, as Redis Cluster's bus has it; below it where there is no such port.</summary>
+    /// <summary>The distance of the port for members from that for clients, as in Redis Cluster.</summary>
     private const int PortOffset = 10_000;
 
-    /// <summary>The endpoints that follow from <see cref="GroupSettings"/> and the addresses for clients.</summary>
     public static MemberEndpoints Of(GroupSettings group, ServerSettings server)
     {
         var port = group.Port != 0 ? group.Port : server.Port + (server.Port + PortOffset > IPEndPoint.MaxPort ? -PortOffset : PortOffset);
         var host = HostOf(group, server);
-        var peer = GroupAddress.TryParse(group.Address, out var announced) ? announced : new HostAndPort(host ?? IPAddress.Loopback.ToString(), port);
-        var client = GroupAddress.TryParse(group.ClientAddress, out var announcedClient) ? announcedClient : new HostAndPort(peer.Host, server.Port);
+        var peer = GroupAddress.TryParse(group.Address, out var announced)
+            ? announced
+            : new HostAndPort(host ?? IPAddress.Loopback.ToString(), port);
+        var client = GroupAddress.TryParse(group.ClientAddress, out var announcedClient)
+            ? announcedClient
+            : new HostAndPort(peer.Host, server.Port);
         return new MemberEndpoints(peer, client, [.. EndpointsOf(server, port)], server.Password)
         {
             IsAnnounced = group.Address.Length > 0 || group.ClientAddress.Length > 0,
@@ -33,11 +36,12 @@ internal static class AnnouncedEndpoints
             return client.Host;
         }
 
-        var first = server.Bind.Select(bind => bind.Address).FirstOrDefault(address => !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any));
+        var first = server.Bind.Select(bind => bind.Address)
+            .FirstOrDefault(address => !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any));
         return first?.ToString();
     }
 
-    /// <summary>Without addresses that the machine need not have.</summary>
+    /// <summary>Leaves out optional addresses on a machine without IPv6.</summary>
     private static IEnumerable<IPEndPoint> EndpointsOf(ServerSettings server, int port) =>
         from bind in server.Bind
         where !bind.IsOptional || Socket.OSSupportsIPv6

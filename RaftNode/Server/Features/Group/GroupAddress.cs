@@ -12,7 +12,8 @@ internal static class GroupAddress
     {
         address = default;
         var colon = text.LastIndexOf(':');
-        if (colon <= 0 || !int.TryParse(text.AsSpan(colon + 1), System.Globalization.NumberStyles.None, null, out var port) || port is < 1 or > ushort.MaxValue)
+        if (colon <= 0 || !int.TryParse(text.AsSpan(colon + 1), System.Globalization.NumberStyles.None, null, out var port)
+            || port is < 1 or > ushort.MaxValue)
         {
             return false;
         }

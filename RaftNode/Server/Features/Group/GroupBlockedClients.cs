@@ -7,21 +7,16 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Group;
 
 /// <summary>
-/// Clients that wait for something that the group does. They are answered before <see cref="HeldReplies"/> looks at what clients were given in a
-/// round: what is written after that would be sent ahead of what waits.
+/// Clients that are blocked until the group has done something. They are answered before <see cref="HeldReplies"/> takes the replies of a
+/// round, since a later reply would overtake the held ones.
 /// </summary>
 internal sealed class GroupBlockedClients(BlockedClients blocked)
 {
     private readonly List<(Session Session, BlockedClient Waiting, Func<bool> IsOver)> _waits = [];
 
-    /// <summary>Whether somebody is to be answered.</summary>
     public bool HasReady => _waits.Exists(static wait => wait.IsOver());
 
-    /// <summary>Makes the client of a command wait.</summary>
-    /// <param name="context">The command.</param>
-    /// <param name="deadline">The time at which it is answered in any case, as <see cref="BlockingTimeout"/> has it.</param>
-    /// <param name="isOver">Whether it need not wait any longer.</param>
-    /// <param name="answer">Writes the reply, for one reason or the other.</param>
+    /// <summary>Blocks a client until a condition holds or the deadline passes. It is answered the same way in both cases.</summary>
     public void Add(CommandContext context, long deadline, Func<bool> isOver, Action<RespWriter> answer)
     {
         context.Block(deadline, answer);
@@ -57,7 +52,7 @@ internal sealed class GroupBlockedClients(BlockedClients blocked)
         begin(result => (problem, doneAt) = (result, context.State.Now));
     }
 
-    /// <summary>Answers those who need not wait any longer, in the order in which they came.</summary>
+    /// <summary>Answers the clients whose wait is over, in order of arrival.</summary>
     public void Answer()
     {
         if (_waits.Count > 0)

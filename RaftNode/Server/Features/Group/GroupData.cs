@@ -31,7 +31,6 @@ internal sealed class GroupData(ServerParts server, RetryTable retries) : IGroup
     private readonly EntryReader _reader = new();
     private readonly RespWriter _reply = new();
 
-    /// <summary>In whose name entries are executed.</summary>
     private readonly Session _session = Session.OfLog();
 
     public long Now => _state.Now;
@@ -61,7 +60,7 @@ internal sealed class GroupData(ServerParts server, RetryTable retries) : IGroup
 
     public void Execute(ReadOnlyMemory<byte> payload, bool isNews)
     {
-        // A leader that is deposed has others' entries executed in the same round, before it has put away what a leader does.
+        // Entries always run as a replay, whatever role the server had when the round began.
         var wasReplaying = _state.IsReplaying;
         _state.IsReplaying = true;
         server.Publisher.IsMuted = !isNews;
@@ -78,15 +77,23 @@ internal sealed class GroupData(ServerParts server, RetryTable retries) : IGroup
         _state.IsReplaying = wasReplaying;
     }
 
-    public void BeginSnapshot(ISnapshotTarget target, Action<SnapshotResult> done) =>
-        _snapshots.Begin(() => target, [.. DataFacts.Of(_state, isAofBase: false), (TimeFact, Time.ToString(CultureInfo.InvariantCulture)), (RetriesFact, RetryTableCodec.Encode(retries))], done);
+    public void BeginSnapshot(ISnapshotTarget target, Action<SnapshotResult> done) => _snapshots.Begin(
+        () => target,
+        [
+            .. DataFacts.Of(_state, isAofBase: false),
+            (TimeFact, Time.ToString(CultureInfo.InvariantCulture)),
+            (RetriesFact, RetryTableCodec.Encode(retries)),
+        ],
+        done);
 
     public void StopSnapshot() => _snapshots.Stop();
 
     public ISnapshotLoad BeginLoad(Stream snapshot)
     {
         Clear();
-        return new SnapshotLoad(snapshot, new RdbLoader(snapshot, _context.Databases, _state, server.Configuration.Store, server.Configuration.Rdb) { KeepsExpired = true }, _state, retries);
+        var settings = server.Configuration;
+        var loader = new RdbLoader(snapshot, _context.Databases, _state, settings.Store, settings.Rdb) { KeepsExpired = true };
+        return new SnapshotLoad(snapshot, loader, _state, retries);
     }
 
     public void Clear()
@@ -96,7 +103,7 @@ internal sealed class GroupData(ServerParts server, RetryTable retries) : IGroup
         _context.ClearAll();
         retries.Clear();
 
-        // Nobody tells of the keys that a snapshot brings.
+        // Loading a snapshot raises no events for watched keys.
         foreach (var session in server.Sessions.All.Where(session => session.Unwatch is not null))
         {
             session.HasWatchedKeyChanged = true;
@@ -107,7 +114,8 @@ internal sealed class GroupData(ServerParts server, RetryTable retries) : IGroup
     {
         if ((uint)database >= (uint)_context.Databases.Count)
         {
-            throw new EntryException($"An entry of the log is for database {database}, and this server has {_context.Databases.Count}: set databases as the other members have it");
+            throw new EntryException($"An entry of the log is for database {database}, and this server has {_context.Databases.Count}: "
+                + "set databases as the other members have it");
         }
 
         _session.Database = database;

@@ -7,7 +7,6 @@ namespace RaftNode.Server.Features.Group;
 /// <summary>Collects the metrics of a server as a member of its group.</summary>
 internal static class GroupMetricsCollector
 {
-    /// <summary>The metrics; null while it is no member.</summary>
     public static GroupMetrics? Collect(GroupView group, HeldReplies held)
     {
         if (group.Node is not { } node)

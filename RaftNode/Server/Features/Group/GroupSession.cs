@@ -3,27 +3,24 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Group;
 
-/// <summary>The state of a client in a group: who answers its reads, and what the leader is asked for it.</summary>
+/// <summary>The state that the group keeps for a client.</summary>
 internal sealed class GroupSession
 {
-    /// <summary>With <see cref="ReadMode.Stale"/>, how long ago who answers may have heard of the leader.</summary>
+    /// <summary>The greatest age of the data with <see cref="ReadMode.Stale"/>.</summary>
     public TimeSpan MaxStaleness { get; set; }
 
-    /// <summary>Which of its reads a follower may answer.</summary>
+    /// <summary>A follower may answer the reads within so many bytes of input, once it has executed the index.</summary>
     public (long ReceivedBytes, long Index) ConfirmedReads { get; set; }
 
-    /// <summary>Whether the leader was asked about its next command and has not confirmed that this may be read of a follower's data.</summary>
+    /// <summary>Whether the leader gave no read index for the next command, which a follower then must not answer.</summary>
     public bool IsReadRefused { get; set; }
 
-    /// <summary>Its connection with the leader, where this server forwards what it asks; null while there is none.</summary>
+    /// <summary>The connection on which requests are forwarded to the leader, or null.</summary>
     public ProxyConnection? Proxy { get; set; }
 
-    /// <summary>Whether its requests are forwarded where another server leads.</summary>
     public Forwarding Forwarding { get; set; }
 
-    /// <summary>
-    /// The time since which it is told to ask the next leader, in milliseconds of Unix time: 0 while this one serves it, null where this one never did.
-    /// </summary>
+    /// <summary>The Unix time of the first MOVED, in milliseconds: 0 while this server serves the client, null if it never did.</summary>
     public long? RedirectedAt { get; set; }
 
     public static GroupSession Of(Session session) => session.Kept<GroupSession>();

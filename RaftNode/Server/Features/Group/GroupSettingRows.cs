@@ -12,19 +12,40 @@ internal static class GroupSettingRows
     public static IEnumerable<Setting> Of(GroupSettings settings) =>
     [
         Setting.Text("raft.addr", () => settings.Address, value => settings.Address = Address(value)) with { IsFixed = true },
-        Setting.Text("raft.client-addr", () => settings.ClientAddress, value => settings.ClientAddress = Address(value)) with { IsFixed = true },
-        Setting.Number("raft.election-timeout", () => settings.ElectionMilliseconds, value => settings.ElectionMilliseconds = (int)value, GroupSettings.LeastElectionMilliseconds, MostMilliseconds) with { IsFixed = true },
+        Setting.Text(
+            "raft.client-addr", () => settings.ClientAddress, value => settings.ClientAddress = Address(value)) with { IsFixed = true },
+        Setting.Number(
+            "raft.election-timeout",
+            () => settings.ElectionMilliseconds,
+            value => settings.ElectionMilliseconds = (int)value,
+            GroupSettings.LeastElectionMilliseconds,
+            MostMilliseconds) with { IsFixed = true },
         Setting.Flag("raft.enabled", () => settings.IsOn, value => settings.IsOn = value) with { IsFixed = true },
         Setting.Flag("raft.follower-proxy", () => settings.IsProxy, value => settings.IsProxy = value),
         Setting.Text("raft.folder", () => settings.FolderName, value => settings.FolderName = Name(value)) with { IsFixed = true },
         Setting.Number("raft.id", () => settings.Id, value => settings.Id = value, 0, long.MaxValue) with { IsFixed = true },
-        Setting.Number("raft.join-timeout", () => settings.JoinMilliseconds, value => settings.JoinMilliseconds = (int)value, 1, MostMilliseconds),
-        Setting.Memory("raft.log-max-cache-size", () => settings.CachedLogBytes, value => settings.CachedLogBytes = value, Megabyte) with { IsFixed = true },
+        Setting.Number(
+            "raft.join-timeout", () => settings.JoinMilliseconds, value => settings.JoinMilliseconds = (int)value, 1, MostMilliseconds),
+        Setting.Memory(
+            "raft.log-max-cache-size",
+            () => settings.CachedLogBytes,
+            value => settings.CachedLogBytes = value,
+            Megabyte) with { IsFixed = true },
         Setting.Memory("raft.log-max-file-size", () => settings.SnapshotLogBytes, value => settings.SnapshotLogBytes = value, Megabyte),
         Setting.Number("raft.port", () => settings.Port, value => settings.Port = (int)value, 0, ushort.MaxValue) with { IsFixed = true },
-        Setting.Number("raft.proxy-response-timeout", () => settings.ProxyMilliseconds, value => settings.ProxyMilliseconds = (int)value, 1, MostMilliseconds),
+        Setting.Number(
+            "raft.proxy-response-timeout",
+            () => settings.ProxyMilliseconds,
+            value => settings.ProxyMilliseconds = (int)value,
+            1,
+            MostMilliseconds),
         Setting.Flag("raft.quorum-reads", () => settings.HasQuorumReads, value => settings.HasQuorumReads = value),
-        Setting.Number("raft.request-timeout", () => settings.HeartbeatMilliseconds, value => settings.HeartbeatMilliseconds = (int)value, 1, MostMilliseconds) with { IsFixed = true },
+        Setting.Number(
+            "raft.request-timeout",
+            () => settings.HeartbeatMilliseconds,
+            value => settings.HeartbeatMilliseconds = (int)value,
+            1,
+            MostMilliseconds) with { IsFixed = true },
         Setting.Text("raft.secret", () => settings.Secret, value => settings.Secret = value) with { IsFixed = true, IsSecret = true },
     ];
 

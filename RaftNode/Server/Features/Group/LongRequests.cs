@@ -9,12 +9,12 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Group;
 
 /// <summary>
-/// Sends long requests to the other members before they are executed, in chunks between which everybody else is served. What they change names what
-/// was sent, so the group agrees on it as quickly as on anything else. One request goes after the other.
+/// Sends long requests to the other members in chunks before they are executed, one request at a time. Other clients are served between the
+/// chunks. The entry with the changes refers to them, and so commits as quickly as any.
 /// </summary>
 internal sealed class LongRequests(GroupView group, GroupSettings settings, Propagation propagation, StoreState state, ClientHolds holds)
 {
-    /// <summary>The longest that others can put together again, in bytes: an array has little more.</summary>
+    /// <summary>The longest request that members can put together again: an array holds little more.</summary>
     public const long MaxBytes = 2_000_000_000;
 
     private readonly List<Session> _waiting = [];
@@ -28,20 +28,22 @@ internal sealed class LongRequests(GroupView group, GroupSettings settings, Prop
     /// <summary>The client whose request is being sent, or has been and is executed next.</summary>
     private Session? _session;
 
-    /// <summary>Whether others keep what was sent.</summary>
+    /// <summary>Whether the other members hold chunks.</summary>
     private bool _isOpen;
 
     /// <summary>Begins to copy the string of a request that sets one: <c>SET key value</c>, and that as part of RAFT.ONCE.</summary>
     public static void BeginCopy(in RespRequest request, StringAhead ahead)
     {
-        var name = request.Count > OnceCommands.FirstInner && Ascii.EqualsIgnoreCase(request[0], "RAFT.ONCE"u8) ? OnceCommands.FirstInner : 0;
+        var name = request.Count > OnceCommands.FirstInner && Ascii.EqualsIgnoreCase(request[0], "RAFT.ONCE"u8)
+            ? OnceCommands.FirstInner
+            : 0;
         if (request.Count >= name + 3 && Ascii.EqualsIgnoreCase(request[name], "SET"u8))
         {
             ahead.Begin(request.MemoryOf(name + 2), request[name + 1]);
         }
     }
 
-    /// <summary>Whether the others have the next request of a client. It has to be executed then: what came after it would be taken for it.</summary>
+    /// <summary>Whether the members have a client's next request. It must then run, or the next one would be taken for it.</summary>
     public bool IsSent(Session session) => session == _session && group.IsServing;
 
     public bool NeedsChunks(Session session, Command command, in RespRequest request) =>
@@ -91,14 +93,13 @@ internal sealed class LongRequests(GroupView group, GroupSettings settings, Prop
             && (_session is null && _isOpen ? TryEnd(lead) : (_session is not null || TryBegin()) && TrySend(lead, _session!));
     }
 
-    /// <summary>A client has gone.</summary>
     public void Forget(Session session)
     {
         _waiting.Remove(session);
         _session = session == _session ? null : _session;
     }
 
-    /// <summary>Whether a request is long. First comes what costs nothing to know, since few are.</summary>
+    /// <summary>Whether a request is long. The cheap check comes first, since few are.</summary>
     private bool IsLong(Session session, Command command, in RespRequest request) => session.Transaction is { } transaction
         ? command.Name == Transaction.ExecName && !transaction.HasFailed && transaction.Bytes >= settings.LongRequestBytes
         : session.Reader.BufferBytes >= settings.LongRequestBytes && request.Bytes >= settings.LongRequestBytes;
@@ -154,7 +155,7 @@ internal sealed class LongRequests(GroupView group, GroupSettings settings, Prop
         return true;
     }
 
-    /// <summary>Others need nothing more of what was sent, once all is proposed that names it.</summary>
+    /// <summary>Lets the members drop the chunks, once the entry that refers to them is proposed.</summary>
     private bool TryEnd(LeaderTerm lead)
     {
         if (lead.HasUnproposed)
@@ -167,7 +168,7 @@ internal sealed class LongRequests(GroupView group, GroupSettings settings, Prop
         return true;
     }
 
-    /// <summary>Has those who wait ask again: another server leads, or not all members know what a chunk is.</summary>
+    /// <summary>Resumes the waiting clients: another server leads, or a member knows no chunks.</summary>
     private void GiveUp()
     {
         if (_session is { } session && _sent < _total)

@@ -5,9 +5,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Group;
 
-/// <summary>RAFT.ONCE: a request that is numbered by its client, and has its effect once however often it is sent.</summary>
-/// <param name="retries">The replies that were given before.</param>
-/// <param name="server">Finds the command that is to be executed once, and executes it.</param>
+/// <summary>RAFT.ONCE: a numbered request takes effect once, however often it is sent.</summary>
 internal sealed class OnceCommands(RetryTable retries, ServerParts server)
 {
     /// <summary>The words before the request: the command's name, session, sequence, acknowledged.</summary>
@@ -67,7 +65,8 @@ internal sealed class OnceCommands(RetryTable retries, ServerParts server)
                 context.Fail($"ERR sequence {sequence} of the session was acknowledged before");
                 break;
             case RetryOutcome.TooMuch:
-                context.Fail($"ERR {RetryTable.MaxSessionBytes >> 20} MB of replies are not acknowledged: acknowledge those that have arrived");
+                context.Fail(
+                    $"ERR {RetryTable.MaxSessionBytes >> 20} MB of replies are not acknowledged: acknowledge those that have arrived");
                 break;
             default:
                 Execute(context, session, sequence, acknowledged);
@@ -94,7 +93,7 @@ internal sealed class OnceCommands(RetryTable retries, ServerParts server)
         effect.WriteBulkString(reply);
     }
 
-    /// <summary>The answer as it is remembered. One that is too long is not: the log has it in an entry, and a snapshot all of them in one field.</summary>
+    /// <summary>Returns the reply to remember. A very long one would not fit into a snapshot's field.</summary>
     private static byte[] KeptOf(ReadOnlySpan<byte> reply) => reply.Length <= RetryTable.MaxBytes ? reply.ToArray() : NotKept.ToArray();
 
     private void Done(CommandContext context)
@@ -103,7 +102,8 @@ internal sealed class OnceCommands(RetryTable retries, ServerParts server)
         {
             context.Fail("ERR RAFT.DONE is for the log alone"u8);
         }
-        else if (TryRead(context, out var session, out var sequence, out var acknowledged) && context.TryReadAtLeast(4, 0, "ERR invalid time"u8, out var time))
+        else if (TryRead(context, out var session, out var sequence, out var acknowledged)
+            && context.TryReadAtLeast(4, 0, "ERR invalid time"u8, out var time))
         {
             retries.Record(session, sequence, acknowledged, time, context[5].ToArray());
         }

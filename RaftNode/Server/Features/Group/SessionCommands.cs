@@ -58,7 +58,7 @@ internal sealed class SessionCommands(GroupView group)
         var session = (Session)context.Client;
         GroupSession.Of(session).Forwarding = chosen;
 
-        // A follower says so for a client that may have written over another connection before, and whose WAIT may come over this one.
+        // A forwarded client may have written over an earlier connection, and its WAIT may come over this one.
         session.AgreedIndex = group.Node?.Execution.Position.Index ?? 0;
         context.Reply.WriteOk();
     }

@@ -6,8 +6,8 @@ using RaftNode.Server.Sessions;
 namespace RaftNode.Server.Features.Group;
 
 /// <summary>
-/// WAIT: how many others have the last write of a connection. In a group they have it on their disks, and no fewer than a majority needs once the
-/// write was answered. A server on its own has no others. https://redis.io/docs/latest/commands/wait/
+/// WAIT counts the other members that have a connection's last write on their disks. A single server has none.
+/// https://redis.io/docs/latest/commands/wait/
 /// </summary>
 internal sealed class WaitCommand(GroupView group, GroupBlockedClients waits)
 {
@@ -56,7 +56,6 @@ internal sealed class WaitCommand(GroupView group, GroupBlockedClients waits)
         }
     }
 
-    /// <summary>Answers how many there are, at once where there are enough.</summary>
     private void Answer(CommandContext context, long wanted, long deadline, Func<int> count)
     {
         if (count() >= wanted || !context.MayBlock)
@@ -69,7 +68,7 @@ internal sealed class WaitCommand(GroupView group, GroupBlockedClients waits)
         }
     }
 
-    /// <summary>The entry that has the last write of a client, or one after it where the client has not been answered yet.</summary>
+    /// <summary>Returns an index at or after a client's last write, which is proposed first if need be.</summary>
     private static long ProposeLastWrite(Session session, GroupNode node)
     {
         if (session is { TellsOfData: false, IsHeld: false })

@@ -4,7 +4,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Memory;
 
-/// <summary>Has keys make room before a command runs, and refuses those that take memory while more is in use than may be (<c>maxmemory</c>).</summary>
+/// <summary>Evicts keys before a command runs, and refuses commands that take memory beyond <c>maxmemory</c>.</summary>
 internal sealed class MemoryLimit(ServerParts server, KeyEviction eviction) : Guard
 {
     public override void Prepare()
@@ -22,7 +22,7 @@ internal sealed class MemoryLimit(ServerParts server, KeyEviction eviction) : Gu
             ? Errors.OutOfMemory
             : null;
 
-    /// <summary>Whether it may take more memory. Whatever is queued does, so that with none left a transaction can but end.</summary>
+    /// <summary>Whether a command may take memory. Queueing does, so without memory a transaction can only end.</summary>
     private static bool NeedsMemory(Session session, Command command) =>
         Transaction.FlagsOf(session, command).HasFlag(CommandFlags.DenyOutOfMemory)
         || (session.Transaction is not null && !Transaction.IsEndedBy(command));

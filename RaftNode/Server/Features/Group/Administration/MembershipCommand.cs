@@ -31,7 +31,8 @@ internal sealed class MembershipCommand(GroupView group)
         }
         else
         {
-            context.Fail("ERR RAFT.NODE supports ADD id address [client-address] / REMOVE id / MOVE id address client-address cluster-id only"u8);
+            context.Fail(
+                "ERR RAFT.NODE supports ADD id address [client-address] / REMOVE id / MOVE id address client-address cluster-id only"u8);
         }
     }
 
@@ -76,7 +77,8 @@ internal sealed class MembershipCommand(GroupView group)
     {
         if (group.IsConnected(former.Id))
         {
-            context.Fail($"ERR member {former.Id} is at {GroupAddress.Text(former.Peer)} and answers: another server needs another raft.port");
+            context.Fail(
+                $"ERR member {former.Id} is at {GroupAddress.Text(former.Peer)} and answers: another server needs another raft.port");
         }
         else if (TryChange(context, new RemoveMember(former.Id)))
         {
@@ -95,7 +97,8 @@ internal sealed class MembershipCommand(GroupView group)
     /// <summary>Takes a member's new address. Without a leader it is only a hint for the transport.</summary>
     private void Move(CommandContext context)
     {
-        if (!context.TryReadMemberId(2, out var id) || !context.TryReadAddress(3, out var peer) || !context.TryReadAddress(4, out var client)
+        if (!context.TryReadMemberId(2, out var id) || !context.TryReadAddress(3, out var peer)
+            || !context.TryReadAddress(4, out var client)
             || !context.TryReadClusterId(5, out var clusterId))
         {
             return;
@@ -112,7 +115,8 @@ internal sealed class MembershipCommand(GroupView group)
             group.Node!.Peers.MayBeAt(id, peer);
             context.Reply.WriteOk();
         }
-        else if (RequireLeader(context) && ((member.Peer == peer && member.Client == client) || TryChange(context, new MoveMember(id, peer, client))))
+        else if (RequireLeader(context)
+            && ((member.Peer == peer && member.Client == client) || TryChange(context, new MoveMember(id, peer, client))))
         {
             context.Reply.WriteOk();
         }

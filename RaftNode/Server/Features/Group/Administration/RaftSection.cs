@@ -10,7 +10,6 @@ internal sealed class RaftSection(GroupView group, HeldReplies held, ProxyConnec
 {
     public InfoSection Section => new("Raft", Lines) { IsUsual = false };
 
-    /// <summary>Its lines.</summary>
     public IEnumerable<(string Name, object Value)> Lines() => group.Node is { } node
         ? [.. General(node), .. Problem(), .. Members(node), .. Log(node), .. Snapshots(node), .. Clients(node)]
         : [("raft_version", ServerVersion.Own), ("raft_state", StateOf(group.Phase)), ("raft_role", "(none)"), ("raft_node_id", 0)];
@@ -34,7 +33,7 @@ internal sealed class RaftSection(GroupView group, HeldReplies held, ProxyConnec
             ("raft_dbid", group.ClusterId.ToString("x32", CultureInfo.InvariantCulture)),
             ("raft_node_id", group.Id),
             ("raft_state", StateOf(group.Phase)),
-            ("raft_role", core.Role switch { Raft.RaftRole.PreCandidate => "pre-candidate", var role => role.ToString().ToLowerInvariant() }),
+            ("raft_role", core.Role == Raft.RaftRole.PreCandidate ? "pre-candidate" : core.Role.ToString().ToLowerInvariant()),
             ("raft_is_voting", YesNo(core.Members.IsVoter(core.Id))),
             ("raft_leader_id", core.Leader == 0 ? -1 : (long)core.Leader),
             ("raft_current_term", core.Term),
@@ -43,7 +42,6 @@ internal sealed class RaftSection(GroupView group, HeldReplies held, ProxyConnec
         ];
     }
 
-    /// <summary>Why it is of no use to its group, where waiting does not change that.</summary>
     private IEnumerable<(string Name, object Value)> Problem() =>
         group.LastingProblem is { } problem ? [("raft_problem", problem)] : [];
 
@@ -57,7 +55,9 @@ internal sealed class RaftSection(GroupView group, HeldReplies held, ProxyConnec
             var state = peer?.State is { } known ? known.ToString().ToLowerInvariant() : "disconnected";
             yield return ($"raft_node{++number}", string.Create(
                 CultureInfo.InvariantCulture,
-                $"id={member.Id},state={state},voting={YesNo(member.Role == Raft.Membership.MemberRole.Voter)},addr={member.Peer.Host},port={member.Peer.Port},client={member.Client},conn_errors={peer?.Errors ?? 0},conn_oks={peer?.Connects ?? 0},match={group.MatchOf(member.Id)},waiting_bytes={peer?.WaitingBytes ?? 0}"));
+                $"id={member.Id},state={state},voting={YesNo(member.Role == Raft.Membership.MemberRole.Voter)},"
+                + $"addr={member.Peer.Host},port={member.Peer.Port},client={member.Client},conn_errors={peer?.Errors ?? 0},"
+                + $"conn_oks={peer?.Connects ?? 0},match={group.MatchOf(member.Id)},waiting_bytes={peer?.WaitingBytes ?? 0}"));
         }
     }
 

@@ -55,31 +55,63 @@ internal sealed class ClusterCommands(GroupView group, IReadOnlyList<Keyspace> d
             Summary = "A container for Redis Cluster commands", Since = "3.0.0", Complexity = "depends on the subcommand",
             Subcommands =
             [
-                Row("countkeysinslot", 3, CountKeys) with { Summary = "Return the number of local keys in the specified hash slot", Arguments = "slot:integer", Complexity = "O(N) of the keys" },
-                Row("getkeysinslot", 4, GetKeys) with { Summary = "Return local key names in the specified hash slot", Arguments = "slot:integer count:integer", Complexity = "O(N) of the keys", Tips = ["nondeterministic_output"] },
-                Row("help", 2, static context => context.Reply.WriteHelp(HelpText)) with { Summary = "Show helpful text about the different subcommands", Since = "5.0.0", Complexity = "O(1)", Flags = Flags, Difference = "names only the subcommands that are there" },
+                Row("countkeysinslot", 3, CountKeys) with
+                {
+                    Summary = "Return the number of local keys in the specified hash slot", Arguments = "slot:integer",
+                    Complexity = "O(N) of the keys",
+                },
+                Row("getkeysinslot", 4, GetKeys) with
+                {
+                    Summary = "Return local key names in the specified hash slot", Arguments = "slot:integer count:integer",
+                    Complexity = "O(N) of the keys", Tips = ["nondeterministic_output"],
+                },
+                Row("help", 2, static context => context.Reply.WriteHelp(HelpText)) with
+                {
+                    Summary = "Show helpful text about the different subcommands", Since = "5.0.0", Complexity = "O(1)", Flags = Flags,
+                    Difference = "names only the subcommands that are there",
+                },
                 Row("info", 2, Info) with { Summary = "Provides info about Redis Cluster node state", Tips = ["nondeterministic_output"] },
-                Row("keyslot", 3, KeySlot) with { Summary = "Returns the hash slot of the specified key", Arguments = "key:string", Complexity = "O(N) of the key's bytes" },
+                Row("keyslot", 3, KeySlot) with
+                {
+                    Summary = "Returns the hash slot of the specified key", Arguments = "key:string",
+                    Complexity = "O(N) of the key's bytes",
+                },
                 Row("myid", 2, MyId) with { Summary = "Return the node id" },
                 Row("nodes", 2, Nodes) with { Summary = "Get Cluster config for the node", Tips = ["nondeterministic_output"] },
-                Row("replicas", 3, Replicas) with { Summary = "List replica nodes of the specified master node", Arguments = "node-id", Since = "5.0.0", Flags = CommandFlags.Admin | CommandFlags.Stale, Tips = ["nondeterministic_output"] },
-                Row("shards", 2, Shards) with { Summary = "Get array of cluster slots to node mappings", Since = "7.0.0", Tips = ["nondeterministic_output"] },
-                Row("slaves", 3, Replicas) with { Summary = "List replica nodes of the specified master node", Arguments = "node-id", Flags = CommandFlags.Admin | CommandFlags.Stale, Tips = ["nondeterministic_output"] },
+                Row("replicas", 3, Replicas) with
+                {
+                    Summary = "List replica nodes of the specified master node", Arguments = "node-id", Since = "5.0.0",
+                    Flags = CommandFlags.Admin | CommandFlags.Stale, Tips = ["nondeterministic_output"],
+                },
+                Row("shards", 2, Shards) with
+                {
+                    Summary = "Get array of cluster slots to node mappings", Since = "7.0.0", Tips = ["nondeterministic_output"],
+                },
+                Row("slaves", 3, Replicas) with
+                {
+                    Summary = "List replica nodes of the specified master node", Arguments = "node-id",
+                    Flags = CommandFlags.Admin | CommandFlags.Stale, Tips = ["nondeterministic_output"],
+                },
                 Row("slots", 2, Slots) with { Summary = "Get array of Cluster slot to node mappings", Tips = ["nondeterministic_output"] },
             ],
         },
         new("readonly", 1, Flags | CommandFlags.Fast, KeySpecification.None, ReadOnly)
         {
-            Summary = "Enables read queries for a connection to a cluster replica node", Since = "3.0.0", Complexity = "O(1)", Categories = AclCategories.Connection,
+            Summary = "Enables read queries for a connection to a cluster replica node", Since = "3.0.0", Complexity = "O(1)",
+            Categories = AclCategories.Connection,
         },
         new("readwrite", 1, Flags | CommandFlags.Fast, KeySpecification.None, ReadOnly)
         {
-            Summary = "Disables read queries for a connection to a cluster replica node", Since = "3.0.0", Complexity = "O(1)", Categories = AclCategories.Connection,
+            Summary = "Disables read queries for a connection to a cluster replica node", Since = "3.0.0", Complexity = "O(1)",
+            Categories = AclCategories.Connection,
         },
     ];
 
     private Command Row(string name, int arity, CommandMethod method) =>
-        new($"cluster|{name}", arity, CommandFlags.Stale, KeySpecification.None, context => Run(context, method)) { Summary = "", Since = "3.0.0", Complexity = Complexity };
+        new($"cluster|{name}", arity, CommandFlags.Stale, KeySpecification.None, context => Run(context, method))
+        {
+            Summary = "", Since = "3.0.0", Complexity = Complexity,
+        };
 
     private void Run(CommandContext context, CommandMethod method)
     {
@@ -188,12 +220,10 @@ internal sealed class ClusterCommands(GroupView group, IReadOnlyList<Keyspace> d
     {
         var isMaster = member.Id == group.Master?.Id;
         var masterId = !isMaster && group.Master is { } master ? group.NodeIdOf(master.Id) : "-";
-        return string.Create(
-            CultureInfo.InvariantCulture,
-            $"{group.NodeIdOf(member.Id)} {GroupAddress.Text(member.Client)}@{member.Peer.Port} {(member.Id == group.Id ? "myself," : "")}{(isMaster ? "master" : "slave")}")
-            + string.Create(
-                CultureInfo.InvariantCulture,
-                $" {masterId} 0 0 {group.Term} {(group.IsConnected(member.Id) ? "connected" : "disconnected")}{(isMaster ? $" 0-{LastSlot}" : "")}");
+        var flags = (member.Id == group.Id ? "myself," : "") + (isMaster ? "master" : "slave");
+        var link = group.IsConnected(member.Id) ? "connected" : "disconnected";
+        return $"{group.NodeIdOf(member.Id)} {GroupAddress.Text(member.Client)}@{member.Peer.Port} {flags} {masterId} 0 0 {group.Term} "
+            + (isMaster ? $"{link} 0-{LastSlot}" : link);
     }
 
     private void Slots(CommandContext context)

@@ -2,7 +2,7 @@ using RaftNode.Consensus;
 
 namespace RaftNode.Server.Features.Group.Discovery;
 
-/// <summary>INFO replication: the leader of a group is its master, the others are replicas of it. A server on its own is a master without replicas.</summary>
+/// <summary>INFO replication: the leader is the master, the others are replicas. A single server is a master.</summary>
 internal sealed class ReplicationSection(GroupView group, ServerIdentity identity)
 {
     public InfoSection Section => new("Replication", () => [.. group.IsReplica ? Replica() : Master(), .. Always()]);
@@ -16,7 +16,8 @@ internal sealed class ReplicationSection(GroupView group, ServerIdentity identit
         {
             var replica = replicas[i];
             var state = group.IsConnected(replica.Id) ? "online" : "wait_bgsave";
-            yield return ($"slave{i}", $"ip={replica.Client.Host},port={replica.Client.Port},state={state},offset={group.MatchOf(replica.Id)},lag=0");
+            yield return (
+                $"slave{i}", $"ip={replica.Client.Host},port={replica.Client.Port},state={state},offset={group.MatchOf(replica.Id)},lag=0");
         }
     }
 
@@ -26,7 +27,8 @@ internal sealed class ReplicationSection(GroupView group, ServerIdentity identit
         ("master_host", group.Master?.Client.Host ?? ""),
         ("master_port", group.Master?.Client.Port ?? 0),
         ("master_link_status", group.Master is null ? "down" : "up"),
-        ("master_last_io_seconds_ago", group.Node is { } node && group.Master is not null ? (long)(node.Now - node.Core.LeaderContact).TotalSeconds : -1),
+        ("master_last_io_seconds_ago",
+            group.Node is { } node && group.Master is not null ? (long)(node.Now - node.Core.LeaderContact).TotalSeconds : -1),
         ("master_sync_in_progress", group.Phase == GroupPhase.Loading ? 1 : 0),
         ("slave_repl_offset", group.CommitIndex),
         ("slave_priority", 100),

@@ -24,7 +24,10 @@ internal sealed class SentinelCommands(GroupView group, SentinelEvents events)
                 Row("master", 3, Master) with { Summary = "Show what is known of the leader", Arguments = "name:string" },
                 Row("masters", 2, Masters) with { Summary = "Show what is known of the leader, as of the only master" },
                 Row("replicas", 3, Replicas) with { Summary = "Show the other members of the group", Arguments = "name:string" },
-                Row("sentinels", 3, Sentinels) with { Summary = "Show the other members of the group, as sentinels: each of them knows the leader", Arguments = "name:string" },
+                Row("sentinels", 3, Sentinels) with
+                {
+                    Summary = "Show the other members of the group, as sentinels: each of them knows the leader", Arguments = "name:string",
+                },
                 Row("slaves", 3, Replicas) with { Summary = "As SENTINEL REPLICAS", Arguments = "name:string" },
             ],
         },

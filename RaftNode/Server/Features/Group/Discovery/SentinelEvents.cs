@@ -4,8 +4,8 @@ using RaftNode.Raft.Membership;
 namespace RaftNode.Server.Features.Group.Discovery;
 
 /// <summary>
-/// Tells those who have subscribed to it, as they do at a sentinel, that another member leads: <c>+switch-master mymaster old-ip old-port new-ip
-/// new-port</c>, and then <c>+slave</c> for each that follows it. https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/
+/// Publishes <c>+switch-master</c> and <c>+slave</c> after a change of the leader, as a sentinel does.
+/// https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/
 /// </summary>
 internal sealed class SentinelEvents(GroupView group, ServerParts server)
 {
@@ -13,13 +13,13 @@ internal sealed class SentinelEvents(GroupView group, ServerParts server)
     public const string UsualName = "mymaster";
 
     /// <summary>
-    /// The channel on which StackExchange.Redis listens for changes of masters and replicas, with the word that has it look at all servers anew. Its
-    /// writes would fail until the former leader ends its connection otherwise. https://stackexchange.github.io/StackExchange.Redis/Configuration
+    /// A message here makes StackExchange.Redis look for the master again. Its writes would fail until it is disconnected otherwise.
+    /// https://stackexchange.github.io/StackExchange.Redis/Configuration
     /// </summary>
     private const string ConfigurationChannel = "__Booksleeve_MasterChanged";
     private const string AllServers = "*";
 
-    /// <summary>An application has one name for a group. What anybody can send must not fill the memory, nor make a change of the leader dear.</summary>
+    /// <summary>An application has one name for a group. Clients must not fill the memory with more.</summary>
     private const int MaxNames = 16;
     private const int MaxNameBytes = 256;
 
@@ -38,7 +38,7 @@ internal sealed class SentinelEvents(GroupView group, ServerParts server)
         return text;
     }
 
-    /// <summary>Tells what is new; once a round, before the replies are looked at.</summary>
+    /// <summary>Publishes a change of the leader; once a round, before replies are held.</summary>
     public void Step()
     {
         if (group.Master is not { } master || master.Id == _master?.Id)
@@ -60,5 +60,6 @@ internal sealed class SentinelEvents(GroupView group, ServerParts server)
         }
     }
 
-    private void Publish(string channel, string message) => server.Publisher.Publish(Encoding.UTF8.GetBytes(channel), Encoding.UTF8.GetBytes(message));
+    private void Publish(string channel, string message) =>
+        server.Publisher.Publish(Encoding.UTF8.GetBytes(channel), Encoding.UTF8.GetBytes(message));
 }

@@ -8,9 +8,8 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Group.Proxying;
 
 /// <summary>
-/// Forwards to the leader what clients of a follower ask of data (<c>raft.follower-proxy</c>), and in any case what they publish, as long as the
-/// leader can be asked. MULTI and what it queues stay here until EXEC, so that nothing of a transaction is lost with a leader; what a client watches
-/// is watched by the leader.
+/// Forwards commands on data to the leader (<c>raft.follower-proxy</c>), and publications in any case. A transaction stays here until EXEC,
+/// so that no part of it is lost with a leader. The leader watches the client's keys.
 /// </summary>
 internal sealed class FollowerProxy(ProxyConnections connections, GroupView group, ServerParts server)
 {
@@ -27,11 +26,13 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
 
     /// <summary>Whether there is no leader just now, and one may be elected any moment: requests wait for it.</summary>
     public bool AwaitsLeader =>
-        _settings.IsProxy && group is { IsServing: false, Phase: GroupPhase.Up } && !HasLeader && _state.Now - _leaderSeenAt < _settings.LeaderlessMilliseconds;
+        _settings.IsProxy && group is { IsServing: false, Phase: GroupPhase.Up } && !HasLeader
+            && _state.Now - _leaderSeenAt < _settings.LeaderlessMilliseconds;
 
-    /// <summary>Whether the leader, which is not this server, is asked to execute a command for a client.</summary>
+    /// <summary>Whether forwarding is available to a client for a command.</summary>
     public bool Serves(Session session, Command command) =>
-        (_settings.IsProxy || Publishes(session, command)) && GroupSession.Of(session).Forwarding != Forwarding.No && group is { IsServing: false, Phase: GroupPhase.Up } && (HasLeader || AwaitsLeader);
+        (_settings.IsProxy || Publishes(session, command)) && GroupSession.Of(session).Forwarding != Forwarding.No
+            && group is { IsServing: false, Phase: GroupPhase.Up } && (HasLeader || AwaitsLeader);
 
     /// <summary>Whether a command goes to the leader, given that <see cref="Serves"/> holds.</summary>
     public static bool IsForLeader(Session session, Command command, bool needsLeadersData) => session.Transaction is null
@@ -113,7 +114,7 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
     {
         GroupSession.Of(session).IsReadRefused = false;
 
-        // What is read here from now on has to have what is written now.
+        // Later reads at this follower have to see this write.
         GroupSession.Of(session).ConfirmedReads = default;
         if (session.Transaction is { } transaction)
         {
@@ -122,21 +123,20 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
         else if (!TryRefuse(session, reply))
         {
             var connection = GroupSession.Of(session).Proxy!;
-            var mayTakeLong = command.Flags.HasFlag(CommandFlags.Blocking) || command.Name == WaitCommand.Name || request.Bytes >= _settings.LongRequestBytes;
+            var mayTakeLong = command.Flags.HasFlag(CommandFlags.Blocking) || command.Name == WaitCommand.Name
+                || request.Bytes >= _settings.LongRequestBytes;
             connection.Exchange.Ask(request, UseOfReply(session), mayTakeLong, session.Span?.Id, SubscribersOf(command, request));
             connection.Watches |= command.Name == "watch";
             Sent(connection);
         }
     }
 
-    /// <summary>
-    /// Whether a command publishes at once, and the leader has not proved out of reach. Any node of a Redis Cluster takes that, and any replica:
-    /// clients publish where they have subscribed.
-    /// </summary>
+    /// <summary>Whether a command publishes, and the leader seems reachable. Clients expect any node to take that.</summary>
     private static bool Publishes(Session session, Command command) =>
-        command.Flags.HasFlag(CommandFlags.MayReplicate | CommandFlags.PubSub) && session.Transaction is null && GroupSession.Of(session).Proxy is null or { Problem: null };
+        command.Flags.HasFlag(CommandFlags.MayReplicate | CommandFlags.PubSub) && session.Transaction is null
+            && GroupSession.Of(session).Proxy is null or { Problem: null };
 
-    /// <summary>The answer to a publisher counts subscribers at the leader and at the server that was asked: clients publish where they have subscribed.</summary>
+    /// <summary>Counts this server's subscribers, which are added to the leader's: clients publish where they subscribe.</summary>
     private Func<int>? SubscribersOf(Command command, in RespRequest request)
     {
         if (!command.Flags.HasFlag(CommandFlags.MayReplicate | CommandFlags.PubSub))
@@ -152,16 +152,18 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
 
     private void Forward(Session session, Transaction transaction, RespWriter reply)
     {
-        // What it watched while this server led may have changed elsewhere.
+        // Keys that were watched while this server led may have changed elsewhere.
         var hasChanged = session.HasWatchedKeyChanged || session.Unwatch is not null;
         session.EndTransaction();
         if (transaction.HasFailed)
         {
             _outputs.Fail(reply, TransactionFailed);
         }
-        else if (transaction.Requests.Select(request => server.Commands.Find(request)!).FirstOrDefault(command => !MayBeElsewhere(command)) is { } own)
+        else if (transaction.Requests.Select(request => server.Commands.Find(request)!).FirstOrDefault(IsLocal) is { } own)
         {
-            _outputs.Fail(reply, Errors.BytesOf($"EXECABORT Transaction discarded because of: '{own.Name}' is about this server or connection, and the leader executes the transaction"));
+            _outputs.Fail(
+                reply, Errors.BytesOf($"EXECABORT Transaction discarded because of: '{own.Name}' is about this server or connection, "
+                + "and the leader executes the transaction"));
         }
         else if (hasChanged)
         {
@@ -170,7 +172,8 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
         else if (!TryRefuse(session, reply))
         {
             var connection = GroupSession.Of(session).Proxy!;
-            connection.Exchange.Ask(transaction.Requests, UseOfReply(session), transaction.Bytes >= _settings.LongRequestBytes, session.Span?.Id);
+            connection.Exchange.Ask(
+                transaction.Requests, UseOfReply(session), transaction.Bytes >= _settings.LongRequestBytes, session.Span?.Id);
             connection.Watches = false;
             Sent(connection);
             return;
@@ -183,8 +186,8 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
         }
     }
 
-    /// <summary>Whether a command gives the same on any connection with any server that has the data.</summary>
-    private static bool MayBeElsewhere(Command command) => command.UsesData || command.Name is "echo" or "ping" or "time";
+    /// <summary>Whether a command is about this server or connection, so that the leader cannot answer it.</summary>
+    private static bool IsLocal(Command command) => !command.UsesData && command.Name is not ("echo" or "ping" or "time");
 
     private void Sent(ProxyConnection connection)
     {
@@ -201,7 +204,9 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
         }
 
         DropFailedConnection(session);
-        _outputs.Fail(reply, Errors.BytesOf($"NOTLEADER Failed to proxy command: the leader at {connection.Leader.Client} cannot be asked: {problem}"));
+        _outputs.Fail(
+            reply,
+            Errors.BytesOf($"NOTLEADER Failed to proxy command: the leader at {connection.Leader.Client} cannot be asked: {problem}"));
         return true;
     }
 }

@@ -6,9 +6,9 @@ internal enum Forwarding
     /// <summary>The requests are forwarded, if <c>raft.follower-proxy</c> has it.</summary>
     Yes,
 
-    /// <summary>The requests come from a follower that takes this server for the leader: they are forwarded, and no further than that.</summary>
+    /// <summary>The requests come from a follower. They are forwarded one more time at most.</summary>
     Once,
 
-    /// <summary>Whoever asks is told who leads.</summary>
+    /// <summary>The client gets MOVED.</summary>
     No,
 }

@@ -2,9 +2,9 @@ namespace RaftNode.Server.Features.Group.Proxying;
 
 /// <summary>A reply that the leader owes.</summary>
 /// <param name="Use">The use of the reply.</param>
-/// <param name="HiddenBefore">The number of replies before it that nobody is to see: those to MULTI and to what is queued.</param>
+/// <param name="HiddenBefore">The number of replies to hide before it: those to MULTI and the queued commands.</param>
 /// <param name="MayTakeLong">Whether the leader may wait for something before it answers, as with BLPOP.</param>
-/// <param name="RequestEnd">The end of the request among all that is sent on the connection: before that has gone out, nobody can have executed it.</param>
+/// <param name="RequestEnd">The offset at which the request ends. The leader cannot execute it before that is sent.</param>
 internal readonly record struct OwedReply(ReplyUse Use, int HiddenBefore, bool MayTakeLong, long RequestEnd)
 {
     /// <summary>The part of the number that this server adds to the leader's answer, or null.</summary>
@@ -20,6 +20,6 @@ internal enum ReplyUse
     /// <summary>The client does not want it, after CLIENT REPLY.</summary>
     None,
 
-    /// <summary>This server has asked, so that the leader serves the connection as the client's own would be served. An error ends it.</summary>
+    /// <summary>The reply answers this server's own set-up of the connection. An error ends the connection.</summary>
     Own,
 }

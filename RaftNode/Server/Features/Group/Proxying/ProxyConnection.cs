@@ -6,11 +6,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Group.Proxying;
 
-/// <summary>The connection of a follower with the leader for one client. It has the client's state there: protocol, database, watched keys.</summary>
-/// <param name="session">The client.</param>
-/// <param name="leader">With whom.</param>
-/// <param name="writer">Returns the writer for the client.</param>
-/// <param name="fail">Writes an error of this server there.</param>
+/// <summary>A follower's connection to the leader for one client, with that client's protocol, database and watched keys.</summary>
 internal sealed class ProxyConnection(Session session, Member leader, Func<RespWriter> writer, Action<RespWriter, ReadOnlySpan<byte>> fail)
 {
     public Session Session { get; } = session;
@@ -25,13 +21,12 @@ internal sealed class ProxyConnection(Session session, Member leader, Func<RespW
     /// <summary>Its socket; null before there is an address, and after the end.</summary>
     public INetworkSocket? Socket { get; set; }
 
-    /// <summary>Whether the system has connected it.</summary>
     public bool IsConnected { get; set; }
 
-    /// <summary>Why the leader cannot be asked, or null. The client is told when it is the turn of what it has asked for.</summary>
+    /// <summary>The reason why the leader cannot be reached, or null. The client's waiting request gets it as its error.</summary>
     public string? Problem { get; set; }
 
-    /// <summary>Whether nothing is under way on it.</summary>
+    /// <summary>Whether no reply is awaited.</summary>
     public bool IsQuiet => Problem is not null || (IsConnected && Exchange.OwedCount == 0);
 
     /// <summary>Whether the leader watches keys for the client.</summary>
@@ -43,13 +38,12 @@ internal sealed class ProxyConnection(Session session, Member leader, Func<RespW
     /// <summary>The client's next request waits until no more replies than this are owed; null when it does not wait for that.</summary>
     public int? ResumesAt { get; set; }
 
-    /// <summary>The operations for which the poller watches the socket.</summary>
     public Readiness Watched { get; set; } = Readiness.Read;
 
     /// <summary>Whether the system takes no more bytes now.</summary>
     public bool IsBlocked { get; set; }
 
-    /// <summary>Whether nothing is received, since the client does not take what is there already.</summary>
+    /// <summary>Whether receiving pauses, because the client does not read its replies.</summary>
     public bool Rests { get; set; }
 
     public bool LeadsTo(Member? member) => member?.Id == Leader.Id && member.Client == Leader.Client;

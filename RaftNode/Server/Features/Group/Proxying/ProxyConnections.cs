@@ -8,15 +8,12 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Group.Proxying;
 
-/// <summary>
-/// The connections of a follower with the leader, one for each client that needs one, on the thread and with the poller of the event loop. Nothing
-/// of it waits.
-/// </summary>
+/// <summary>A follower's connections to the leader, one for each client. They run on the event loop and never block.</summary>
 internal sealed class ProxyConnections(
     INetwork network, IPoller poller, SessionTable sessions, Outputs outputs, GroupSettings settings, StoreState state, ClientHolds holds)
     : IDisposable
 {
-    /// <summary>The first of the tokens; each is so much above its client's. Those from <see cref="EndToken"/> on are others'.</summary>
+    /// <summary>The poller's token of a connection is that of its client plus this.</summary>
     private const int FirstToken = 1 << 28;
 
     private const int EndToken = 1 << 29;
@@ -24,16 +21,16 @@ internal sealed class ProxyConnections(
     /// <summary>Received at a time, from all into one buffer that stays in the processor's cache.</summary>
     private const int ReceiveBytes = 64 * 1024;
 
-    /// <summary>More than this does not wait here to be sent, but for one request that is longer: the leader takes less than the client sends.</summary>
+    /// <summary>A client waits while more than this is unsent, which bounds the memory behind a slow leader.</summary>
     private const int MaxUnsentBytes = 1 << 20;
 
     /// <summary>Sent to the leader for one client in one round, so that others have their turn.</summary>
     private const int MaxRoundBytes = 1 << 20;
 
-    /// <summary>The most replies that may be owed to a client: as many as the leader answers in the time that a request takes to it and back.</summary>
+    /// <summary>The replies that may be owed to a client: as many as the leader gives in one round trip.</summary>
     public const int MaxOwed = 4096;
 
-    /// <summary>A deposed leader knows it within two election timeouts, and what it has to say of what it was asked has come by then.</summary>
+    /// <summary>A deposed leader finds out within two election timeouts, and has sent its last replies by then.</summary>
     private const int ElectionTimeouts = 2;
 
     private readonly NameResolver _resolver = new(poller.Wake);
@@ -44,17 +41,14 @@ internal sealed class ProxyConnections(
     private ulong _leader;
     private long _leaderSince;
 
-    /// <summary>Counts of forwarded requests.</summary>
     public ProxyStatistics Statistics { get; } = new();
 
-    /// <summary>The number of replies that are owed to clients.</summary>
     public int Owed => _open.Sum(connection => connection.Exchange.OwedCount);
 
     /// <summary>Whether the leader takes or answers less than the client sends.</summary>
     public static bool IsFull(ProxyConnection connection) =>
         connection.Exchange.OwedCount >= MaxOwed || connection.Exchange.Unsent.Length > MaxUnsentBytes;
 
-    /// <summary>Begins to connect with the leader for a client.</summary>
     public ProxyConnection Open(Session session, Member leader)
     {
         var connection = new ProxyConnection(session, leader, () => outputs.WriterOf(session), outputs.Fail)
@@ -68,7 +62,7 @@ internal sealed class ProxyConnections(
         return connection;
     }
 
-    /// <summary>Something is to be sent, which the end of the round does.</summary>
+    /// <summary>Sends at the end of the round.</summary>
     public void SendLater(ProxyConnection connection)
     {
         if (connection.Exchange.OwedCount == 1)
@@ -79,7 +73,6 @@ internal sealed class ProxyConnections(
         _due.Add(connection);
     }
 
-    /// <summary>Serves a connection that is ready, if the token is one's.</summary>
     public bool TryServe(int token, Readiness readiness)
     {
         if (token is < FirstToken or >= EndToken)
@@ -95,25 +88,24 @@ internal sealed class ProxyConnections(
         return true;
     }
 
-    /// <summary>Connects, and sends what was asked in this round.</summary>
-    /// <param name="leader">The leader; null where none is known.</param>
+    /// <summary>Connects, and sends the requests of this round.</summary>
     public void Step(Member? leader)
     {
         if (leader is not null && leader.Id != _leader)
         {
-            // Who waits for it goes on at once.
+            // Clients that wait for a new leader resume at once.
             Tick(leader);
         }
 
         if (_due.Count > 0)
         {
-            // Where the address of a name is still asked for, it is looked at again.
-            _due.RemoveWhere(connection => !_open.Contains(connection) || (connection.Socket is { } socket ? TrySend(connection, socket) : TryConnect(connection)));
+            // A connection stays due while its host name is being resolved.
+            _due.RemoveWhere(connection => !_open.Contains(connection)
+                || (connection.Socket is { } socket ? TrySend(connection, socket) : TryConnect(connection)));
         }
     }
 
-    /// <summary>Ends connections that do not answer, and goes on with those that rested; to be called each tick.</summary>
-    /// <param name="leader">The leader; null where none is known.</param>
+    /// <summary>Ends connections that do not answer, and resumes those that rested.</summary>
     public void Tick(Member? leader)
     {
         if (leader is not null && leader.Id != _leader)
@@ -121,13 +113,14 @@ internal sealed class ProxyConnections(
             (_leader, _leaderSince) = (leader.Id, state.Now);
         }
 
-        foreach (var connection in _open.Where(static connection => connection is { Rests: true } or { IsQuiet: false } or { Problem: not null }).ToArray())
+        var busy = _open.Where(static one => one is { Rests: true } or { IsQuiet: false } or { Problem: not null });
+        foreach (var connection in busy.ToArray())
         {
             LookAfter(connection, leader);
         }
     }
 
-    /// <summary>Ends a connection on which something is under way: what is owed to its client is answered, and the client goes on.</summary>
+    /// <summary>Ends a busy connection. The client gets errors for the owed replies, and resumes.</summary>
     public void End(ProxyConnection connection, string problem)
     {
         var wasPrepared = connection is { IsConnected: true, Exchange: { IsPreparing: false, Refusal: null } };
@@ -137,12 +130,12 @@ internal sealed class ProxyConnections(
         Close(connection);
         if (!wasPrepared)
         {
-            // The request for which the leader was to be asked waits still, and is told why.
+            // The client's request still waits, and gets the reason.
             connection.Problem = problem;
             GroupSession.Of(connection.Session).Proxy = connection;
             if (!connection.IsConnected && settings.IsProxy)
             {
-                // A leader that cannot be reached may have ended, and then there is another one soon. Without the proxy, clients look for it themselves.
+                // An unreachable leader may be dead, and another one elected soon. Without the proxy, clients look for it themselves.
                 _open.Add(connection);
                 return;
             }
@@ -164,7 +157,7 @@ internal sealed class ProxyConnections(
         _open.Remove(connection);
         GroupSession.Of(connection.Session).Proxy = null;
 
-        // Nobody knows from now on whether what the client watches has changed.
+        // Changes of the watched keys would go unnoticed from now on.
         connection.Session.HasWatchedKeyChanged |= connection.Watches;
     }
 
@@ -282,7 +275,7 @@ internal sealed class ProxyConnections(
             total += sent;
             connection.IsBlocked = sent == 0;
 
-            // A leader that takes what it is asked is there.
+            // A leader that takes bytes is alive.
             connection.WaitsSince = sent > 0 ? state.Now : connection.WaitsSince;
         }
 
@@ -316,7 +309,7 @@ internal sealed class ProxyConnections(
         TryResume(connection);
     }
 
-    /// <summary>Takes in what has come, and answers why the connection is of no more use, or null.</summary>
+    /// <summary>Feeds bytes to the exchange. Returns the reason to end the connection, or null.</summary>
     private static string? TakeIn(ProxyConnection connection, ReadOnlySpan<byte> bytes)
     {
         try
@@ -351,13 +344,14 @@ internal sealed class ProxyConnections(
     {
         if (_leader != 0 && connection.Leader.Id != _leader)
         {
-            return !connection.IsConnected || state.Now - Math.Max(connection.WaitsSince, _leaderSince) > ElectionTimeouts * settings.ElectionMilliseconds;
+            return !connection.IsConnected
+                || state.Now - Math.Max(connection.WaitsSince, _leaderSince) > ElectionTimeouts * settings.ElectionMilliseconds;
         }
 
         return !connection.Exchange.MayTakeLong && state.Now - connection.WaitsSince > settings.ProxyMilliseconds;
     }
 
-    /// <summary>Tells the poller what is wanted of the socket now, where that has changed. Who does not take what has come is given no more.</summary>
+    /// <summary>Updates the poller. Receiving pauses while the client's output is full.</summary>
     private void Watch(ProxyConnection connection)
     {
         connection.Rests = connection.Session.OutputBytes > Inputs.MostReplyBytes;

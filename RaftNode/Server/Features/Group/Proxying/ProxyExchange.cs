@@ -5,8 +5,8 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Group.Proxying;
 
 /// <summary>
-/// The requests of a follower to the leader for one client, and the replies, without the connection: requests in, bytes out; bytes in, replies out. The
-/// order alone says whose a reply is, so the client gets the leader's bytes as they are.
+/// The protocol of a <see cref="ProxyConnection"/>, without the socket. Replies are matched by order alone, so the client gets the leader's
+/// bytes unchanged.
 /// </summary>
 /// <param name="client">Returns the writer for the client.</param>
 /// <param name="fail">Writes an error of this server there.</param>
@@ -25,30 +25,26 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
 
     private static ReadOnlySpan<byte> NoReply => "TIMEOUT no reply from leader: whether what was asked has happened is not known"u8;
 
-    private static ReadOnlySpan<byte> NotAsked => "NOTLEADER Failed to proxy command: the connection with the leader ended before it was asked"u8;
+    private static ReadOnlySpan<byte> NotAsked =>
+        "NOTLEADER Failed to proxy command: the connection with the leader ended before it was asked"u8;
 
-    /// <summary>The number of replies that are to come.</summary>
     public int OwedCount => _owed.Count;
 
-    /// <summary>Whether the leader has still to agree to what this server asks for itself.</summary>
+    /// <summary>Whether the replies to <see cref="Prepare"/> are still owed.</summary>
     public bool IsPreparing => _owed.TryPeek(out var next) && next.Use == ReplyUse.Own;
 
     /// <summary>Whether the next reply may take as long as it takes.</summary>
     public bool MayTakeLong => _owed.TryPeek(out var next) && next.MayTakeLong;
 
-    /// <summary>Whether any of the replies may.</summary>
     public bool OwesWhatMayTakeLong => _owed.Any(static owed => owed.MayTakeLong);
 
     /// <summary>Why the leader does not serve this server, or null.</summary>
     public string? Refusal { get; private set; }
 
-    /// <summary>The bytes that are to be sent.</summary>
     public ReadOnlySpan<byte> Unsent => _requests.Written.Span[_sent..];
 
-    /// <summary>The memory that requests take here, in bytes.</summary>
     public int BufferBytes => _requests.BufferBytes;
 
-    /// <summary>The first bytes of what is to be sent have been sent.</summary>
     public void Sent(int count)
     {
         _sent += count;
@@ -60,19 +56,15 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
         }
         else if (_sent > Unsent.Length)
         {
-            // A client that always has more to ask never lets it get empty.
+            // The buffer of a client that keeps sending never gets empty.
             _requests.Drop(_sent);
             _sent = 0;
         }
     }
 
-    /// <summary>Whether the leader answers in this protocol and executes in this database.</summary>
     public bool IsPreparedFor(RespVersion version, int database) => _version == version && _database == database;
 
-    /// <summary>Has the leader answer in a protocol and execute in a database. Nothing is asked for the client before it has agreed.</summary>
-    /// <param name="version">The protocol of the client.</param>
-    /// <param name="database">The database that the client has selected.</param>
-    /// <param name="password">The password of all members; empty for none.</param>
+    /// <summary>Sets the connection up like the client's. The client's requests wait for the replies.</summary>
     public void Prepare(RespVersion version, int database, string password)
     {
         if (_version is null)
@@ -80,7 +72,7 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
             string[] authentication = password.Length > 0 ? ["AUTH", "default", password] : [];
             AskForSelf(["HELLO", NumberOf(version), .. authentication]);
 
-            // One that has just handed over knows the next leader; two that take each other for it would forward for ever.
+            // A former leader knows the next one. Two members that take each other for the leader must not forward for ever.
             AskForSelf(["RAFT.PROXY", isLast ? "NO" : "ONCE"]);
         }
         else if (_version != version)
@@ -96,12 +88,7 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
         (_version, _database) = (version, database);
     }
 
-    /// <summary>Asks for the client.</summary>
-    /// <param name="request">The request of the client.</param>
-    /// <param name="use">The use of the reply.</param>
-    /// <param name="mayTakeLong">Whether the leader may wait for something before it answers, or the group for the disks that take a long request.</param>
-    /// <param name="trace">The trace that it belongs to, or null.</param>
-    /// <param name="addend">The number that this server has to add to the one that is answered, or null.</param>
+    /// <summary>Forwards a request. The parameters are those of <see cref="OwedReply"/>.</summary>
     public void Ask(in RespRequest request, ReplyUse use, bool mayTakeLong, string? trace, Func<int>? addend = null)
     {
         var hidden = WriteTrace(trace);
@@ -109,11 +96,7 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
         Owe(use, hidden, mayTakeLong, addend);
     }
 
-    /// <summary>Asks for a whole transaction of the client.</summary>
-    /// <param name="requests">The requests that the client has queued.</param>
-    /// <param name="use">The use of the reply to EXEC.</param>
-    /// <param name="mayTakeLong">Whether it is so long that the group takes its time for it.</param>
-    /// <param name="trace">The trace that EXEC belongs to, or null.</param>
+    /// <summary>Forwards a whole transaction.</summary>
     public void Ask(IReadOnlyList<RespRequest> requests, ReplyUse use, bool mayTakeLong, string? trace)
     {
         Write("MULTI");
@@ -157,7 +140,7 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
         }
     }
 
-    /// <summary>Nothing more will come: what is owed to the client is answered with what is known of it.</summary>
+    /// <summary>Answers the owed replies with errors, since the connection has ended.</summary>
     /// <returns>The number of requests that may have been executed, and the number of those that certainly were not.</returns>
     public (int Unknown, int NotAsked) End()
     {
@@ -186,7 +169,7 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
     {
         if (!_owed.TryPeek(out var owed))
         {
-            throw new RespProtocolException("A reply comes to what nobody has asked", 0);
+            throw new RespProtocolException("A reply has arrived without a request", 0);
         }
 
         if (_hidden < owed.HiddenBefore)
@@ -214,7 +197,7 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
         }
     }
 
-    /// <summary>Tells to which trace the request that follows belongs; answers how many replies that has.</summary>
+    /// <summary>Names the trace of the next request. Returns the number of replies to hide.</summary>
     private int WriteTrace(string? trace)
     {
         if (trace is null)

@@ -3,7 +3,6 @@ namespace RaftNode.Server.Features.Group.Proxying;
 /// <summary>Counts the requests that a follower has forwarded to its leader, by their outcome.</summary>
 internal sealed class ProxyStatistics
 {
-    /// <summary>The requests that the leader was asked.</summary>
     public long Requests { get; set; }
 
     /// <summary>The requests that the leader could not be asked, and that were not executed.</summary>
