@@ -49,6 +49,9 @@ internal sealed class Leadership
     {
         _replication.TakeMembers(_state.Members);
         _log.Begin();
+
+        // Followers learn of the first commit at once: RAFT.TRANSFER_LEADER waits for it.
+        _awaited = _state.Log.Last.Index;
         _heartbeats.BeginTimed();
     }
 

@@ -106,7 +106,7 @@ internal sealed class MemberState
     /// <summary>Waits no longer than members are loyal to a leader, and a moment by chance: where it is known that none is to come.</summary>
     public void HastenElection()
     {
-        var deadline = LeaderContact + Between(Settings.LoyaltyTime, Settings.LoyaltyTime * 1.3);
+        var deadline = LeaderContact + Between(Settings.LoyaltyTime, Settings.LoyaltyTime * 1.15);
         ElectionDeadline = deadline < ElectionDeadline ? deadline : ElectionDeadline;
     }
 

@@ -50,6 +50,12 @@ public sealed class ReplicationScenarios
         }
 
         group.RunUntil(() => group.Leader is { } leader && leader != old && leader.Raft!.IsEstablishedLeader);
+
+        // A further election makes the first probe land within the divergent tail.
+        var second = group.Elect();
+        second.Crash();
+        second.Start();
+        group.RunUntil(() => group.Leader is { } leader && leader != old && leader.Raft!.IsEstablishedLeader);
         var refusals = 0;
         group.Network.Filter = message =>
         {
