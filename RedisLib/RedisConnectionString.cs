@@ -37,7 +37,15 @@ public static class RedisConnectionString
             new RedisOptions { Mode = mode, Endpoints = endpoints, Tls = AzureHosts.ExpectTls(endpoints) ? new RedisTls() : null },
             parts.Index().Where(part => IsOption(part.Item)).Select(part => (part.Item, Shown(part.Index))),
             setting);
-        return options.Tls is null || isTlsOff ? options : options with { Endpoints = Endpoints(TopologyModes.Get(mode).DefaultTlsPort) };
+        if (options.Tls is null || isTlsOff)
+        {
+            return options;
+        }
+
+        var encrypted = Endpoints(TopologyModes.Get(mode).DefaultTlsPort);
+        var portAdvice = encrypted.SequenceEqual(endpoints) ? null : $" With TLS a missing port is 6380: for 6379, write it in {setting}.";
+        var hostAdvice = AzureHosts.ExpectTls(endpoints) ? $" TLS is on for this host unless {setting} has ssl=false." : null;
+        return options with { Endpoints = encrypted, ImpliedTlsAdvice = portAdvice ?? hostAdvice };
 
         RedisEndpoint[] Endpoints(int port) =>
             [.. parts.Index().Where(part => !IsOption(part.Item)).Select(part => ParseEndpoint(part.Item, port, setting, Shown(part.Index)))];

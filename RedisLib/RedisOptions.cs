@@ -65,6 +65,9 @@ public sealed record RedisOptions
     /// <summary>The <see cref="OperationTimeout"/> that was set, or null.</summary>
     internal TimeSpan? GivenOperationTimeout { get; init; }
 
+    /// <summary>A sentence for errors where the connection string only implies TLS or its port; otherwise null.</summary>
+    internal string? ImpliedTlsAdvice { get; init; }
+
     /// <summary>The place of reads; null for the mode's own: a replica, and in <see cref="RedisMode.Raft"/> the leader.</summary>
     public ReadPreference? ReadFrom { get; init; }
 

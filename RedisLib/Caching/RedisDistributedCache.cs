@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Caching.Distributed;
 using RedisLib.Resp;
 
@@ -14,9 +15,15 @@ namespace RedisLib.Caching;
 /// <param name="clock">Turns absolute times into expiries.</param>
 internal sealed class RedisDistributedCache(IRedisConnection connection, string instanceName, TimeProvider clock) : IBufferDistributedCache
 {
-    private const string AbsoluteField = "absexp";
-    private const string SlidingField = "sldexp";
-    private const string DataField = "data";
+    /// <summary>
+    /// The most renewals of sliding times that run in the background: twice the commands that a node has in flight. Reads go on during a
+    /// failover, and each would leave a waiting call behind.
+    /// </summary>
+    internal const int MaxBackgroundRenewals = 16 * 1024;
+
+    private static readonly byte[] AbsoluteField = [.. "absexp"u8];
+    private static readonly byte[] SlidingField = [.. "sldexp"u8];
+    private static readonly byte[] DataField = [.. "data"u8];
 
     /// <summary>
     /// A new sliding time that took longer than this has waited for a master. It may have reached an entry that was written meanwhile,
@@ -26,6 +33,7 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
 
     /// <summary>Whether the servers are older than Redis 7, and have no <c>PEXPIRE ... GT</c>.</summary>
     private volatile bool _lacksExpiryOptions;
+    private int _backgroundRenewals;
 
     public byte[]? Get(string key) => GetAsync(key).GetAwaiter().GetResult();
 
@@ -66,17 +74,12 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
         var expiration = CacheExpiration.Of(options, now);
 
         // The old entry goes first, and its time with it: it may have had one where the new one has none.
-        List<RedisCommand> commands =
-        [
-            RedisCommand.Create("UNLINK", redisKey),
-            RedisCommand.Create(
-                "HSET", redisKey, AbsoluteField, expiration.AbsoluteTicks, SlidingField, expiration.SlidingTicks, DataField, value),
-        ];
-        if (expiration.RemainingMilliseconds(now) is { } milliseconds)
-        {
-            commands.Add(RedisCommand.Create("PEXPIRE", redisKey, milliseconds));
-        }
-
+        var remove = RedisCommand.Create("UNLINK", redisKey);
+        var store = RedisCommand.Create(
+            "HSET", redisKey, AbsoluteField, expiration.AbsoluteTicks, SlidingField, expiration.SlidingTicks, DataField, value);
+        RedisCommand[] commands = expiration.RemainingMilliseconds(now) is { } milliseconds
+            ? [remove, store, RedisCommand.Create("PEXPIRE", redisKey, milliseconds)]
+            : [remove, store];
         await connection.ExecuteTransactionAsync(commands, isRepeatable: true, token).ConfigureAwait(false);
     }
 
@@ -109,13 +112,14 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
     }
 
     /// <summary>Reads the data of an entry, or null, and gives it its sliding time anew.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<RespValue> ReadAsync(string key, CancellationToken token)
     {
         var redisKey = RedisKey(key);
         var fields = (await connection.QueryAsync(
             RedisCommand.Create("HMGET", redisKey, AbsoluteField, SlidingField, DataField), token).ConfigureAwait(false)).AsArray();
         var expiration = CacheExpiration.Read(fields[0], fields[1]);
-        if (expiration.Sliding is not null)
+        if (expiration.Sliding is not null && Volatile.Read(ref _backgroundRenewals) < MaxBackgroundRenewals)
         {
             // The reader has what it asked for, and need not wait for this; nor is it to fail because there is no master now.
             _ = ProlongIfPossibleAsync(redisKey, expiration);
@@ -126,6 +130,7 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
 
     private async Task ProlongIfPossibleAsync(string redisKey, CacheExpiration expiration)
     {
+        Interlocked.Increment(ref _backgroundRenewals);
         try
         {
             await ProlongAsync(redisKey, expiration, CancellationToken.None).ConfigureAwait(false);
@@ -133,6 +138,10 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
         catch (Exception exception) when (exception is RedisException or ObjectDisposedException)
         {
             // The entry ends earlier than it might have.
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _backgroundRenewals);
         }
     }
 

@@ -30,6 +30,9 @@ internal sealed class LockClaim
     /// <summary>The time after which the lock is free if its owner does not keep it.</summary>
     public TimeSpan Lease { get; }
 
+    /// <summary>Whether the user may not use <c>{lock:NAME}</c>, the only key that owners without an instance name hold.</summary>
+    public bool LacksCommonKey { get; private set; }
+
     /// <summary>Takes the lock if it is free, or taken by this owner already.</summary>
     /// <returns>A token that is greater than all before, or null when another owner has it.</returns>
     public async ValueTask<long?> TakeAsync(CancellationToken cancellationToken)
@@ -46,8 +49,9 @@ internal sealed class LockClaim
 
                 tokens.Add(token);
             }
-            catch (RedisServerException refusal) when (refusal.Code == "NOPERM")
+            catch (RedisServerException refusal) when (IsKeyDenied(refusal))
             {
+                LacksCommonKey |= tokens.Count == 0;
                 _keys.RemoveAt(tokens.Count);
                 if (_keys.Count == 0)
                 {
@@ -81,6 +85,10 @@ internal sealed class LockClaim
     /// <summary>Whether the lock has an owner.</summary>
     public async ValueTask<bool> IsTakenAsync(CancellationToken cancellationToken) =>
         (await Task.WhenAll(_keys.Select(key => key.IsTakenAsync(cancellationToken))).ConfigureAwait(false)).Contains(true);
+
+    /// <summary>A denied command is NOPERM too, and is no reason to do without a key.</summary>
+    private static bool IsKeyDenied(RedisServerException refusal) =>
+        refusal.Code == "NOPERM" && !refusal.ServerMessage.Contains("permissions to run", StringComparison.Ordinal);
 
     /// <summary>Brings the counters of all keys up to the greatest token, so that the next owner of any key gets a greater one.</summary>
     /// <returns>Whether that was done before the next owner came.</returns>

@@ -1,3 +1,6 @@
+using Microsoft.Extensions.Logging;
+using RedisLib.Routing;
+
 namespace RedisLib.Locks;
 
 /// <summary>Locks that one owner at a time holds, across processes and machines, with fencing tokens.</summary>
@@ -26,6 +29,7 @@ public sealed class RedisLocks(IRedisConnection connection, TimeProvider? clock 
     private static readonly TimeSpan ReleasePatience = TimeSpan.FromSeconds(1);
 
     private readonly TimeProvider _clock = clock ?? TimeProvider.System;
+    private bool _hasWarned;
 
     /// <summary>
     /// The text before the name of each lock, such as <c>shop:</c>: <c>orders</c> is then the lock <c>shop:orders</c>. A user that may use
@@ -37,6 +41,8 @@ public sealed class RedisLocks(IRedisConnection connection, TimeProvider? clock 
     /// The instance names of the application's caches. The user of such a prefix can take the locks whose names begin with it.
     /// </summary>
     internal IReadOnlyList<string> CacheInstanceNames { get; init; } = [];
+
+    private ILogger? Logger => (connection as TopologyConnection)?.Logger;
 
     /// <summary>Takes a lock, and waits for it while another owner has it. Who waits longest is not preferred.</summary>
     /// <param name="name">The name of the lock, any text.</param>
@@ -103,6 +109,11 @@ public sealed class RedisLocks(IRedisConnection connection, TimeProvider? clock 
             // The owner counts the lease from its request, so the wait for a failover may have used it up.
             sentAt = _clock.GetTimestamp();
             token = await claim.TakeAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        if (claim.LacksCommonKey && Logger is not null && !Interlocked.Exchange(ref _hasWarned, value: true))
+        {
+            LocksLog.HeldWithinPrefixOnly(Logger, connection.Name);
         }
 
         return token is null ? null : new RedisLock(claim, token.Value, sentAt, _clock);

@@ -1,5 +1,7 @@
+using System.Runtime.CompilerServices;
 using RedisLib.Connections;
 using RedisLib.Resp;
+using RedisLib.Slots;
 
 namespace RedisLib.Routing;
 
@@ -32,6 +34,16 @@ internal sealed class Call(RedisCommand command, int slot, Access access, Deadli
 
     public RedisException? LastFailure { get; set; }
 
+    /// <summary>Whether it is a SET without options, whose outcome shows in its key.</summary>
+    public bool IsPlainSet { get; init; }
+
+    /// <summary>Makes the place of a write in the order of its first key; null for a read, and without a key.</summary>
+    public WriteOrder.Place? NewPlace()
+    {
+        var keys = IsWrite ? CommandKeys.Of(Transaction?.Commands[1] ?? Command) : default;
+        return keys.MoveNext() ? new(KeyHash.Of(keys.Current)) : null;
+    }
+
     public void Avoid(NodeConnection node) => Avoided = [.. Avoided, node];
 
     public void AvoidNobody() => Avoided = [];
@@ -39,9 +51,10 @@ internal sealed class Call(RedisCommand command, int slot, Access access, Deadli
     public ValueTask<RespValue> SendToAsync(NodeConnection node, bool isAsking, CancellationToken cancellationToken) =>
         Transaction is null && !isAsking ? node.SendAsync(Command, cancellationToken) : SendSeveralAsync(node, isAsking, cancellationToken);
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<RespValue> SendSeveralAsync(NodeConnection node, bool isAsking, CancellationToken cancellationToken)
     {
-        IReadOnlyList<RedisCommand> commands = Transaction?.Commands ?? [Command];
+        var commands = Transaction?.Commands ?? [Command];
         var replies = await node.SendBatchAsync(isAsking ? [Routing.Redirection.Asking, .. commands] : commands, cancellationToken).ConfigureAwait(false);
         return Transaction is null ? replies[^1] : Transaction.ReplyOf(isAsking ? [.. replies.Skip(1)] : replies);
     }

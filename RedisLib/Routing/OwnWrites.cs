@@ -1,4 +1,3 @@
-using System.Numerics;
 using RedisLib.Slots;
 
 namespace RedisLib.Routing;
@@ -31,7 +30,7 @@ internal sealed class OwnWrites
     {
         if (call.Transaction is { Commands: var commands })
         {
-            for (var index = 1; index < commands.Count - 1; index++)
+            for (var index = 1; index < commands.Length - 1; index++)
             {
                 Note(commands[index]);
             }
@@ -79,21 +78,7 @@ internal sealed class OwnWrites
         Raise(ref _lastWritten, round);
     }
 
-    private ref long CellOf(ReadOnlySpan<byte> key)
-    {
-        var hash = 0u;
-        for (; key.Length >= sizeof(ulong); key = key[sizeof(ulong)..])
-        {
-            hash = BitOperations.Crc32C(hash, BitConverter.ToUInt64(key));
-        }
-
-        foreach (var last in key)
-        {
-            hash = BitOperations.Crc32C(hash, last);
-        }
-
-        return ref _roundOfKey[hash % Cells];
-    }
+    private ref long CellOf(ReadOnlySpan<byte> key) => ref _roundOfKey[KeyHash.Of(key) % Cells];
 
     /// <summary>A plain write would let a caller that was held up put an earlier round over a later one.</summary>
     private static void Raise(ref long cell, long round)

@@ -11,23 +11,18 @@ internal abstract partial class TopologyConnection
     /// <summary>The time in which a replica must report that it has lost the master too. It does so at once when a process ends.</summary>
     private static readonly TimeSpan WitnessTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>Waits for the next master, and sends it the SET if it has taken over without it.</summary>
-    /// <returns>The master that has the write, or null when the outcome stays unknown.</returns>
-    private async Task<NodeConnection?> TrySettleAsync(RedisCommand set, int slot, Deadline deadline, CancellationToken cancellationToken)
+    /// <summary>Waits for the next master. Later writes of the key wait behind the SET meanwhile.</summary>
+    /// <returns>That master if it has the write, or null when the SET is to be sent again.</returns>
+    /// <exception cref="RedisUnavailableException">The outcome stays unknown.</exception>
+    private async Task<NodeConnection?> SettleAsync(Call call, WriteOrder.Place place, CancellationToken cancellationToken)
     {
-        if (await FindSuccessorAsync(set, slot, deadline, cancellationToken).ConfigureAwait(false) is not var (successor, hasWrite))
-        {
-            return null;
-        }
-
-        var call = new Call(set, slot, Access.Write, deadline) { HasWaited = true };
-        if (hasWrite)
-        {
-            _ownWrites?.Note(call);
-            return successor;
-        }
-
-        return (await CallAsync(call, cancellationToken).ConfigureAwait(false)).Node;
+        // The value of a key does not show which of several writes were applied.
+        var found = place.WasAlone
+            ? await FindSuccessorAsync(call.Command, call.Slot, call.Deadline, cancellationToken).ConfigureAwait(false)
+            : null;
+        var (successor, hasWrite) = found ?? throw Unavailable(call, mayHaveBeenApplied: true, call.LastFailure!.Message);
+        call.IsOutcomeUnknown = false;
+        return hasWrite ? successor : null;
     }
 
     /// <summary>Returns the next master and whether it had the write as a replica; null when it could not be asked in that time.</summary>

@@ -1,10 +1,8 @@
-using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using RedisLib.Administration;
 using RedisLib.Administration.Replication;
 using RedisLib.Connections;
 using RedisLib.Resp;
-using RedisLib.Telemetry;
 
 namespace RedisLib.Routing;
 
@@ -24,6 +22,7 @@ internal abstract partial class TopologyConnection : IRedisConnection
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(25);
 
     private readonly MasterAbsence _masterAbsence;
+    private readonly WriteOrder _order = new();
     private RefreshLoop? _refresh;
     private OwnWrites? _ownWrites;
     private RefreshLoop? _confirming;
@@ -51,7 +50,7 @@ internal abstract partial class TopologyConnection : IRedisConnection
 
     protected RedisOptions Options { get; }
 
-    protected ILogger Logger { get; }
+    public ILogger Logger { get; }
 
     protected ILoggerFactory LoggerFactory { get; }
 
@@ -90,22 +89,10 @@ internal abstract partial class TopologyConnection : IRedisConnection
         ArgumentNullException.ThrowIfNull(key);
         var slot = SlotOf(key);
         var set = RedisCommand.Create("SET", key, value);
-        var deadline = NewDeadline();
-        NodeConnection node;
-        try
-        {
-            (_, node) = await WriteAsync(set, slot, deadline, cancellationToken).ConfigureAwait(false);
-        }
-        catch (RedisUnavailableException unknown) when (unknown.MayHaveBeenApplied)
-        {
-            if (await TrySettleAsync(set, slot, deadline, cancellationToken).ConfigureAwait(false) is not { } successor)
-            {
-                throw;
-            }
-
-            node = successor;
-        }
-
+        var writing = MayReplicasLag
+            ? CallAsync(new Call(set, slot, Access.Write, NewDeadline()) { IsPlainSet = true }, cancellationToken)
+            : WriteAsync(set, slot, NewDeadline(), cancellationToken);
+        var (_, node) = await writing.ConfigureAwait(false);
         var serving = ServingNodesOf(slot);
         return new WriteResult(node.Endpoint, serving.Master?.Endpoint, serving.AnyReplica);
     }
@@ -255,48 +242,6 @@ internal abstract partial class TopologyConnection : IRedisConnection
         RedisCommand command, int slot, Access access, Deadline deadline, CancellationToken cancellationToken) =>
         CallAsync(new Call(command, slot, access, deadline), cancellationToken);
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<(RespValue Reply, NodeConnection Node)> CallAsync(Call call, CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            var change = Changed.Next;
-            ObjectDisposedException.ThrowIf(_isDisposed, this);
-            var node = Choose(call, out var redirection);
-            if (node is null)
-            {
-                await WaitAsync(call, change, cancellationToken).ConfigureAwait(false);
-                continue;
-            }
-
-            RespValue reply;
-            try
-            {
-                reply = await SendAsync(call, node, redirection, cancellationToken).ConfigureAwait(false);
-            }
-            catch (RedisConnectionException exception)
-            {
-                AfterFailure(call, node, exception);
-                continue;
-            }
-            finally
-            {
-                _ownWrites?.Note(call);
-            }
-
-            if (call.IsWrite && !reply.IsError && node.WhyReplaced is { } reason)
-            {
-                AfterFailure(call, node, new RedisConnectionException($"{node.Endpoint}: {reason}", node.Endpoint, mayHaveBeenApplied: true));
-                continue;
-            }
-
-            if (reply.IsError ? IsAnswer(call, node, reply) : !reply.IsNull || redirection is not null || IsAbsent(call, node))
-            {
-                return (reply, node);
-            }
-        }
-    }
-
     /// <summary>
     /// Looks at the topology once. Other nodes name a dead master for a while, so only its connection tells that it serves.
     /// </summary>
@@ -320,171 +265,4 @@ internal abstract partial class TopologyConnection : IRedisConnection
         var serving = ServingNodesOf(slot);
         return new ReadResult(reply.IsNull ? null : reply.AsBytes(), node.Endpoint, serving.Master?.Endpoint, serving.AnyReplica);
     }
-
-    private NodeConnection? Choose(Call call, out Redirection? redirection)
-    {
-        redirection = call.Redirection;
-        call.Redirection = null;
-        if (redirection is { } target)
-        {
-            return Nodes.Get(target.Target);
-        }
-
-        var serving = ServingNodesOf(call.Slot);
-        var turn = (uint)Random.Shared.Next();
-        var node = serving.Choose(call.Access, Options.ReadFrom!.Value, turn, call.Avoided);
-        return node is not null && node != serving.Master && _ownWrites?.HasWrittenAfter(node.ConfirmedRound, call.Command) == true
-            ? serving.Choose(Access.ReadLatest, ReadPreference.Master, turn, call.Avoided)
-            : node;
-    }
-
-    /// <summary>Sends once. An attempt made at once ends by the connection's own time-out; only later ones need the deadline's.</summary>
-    private ValueTask<RespValue> SendAsync(Call call, NodeConnection node, Redirection? redirection, CancellationToken cancellationToken) =>
-        call.LastFailure is null && !call.HasWaited
-            ? call.SendToAsync(node, isAsking: false, cancellationToken)
-            : SendLateAsync(call, node, redirection, cancellationToken);
-
-    private async ValueTask<RespValue> SendLateAsync(
-        Call call, NodeConnection node, Redirection? redirection, CancellationToken cancellationToken)
-    {
-        if (call.LastFailure is not null)
-        {
-            RedisTelemetry.CountRetry(Name, call.LastFailure is RedisServerException refusal ? refusal.Code : "connection");
-        }
-
-        using var timeout = new CancellationTokenSource(call.Deadline.Remaining, Options.TimeProvider);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        try
-        {
-            return await call.SendToAsync(node, redirection is { IsAsking: true }, limit.Token).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            call.LastFailure = new RedisConnectionException($"{node.Endpoint}: no reply before the call's deadline (OperationTimeout)", node.Endpoint, call.IsWrite);
-            throw Unavailable(call, mayHaveBeenApplied: call.IsWrite, call.LastFailure.Message);
-        }
-    }
-
-    /// <summary>Decides what an error reply means for the call.</summary>
-    /// <returns>Whether the call is over; if not, it is to be sent again.</returns>
-    private bool IsAnswer(Call call, NodeConnection node, RespValue reply)
-    {
-        if (Redirect(call.Command, reply, node, call.Slot) is { } redirection)
-        {
-            // Redirections are followed at once, but a call that goes round in circles waits for news between the rounds.
-            call.Redirection = call.Redirections++ < Redirection.MaxInARow ? redirection : null;
-            call.LastFailure = ToException(reply, node);
-            RedisTelemetry.CountRedirection(Name, reply.ErrorCode);
-            return false;
-        }
-
-        var verdict = ReplyVerdicts.Of(call.Command.Name, reply.AsString());
-        if (verdict == ReplyVerdict.Final)
-        {
-            // That a node does not know the command says nothing about another one that may have applied it.
-            var refusal = ToException(reply, node);
-            throw call.IsOutcomeUnknown && IsUnknownCommand(refusal.ServerMessage)
-                ? Unavailable(call.Command, mayHaveBeenApplied: true, refusal.ServerMessage, call.LastFailure)
-                : refusal;
-        }
-
-        call.LastFailure = ToException(reply, node);
-        if (verdict == ReplyVerdict.OutcomeUnknown)
-        {
-            AfterUnknownOutcome(call, reply.AsString());
-        }
-
-        if (verdict != ReplyVerdict.TryElsewhere)
-        {
-            TriggerRefresh();
-        }
-
-        call.Avoid(node);
-        return false;
-    }
-
-    /// <summary>Decides whether the word of a node that was chosen for a read is the answer: that there is nothing.</summary>
-    /// <returns>Whether it is; if not, the call goes to the master, which knows or knows who does.</returns>
-    private bool IsAbsent(Call call, NodeConnection node)
-    {
-        if (call.IsWrite || ServingNodesOf(call.Slot).WhoKnowsBetterThan(node, call.Avoided) is not { } master)
-        {
-            return true;
-        }
-
-        call.Redirection = new Redirection(master.Endpoint, IsAsking: false);
-        return false;
-    }
-
-    private void AfterFailure(Call call, NodeConnection node, RedisConnectionException exception)
-    {
-        TriggerRefresh();
-        call.LastFailure = exception;
-        if (exception.MayHaveBeenApplied)
-        {
-            AfterUnknownOutcome(call, exception.Message);
-        }
-
-        call.Avoid(node);
-    }
-
-    /// <summary>Ends a write that must not be sent twice; others go on.</summary>
-    private void AfterUnknownOutcome(Call call, string reason)
-    {
-        call.IsOutcomeUnknown |= call.IsWrite;
-        if (call.Access == Access.Write)
-        {
-            throw Unavailable(call, mayHaveBeenApplied: true, reason);
-        }
-    }
-
-    /// <summary>Waits for news when no node can be asked now.</summary>
-    private async Task WaitAsync(Call call, Task change, CancellationToken cancellationToken)
-    {
-        var remaining = call.Deadline.Remaining;
-        var waited = Options.OperationTimeout - remaining;
-        if (remaining == TimeSpan.Zero || (_masterAbsence.IsOutage && waited >= Options.OutageTimeout))
-        {
-            var reason = call.LastFailure?.Message ?? DescribeAbsence(call);
-            throw Unavailable(call, call.IsOutcomeUnknown, $"{reason}; the call waited {waited.TotalMilliseconds:F0} ms (OperationTimeout)");
-        }
-
-        // Nodes that said "not now" may be asked again after a pause; where there is nobody at all, only news help.
-        call.HasWaited = true;
-        var pause = call.Avoided.Count > 0 || call.Redirections > 0 ? RetryPause : remaining;
-        call.AvoidNobody();
-        call.Redirections = 0;
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        _ = await Task.WhenAny(change, Task.Delay(pause < remaining ? pause : remaining, Options.TimeProvider, ended.Token)).ConfigureAwait(false);
-        await ended.CancelAsync().ConfigureAwait(false);
-        cancellationToken.ThrowIfCancellationRequested();
-    }
-
-    /// <summary>The reason why there was nobody to ask: the master is known and its connection is down, or none is known.</summary>
-    private string DescribeAbsence(Call call) => ServingNodesOf(call.Slot).Master is { } master
-        ? master.WhyNotConnected ?? $"{master.Endpoint}: the connection came too late for this call"
-        : DescribeAbsence();
-
-    /// <summary>Whether an error says that the server has no such command: <c>ERR unknown command 'FOO', ...</c>, in quotes of either kind.</summary>
-    /// <param name="error">The whole text of the error.</param>
-    /// <param name="command">The command, or nothing for any.</param>
-    protected static bool IsUnknownCommand(string error, string command = "")
-    {
-        const string Start = "ERR unknown command ";
-        return error.StartsWith(Start, StringComparison.OrdinalIgnoreCase) && error.AsSpan(Start.Length).TrimStart("'`").StartsWith(command, StringComparison.OrdinalIgnoreCase);
-    }
-
-    /// <summary>The error of a call that nobody answered.</summary>
-    protected RedisUnavailableException Unavailable(RedisCommand command, bool mayHaveBeenApplied, string reason, RedisException? cause = null)
-    {
-        var advice = mayHaveBeenApplied
-            ? "It may have been applied: read the key before you write it again."
-            : "Try again in a second; if this stays, look whether that node runs and can be reached.";
-        return new($"{Name}: {command.Name} was not answered: {reason}. {advice}", RetryAfter, mayHaveBeenApplied, cause);
-    }
-
-    private RedisUnavailableException Unavailable(Call call, bool mayHaveBeenApplied, string reason) =>
-        Unavailable(call.Command, mayHaveBeenApplied, reason, call.LastFailure);
-
-    private static RedisServerException ToException(RespValue reply, NodeConnection node) => new(reply.ErrorCode, reply.AsString(), node.Endpoint);
 }

@@ -19,16 +19,17 @@ internal sealed class Transaction
     {
         ArgumentNullException.ThrowIfNull(commands);
         ArgumentOutOfRangeException.ThrowIfZero(commands.Count, nameof(commands));
-        foreach (var command in commands)
+        Commands = new RedisCommand[commands.Count + 2];
+        (Commands[0], Commands[^1]) = (Begin, Execute);
+        for (var index = 0; index < commands.Count; index++)
         {
-            SharedConnectionRules.Check(command);
+            SharedConnectionRules.Check(commands[index]);
+            Commands[index + 1] = commands[index];
         }
-
-        Commands = [Begin, .. commands, Execute];
     }
 
     /// <summary>All that is sent, in its order.</summary>
-    public IReadOnlyList<RedisCommand> Commands { get; }
+    public RedisCommand[] Commands { get; }
 
     /// <summary>The one slot of all keys, or <see cref="CommandKeys.NoSlot"/>.</summary>
     /// <param name="slotOf">Tells the slot of a command's keys.</param>
@@ -36,7 +37,7 @@ internal sealed class Transaction
     public int SlotOf(Func<RedisCommand, int> slotOf)
     {
         var common = CommandKeys.NoSlot;
-        for (var index = 1; index < Commands.Count - 1; index++)
+        for (var index = 1; index < Commands.Length - 1; index++)
         {
             if (slotOf(Commands[index]) is not CommandKeys.NoSlot and var slot)
             {

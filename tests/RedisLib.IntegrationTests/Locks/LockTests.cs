@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using RedisLib.IntegrationTests.Modes;
 using RedisLib.Locks;
 using TestServers;
@@ -70,6 +71,7 @@ public sealed class LockTests
     public async Task Owners_with_a_key_in_common_exclude_each_other_and_their_tokens_rise()
     {
         await using var server = await RedisProcess.StartAsync("user shop on >pw ~shop:* +@all", "user locks on >pw ~{lock:* +@all");
+        using var logs = new RecordedLogs();
         await using var plain = Application("", builder => builder.AddRedisLocks("cache"));
         await using var both = Application("", builder => builder.AddRedisLocks("cache", "shop:"));
         await using var inPrefix = Application(",user=shop,password=pw", WithCache);
@@ -87,6 +89,7 @@ public sealed class LockTests
         var refusal = await Assert.ThrowsAsync<RedisServerException>(
             async () => await inPrefix.GetRequiredService<RedisLocks>().TryAcquireAsync("orders", Lease, TimeSpan.Zero));
         Assert.Contains("AddRedisLocks", refusal.Message, StringComparison.Ordinal);
+        Assert.Single(logs.Entries, line => line.Text.Contains("do not exclude", StringComparison.Ordinal));
 
         static void WithCache(IHostApplicationBuilder builder) => builder.AddRedisLocks("cache").AddRedisDistributedCache("cache", "shop:");
 
@@ -98,6 +101,7 @@ public sealed class LockTests
             var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
             builder.Configuration["ConnectionStrings:cache"] = server.Endpoint + user;
             builder.Configuration["CACHE_MODE"] = "master-replica";
+            builder.Services.AddSingleton<ILoggerFactory>(logs);
             add(builder);
             return builder.Services.BuildServiceProvider();
         }

@@ -51,7 +51,21 @@ public sealed class OwnWritesTests
         var arrived = connection.WriteAsync("{a}arrived", "old"u8.ToArray()).AsTask();
         var lost = connection.WriteAsync("{a}1", "new"u8.ToArray()).AsTask();
         var increment = connection.ExecuteAsync(RedisCommand.Create("INCR", "{a}count")).AsTask();
+        Task[] overlapping =
+        [
+            connection.WriteAsync("{a}2", "first"u8.ToArray()).AsTask(),
+            connection.WriteAsync("{a}2", "old"u8.ToArray()).AsTask(),
+            connection.WriteAsync("{a}3", "first"u8.ToArray()).AsTask(),
+            connection.ExecuteAsync(RedisCommand.Create("DEL", "{a}3")).AsTask(),
+        ];
         await topology.Server(master).KillAsync();
+        foreach (var write in overlapping.Append(increment))
+        {
+            Assert.True((await Assert.ThrowsAsync<RedisUnavailableException>(() => write)).MayHaveBeenApplied);
+        }
+
+        var numbers = Enumerable.Range(0, 100).ToList();
+        var later = Task.WhenAll(numbers.Select(number => connection.ExecuteAsync(RedisCommand.Create("APPEND", "{a}1", number)).AsTask()));
         if (mode == RedisMode.MasterReplica)
         {
             await Task.WhenAll(replicas.Select(replica => Eventually.Is(async () => await CallsAsync(topology, replica, "pttl") == 2)));
@@ -60,9 +74,9 @@ public sealed class OwnWritesTests
 
         var successor = (await lost).ServedBy;
         Assert.Equal(successor, (await arrived).ServedBy);
-        Assert.Equal("new", (await connection.ReadAsync("{a}1")).Text);
+        await later;
+        Assert.Equal("new" + string.Concat(numbers), (await connection.ReadAsync("{a}1")).Text);
         Assert.Equal(1, await CallsAsync(topology, successor, "set"));
-        Assert.True((await Assert.ThrowsAsync<RedisUnavailableException>(() => increment)).MayHaveBeenApplied);
     }
 
     /// <summary>Gives a key and three others an old value, and waits until each replica serves it.</summary>

@@ -2,6 +2,7 @@ using System.Text;
 using RedisLib.Caching;
 using RedisLib.Resp;
 using RedisLib.Tests.Connections;
+using TestServers;
 
 namespace RedisLib.Tests.Caching;
 
@@ -38,6 +39,28 @@ public sealed class ProlongingTests
         });
 
         Assert.Equal(["60000 GT", "5000"], _expiries);
+    }
+
+    [Fact]
+    public async Task Reads_leave_a_bounded_number_of_renewals_waiting_for_a_master()
+    {
+        var master = new TaskCompletionSource();
+        var renewals = 0;
+        var entry = RespValue.Aggregate(RespType.Array, [RespValue.Null, RespValue.Integer(_sliding.Ticks), RespValue.Integer(7)]);
+        await using var server = new ScriptedTopology
+        {
+            Answering = master.Task,
+            Answer = command => command.Name == "HMGET" ? entry : RespValue.Integer(++renewals),
+        };
+        var cache = new RedisDistributedCache(server, "", _clock);
+        for (var i = 0; i <= RedisDistributedCache.MaxBackgroundRenewals; i++)
+        {
+            Assert.NotNull(await cache.GetAsync("key"));
+        }
+
+        Assert.Equal(RedisDistributedCache.MaxBackgroundRenewals, renewals);
+        master.SetResult();
+        await Eventually.Is(async () => await cache.GetAsync("key") is not null && renewals > RedisDistributedCache.MaxBackgroundRenewals);
     }
 
     private async Task RefreshAsync(int times, Action atFirstExpiry)

@@ -38,7 +38,14 @@ internal sealed class ScriptedTopology : IRedisConnection
 
     public ValueTask<WriteResult> WriteAsync(string key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default) => throw new NotSupportedException();
 
-    public ValueTask<RespValue> ExecuteAsync(RedisCommand command, CancellationToken cancellationToken = default) => new(Answer(command));
+    public ValueTask<RespValue> QueryAsync(RedisCommand command, CancellationToken cancellationToken = default) => new(Answer(command));
+
+    public async ValueTask<RespValue> ExecuteAsync(RedisCommand command, CancellationToken cancellationToken = default)
+    {
+        var reply = Answer(command);
+        await Answering.ConfigureAwait(false);
+        return reply;
+    }
 
     public ValueTask<TopologyDescription> DescribeAsync(CancellationToken cancellationToken = default) => throw new NotSupportedException();
 

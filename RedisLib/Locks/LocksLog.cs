@@ -1,0 +1,14 @@
+using Microsoft.Extensions.Logging;
+
+namespace RedisLib.Locks;
+
+/// <summary>The log of locks.</summary>
+internal static partial class LocksLog
+{
+    [LoggerMessage(
+        EventId = 400,
+        Level = LogLevel.Warning,
+        Message = "{Topology}: this user may use only a prefix of the keys, so its locks do not exclude applications without that instance "
+            + "name. Give the instance name to AddRedisLocks in every application that shares these locks.")]
+    public static partial void HeldWithinPrefixOnly(ILogger logger, string topology);
+}

@@ -1,0 +1,23 @@
+using System.Numerics;
+
+namespace RedisLib.Routing;
+
+/// <summary>A quick hash that stands for a key in the tables of a connection.</summary>
+internal static class KeyHash
+{
+    public static uint Of(ReadOnlySpan<byte> key)
+    {
+        var hash = uint.MaxValue;
+        for (; key.Length >= sizeof(ulong); key = key[sizeof(ulong)..])
+        {
+            hash = BitOperations.Crc32C(hash, BitConverter.ToUInt64(key));
+        }
+
+        foreach (var last in key)
+        {
+            hash = BitOperations.Crc32C(hash, last);
+        }
+
+        return hash;
+    }
+}
