@@ -8,10 +8,11 @@ internal static class ConnectionOption
     /// <summary>Options that StackExchange.Redis knows and that change nothing here, because this client has its own ways.</summary>
     private static readonly HashSet<string> Ignored = new(StringComparer.OrdinalIgnoreCase)
     {
-        "abortConnect", "allowAdmin", "asyncTimeoutCheck", "channelPrefix", "configChannel", "configCheckSeconds", "connectRetry", "heartbeatConsistencyChecks",
-        "heartbeatInterval", "highIntegrity", "highPriorityThreads", "keepAlive", "maintMovingEndpointType", "maintNotifications", "maintPostEventRelaxed",
-        "maintRelaxedTimeout", "maintRelaxedWindowMax", "preserveAsyncOrder", "protocol", "resolveDns", "responseTimeout", "setlib",
-        "sharedSubscriptionConnection", "sslProtocols", "tcpKeepAlive", "tiebreaker", "topologyRefreshSeconds", "version", "writeBuffer",
+        "abortConnect", "allowAdmin", "asyncTimeoutCheck", "channelPrefix", "configChannel", "configCheckSeconds", "connectRetry",
+        "heartbeatConsistencyChecks", "heartbeatInterval", "highIntegrity", "highPriorityThreads", "keepAlive", "maintMovingEndpointType",
+        "maintNotifications", "maintPostEventRelaxed", "maintRelaxedTimeout", "maintRelaxedWindowMax", "preserveAsyncOrder", "protocol",
+        "resolveDns", "responseTimeout", "setlib", "sharedSubscriptionConnection", "sslProtocols", "tcpKeepAlive", "tiebreaker",
+        "topologyRefreshSeconds", "version", "writeBuffer",
     };
 
     /// <summary>The words for a part of a connection string that may be a password, and is in no error therefore.</summary>
@@ -19,17 +20,20 @@ internal static class ConnectionOption
 
     private const string Password = "password";
 
-    /// <summary>The longest name that an option may have in an error. Names are words; keys that were pasted without one are longer, or have digits.</summary>
+    /// <summary>
+    /// The longest name that an option may have in an error. Names are words; keys that were pasted without one are longer, or have digits.
+    /// </summary>
     private const int LongestName = 32;
 
     /// <summary>Whether the value of an option is a password.</summary>
-    public static bool IsPassword(string name) => name.Equals(Password, StringComparison.OrdinalIgnoreCase) || name.Equals("sentinelPassword", StringComparison.OrdinalIgnoreCase);
+    public static bool IsPassword(string name) =>
+        name.Equals(Password, StringComparison.OrdinalIgnoreCase) || name.Equals("sentinelPassword", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Adds options, <c>name=value</c> each.</summary>
     /// <param name="options">The options so far.</param>
-    /// <param name="given">Them, each with the words for it in errors, or null to quote its name.</param>
+    /// <param name="given">The options to add, each with its description for errors, or null to quote its name.</param>
     /// <param name="setting">The setting that the connection string comes from.</param>
-    /// <exception cref="RedisConfigurationException">One is not known, malformed, or asks for what this client does not do.</exception>
+    /// <exception cref="RedisConfigurationException">An option is unknown, malformed or unsupported.</exception>
     public static RedisOptions ApplyAll(RedisOptions options, IEnumerable<(string Text, string? Shown)> given, string setting) => given
         .Select(option => (Parts: option.Text.Split('=', 2, StringSplitOptions.TrimEntries), option.Shown))
 
@@ -38,12 +42,15 @@ internal static class ConnectionOption
 
         // All calls are asynchronous, so asyncTimeout wins over syncTimeout.
         .ThenBy(option => option.Parts[0].Equals("asyncTimeout", StringComparison.OrdinalIgnoreCase))
-        .Aggregate(options, (all, option) => Apply(all, option.Parts[0], option.Parts.Length > 1 ? option.Parts[1] : "", setting, option.Shown));
+        .Aggregate(
+            options, (all, option) => Apply(all, option.Parts[0], option.Parts.Length > 1 ? option.Parts[1] : "", setting, option.Shown));
 
-    private static RedisOptions Apply(RedisOptions options, string name, string value, string setting, string? shown) => name.ToUpperInvariant() switch
+    private static RedisOptions Apply(
+        RedisOptions options, string name, string value, string setting, string? shown) => name.ToUpperInvariant() switch
     {
-        _ when !IsPassword(name) && value.Contains($"{Password}=", StringComparison.OrdinalIgnoreCase) => throw new RedisConfigurationException(
-            setting, "a password stands within another option: write a comma before password=."),
+        _ when !IsPassword(name) && value.Contains($"{Password}=", StringComparison.OrdinalIgnoreCase) =>
+            throw new RedisConfigurationException(
+                setting, "a password stands within another option: write a comma before password=."),
         "SERVICENAME" => options with { ServiceName = value },
         "USER" => options with { User = NullWhenEmpty(value) },
         "PASSWORD" => options with { Password = NullWhenEmpty(value) },
@@ -56,12 +63,14 @@ internal static class ConnectionOption
         "SYNCTIMEOUT" or "ASYNCTIMEOUT" => options with { OperationTimeout = Milliseconds(name, value, setting) },
         "SSL" => options with { Tls = Flag(name, value, setting) ? options.Tls ?? new RedisTls() : null },
         "SSLHOST" when options.Tls is { } tls => options with { Tls = tls with { Host = NullWhenEmpty(value) } },
-        "CHECKCERTIFICATEREVOCATION" when options.Tls is { } tls => options with { Tls = tls with { ChecksRevocation = Flag(name, value, setting) } },
+        "CHECKCERTIFICATEREVOCATION" when options.Tls is { } tls =>
+            options with { Tls = tls with { ChecksRevocation = Flag(name, value, setting) } },
         "SSLHOST" or "CHECKCERTIFICATEREVOCATION" => options,
         "DEFAULTDATABASE" when Number(value) != 0 => throw new RedisConfigurationException(
             setting, $"{name}: this client uses database 0, the only one that Redis Cluster has: leave the option out."),
-        "PROXY" when Number(value) != 0 && !string.Equals(value, "None", StringComparison.OrdinalIgnoreCase) => throw new RedisConfigurationException(
-            setting, $"{name}: this client speaks to the servers themselves: leave the option out."),
+        "PROXY" when Number(value) != 0 && !string.Equals(value, "None", StringComparison.OrdinalIgnoreCase) =>
+            throw new RedisConfigurationException(
+                setting, $"{name}: this client speaks to the servers themselves: leave the option out."),
         "TUNNEL" when value.Length > 0 => throw new RedisConfigurationException(
             setting, "tunnel: this client connects to the servers themselves: leave the option out."),
         "DEFAULTDATABASE" or "PROXY" or "TUNNEL" => options,
@@ -72,10 +81,13 @@ internal static class ConnectionOption
             setting, $"{Quoted(name)}: this client sends commands under their own names: leave the option out."),
         _ when Ignored.Contains(name) => options,
         _ => throw new RedisConfigurationException(
-            setting, $"{shown ?? Quoted(name)} is not an option of a Redis connection string: known ones are serviceName, user, password, sentinelPassword, name, ssl, sslHost, connectTimeout and syncTimeout."),
+            setting,
+            $"{shown ?? Quoted(name)} is not an option of a Redis connection string: known ones are serviceName, user, password, "
+            + "sentinelPassword, name, ssl, sslHost, connectTimeout and syncTimeout."),
     };
 
-    private static string Quoted(string name) => name.Length <= LongestName && name.TrimStart('$').All(char.IsAsciiLetter) ? $"'{name}'" : Hidden;
+    private static string Quoted(string name) =>
+        name.Length <= LongestName && name.TrimStart('$').All(char.IsAsciiLetter) ? $"'{name}'" : Hidden;
 
     private static string? NullWhenEmpty(string value) => value.Length == 0 ? null : value;
 

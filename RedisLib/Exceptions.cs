@@ -1,6 +1,6 @@
 namespace RedisLib;
 
-/// <summary>The base of everything that this library throws for what a server, the network or a setting did.</summary>
+/// <summary>The base of all exceptions that this library throws because of a server, the network or a setting.</summary>
 public abstract class RedisException(string message, Exception? innerException = null) : Exception(message, innerException);
 
 /// <summary>
@@ -13,7 +13,9 @@ public abstract class RedisException(string message, Exception? innerException =
 public sealed class RedisServerException(string code, string message, RedisEndpoint endpoint)
     : RedisException($"{endpoint}: {WithoutArguments(message)}")
 {
-    /// <summary>The words of servers before they repeat what they were sent: <c>ERR unknown command 'AUTH', with args beginning with: 'secret'</c>.</summary>
+    /// <summary>
+    /// The text after which servers echo the arguments: <c>ERR unknown command 'AUTH', with args beginning with: 'secret'</c>.
+    /// </summary>
     private const string ArgumentsStart = ", with args beginning with:";
 
 
@@ -47,14 +49,14 @@ public sealed class RedisConnectionException(
 
 /// <summary>No node that may serve the call did so before its deadline: the topology is failing over, unreachable or overloaded.</summary>
 /// <param name="message">The attempts, naming the topology.</param>
-/// <param name="retryAfter">The time after which it is worth to try again.</param>
+/// <param name="retryAfter">The time after which a retry is worthwhile.</param>
 /// <param name="mayHaveBeenApplied">True when a write was sent and its outcome is unknown.</param>
 /// <param name="innerException">The last failure met.</param>
 public sealed class RedisUnavailableException(
     string message, TimeSpan retryAfter, bool mayHaveBeenApplied, Exception? innerException = null)
     : RedisException(message, innerException)
 {
-    /// <summary>The time after which it is worth to try again.</summary>
+    /// <summary>The time after which a retry is worthwhile.</summary>
     public TimeSpan RetryAfter { get; } = retryAfter;
 
     /// <summary>True when a write was sent and its outcome is unknown.</summary>
@@ -82,4 +84,5 @@ public sealed class RedisConfigurationException(string setting, string problem) 
 /// <summary>A topology could not be formed, or a failover did not take place; the message names the node and the step.</summary>
 /// <param name="message">The obstacle, with advice what to do about it.</param>
 /// <param name="innerException">The cause, if there is one.</param>
-public sealed class RedisAdministrationException(string message, Exception? innerException = null) : RedisException(message, innerException);
+public sealed class RedisAdministrationException(string message, Exception? innerException = null)
+    : RedisException(message, innerException);

@@ -7,7 +7,7 @@ public interface IRedisClusterConnection : IRedisConnection
 {
     /// <summary>Writes <paramref name="count"/> keys of test data, pipelined to all masters at once.</summary>
     /// <param name="count">The number of keys, at least 1.</param>
-    /// <param name="cancellationToken">Ends the fill; what was sent stays written.</param>
+    /// <param name="cancellationToken">Ends the fill; keys that were sent stay written.</param>
     ValueTask<FillResult> FillAsync(int count, CancellationToken cancellationToken = default);
 
     /// <summary>The fields of CLUSTER INFO of one node, in the order in which it names them.</summary>

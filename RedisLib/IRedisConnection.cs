@@ -34,7 +34,9 @@ public interface IRedisConnection : IAsyncDisposable
     /// <param name="cancellationToken">Ends the wait; a command that was sent may still run.</param>
     ValueTask<ReadResult> ReadAsync(string key, CancellationToken cancellationToken = default);
 
-    /// <summary>Reads a string value from a node picked at random, evenly, among those that may serve the key, the master included.</summary>
+    /// <summary>
+    /// Reads a string value from a node picked at random, evenly, among those that may serve the key, the master included.
+    /// </summary>
     /// <inheritdoc cref="ReadAsync" path="/param"/>
     ValueTask<ReadResult> ReadRandomAsync(string key, CancellationToken cancellationToken = default);
 
@@ -52,35 +54,45 @@ public interface IRedisConnection : IAsyncDisposable
     /// callers share the connection to it, so commands that change a connection or block it are refused.
     /// </summary>
     /// <remarks>
-    /// In Cluster, a command that concerns all shards (<c>FLUSHALL</c>, <c>DBSIZE</c>, <c>KEYS</c>) runs on every master, one that concerns all nodes
-    /// (<c>CONFIG SET</c>, <c>SCRIPT LOAD</c>) on replicas too, and the replies become one, as the server's own tips say (<c>COMMAND</c>). One whose replies
-    /// cannot become one (<c>SCAN</c>) is refused. <c>DEL</c>, <c>EXISTS</c>, <c>MGET</c>, <c>MSET</c>, <c>TOUCH</c> and <c>UNLINK</c>
-    /// with keys of several slots run as one command for each slot, and so are not atomic.
+    /// In Cluster, a command that concerns all shards (<c>FLUSHALL</c>, <c>DBSIZE</c>, <c>KEYS</c>) runs on every master, one that concerns
+    /// all nodes (<c>CONFIG SET</c>, <c>SCRIPT LOAD</c>) on replicas too, and the replies become one, as the server's own tips say
+    /// (<c>COMMAND</c>). One whose replies cannot become one (<c>SCAN</c>) is refused. <c>DEL</c>, <c>EXISTS</c>, <c>MGET</c>, <c>MSET</c>,
+    /// <c>TOUCH</c> and <c>UNLINK</c> with keys of several slots run as one command for each slot, and so are not atomic.
     /// </remarks>
     /// <param name="command">The command; see <see cref="RedisCommand.Create"/>.</param>
     /// <param name="cancellationToken">Ends the wait; a command that was sent may still run.</param>
     /// <returns>The reply; an error reply is thrown as <see cref="RedisServerException"/>.</returns>
-    /// <exception cref="ArgumentException">The command changes the connection (<c>SELECT</c>, <c>MULTI</c>, <c>SUBSCRIBE</c>) or blocks (<c>BLPOP</c>, <c>WAIT</c>), or each node of the cluster has a reply of its own.</exception>
+    /// <exception cref="ArgumentException">
+    /// The command changes the connection (<c>SELECT</c>, <c>MULTI</c>, <c>SUBSCRIBE</c>) or blocks (<c>BLPOP</c>, <c>WAIT</c>), or each
+    /// node of the cluster has a reply of its own.
+    /// </exception>
     ValueTask<RespValue> ExecuteAsync(RedisCommand command, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Runs a command that changes nothing, such as <c>HMGET</c>, on the master; while no master answers, on a replica, whose answer may be a moment
-    /// old. It is sent again when a node fails.
+    /// Runs a command that changes nothing, such as <c>HMGET</c>, on the master; while no master answers, on a replica, whose answer may be
+    /// a moment old. It is sent again when a node fails.
     /// </summary>
     /// <param name="command">The command. One that writes is refused by replicas, and may be applied twice by masters.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns>The reply; an error reply is thrown as <see cref="RedisServerException"/>.</returns>
     /// <exception cref="ArgumentException">The command changes the connection or blocks.</exception>
-    ValueTask<RespValue> QueryAsync(RedisCommand command, CancellationToken cancellationToken = default) => ExecuteAsync(command, cancellationToken);
+    ValueTask<RespValue> QueryAsync(RedisCommand command, CancellationToken cancellationToken = default) =>
+        ExecuteAsync(command, cancellationToken);
 
-    /// <summary>Runs commands as one on the master, with nobody else's between them: <c>MULTI</c>, them and <c>EXEC</c> in one round trip.</summary>
-    /// <param name="commands">At least one. In Cluster all their keys are of one slot: give them a hash tag, as in <c>{user:7}:cart</c>.</param>
+    /// <summary>
+    /// Runs commands as one on the master, with no other caller's between them: <c>MULTI</c>, them and <c>EXEC</c> in one round trip.
+    /// </summary>
+    /// <param name="commands">
+    /// At least one. In Cluster all their keys are of one slot: give them a hash tag, as in <c>{user:7}:cart</c>.
+    /// </param>
     /// <param name="isRepeatable">
     /// Whether to run them twice does the same as once. Then they are sent again when their outcome is unknown, instead of ending with
     /// <see cref="RedisUnavailableException.MayHaveBeenApplied"/>.
     /// </param>
     /// <param name="cancellationToken">Ends the wait; commands that were sent may still run.</param>
-    /// <returns>A reply for each command. A command that fails when its turn comes has an error there, and the others have run nevertheless.</returns>
+    /// <returns>
+    /// A reply for each command. A command that fails when its turn comes has an error there, and the others have run nevertheless.
+    /// </returns>
     /// <exception cref="RedisServerException">A server refused a command before any was run.</exception>
     /// <exception cref="ArgumentException">A command changes the connection or blocks, or their keys are of several slots.</exception>
     /// <exception cref="NotSupportedException">This connection goes through a client that has no transactions.</exception>
@@ -88,6 +100,8 @@ public interface IRedisConnection : IAsyncDisposable
         IReadOnlyList<RedisCommand> commands, bool isRepeatable = false, CancellationToken cancellationToken = default) =>
         throw new NotSupportedException($"{GetType().Name} has no transactions.");
 
-    /// <summary>Asks every node for its role and state and says what that makes of the topology. Never throws for a node that does not answer.</summary>
+    /// <summary>
+    /// Asks every node for its role and state and describes the topology from the replies. Never throws for a node that does not answer.
+    /// </summary>
     ValueTask<TopologyDescription> DescribeAsync(CancellationToken cancellationToken = default);
 }

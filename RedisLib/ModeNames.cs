@@ -3,7 +3,9 @@ using RedisLib.Modes;
 
 namespace RedisLib;
 
-/// <summary>The names of the modes in settings and addresses: <c>master-replica</c>, <c>sentinel</c>, <c>cluster</c>, <c>raft</c>.</summary>
+/// <summary>
+/// The names of the modes in settings and addresses: <c>master-replica</c>, <c>sentinel</c>, <c>cluster</c>, <c>raft</c>.
+/// </summary>
 public static class ModeNames
 {
     /// <summary>All names, in the order of the modes, for messages such as "write one of ...".</summary>

@@ -15,7 +15,9 @@ public static class RedisConnectionString
     /// <param name="mode">The mode that it is for.</param>
     /// <param name="text">The connection string.</param>
     /// <param name="setting">The setting that it comes from, for errors.</param>
-    /// <exception cref="RedisConfigurationException">It is malformed, or asks for what this client does not do. The message has no part of a password.</exception>
+    /// <exception cref="RedisConfigurationException">
+    /// It is malformed, or asks for an unsupported feature. The message has no part of a password.
+    /// </exception>
     public static RedisOptions Parse(RedisMode mode, string text, string setting = "Redis:ConnectionString") =>
         Read(mode, text, setting, isTlsOff: false);
 
@@ -48,21 +50,30 @@ public static class RedisConnectionString
         return options with { Endpoints = encrypted, ImpliedTlsAdvice = portAdvice ?? hostAdvice };
 
         RedisEndpoint[] Endpoints(int port) =>
-            [.. parts.Index().Where(part => !IsOption(part.Item)).Select(part => ParseEndpoint(part.Item, port, setting, Shown(part.Index)))];
+            [
+                .. parts.Index()
+                    .Where(part => !IsOption(part.Item))
+                    .Select(part => ParseEndpoint(part.Item, port, setting, Shown(part.Index))),
+            ];
 
-        // What follows a password may be the rest of it, after a comma.
-        string? Shown(int index) => secret < 0 || index <= secret ? null : $"part {(index + 1).ToString(CultureInfo.InvariantCulture)}, which is not shown here since it follows the password,";
+        // The text after a password may be the rest of it, after a comma.
+        string? Shown(int index) =>
+            secret < 0 || index <= secret
+                ? null
+                : $"part {(index + 1).ToString(CultureInfo.InvariantCulture)}, which is not shown here since it follows the password,";
     }
 
     /// <summary>Reads <c>host:port</c>, <c>host</c>, or an IPv6 address with or without brackets.</summary>
     /// <param name="text">The endpoint.</param>
     /// <param name="defaultPort">The port when it names none.</param>
     /// <param name="setting">The setting that it comes from.</param>
-    /// <param name="shown">The words for it in errors, or null to quote it.</param>
+    /// <param name="shown">Its description for errors, or null to quote it.</param>
     internal static RedisEndpoint ParseEndpoint(string text, int defaultPort, string setting, string? shown = null)
     {
         RedisConfigurationException.ThrowUnless(
-            !text.StartsWith('!'), setting, "an endpoint that begins with ! is a Unix socket, and this client speaks TCP: write host:port.");
+            !text.StartsWith('!'),
+            setting,
+            "an endpoint that begins with ! is a Unix socket, and this client speaks TCP: write host:port.");
         if (IPAddress.TryParse(text, out var address) && address.AddressFamily == AddressFamily.InterNetworkV6 && !text.StartsWith('['))
         {
             return new RedisEndpoint(text, defaultPort);
@@ -73,17 +84,23 @@ public static class RedisConnectionString
         return RedisEndpoint.TryParse(complete, out var endpoint)
             ? endpoint
             : throw new RedisConfigurationException(
-                setting, $"{shown ?? Quoted(text)} is not an endpoint: write host:port with a port from 1 to 65535, such as localhost:{defaultPort}.");
+                setting,
+                $"{shown ?? Quoted(text)} is not an endpoint: write host:port with a port from 1 to 65535, "
+                + $"such as localhost:{defaultPort}.");
     }
 
-    /// <summary>Quotes an endpoint with a slip in it, such as <c>localhost:99999</c>. Anything else may be a password that stands where none should.</summary>
+    /// <summary>
+    /// Quotes an endpoint with a slip in it, such as <c>localhost:99999</c>. Anything else may be a password that stands where none should.
+    /// </summary>
     private static string Quoted(string text) =>
-        text.Split(':') is [var host, var port] && port.All(char.IsAsciiDigit) && host.All(character => char.IsAsciiLetterOrDigit(character) || character is '.' or '-')
+        text.Split(':') is [var host, var port]
+            && port.All(char.IsAsciiDigit)
+            && host.All(character => char.IsAsciiLetterOrDigit(character) || character is '.' or '-')
             ? $"'{text}'"
             : ConnectionOption.Hidden;
 
     /// <summary>
-    /// A comma ends the password, so that its rest looks like the name of a server, which would be shown to whoever asks why it does not answer. Servers stand
+    /// A comma ends the password, so that its rest looks like the name of a server, which would appear in connection errors. Servers stand
     /// before the options as a rule; one that follows a password has to be written with its port.
     /// </summary>
     private static void RefuseCommaInPassword(string[] parts, string setting)
@@ -94,7 +111,9 @@ public static class RedisConnectionString
                 && parts.Where((part, other) => other != index && !IsOption(part) && (other < index || HasPort(part))).Any())
             {
                 throw new RedisConfigurationException(
-                    setting, "a comma ends the password, and what follows it is no server with a port: set a password that has a comma in Redis:Password, and leave it out here.");
+                    setting,
+                    "a comma ends the password, and what follows it is no server with a port: "
+                    + "set a password that has a comma in Redis:Password, and leave it out here.");
             }
         }
     }

@@ -14,7 +14,7 @@ public readonly record struct RedisEndpoint(string Host, int Port)
         ? endpoint
         : throw new FormatException($"'{text}' is not an endpoint: write host:port with a port from 1 to 65535, such as localhost:6379.");
 
-    /// <summary>Reads what <see cref="Parse"/> reads, and answers false where that one throws.</summary>
+    /// <summary>Reads the same forms as <see cref="Parse"/>, and returns false instead of throwing.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out RedisEndpoint endpoint)
     {
         endpoint = default;
@@ -28,7 +28,7 @@ public readonly record struct RedisEndpoint(string Host, int Port)
         var isBracketed = host.StartsWith('[') && host.EndsWith(']');
         host = isBracketed ? host[1..^1] : host;
 
-        // Brackets stand around addresses of IPv6 and around nothing else: without them the port cannot be told from the address.
+        // Only IPv6 addresses have brackets, which separate the address from the port.
         if (isBracketed != host.Contains(':', StringComparison.Ordinal) || !IsHost(host) || port is < 1 or > 65535)
         {
             return false;
@@ -41,11 +41,14 @@ public readonly record struct RedisEndpoint(string Host, int Port)
     /// <summary>The longest host name there is (RFC 1035, section 2.3.4).</summary>
     private const int MaxHostLength = 255;
 
-    /// <summary>Characters that no host has. Where one is found the text is something else, such as a password, which nobody is to see in an error.</summary>
+    /// <summary>
+    /// Characters that no host has. Where one is found the text is something else, such as a password, which must not appear in an error.
+    /// </summary>
     private const string Foreign = "[]@=/?#,;\"'";
 
     private static bool IsHost(string text) =>
-        text.Length is > 0 and <= MaxHostLength && !text.Any(character => char.IsWhiteSpace(character) || Foreign.Contains(character, StringComparison.Ordinal));
+        text.Length is > 0 and <= MaxHostLength
+            && !text.Any(character => char.IsWhiteSpace(character) || Foreign.Contains(character, StringComparison.Ordinal));
 
     /// <summary>The form that <see cref="Parse"/> reads.</summary>
     public override string ToString() =>

@@ -10,13 +10,14 @@ public static class RedisHealthChecksBuilderExtensions
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(4);
 
     /// <summary>
-    /// Adds a check of the topology behind the <see cref="IRedisConnection"/> with this key: unhealthy when it cannot serve its mode, degraded when it
-    /// serves and lacks a node.
+    /// Adds a check of the topology behind the <see cref="IRedisConnection"/> with this key: unhealthy when it cannot serve its mode,
+    /// degraded when it serves and lacks a node.
     /// </summary>
     /// <param name="builder">The application's checks.</param>
     /// <param name="connectionName">The key that it is registered under.</param>
     /// <param name="checkName">The name of the check, or null for that of the connection.</param>
-    public static IHealthChecksBuilder AddRedisConnection(this IHealthChecksBuilder builder, string connectionName, string? checkName = null)
+    public static IHealthChecksBuilder AddRedisConnection(
+        this IHealthChecksBuilder builder, string connectionName, string? checkName = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentException.ThrowIfNullOrEmpty(connectionName);

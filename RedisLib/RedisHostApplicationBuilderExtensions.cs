@@ -10,20 +10,25 @@ using RedisLib.Locks;
 namespace RedisLib;
 
 /// <summary>
-/// Puts ASP.NET's own parts on a topology. All that name the same connection share one, with the application's own <see cref="IRedisConnection"/> of that
-/// name if there is one; its health check is registered with it.
+/// Puts ASP.NET's own parts on a topology. All that name the same connection share one, with the application's own
+/// <see cref="IRedisConnection"/> of that name if there is one; its health check is registered with it.
 /// </summary>
 public static class RedisHostApplicationBuilderExtensions
 {
     /// <summary>
-    /// Registers <see cref="IDistributedCache"/>, which sessions and, as their second level, HybridCache use. It reads and writes the entries of
-    /// Microsoft.Extensions.Caching.StackExchangeRedis.
+    /// Registers <see cref="IDistributedCache"/>, which sessions and, as their second level, HybridCache use. It reads and writes the
+    /// entries of Microsoft.Extensions.Caching.StackExchangeRedis.
     /// </summary>
     /// <param name="builder">The application.</param>
-    /// <param name="connectionName">The name of the connection string, such as that of a topology that the AppHost refers to; see <see cref="RedisSettings"/>.</param>
+    /// <param name="connectionName">
+    /// The name of the connection string, such as that of a topology that the AppHost refers to; see <see cref="RedisSettings"/>.
+    /// </param>
     /// <param name="instanceName">Stands before each key, so that several applications share a topology: <c>shop:</c>.</param>
-    /// <exception cref="RedisConfigurationException">A setting is missing or wrong: told here, when the application starts, and not by its first call.</exception>
-    public static IHostApplicationBuilder AddRedisDistributedCache(this IHostApplicationBuilder builder, string connectionName, string instanceName = "")
+    /// <exception cref="RedisConfigurationException">
+    /// A setting is missing or wrong. This is thrown at start-up, not by the first call.
+    /// </exception>
+    public static IHostApplicationBuilder AddRedisDistributedCache(
+        this IHostApplicationBuilder builder, string connectionName, string instanceName = "")
     {
         ArgumentNullException.ThrowIfNull(instanceName);
         builder.AddConnection(connectionName).AddSingleton<IDistributedCache>(
@@ -34,7 +39,8 @@ public static class RedisHostApplicationBuilderExtensions
 
     /// <summary>Registers output caching with its responses on a topology; <c>app.UseOutputCache()</c> turns it on.</summary>
     /// <inheritdoc cref="AddRedisDistributedCache"/>
-    public static IHostApplicationBuilder AddRedisOutputCache(this IHostApplicationBuilder builder, string connectionName, string instanceName = "")
+    public static IHostApplicationBuilder AddRedisOutputCache(
+        this IHostApplicationBuilder builder, string connectionName, string instanceName = "")
     {
         ArgumentNullException.ThrowIfNull(instanceName);
         builder.AddConnection(connectionName).AddOutputCache().AddSingleton<IOutputCacheStore>(
@@ -66,7 +72,8 @@ public static class RedisHostApplicationBuilderExtensions
         return builder;
     }
 
-    private static IRedisConnection Connection(this IServiceProvider services, string name) => services.GetRequiredKeyedService<IRedisConnection>(name);
+    private static IRedisConnection Connection(this IServiceProvider services, string name) =>
+        services.GetRequiredKeyedService<IRedisConnection>(name);
 
     private static TimeProvider Clock(this IServiceProvider services) => services.GetService<TimeProvider>() ?? TimeProvider.System;
 
@@ -93,6 +100,6 @@ public static class RedisHostApplicationBuilderExtensions
     /// <summary>Marks in an application's services that a connection is registered with all that belongs to it.</summary>
     private sealed record SharedConnection(string Name);
 
-    /// <summary>Tells the locks of a connection the instance name of one of its caches.</summary>
+    /// <summary>The instance name of a cache, registered for the locks of the same connection.</summary>
     private sealed record CacheInstance(string Name);
 }

@@ -9,7 +9,10 @@ public sealed record RedisOptions
     /// <summary>The mode of the topology.</summary>
     public required RedisMode Mode { get; init; }
 
-    /// <summary>The nodes to start from, in any order: data nodes, or in <see cref="RedisMode.Sentinel"/> the sentinels. One that is dead does no harm.</summary>
+    /// <summary>
+    /// The nodes to start from, in any order: data nodes, or in <see cref="RedisMode.Sentinel"/> the sentinels. One that is dead does no
+    /// harm.
+    /// </summary>
     public required IReadOnlyList<RedisEndpoint> Endpoints { get; init; }
 
     /// <summary>The name in logs and telemetry; the mode's name when it is empty.</summary>
@@ -74,7 +77,7 @@ public sealed record RedisOptions
     /// <summary>The clock of time-outs and intervals.</summary>
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;
 
-    /// <summary>Refuses what cannot work.</summary>
+    /// <summary>Refuses invalid options.</summary>
     /// <exception cref="RedisConfigurationException">A value is missing or out of range; the message says what to write.</exception>
     internal RedisOptions Validated()
     {
@@ -82,13 +85,23 @@ public sealed record RedisOptions
         ThrowUnless(Endpoints is { Count: > 0 }, "Redis:ConnectionString", mode.MissingEndpoints);
         foreach (var endpoint in Endpoints!)
         {
-            ThrowUnless(!string.IsNullOrWhiteSpace(endpoint.Host), "Redis:ConnectionString", $"the endpoint '{endpoint}' has an empty host: write host:port.");
-            ThrowUnless(endpoint.Port is >= 1 and <= 65535, "Redis:ConnectionString", $"the endpoint '{endpoint}' has no valid port: write one from 1 to 65535.");
+            ThrowUnless(
+                !string.IsNullOrWhiteSpace(endpoint.Host),
+                "Redis:ConnectionString",
+                $"the endpoint '{endpoint}' has an empty host: write host:port.");
+            ThrowUnless(
+                endpoint.Port is >= 1 and <= 65535,
+                "Redis:ConnectionString",
+                $"the endpoint '{endpoint}' has no valid port: write one from 1 to 65535.");
         }
 
         mode.Validate(this);
-        ThrowUnless(User is null || Password is not null, "Redis:Password", "a user without a password cannot log in: write the password too.");
-        ThrowUnless(SentinelUser is null || (SentinelPassword ?? Password) is { Length: > 0 }, "Redis:SentinelPassword", "a user without a password cannot log in: write the password too.");
+        ThrowUnless(
+            User is null || Password is not null, "Redis:Password", "a user without a password cannot log in: write the password too.");
+        ThrowUnless(
+            SentinelUser is null || (SentinelPassword ?? Password) is { Length: > 0 },
+            "Redis:SentinelPassword",
+            "a user without a password cannot log in: write the password too.");
         Tls?.Validate();
         RequirePositive(ConnectTimeout, "Redis:ConnectTimeout");
         RequirePositive(CommandTimeout, "Redis:CommandTimeout");
@@ -104,6 +117,8 @@ public sealed record RedisOptions
     /// <summary>The name, the mode and the endpoints; never a password.</summary>
     public override string ToString() => $"{Name} ({Mode}: {string.Join(", ", Endpoints)})";
 
-    private static void RequirePositive(TimeSpan value, string setting) => ThrowUnless(value > TimeSpan.Zero && value < TimeSpan.FromDays(1), setting,
+    private static void RequirePositive(TimeSpan value, string setting) => ThrowUnless(
+        value > TimeSpan.Zero && value < TimeSpan.FromDays(1),
+        setting,
         $"'{value}' is not a time-out: write a time above zero and under a day, such as 00:00:00.500 or 500 (milliseconds).");
 }

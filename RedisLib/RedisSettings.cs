@@ -5,13 +5,15 @@ namespace RedisLib;
 
 /// <summary>Reads <see cref="RedisOptions"/> from an application's settings.</summary>
 /// <remarks>
-/// <para>The mode is <c>Redis:Mode</c>. The connection string is <c>Redis:ConnectionString</c>, else the one under
-/// <c>ConnectionStrings</c> that <c>Redis:ConnectionName</c> names, else the one named like the mode
-/// (<c>master-replica</c>, <c>sentinel</c>, <c>cluster</c>, <c>raft</c>).</para>
-/// <para>These win over the connection string: <c>Redis:ServiceName</c>, <c>User</c>, <c>Password</c>, <c>SentinelUser</c>, <c>SentinelPassword</c>,
-/// <c>ClientName</c>, <c>ReadFrom</c>, the times <c>ConnectTimeout</c>, <c>CommandTimeout</c>, <c>OperationTimeout</c>
-/// (<c>00:00:00.500</c>, or a number of milliseconds), and for encryption <c>Tls</c>, <c>TlsHost</c>, <c>TlsAuthorityFile</c>, <c>TlsCertificateFile</c>, <c>TlsKeyFile</c>.</para>
-/// <para>White space and a pair of quotes around a value do not count: files of environment variables leave them there. Of passwords only line ends are taken away.</para>
+/// <para>The mode is <c>Redis:Mode</c>. The connection string is <c>Redis:ConnectionString</c>, else the one under <c>ConnectionStrings</c>
+/// that <c>Redis:ConnectionName</c> names, else the one named like the mode (<c>master-replica</c>, <c>sentinel</c>, <c>cluster</c>,
+/// <c>raft</c>).</para>
+/// <para>These win over the connection string: <c>Redis:ServiceName</c>, <c>User</c>, <c>Password</c>, <c>SentinelUser</c>,
+/// <c>SentinelPassword</c>, <c>ClientName</c>, <c>ReadFrom</c>, the times <c>ConnectTimeout</c>, <c>CommandTimeout</c>,
+/// <c>OperationTimeout</c> (<c>00:00:00.500</c>, or a number of milliseconds), and for encryption <c>Tls</c>, <c>TlsHost</c>,
+/// <c>TlsAuthorityFile</c>, <c>TlsCertificateFile</c>, <c>TlsKeyFile</c>.</para>
+/// <para>White space and a pair of quotes around a value do not count: files of environment variables leave them there. Of passwords only
+/// line ends are taken away.</para>
 /// </remarks>
 public static class RedisSettings
 {
@@ -52,7 +54,10 @@ public static class RedisSettings
     /// The names of all connections that <see cref="Read(IConfiguration, string)"/> reads: connection strings that are not empty and
     /// whose mode is known. Those that are named like a mode come first, in the order of the modes.
     /// </summary>
-    /// <remarks>Aspire gives the connection string <c>order-cache</c> a second time as <c>order_cache</c>, for shells that know no hyphen in a name. It counts once.</remarks>
+    /// <remarks>
+    /// Aspire gives the connection string <c>order-cache</c> a second time as <c>order_cache</c>, for shells that know no hyphen in a name.
+    /// It counts once.
+    /// </remarks>
     public static IReadOnlyList<string> Names(IConfiguration configuration)
     {
         ArgumentNullException.ThrowIfNull(configuration);
@@ -90,7 +95,10 @@ public static class RedisSettings
         var setting = $"ConnectionStrings:{name}";
         return SettingText.Clean(configuration.GetConnectionString(name)) is { Length: > 0 } text
             ? (text, setting)
-            : throw new RedisConfigurationException(setting, "it is missing: refer to the topology in the AppHost (WithReference), or write the endpoints, such as localhost:6379,localhost:6380,password=secret.");
+            : throw new RedisConfigurationException(
+                setting,
+                "it is missing: refer to the topology in the AppHost (WithReference), or write the endpoints, "
+                + "such as localhost:6379,localhost:6380,password=secret.");
     }
 
     private static RedisOptions Merge(RedisMode mode, string name, string text, string setting, params IConfigurationSection[] sections)
@@ -120,7 +128,8 @@ public static class RedisSettings
     }
 
     /// <summary>A value, or null where it is empty: deployments set variables that have none.</summary>
-    private static string? Text(IConfigurationSection[] sections, string key) => Find(sections, key).Value is { Length: > 0 } value ? value : null;
+    private static string? Text(IConfigurationSection[] sections, string key) =>
+        Find(sections, key).Value is { Length: > 0 } value ? value : null;
 
     private static string? Secret(IConfigurationSection[] sections, string key) => SectionOf(sections, key)[key]?.TrimEnd('\r', '\n');
 

@@ -4,21 +4,24 @@ using System.Security.Cryptography.X509Certificates;
 namespace RedisLib;
 
 /// <summary>
-/// The encryption of the connections to a topology, and whom to believe. The certificate of a server must be valid, of an authority that is trusted, and for the
-/// name that is connected to. Files are read at each connect, so that renewed certificates are taken without a restart.
+/// The encryption of the connections to a topology, and the trusted authorities. The certificate of a server must be valid, of an authority
+/// that is trusted, and for the name that is connected to. Files are read at each connect, so that renewed certificates are taken without a
+/// restart.
 /// </summary>
 public sealed record RedisTls
 {
     /// <summary>
-    /// The name that the certificates of the servers must have; null for the one that is connected to. Servers that are known by an address alone
-    /// are checked for the name that all configured endpoints share, if they share one.
+    /// The name that the certificates of the servers must have; null for the one that is connected to. Servers that are known by an address
+    /// alone are checked for the name that all configured endpoints share, if they share one.
     /// </summary>
     public string? Host { get; init; }
 
     /// <summary>A PEM file with the certificates of the authorities that are trusted instead of the machine's; null for those.</summary>
     public string? AuthorityFile { get; init; }
 
-    /// <summary>A PEM file with the certificate of this client, and of intermediate authorities after it; null where the servers ask for none.</summary>
+    /// <summary>
+    /// A PEM file with the certificate of this client, and of intermediate authorities after it; null where the servers ask for none.
+    /// </summary>
     public string? CertificateFile { get; init; }
 
     /// <summary>The PEM file with the key of <see cref="CertificateFile"/>; null when that file has the key too.</summary>
@@ -58,14 +61,17 @@ public sealed record RedisTls
         }
     }
 
-    /// <summary>Refuses files that cannot be used, before anybody waits for a connection.</summary>
+    /// <summary>Refuses files that cannot be used, before any call waits for a connection.</summary>
     /// <exception cref="RedisConfigurationException">One is missing or holds something else.</exception>
     internal void Validate()
     {
         Try("Redis:TlsAuthorityFile", AuthorityFile, () =>
         {
             var authorities = Authorities();
-            RedisConfigurationException.ThrowUnless(authorities.Count > 0, "Redis:TlsAuthorityFile", $"'{AuthorityFile}' has no certificate in PEM form (-----BEGIN CERTIFICATE-----).");
+            RedisConfigurationException.ThrowUnless(
+                authorities.Count > 0,
+                "Redis:TlsAuthorityFile",
+                $"'{AuthorityFile}' has no certificate in PEM form (-----BEGIN CERTIFICATE-----).");
         });
         Try("Redis:TlsCertificateFile", CertificateFile, () => Certificate().Dispose());
     }
@@ -79,7 +85,8 @@ public sealed record RedisTls
                 read();
             }
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
+        catch (Exception exception)
+            when (exception is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {
             throw new RedisConfigurationException(setting, $"'{file}' cannot be used: {exception.Message}");
         }

@@ -3,10 +3,12 @@ using System.Text.RegularExpressions;
 namespace RedisLib;
 
 /// <summary>
-/// A URL in place of a connection string: <c>redis://user:password@host:port,host:port/0?serviceName=mymaster</c>, encrypted with <c>rediss://</c>. The last <c>@</c>
-/// before the options ends the password, so that one with characters that a URL should have encoded is read as it is meant.
+/// A URL in place of a connection string: <c>redis://user:password@host:port,host:port/0?serviceName=mymaster</c>, encrypted with
+/// <c>rediss://</c>. The last <c>@</c> before the options ends the password, so that one with characters that a URL should have encoded is
+/// read as it is meant.
 /// </summary>
-internal sealed partial record RedisUrl(bool IsEncrypted, string? User, string? Password, string[] Hosts, string Database, string[] Options, string Setting)
+internal sealed partial record RedisUrl(
+    bool IsEncrypted, string? User, string? Password, string[] Hosts, string Database, string[] Options, string Setting)
 {
     private static readonly string[] Plain = ["redis", "valkey"];
     private static readonly string[] Encrypted = ["rediss", "valkeys"];
@@ -29,7 +31,8 @@ internal sealed partial record RedisUrl(bool IsEncrypted, string? User, string? 
         var isEncrypted = Encrypted.Contains(scheme, StringComparer.OrdinalIgnoreCase);
         if (!isEncrypted && !Plain.Contains(scheme, StringComparer.OrdinalIgnoreCase))
         {
-            throw new RedisConfigurationException(setting, $"'{scheme}://' is not a URL of Redis: write redis://, rediss:// for TLS, or host:port.");
+            throw new RedisConfigurationException(
+                setting, $"'{scheme}://' is not a URL of Redis: write redis://, rediss:// for TLS, or host:port.");
         }
 
         var rest = text[(end + 3)..];
@@ -48,19 +51,23 @@ internal sealed partial record RedisUrl(bool IsEncrypted, string? User, string? 
             setting);
     }
 
-    /// <summary>The options that it stands for.</summary>
     public RedisOptions ToOptions(RedisMode mode, int defaultPort)
     {
         var options = new RedisOptions
         {
             Mode = mode,
-            Endpoints = [.. Hosts.DefaultIfEmpty("localhost").Select(host => RedisConnectionString.ParseEndpoint(host, defaultPort, Setting, "what stands for the host of the URL"))],
+            Endpoints =
+            [
+                .. Hosts.DefaultIfEmpty("localhost")
+                    .Select(host => RedisConnectionString.ParseEndpoint(host, defaultPort, Setting, "what stands for the host of the URL")),
+            ],
             User = User,
             Password = Password,
             Tls = IsEncrypted ? new RedisTls() : null,
         };
         var database = Database.Length > 0 ? [$"defaultDatabase={Database}"] : Array.Empty<string>();
-        return ConnectionOption.ApplyAll(options, database.Concat(Options.Select(Uri.UnescapeDataString)).Select(option => (option, (string?)null)), Setting);
+        return ConnectionOption.ApplyAll(
+            options, database.Concat(Options.Select(Uri.UnescapeDataString)).Select(option => (option, (string?)null)), Setting);
     }
 
     /// <summary>A question mark may be a part of the password; that of the options has a name after it.</summary>

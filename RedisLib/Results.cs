@@ -14,7 +14,7 @@ public readonly record struct ReadResult(byte[]? Value, RedisEndpoint ServedBy, 
     public string? Text => Value is null ? null : Encoding.UTF8.GetString(Value);
 }
 
-/// <summary>Which node acknowledged a write.</summary>
+/// <summary>The node that acknowledged a write.</summary>
 /// <param name="ServedBy">The node that acknowledged it.</param>
 /// <param name="Master">The master of the key as known when the answer came.</param>
 /// <param name="Replica">A replica that may serve the key, if one is known.</param>

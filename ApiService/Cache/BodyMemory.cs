@@ -2,7 +2,7 @@ using ApiService.Problems;
 
 namespace ApiService.Cache;
 
-/// <summary>The memory that all bodies under way may take together: each may be long, and how many come at once is up to the callers.</summary>
+/// <summary>The memory budget of all request bodies in progress. Each may be long, and the callers decide how many come at once.</summary>
 /// <param name="limit">In bytes.</param>
 internal sealed class BodyMemory(long limit)
 {
@@ -14,15 +14,16 @@ internal sealed class BodyMemory(long limit)
     /// </summary>
     public static BodyMemory OfThisProcess() => new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 3);
 
-    /// <summary>Takes so many bytes until they are given back.</summary>
-    /// <exception cref="BusyException">There are not as many left.</exception>
+    /// <summary>Reserves bytes until they are given back.</summary>
+    /// <exception cref="BusyException">The budget has too few bytes left.</exception>
     public void Take(int bytes)
     {
         if (Interlocked.Add(ref _taken, bytes) > limit)
         {
             GiveBack(bytes);
             throw new BusyException(
-                $"The bodies of all requests under way take the {limit >> 20} MB that this service has for them: send fewer at once, or smaller ones.");
+                $"The bodies of all requests under way take the {limit >> 20} MB that this service has for them: send fewer at once, "
+                + "or smaller ones.");
         }
     }
 

@@ -17,13 +17,14 @@ internal static class BodyText
 
         try
         {
-            // Text that the encoding cannot mean is refused, and not replaced.
+            // Bytes that are invalid in the encoding are refused, not replaced.
             var encoding = Encoding.GetEncoding(charset, EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback);
             return Encoding.CreateTranscodingStream(request.Body, encoding, Encoding.UTF8, leaveOpen: true);
         }
         catch (ArgumentException exception)
         {
-            throw new BadHttpRequestException($"The encoding '{charset}' is not known: send charset=utf-8.", StatusCodes.Status415UnsupportedMediaType, exception);
+            throw new BadHttpRequestException(
+                $"The encoding '{charset}' is not known: send charset=utf-8.", StatusCodes.Status415UnsupportedMediaType, exception);
         }
     }
 }

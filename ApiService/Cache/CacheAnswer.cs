@@ -12,7 +12,13 @@ namespace ApiService.Cache;
 /// <param name="Replica">A replica that may serve the key, or null.</param>
 /// <param name="Client">The client library that served it, <c>RedisLib</c> or <c>StackExchange</c>.</param>
 internal readonly record struct CacheAnswer(
-    string Mode, string Key, ReadOnlyMemory<byte> Value, RedisEndpoint ServedBy, RedisEndpoint? Master, RedisEndpoint? Replica, string Client)
+    string Mode,
+    string Key,
+    ReadOnlyMemory<byte> Value,
+    RedisEndpoint ServedBy,
+    RedisEndpoint? Master,
+    RedisEndpoint? Replica,
+    string Client)
 {
     public static CacheAnswer From(IRedisConnection redis, string key, in ReadResult read) =>
         new(ModeNames.Of(redis.Mode), key, read.Value, read.ServedBy, read.Master, read.Replica, redis.ClientName());

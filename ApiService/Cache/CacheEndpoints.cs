@@ -20,10 +20,13 @@ internal static class CacheEndpoints
     public static void MapCache(this IEndpointRouteBuilder routes)
     {
         var cache = routes.MapGroup("").WithTags("cache").ProducesProblem(StatusCodes.Status503ServiceUnavailable);
-        cache.MapGet("/cache", FromDefault(OwnRead)).DescribesRead("Reads a key from a replica, or from the master when no replica answers.");
+        cache.MapGet("/cache", FromDefault(OwnRead))
+            .DescribesRead("Reads a key from a replica, or from the master when no replica answers.");
         cache.MapGet("/{mode}/cache", FromMode(OwnRead)).DescribesRead("Reads a key through the given mode.");
-        cache.MapGet("/cache/random", FromDefault(RandomRead)).DescribesRead("Reads a key from a node picked at random among those that may serve it.");
-        cache.MapGet("/{mode}/cache/random", FromMode(RandomRead)).DescribesRead("Reads a key through the given mode from a node picked at random.");
+        cache.MapGet("/cache/random", FromDefault(RandomRead))
+            .DescribesRead("Reads a key from a node picked at random among those that may serve it.");
+        cache.MapGet("/{mode}/cache/random", FromMode(RandomRead))
+            .DescribesRead("Reads a key through the given mode from a node picked at random.");
         cache.MapPost("/cache", WriteToDefault).DescribesWrite("Sets a key on the master.");
         cache.MapPost("/{mode}/cache", WriteToMode).DescribesWrite("Sets a key on the master of the given mode.");
     }

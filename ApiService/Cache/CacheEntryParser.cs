@@ -19,7 +19,7 @@ internal static class CacheEntryParser
 
     private const string Expected = """send {"key":"...","value":"..."}.""";
 
-    /// <summary>Answers the entry, or null and what is wrong.</summary>
+    /// <summary>Returns the entry, or null and the problems.</summary>
     public static CacheEntry? Parse(ReadOnlyMemory<byte> body, out IReadOnlyList<FieldProblem> problems)
     {
         if (body.Span.StartsWith(Encoding.UTF8.Preamble))
@@ -43,7 +43,11 @@ internal static class CacheEntryParser
         }
         catch (JsonException malformed)
         {
-            problems = [new FieldProblem("body", $"The body is not JSON: line {malformed.LineNumber + 1}, byte {malformed.BytePositionInLine + 1}.")];
+            problems =
+            [
+                new FieldProblem(
+                    "body", $"The body is not JSON: line {malformed.LineNumber + 1}, byte {malformed.BytePositionInLine + 1}."),
+            ];
             return null;
         }
     }

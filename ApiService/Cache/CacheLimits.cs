@@ -8,7 +8,9 @@ internal static class CacheLimits
     /// <summary>The limits of a key, in words for the documentation.</summary>
     public const string Key = "1 to 1,024 bytes of UTF-8.";
 
-    /// <summary>Fits into Kestrel's request line of 8 KB even when every byte is percent-encoded, so that what was written can be read.</summary>
+    /// <summary>
+    /// Fits into Kestrel's request line of 8 KB even when every byte is percent-encoded, so that every written key can be read.
+    /// </summary>
     public const int MaxKeyBytes = 1024;
 
     /// <summary>Redis's own limit of a string (<c>proto-max-bulk-len</c>).</summary>
@@ -22,7 +24,7 @@ internal static class CacheLimits
 
     public const string ValueTooLong = "The value is longer than 512 MB, which is the most that Redis stores under a key.";
 
-    /// <summary>Says what is wrong with the key, or null.</summary>
+    /// <summary>Returns the key's problem, or null.</summary>
     public static string? KeyProblem(string? key) => key switch
     {
         null => "The key is missing.",

@@ -18,7 +18,8 @@ internal sealed class CacheResult(CacheAnswer answer) : IResult, IEndpointMetada
     private const int PieceBytes = 64 * 1024;
 
     /// <summary>Answers are application/json and never part of a page, so letters beyond ASCII need no escapes.</summary>
-    private static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true };
+    private static readonly JsonWriterOptions Options =
+        new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true };
 
     public static void PopulateMetadata(MethodInfo method, EndpointBuilder builder) =>
         builder.Metadata.Add(new ProducesResponseTypeMetadata(StatusCodes.Status200OK, typeof(CacheAnswer), ["application/json"]));

@@ -9,7 +9,7 @@ internal sealed class RequestBody(BodyMemory memory) : IDisposable
     /// </summary>
     private const int MaxInitialBytes = 1024 * 1024;
 
-    /// <summary>For a body that does not say how long it is.</summary>
+    /// <summary>The first buffer size for a body without a length.</summary>
     private const int UsualBytes = 4096;
 
     private byte[] _buffer = [];
@@ -59,7 +59,8 @@ internal sealed class RequestBody(BodyMemory memory) : IDisposable
         }
         catch (System.Text.DecoderFallbackException exception)
         {
-            throw new BadHttpRequestException("The body has bytes that are no text in the encoding that its Content-Type names.", exception);
+            throw new BadHttpRequestException(
+                "The body has bytes that are no text in the encoding that its Content-Type names.", exception);
         }
     }
 
@@ -70,7 +71,7 @@ internal sealed class RequestBody(BodyMemory memory) : IDisposable
         _buffer = [];
     }
 
-    /// <summary>Twice as long, but no longer than what is claimed while that is more, nor than what is allowed.</summary>
+    /// <summary>The buffer doubles, up to the claimed length while that is greater, and never beyond the limit.</summary>
     private int NextLength(int claimed, int allowed)
     {
         var wanted = Math.Min(2L * _buffer.Length, claimed > _buffer.Length ? claimed : allowed);
@@ -79,7 +80,7 @@ internal sealed class RequestBody(BodyMemory memory) : IDisposable
 
     private void Grow(int length)
     {
-        // Noted before the allocation, which may fail: what was taken is given back in any case.
+        // Noted before the allocation, which may fail: the reservation is given back in any case.
         memory.Take(length);
         _taken += length;
         var grown = GC.AllocateUninitializedArray<byte>(length);

@@ -24,7 +24,8 @@ internal static class ClientsExtensions
         }
         else
         {
-            throw new RedisConfigurationException(ClientSetting, $"'{client}' is not a client. Write {OwnClient} or {StackExchangeClient}.");
+            throw new RedisConfigurationException(
+                ClientSetting, $"'{client}' is not a client. Write {OwnClient} or {StackExchangeClient}.");
         }
     }
 

@@ -9,7 +9,9 @@ namespace ApiService.Clients;
 /// <summary>Makes calls through StackExchange.Redis, and tells which node answered.</summary>
 internal sealed class StackExchangeCalls : IAsyncDisposable
 {
-    /// <summary>Between attempts to make a client: each that fails leaves connections with the sentinels to the garbage collector.</summary>
+    /// <summary>
+    /// Between attempts to make a client: each that fails leaves connections with the sentinels to the garbage collector.
+    /// </summary>
     private static readonly TimeSpan ConnectPause = TimeSpan.FromSeconds(1);
 
     /// <summary>
@@ -36,7 +38,6 @@ internal sealed class StackExchangeCalls : IAsyncDisposable
         _client = Task.Run(() => ConnectAsync(connect));
     }
 
-    /// <summary>Whether a server is connected.</summary>
     public bool IsConnected => _client is { IsCompletedSuccessfully: true, Result.IsConnected: true };
 
     /// <summary>The servers that the client knows.</summary>
@@ -47,7 +48,7 @@ internal sealed class StackExchangeCalls : IAsyncDisposable
     /// <param name="isWrite">Whether it changes data.</param>
     /// <param name="call">The call.</param>
     /// <param name="cancellationToken">Ends the wait; a command that was sent may still run.</param>
-    /// <exception cref="RedisLib.RedisException">The server refused it, or nobody answered in time.</exception>
+    /// <exception cref="RedisLib.RedisException">The server refused it, or no server answered in time.</exception>
     public async Task<(T Answer, RedisEndpoint Node)> RunAsync<T>(
         string command, bool isWrite, Func<IDatabase, Task<T>> call, CancellationToken cancellationToken)
     {
@@ -60,7 +61,8 @@ internal sealed class StackExchangeCalls : IAsyncDisposable
         {
             var client = await _client.WaitAsync(_options.OperationTimeout, _options.TimeProvider, cancellationToken);
             isWriteTaken = isWrite;
-            answer = await call(client.GetDatabase()).WaitAsync(_options.OperationTimeout + TimeForVerdict, _options.TimeProvider, cancellationToken);
+            answer = await call(client.GetDatabase())
+                .WaitAsync(_options.OperationTimeout + TimeForVerdict, _options.TimeProvider, cancellationToken);
         }
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
         {
@@ -122,7 +124,13 @@ internal sealed class StackExchangeCalls : IAsyncDisposable
     /// <summary>Starts the span of a call with all that is known by then: a sampler sees nothing else.</summary>
     private Activity? StartSpan(string command) => !Spans.HasListeners() ? null : Spans.StartActivity(
         ActivityKind.Client,
-        tags: [new("db.system.name", "redis"), new("db.namespace", "0"), new("db.operation.name", command), new("redis.topology", _options.Name)],
+        tags:
+        [
+            new("db.system.name", "redis"),
+            new("db.namespace", "0"),
+            new("db.operation.name", command),
+            new("redis.topology", _options.Name),
+        ],
         name: command);
 
     private static void Describe(Activity? span, RedisEndpoint? node) =>

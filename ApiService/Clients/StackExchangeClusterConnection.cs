@@ -25,7 +25,9 @@ internal sealed class StackExchangeClusterConnection(RedisOptions options, Stack
             var write = await WriteAsync($"fill:{i}", FillValue, cancelled);
             counts.AddOrUpdate(write.ServedBy, 1, static (_, sum) => sum + 1);
         });
-        var slots = (await ClusterNodesAsync(cancellationToken)).Where(node => node.Endpoint is not null).ToDictionary(node => node.Endpoint!.Value, node => node.Slots);
+        var slots = (await ClusterNodesAsync(cancellationToken))
+            .Where(node => node.Endpoint is not null)
+            .ToDictionary(node => node.Endpoint!.Value, node => node.Slots);
         return new FillResult(count, [.. counts
             .Select(master => new MasterFill(master.Key, slots.GetValueOrDefault(master.Key, []), master.Value))
             .OrderBy(master => master.Slots is [var first, ..] ? first.First : int.MaxValue)]);
@@ -42,7 +44,8 @@ internal sealed class StackExchangeClusterConnection(RedisOptions options, Stack
             .Select(field => KeyValuePair.Create(field[0], field[1])));
     }
 
-    public async ValueTask<IReadOnlyList<RedisLib.Administration.ClusterNode>> ClusterNodesAsync(CancellationToken cancellationToken = default)
+    public async ValueTask<IReadOnlyList<RedisLib.Administration.ClusterNode>> ClusterNodesAsync(
+        CancellationToken cancellationToken = default)
     {
         var (nodes, asked) = await AskAsync("NODES", cancellationToken);
         return ClusterNodesReply.Parse(nodes, asked);
@@ -51,10 +54,15 @@ internal sealed class StackExchangeClusterConnection(RedisOptions options, Stack
     protected override (RedisEndpoint? Master, RedisEndpoint? Replica, int ReplicaCount) RolesOf(string? key)
     {
         // A server that is gone leaves the map that it had.
-        var map = Calls.Servers.Where(server => server.IsConnected).Select(server => server.ClusterConfiguration).FirstOrDefault(map => map is not null);
+        var map = Calls.Servers.Where(server => server.IsConnected)
+            .Select(server => server.ClusterConfiguration)
+            .FirstOrDefault(map => map is not null);
         var master = key is null ? map?.GetBySlot(0) : map?.GetBySlot((RedisKey)key);
         var replicas = master?.Children ?? [];
-        return (StackExchangeCalls.ToEndpoint(master?.EndPoint), replicas is [var first, ..] ? StackExchangeCalls.ToEndpoint(first.EndPoint) : null, replicas.Count);
+        return (
+            StackExchangeCalls.ToEndpoint(master?.EndPoint),
+            replicas is [var first, ..] ? StackExchangeCalls.ToEndpoint(first.EndPoint) : null,
+            replicas.Count);
     }
 
     /// <summary>While a slot moves, only its master knows where a key is that it has no more.</summary>
@@ -62,7 +70,8 @@ internal sealed class StackExchangeClusterConnection(RedisOptions options, Stack
 
     private async Task<(string Text, RedisEndpoint Node)> AskAsync(string what, CancellationToken cancellationToken)
     {
-        var (reply, node) = await Calls.RunAsync("CLUSTER", isWrite: false, redis => redis.ExecuteAsync("CLUSTER", what), cancellationToken);
+        var (reply, node) =
+            await Calls.RunAsync("CLUSTER", isWrite: false, redis => redis.ExecuteAsync("CLUSTER", what), cancellationToken);
         return ((string)reply!, node);
     }
 }

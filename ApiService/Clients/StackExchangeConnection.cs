@@ -22,7 +22,8 @@ internal class StackExchangeConnection(RedisOptions options, StackExchangeCalls 
     protected StackExchangeCalls Calls => calls;
 
     public ValueTask<ReadResult> ReadAsync(string key, CancellationToken cancellationToken = default) =>
-        ReadAsync(key, options.ReadFrom == ReadPreference.Master ? CommandFlags.PreferMaster : CommandFlags.PreferReplica, cancellationToken);
+        ReadAsync(
+            key, options.ReadFrom == ReadPreference.Master ? CommandFlags.PreferMaster : CommandFlags.PreferReplica, cancellationToken);
 
     public ValueTask<ReadResult> ReadRandomAsync(string key, CancellationToken cancellationToken = default)
     {
@@ -43,7 +44,8 @@ internal class StackExchangeConnection(RedisOptions options, StackExchangeCalls 
         // As a key, the first argument leads to the master of its slot.
         object[] arguments = [.. Enumerable.Range(0, command.ArgumentCount).Select(index =>
             index == 0 ? (object)(RedisKey)command.Argument(index).ToArray() : command.Argument(index).ToArray())];
-        var (reply, _) = await calls.RunAsync(command.Name, isWrite: true, redis => redis.ExecuteAsync(command.Name, arguments), cancellationToken);
+        var (reply, _) =
+            await calls.RunAsync(command.Name, isWrite: true, redis => redis.ExecuteAsync(command.Name, arguments), cancellationToken);
         return StackExchangeReplies.Convert(reply);
     }
 
@@ -67,7 +69,8 @@ internal class StackExchangeConnection(RedisOptions options, StackExchangeCalls 
     /// <summary>The nodes that may serve a key, or any key, as far as the client knows.</summary>
     protected virtual (RedisEndpoint? Master, RedisEndpoint? Replica, int ReplicaCount) RolesOf(string? key)
     {
-        var connected = calls.Servers.Where(server => server.IsConnected).ToLookup(server => server.IsReplica, server => StackExchangeCalls.ToEndpoint(server.EndPoint));
+        var connected = calls.Servers.Where(server => server.IsConnected)
+            .ToLookup(server => server.IsReplica, server => StackExchangeCalls.ToEndpoint(server.EndPoint));
         return (connected[false].FirstOrDefault(), connected[true].FirstOrDefault(), connected[true].Count());
     }
 
@@ -79,7 +82,8 @@ internal class StackExchangeConnection(RedisOptions options, StackExchangeCalls 
         var (value, node) = await calls.RunAsync("GET", isWrite: false, redis => redis.StringGetAsync(key, from), cancellationToken);
         if (value.IsNull && MayLack(key, node))
         {
-            (value, node) = await calls.RunAsync("GET", isWrite: false, redis => redis.StringGetAsync(key, CommandFlags.PreferMaster), cancellationToken);
+            (value, node) = await calls.RunAsync(
+                "GET", isWrite: false, redis => redis.StringGetAsync(key, CommandFlags.PreferMaster), cancellationToken);
         }
 
         var (master, replica, _) = RolesOf(key);

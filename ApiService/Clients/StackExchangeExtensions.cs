@@ -6,13 +6,19 @@ namespace ApiService.Clients;
 /// <summary>Registers StackExchange.Redis as Aspire does, with the settings of this service.</summary>
 internal static class StackExchangeExtensions
 {
-    /// <summary>The interval at which the client looks for broken connections and calls that took too long; its default of 1 s adds as much to a failover.</summary>
+    /// <summary>
+    /// The interval at which the client looks for broken connections and calls that took too long; its default of 1 s adds as much to a
+    /// failover.
+    /// </summary>
     public static readonly TimeSpan HeartbeatInterval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>The pause between attempts to connect again; by default it is seconds, and a failover is over sooner.</summary>
     private static readonly TimeSpan ReconnectPause = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>The interval at which each server is asked for its role, in seconds; by default it is a minute, and what was promoted meanwhile is found by chance.</summary>
+    /// <summary>
+    /// The interval at which each server is asked for its role, in seconds; by default it is a minute, and what was promoted meanwhile is
+    /// found by chance.
+    /// </summary>
     private const int RoleCheckSeconds = 1;
 
     /// <summary>
@@ -32,7 +38,8 @@ internal static class StackExchangeExtensions
         if (options.SentinelPassword is not null)
         {
             throw new RedisConfigurationException(
-                "Redis:SentinelPassword", "StackExchange.Redis logs in to sentinels and data nodes alike: leave it out, or set Redis:Client to RedisLib.");
+                "Redis:SentinelPassword",
+                "StackExchange.Redis logs in to sentinels and data nodes alike: leave it out, or set Redis:Client to RedisLib.");
         }
 
         ThreadPool.GetMinThreads(out var workers, out var completions);
@@ -46,9 +53,11 @@ internal static class StackExchangeExtensions
                 settings.DisableHealthChecks = true;
                 settings.DisableTracing = true;
 
-                // It reads no URLs; what one says beside the servers is set below.
+                // StackExchange.Redis reads no URLs. The URL's other settings are applied below.
                 var text = SettingText.Clean(settings.ConnectionString);
-                settings.ConnectionString = text?.Contains("://", StringComparison.Ordinal) == true ? string.Join(',', options.Endpoints) : text;
+                settings.ConnectionString = text?.Contains("://", StringComparison.Ordinal) == true
+                    ? string.Join(',', options.Endpoints)
+                    : text;
             },
             client => Configure(client, options));
         builder.Services.AddKeyedSingleton(name, (services, _) => Create(services, options));

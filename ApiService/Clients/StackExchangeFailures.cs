@@ -13,10 +13,12 @@ internal static class StackExchangeFailures
     /// <summary>About what a failover takes at best.</summary>
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
-    /// <summary>The message for a client that has found no server yet, or parted from one with calls on their way, which may end as cancelled.</summary>
+    /// <summary>
+    /// The message for a client that has found no server yet, or parted from one with calls on their way, which may end as cancelled.
+    /// </summary>
     private const string NoConnection = "StackExchange.Redis has no connection that answers";
 
-    /// <summary>The same failure as RedisLib tells it.</summary>
+    /// <summary>Translates a failure into RedisLib's exception.</summary>
     /// <param name="failure">The exception of the client.</param>
     /// <param name="topology">The name of the topology.</param>
     /// <param name="command">The name of the command.</param>
@@ -46,7 +48,8 @@ internal static class StackExchangeFailures
         broken.FailureType is not (ConnectionFailureType.UnableToConnect or ConnectionFailureType.UnableToResolvePhysicalConnection)
         && MayHaveBeenSent(broken.CommandStatus);
 
-    private static bool MayHaveBeenSent(CommandStatus status) => status is not (CommandStatus.WaitingToBeSent or CommandStatus.WaitingInBacklog);
+    private static bool MayHaveBeenSent(CommandStatus status) =>
+        status is not (CommandStatus.WaitingToBeSent or CommandStatus.WaitingInBacklog);
 
     private static RedisUnavailableException Unavailable(Exception failure, string call, bool mayHaveBeenApplied, RedisEndpoint node)
     {
@@ -57,11 +60,12 @@ internal static class StackExchangeFailures
         return new($"{call} was not answered: {node}: {cause.Message}. {advice}", RetryAfter, mayHaveBeenApplied, cause);
     }
 
-    /// <summary>Says what happened, and why as far as that is known, such as a refused password.</summary>
+    /// <summary>Describes the failure and any known cause, such as a refused password.</summary>
     public static string Reason(Exception failure) => failure.GetBaseException() is var cause && cause == failure
         ? FirstClause(failure)
         : $"{FirstClause(failure)} ({FirstClause(cause)})";
 
     /// <summary>Without the counters and the advice that follow.</summary>
-    private static string FirstClause(Exception failure) => failure.Message.Split([", ", "; ", ". ", " ("], 2, StringSplitOptions.None)[0].TrimEnd('.');
+    private static string FirstClause(Exception failure) =>
+        failure.Message.Split([", ", "; ", ". ", " ("], 2, StringSplitOptions.None)[0].TrimEnd('.');
 }

@@ -6,7 +6,7 @@ using RedisLib;
 
 namespace ApiService.Cluster;
 
-/// <summary>Routes that pass on what the cluster says of itself.</summary>
+/// <summary>Routes that return the cluster's own state.</summary>
 internal static class ClusterEndpoints
 {
     /// <summary>The name of the mode, which these routes are bound to.</summary>
@@ -31,7 +31,8 @@ internal static class ClusterEndpoints
         }
 
         var info = await cluster.ClusterInfoAsync(cancellationToken);
-        return TypedResults.Ok<IReadOnlyDictionary<string, string>>(new OrderedDictionary<string, string>(info) { ["client"] = cluster.ClientName() });
+        return TypedResults.Ok<IReadOnlyDictionary<string, string>>(
+            new OrderedDictionary<string, string>(info) { ["client"] = cluster.ClientName() });
     }
 
     private static async Task<Results<Ok<ClusterNodeAnswer[]>, ValidationProblem>> Nodes(

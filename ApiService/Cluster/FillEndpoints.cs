@@ -13,7 +13,9 @@ internal static class FillEndpoints
     /// <summary>Enough for every one of 16,384 slots' masters to get a fair share, and done in a moment.</summary>
     public const int DefaultCount = 10_000;
 
-    /// <summary>About a gigabyte of memory over all masters, and a minute or so of work: more is a mistake, or a task for a benchmark.</summary>
+    /// <summary>
+    /// About a gigabyte of memory over all masters, and a minute or so of work: more is a mistake, or a task for a benchmark.
+    /// </summary>
     public const int MaxCount = 10_000_000;
 
     public static void MapFill(this IEndpointRouteBuilder routes) =>

@@ -11,7 +11,8 @@ internal static class DocumentationExtensions
         {
             document.Info.Title = "Redis topologies";
             document.Info.Description =
-                "One API over master-replica, Sentinel, Cluster and Raft. Every answer names the node that served it and the master and replica it knows.";
+                "One API over master-replica, Sentinel, Cluster and Raft. "
+                + "Every answer names the node that served it and the master and replica it knows.";
             return Task.CompletedTask;
         });
         openApi.CreateSchemaReferenceId = TextSchemas.ReferenceId;

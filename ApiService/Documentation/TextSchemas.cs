@@ -5,7 +5,7 @@ using RedisLib;
 
 namespace ApiService.Documentation;
 
-/// <summary>Says of the types that we write ourselves what they look like.</summary>
+/// <summary>The schemas of the types that this service serializes itself.</summary>
 internal static class TextSchemas
 {
     /// <summary>The name under which the document describes a type once, or null to describe it in place.</summary>

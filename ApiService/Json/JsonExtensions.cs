@@ -20,7 +20,8 @@ internal static class JsonExtensions
     });
 }
 
-[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, NumberHandling = JsonNumberHandling.Strict, Converters = [typeof(RedisEndpointConverter)])]
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web, NumberHandling = JsonNumberHandling.Strict, Converters = [typeof(RedisEndpointConverter)])]
 [JsonSerializable(typeof(CacheAnswer))]
 [JsonSerializable(typeof(CacheEntry))]
 [JsonSerializable(typeof(ClusterNodeAnswer[]))]

@@ -9,16 +9,16 @@ using RedisLib;
 namespace ApiService.Problems;
 
 /// <summary>
-/// The one boundary where exceptions become answers. None shows a stack trace, in Development either: the log has it,
-/// and only for what is a bug of ours.
+/// The one boundary where exceptions become answers. None shows a stack trace, in Development either: the log has it, and only for bugs of
+/// this service.
 /// </summary>
 internal sealed class FailureHandler(
     ConfiguredTopologies topologies, IProblemDetailsService problems, ILogger<FailureHandler> logger) : IExceptionHandler
 {
-    /// <summary>In the log, for a call that found nobody to ask.</summary>
+    /// <summary>The node's name in the log for a call that found no node.</summary>
     private const string NoNode = "no node";
 
-    /// <summary>The pause for the Retry-After header, in whole seconds: what keeps this service busy is over within moments.</summary>
+    /// <summary>The pause for the Retry-After header, in whole seconds: an overload of this service is over within moments.</summary>
     private const string SoonInSeconds = "1";
 
     public async ValueTask<bool> TryHandleAsync(HttpContext httpContext, Exception exception, CancellationToken cancellationToken)
@@ -37,15 +37,17 @@ internal sealed class FailureHandler(
     private ProblemDetails Describe(HttpContext context, RedisFailure failure)
     {
         var topology = TopologyOf(context);
-        ProblemsLog.CallFailed(logger, context.Request.Method, topology, failure.Node?.ToString() ?? NoNode, failure.Status, failure.Detail);
+        ProblemsLog.CallFailed(
+            logger, context.Request.Method, topology, failure.Node?.ToString() ?? NoNode, failure.Status, failure.Detail);
         if (failure.RetryAfterSeconds is { } seconds)
         {
             context.Response.Headers.RetryAfter = seconds.ToString(CultureInfo.InvariantCulture);
         }
 
-        // Of a read there is nothing to be applied.
+        // A read applies nothing.
         var isWrite = FailedEndpoint(context)?.Metadata.GetMetadata<WritesData>() is not null;
-        return ProblemFactory.From(isWrite ? failure : failure with { MayHaveBeenApplied = null }, topology, topologies.Default.ClientName());
+        return ProblemFactory.From(
+            isWrite ? failure : failure with { MayHaveBeenApplied = null }, topology, topologies.Default.ClientName());
     }
 
     private ProblemDetails Busy(HttpContext context, BusyException busy)

@@ -32,7 +32,7 @@ internal static class ProblemFactory
             new("client", redis.ClientName()),
         ]);
 
-    /// <summary>The answer for what Redis, or the way to it, did.</summary>
+    /// <summary>The answer to a failure of Redis or of the network.</summary>
     public static ProblemDetails From(RedisFailure failure, string topology, string client)
     {
         var problem = new ProblemDetails { Status = failure.Status, Title = failure.Title, Detail = failure.Detail };
@@ -52,7 +52,7 @@ internal static class ProblemFactory
     }
 }
 
-/// <summary>Says what is wrong with one field of a request.</summary>
+/// <summary>The problem of one field of a request.</summary>
 /// <param name="Field">The query parameter, the property of the body, or <c>body</c>.</param>
 /// <param name="Text">The problem, and what to send instead.</param>
 internal readonly record struct FieldProblem(string Field, string Text);

@@ -3,7 +3,8 @@ namespace ApiService.Problems;
 /// <summary>Problem details for everything that is not a success, routing errors such as 404, 405 and 415 included.</summary>
 internal static class ProblemsExtensions
 {
-    private const string MediaTypeNeeded = "The body has the wrong media type, or none: send it with the header Content-Type: application/json.";
+    private const string MediaTypeNeeded =
+        "The body has the wrong media type, or none: send it with the header Content-Type: application/json.";
 
     public static void AddProblems(this WebApplicationBuilder builder)
     {

@@ -2,11 +2,11 @@ using RedisLib;
 
 namespace ApiService.Problems;
 
-/// <summary>Tells an HTTP caller what an exception of the client library means.</summary>
+/// <summary>The meaning of a client library's exception for an HTTP caller.</summary>
 /// <param name="Status">The status of the answer.</param>
 /// <param name="Title">The kind of failure, the same every time.</param>
 /// <param name="Detail">The description of what happened.</param>
-/// <param name="RetryAfter">The time after which it is worth to try again, or null when it is not.</param>
+/// <param name="RetryAfter">The time after which a retry is worthwhile, or null when it is not.</param>
 /// <param name="MayHaveBeenApplied">Whether a write may stand all the same; null where the answer of a server leaves no doubt.</param>
 /// <param name="Node">The node that refused or did not answer, the last one if several did; null when none was asked.</param>
 internal sealed record RedisFailure(

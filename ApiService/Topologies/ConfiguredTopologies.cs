@@ -4,7 +4,10 @@ using RedisLib;
 
 namespace ApiService.Topologies;
 
-/// <summary>The connections of this instance by their names, each that of its mode unless it is one more of it, and the one that routes without a mode use.</summary>
+/// <summary>
+/// The connections of this instance by their names, each that of its mode unless it is one more of it, and the one that routes without a
+/// mode use.
+/// </summary>
 internal sealed class ConfiguredTopologies
 {
     private readonly FrozenDictionary<string, IRedisConnection> _byName;
@@ -28,12 +31,13 @@ internal sealed class ConfiguredTopologies
 
     public bool TryGet(string name, [NotNullWhen(true)] out IRedisConnection? connection) => _byName.TryGetValue(name, out connection);
 
-    /// <summary>Why there is no connection of that name, and what to write instead.</summary>
+    /// <summary>Explains that no connection has this name, and gives the valid names.</summary>
     public string WhyMissing(string name)
     {
         var configured = string.Join(", ", All.Select(connection => connection.Name));
         return ModeNames.TryParse(name, out _)
             ? $"'{name}' is not configured on this instance, which has: {configured}. Set ConnectionStrings:{name} to use it."
-            : $"'{name}' is neither a mode ({string.Join(", ", ModeNames.All)}) nor another name that is configured on this instance, which has: {configured}.";
+            : $"'{name}' is neither a mode ({string.Join(", ", ModeNames.All)}) nor another name that is configured on this instance, "
+                + $"which has: {configured}.";
     }
 }

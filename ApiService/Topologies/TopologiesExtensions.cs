@@ -40,7 +40,8 @@ internal static class TopologiesExtensions
 
         if (!ModeNames.TryParse(setting, out var mode))
         {
-            throw new RedisConfigurationException(ModeSetting, $"'{setting}' is not a mode. Write one of {string.Join(", ", ModeNames.All)}.");
+            throw new RedisConfigurationException(
+                ModeSetting, $"'{setting}' is not a mode. Write one of {string.Join(", ", ModeNames.All)}.");
         }
 
         var name = ModeNames.Of(mode);

@@ -10,7 +10,7 @@ namespace ApiService.Topologies;
 /// <param name="Mode">Its mode, such as <c>sentinel</c>.</param>
 /// <param name="IsDefault">Whether routes without a mode use it.</param>
 /// <param name="Health"><c>Healthy</c>, <c>Degraded</c> or <c>Unhealthy</c>.</param>
-/// <param name="Problems">Why it is not healthy, a sentence each.</param>
+/// <param name="Problems">The reasons for bad health, a sentence each.</param>
 /// <param name="Masters">The masters that take writes: one, or in Cluster one a shard.</param>
 /// <param name="Replicas">The replicas that follow one of them.</param>
 /// <param name="Nodes">Every node.</param>

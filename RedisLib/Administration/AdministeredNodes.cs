@@ -8,7 +8,9 @@ namespace RedisLib.Administration;
 /// <summary>The connections of an administrator, and its ways to ask, to command and to wait.</summary>
 internal sealed class AdministeredNodes : IAsyncDisposable
 {
-    /// <summary>The time that a node has to say what it is: a local one needs a millisecond, and a stopped one must not hold up the others.</summary>
+    /// <summary>
+    /// The time that a node has to report its role: a local one needs a millisecond, and a stopped one must not hold up the others.
+    /// </summary>
     public static readonly TimeSpan AnswerTimeout = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The time that a step of the formation may take to show: the first copy of a large data set is the longest.</summary>
@@ -17,10 +19,11 @@ internal sealed class AdministeredNodes : IAsyncDisposable
     /// <summary>The time that a failover may take: several times what a healthy topology needs.</summary>
     public static readonly TimeSpan FailoverTimeout = TimeSpan.FromSeconds(20);
 
-    /// <summary>The time that a command may take.</summary>
     public static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>The interval between two looks at a condition that is waited for: well below the tenth of a second in which Redis itself acts.</summary>
+    /// <summary>
+    /// The interval between two looks at a condition that is waited for: well below the tenth of a second in which Redis itself acts.
+    /// </summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(25);
 
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
@@ -61,7 +64,7 @@ internal sealed class AdministeredNodes : IAsyncDisposable
 
     public IEnumerable<NodeConnection> SentinelConnections => Sentinels.Select(_pool.Get);
 
-    /// <summary>Has other data nodes from now on.</summary>
+    /// <summary>Replaces the data nodes.</summary>
     public void Replace(IReadOnlyList<RedisEndpoint> dataNodes)
     {
         if (!dataNodes.SequenceEqual(_dataNodes))
@@ -73,18 +76,21 @@ internal sealed class AdministeredNodes : IAsyncDisposable
 
     public NodeConnection this[RedisEndpoint endpoint] => _pool.Get(endpoint);
 
-    /// <summary>Reads the roles of data nodes.</summary>
     public RoleReader Roles { get; }
 
-    public Task<DataNodeReport[]> ReadRolesAsync(CancellationToken cancellationToken) => Roles.ReadAsync(DataConnections, AnswerTimeout, cancellationToken);
+    public Task<DataNodeReport[]> ReadRolesAsync(CancellationToken cancellationToken) =>
+        Roles.ReadAsync(DataConnections, AnswerTimeout, cancellationToken);
 
-    /// <summary>The data nodes that are not to be promoted, by their replica-priority of 0. Those that do not answer are left out.</summary>
+    /// <summary>
+    /// The data nodes that are not to be promoted, by their replica-priority of 0. Those that do not answer are left out.
+    /// </summary>
     public async Task<IReadOnlySet<RedisEndpoint>> ReadNeverPromotedAsync(CancellationToken cancellationToken)
     {
         var priorities = await NodeQuery.RunAsync(
             DataConnections,
             [RedisCommand.Create("INFO", "replication")],
-            (endpoint, answer) => (endpoint, IsNever: answer.Problem is null && InfoReply.Parse(answer.Replies[0].AsString()).Number("slave_priority", absent: 1) == 0),
+            (endpoint, answer) => (endpoint, IsNever: answer.Problem is null
+                && InfoReply.Parse(answer.Replies[0].AsString()).Number("slave_priority", absent: 1) == 0),
             AnswerTimeout,
             cancellationToken).ConfigureAwait(false);
         return priorities.Where(priority => priority.IsNever).Select(priority => priority.endpoint).ToHashSet();
@@ -109,7 +115,7 @@ internal sealed class AdministeredNodes : IAsyncDisposable
         }
     }
 
-    /// <summary>Makes what CONFIG SET and REPLICAOF changed outlast a restart, where the node has a configuration file.</summary>
+    /// <summary>Makes the changes of CONFIG SET and REPLICAOF outlast a restart, where the node has a configuration file.</summary>
     public async Task SaveConfigurationAsync(RedisEndpoint endpoint, CancellationToken cancellationToken)
     {
         try
@@ -130,14 +136,17 @@ internal sealed class AdministeredNodes : IAsyncDisposable
     /// <exception cref="RedisAdministrationException">One does not, or it refuses the password.</exception>
     public Task WaitUntilAnsweringAsync(IEnumerable<RedisEndpoint> endpoints, CancellationToken cancellationToken) =>
         Task.WhenAll(endpoints.Select(endpoint => UntilAsync(
-            async token => await AnswerProblemAsync(endpoint, token).ConfigureAwait(false), StepTimeout, "waiting for a node", cancellationToken)));
+            async token => await AnswerProblemAsync(endpoint, token).ConfigureAwait(false),
+            StepTimeout,
+            "waiting for a node",
+            cancellationToken)));
 
     /// <summary>Waits until there is no problem any more.</summary>
-    /// <param name="findProblem">Looks; null is success.</param>
+    /// <param name="findProblem">Returns the present problem, or null for success.</param>
     /// <param name="timeout">The time to wait at most.</param>
     /// <param name="step">The name of the step, for the error.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="RedisAdministrationException">There is still one when time is up; the message has it.</exception>
+    /// <exception cref="RedisAdministrationException">A problem remains at the deadline; the message names it.</exception>
     public static async Task UntilAsync(
         Func<CancellationToken, Task<string?>> findProblem, TimeSpan timeout, string step, CancellationToken cancellationToken)
     {
@@ -159,7 +168,7 @@ internal sealed class AdministeredNodes : IAsyncDisposable
     {
         try
         {
-            // ROLE would be answered before the data is loaded, and what a node holds cannot be judged until then.
+            // ROLE would be answered before the data is loaded, and a node's data cannot be judged until then.
             var reply = await this[endpoint].SendAsync(Handshake.Ping, cancellationToken).ConfigureAwait(false);
             return reply.IsError && reply.ErrorCode != "MASTERDOWN" ? $"{endpoint}: {reply.AsString()}" : null;
         }
@@ -174,7 +183,8 @@ internal sealed class AdministeredNodes : IAsyncDisposable
     }
 
     /// <summary>A command's name with its subcommand, and nothing that might be secret.</summary>
-    private static string StepName(RedisCommand command) => command.Name is "CLUSTER" or "SENTINEL" or "CONFIG" or "CLIENT" or "RAFT.CLUSTER" or "RAFT.NODE"
-        ? $"{command.Name} {System.Text.Encoding.UTF8.GetString(command.Argument(0))}"
-        : command.Name;
+    private static string StepName(RedisCommand command) =>
+        command.Name is "CLUSTER" or "SENTINEL" or "CONFIG" or "CLIENT" or "RAFT.CLUSTER" or "RAFT.NODE"
+            ? $"{command.Name} {System.Text.Encoding.UTF8.GetString(command.Argument(0))}"
+            : command.Name;
 }

@@ -21,11 +21,13 @@ public sealed record ClusterNode(
     bool IsLinkConnected,
     IReadOnlyList<SlotRange> Slots)
 {
-    /// <summary>The slots that are on their way from this node or to it. A node tells only of its own.</summary>
+    /// <summary>The slots that are on their way from this node or to it. A node reports only its own.</summary>
     internal IReadOnlyList<OpenSlot> OpenSlots { get; init; } = [];
 }
 
-/// <summary>A slot that is on its way from one master to another, for as long as a resharding takes; one that was broken off leaves it so.</summary>
+/// <summary>
+/// A slot that is on its way from one master to another, for as long as a resharding takes; one that was broken off leaves it so.
+/// </summary>
 /// <param name="Slot">The slot.</param>
 /// <param name="SourceId">The id of the node that serves it.</param>
 /// <param name="TargetId">The id of the node that is to serve it.</param>

@@ -10,13 +10,17 @@ public static class ClusterNodesReply
     public static RedisCommand Command { get; } = RedisCommand.Create("CLUSTER", "NODES");
 
     /// <summary>
-    /// Reads lines such as <c>07c3... 127.0.0.1:30004@31004,host slave e7d1... 0 1426238317239 4 connected</c>, where a master's line
-    /// goes on with its slots, and that of the node that answered with those on their way: <c>0-5460 5461 [77-&gt;-e7d1...] [93-&lt;-292f...]</c>.
+    /// Reads lines such as <c>07c3... 127.0.0.1:30004@31004,host slave e7d1... 0 1426238317239 4 connected</c>, where a master's line goes
+    /// on with its slots, and that of the node that answered with those on their way: <c>0-5460 5461 [77-&gt;-e7d1...]
+    /// [93-&lt;-292f...]</c>.
     /// </summary>
     /// <param name="text">The lines.</param>
     /// <param name="asked">The node that answered: a node that does not know its own IP address yet shows none.</param>
     public static IReadOnlyList<ClusterNode> Parse(string text, RedisEndpoint asked) =>
-        [.. text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Select(line => ParseLine(line, asked))];
+        [
+            .. text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+                .Select(line => ParseLine(line, asked)),
+        ];
 
     private static ClusterNode ParseLine(string line, RedisEndpoint asked)
     {
@@ -35,7 +39,10 @@ public static class ClusterNodesReply
             fields[7] == "connected",
             [.. fields.Skip(8).Where(slots => !slots.StartsWith('[')).Select(ParseSlots)])
         {
-            OpenSlots = [.. fields.Skip(8).Where(slot => slot.StartsWith('[')).Select(slot => ParseOpenSlot(slot.Trim('[', ']'), fields[0]))],
+            OpenSlots =
+            [
+                .. fields.Skip(8).Where(slot => slot.StartsWith('[')).Select(slot => ParseOpenSlot(slot.Trim('[', ']'), fields[0])),
+            ],
         };
     }
 

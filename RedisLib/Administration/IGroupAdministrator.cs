@@ -7,15 +7,15 @@ namespace RedisLib.Administration;
 public interface IGroupAdministrator : ITopologyAdministrator
 {
     /// <summary>
-    /// Says of which servers the group is to consist from now on. <see cref="ITopologyAdministrator.FormAsync"/> has those join that are members of
-    /// nothing; a member that is left out here stays one until it is removed.
+    /// Sets the servers of the group. <see cref="ITopologyAdministrator.FormAsync"/> joins those that belong to no group. A member that is
+    /// left out here stays a member until it is removed.
     /// </summary>
     /// <param name="servers">The addresses at which they answer clients; at least one.</param>
     void Expect(IReadOnlyList<RedisEndpoint> servers);
 
     /// <summary>
-    /// Removes a member for good, whether it answers or not, and returns when the group has agreed. A leader hands over first. The server can be
-    /// stopped then; to be a member again it needs an empty folder.
+    /// Removes a member for good, whether it answers or not, and returns when the group has agreed. A leader hands over first. The server
+    /// can be stopped then; to be a member again it needs an empty folder.
     /// </summary>
     /// <param name="member">The address at which it answers clients. Nothing happens when it is no member.</param>
     /// <param name="cancellationToken">Gives up waiting.</param>

@@ -23,5 +23,7 @@ internal static class InfoReply
 
     /// <summary>A field that is a number, or <paramref name="absent"/> where there is none.</summary>
     public static long Number(this IReadOnlyDictionary<string, string> fields, string name, long absent = 0) =>
-        long.TryParse(fields.GetValueOrDefault(name), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number : absent;
+        long.TryParse(fields.GetValueOrDefault(name), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : absent;
 }

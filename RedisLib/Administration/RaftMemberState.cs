@@ -8,6 +8,8 @@ namespace RedisLib.Administration;
 /// <param name="Term">The highest term that it knows; each election begins another.</param>
 /// <param name="CommitIndex">The last log entry of which it knows that a majority has it.</param>
 /// <param name="AppliedIndex">The last entry that it has executed.</param>
-/// <param name="Lag">The number of entries that the leader has committed and this member has not executed; null while no leader answers.</param>
+/// <param name="Lag">
+/// The number of entries that the leader has committed and this member has not executed; null while no leader answers.
+/// </param>
 public sealed record RaftMemberState(
     long Id, string State, string Role, bool IsVoting, long Term, long CommitIndex, long AppliedIndex, long? Lag);

@@ -9,7 +9,7 @@ namespace RedisLib.Administration;
 public static class TopologyAdministrator
 {
     /// <summary>Makes the administrator of the mode that the specification names. It starts to connect to the nodes at once.</summary>
-    /// <param name="specification">The servers and what they are to be.</param>
+    /// <param name="specification">The servers and their intended roles.</param>
     /// <param name="loggerFactory">The log, or null for none.</param>
     /// <exception cref="RedisConfigurationException">The specification cannot be met, such as fewer nodes than masters.</exception>
     public static ITopologyAdministrator Create(TopologySpecification specification, ILoggerFactory? loggerFactory = null)

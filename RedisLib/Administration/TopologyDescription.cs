@@ -50,7 +50,10 @@ public sealed record NodeDescription(
 /// <param name="Problems">The reasons why it is not healthy, a sentence each, naming nodes; empty when it is.</param>
 /// <param name="Masters">The masters that take writes: one, or in Cluster one a shard, by lowest slot.</param>
 /// <param name="Replicas">The replicas that follow one of them.</param>
-/// <param name="Nodes">Every node, in the order in which they were configured; in Cluster those that the cluster knows, and in Raft without those that are silent and no members.</param>
+/// <param name="Nodes">
+/// Every node, in the order in which they were configured; in Cluster those that the cluster knows, and in Raft without those that are
+/// silent and no members.
+/// </param>
 public sealed record TopologyDescription(
     RedisMode Mode,
     TopologyHealth Health,

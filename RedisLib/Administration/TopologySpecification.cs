@@ -6,7 +6,10 @@ public sealed record TopologySpecification
     /// <summary>The mode to form.</summary>
     public required RedisMode Mode { get; init; }
 
-    /// <summary>The data nodes at the addresses that they announce. The first is the first master; in Cluster the first <see cref="Masters"/> are, in Raft it founds the group.</summary>
+    /// <summary>
+    /// The data nodes at the addresses that they announce. The first is the first master; in Cluster the first <see cref="Masters"/> are,
+    /// in Raft it founds the group.
+    /// </summary>
     public required IReadOnlyList<TopologyNode> DataNodes { get; init; }
 
     /// <summary>
@@ -16,8 +19,8 @@ public sealed record TopologySpecification
     public IReadOnlyList<RedisEndpoint> LastInSync { get; init; } = [];
 
     /// <summary>
-    /// The nodes of <see cref="LastInSync"/> that had not fallen behind the master when it was last seen; null where nobody knows. What the others hold is
-    /// superseded: they are made replicas, and never the master.
+    /// The nodes of <see cref="LastInSync"/> that had not fallen behind the master when it was last seen; null if unknown. The data of the
+    /// others is superseded: they are made replicas, and never the master.
     /// </summary>
     public IReadOnlyList<RedisEndpoint>? LastCurrent { get; init; }
 

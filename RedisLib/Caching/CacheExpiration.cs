@@ -3,7 +3,7 @@ using RedisLib.Resp;
 
 namespace RedisLib.Caching;
 
-/// <summary>The moment at which an entry ends whatever happens, and the time after which it ends when nobody asks for it; null for neither.</summary>
+/// <summary>An entry's absolute end, and the time without reads after which it ends. Each is null when not set.</summary>
 internal readonly record struct CacheExpiration(DateTimeOffset? Absolute, TimeSpan? Sliding)
 {
     /// <summary>The value by which an entry says that it has no such time.</summary>
@@ -26,12 +26,12 @@ internal readonly record struct CacheExpiration(DateTimeOffset? Absolute, TimeSp
             : new(absolute, options.SlidingExpiration);
     }
 
-    /// <summary>Reads what an entry keeps; one without such fields does not end by itself.</summary>
+    /// <summary>Reads the stored times of an entry; one without such fields does not end by itself.</summary>
     public static CacheExpiration Read(RespValue absoluteTicks, RespValue slidingTicks) => new(
         Ticks(absoluteTicks) is { } absolute ? new DateTimeOffset(absolute, TimeSpan.Zero) : null,
         Ticks(slidingTicks) is { } sliding ? new TimeSpan(sliding) : null);
 
-    /// <summary>The milliseconds that an entry has left from now on if nobody asks for it, at least 1; null when it stays.</summary>
+    /// <summary>The milliseconds that an entry has left from now on if it is not read, at least 1; null when it stays.</summary>
     public long? RemainingMilliseconds(DateTimeOffset now)
     {
         var untilAbsolute = Absolute - now;

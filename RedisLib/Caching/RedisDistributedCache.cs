@@ -55,7 +55,8 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
         return true;
     }
 
-    public void Set(string key, byte[] value, DistributedCacheEntryOptions options) => SetAsync(key, value, options).GetAwaiter().GetResult();
+    public void Set(string key, byte[] value, DistributedCacheEntryOptions options) =>
+        SetAsync(key, value, options).GetAwaiter().GetResult();
 
     public Task SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default)
     {
@@ -66,7 +67,8 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
     public void Set(string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options) =>
         SetAsync(key, value, options).AsTask().GetAwaiter().GetResult();
 
-    public async ValueTask SetAsync(string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options, CancellationToken token = default)
+    public async ValueTask SetAsync(
+        string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options, CancellationToken token = default)
     {
         ArgumentNullException.ThrowIfNull(options);
         var redisKey = RedisKey(key);
@@ -103,7 +105,8 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
     public void Remove(string key) => RemoveAsync(key).GetAwaiter().GetResult();
 
     public async Task RemoveAsync(string key, CancellationToken token = default) =>
-        await connection.ExecuteTransactionAsync([RedisCommand.Create("UNLINK", RedisKey(key))], isRepeatable: true, token).ConfigureAwait(false);
+        await connection.ExecuteTransactionAsync([RedisCommand.Create("UNLINK", RedisKey(key))], isRepeatable: true, token)
+            .ConfigureAwait(false);
 
     private string RedisKey(string key)
     {
@@ -121,7 +124,7 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
         var expiration = CacheExpiration.Read(fields[0], fields[1]);
         if (expiration.Sliding is not null && Volatile.Read(ref _backgroundRenewals) < MaxBackgroundRenewals)
         {
-            // The reader has what it asked for, and need not wait for this; nor is it to fail because there is no master now.
+            // The read does not wait for the renewal, and must not fail for lack of a master.
             _ = ProlongIfPossibleAsync(redisKey, expiration);
         }
 
@@ -185,7 +188,8 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
 
     private async ValueTask<CacheExpiration> ReadExpirationAsync(string redisKey, CancellationToken token)
     {
-        var reply = await connection.QueryAsync(RedisCommand.Create("HMGET", redisKey, AbsoluteField, SlidingField), token).ConfigureAwait(false);
+        var reply = await connection.QueryAsync(RedisCommand.Create("HMGET", redisKey, AbsoluteField, SlidingField), token)
+            .ConfigureAwait(false);
         return CacheExpiration.Read(reply.AsArray()[0], reply.AsArray()[1]);
     }
 }

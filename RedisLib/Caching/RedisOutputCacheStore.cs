@@ -6,15 +6,17 @@ using RedisLib.Resp;
 namespace RedisLib.Caching;
 
 /// <summary>
-/// Keeps ASP.NET's cached responses on a topology. A response is a string that ends by itself. A tag is a sorted set of the keys of its responses, by
-/// the time at which they end.
+/// Keeps ASP.NET's cached responses on a topology. A response is a string that ends by itself. A tag is a sorted set of the keys of its
+/// responses, by the time at which they end.
 /// </summary>
 /// <param name="connection">The topology.</param>
 /// <param name="instanceName">The text before each key.</param>
 /// <param name="clock">The clock of this process.</param>
 internal sealed class RedisOutputCacheStore(IRedisConnection connection, string instanceName, TimeProvider clock) : IOutputCacheBufferStore
 {
-    /// <summary>The responses that are removed at a time: enough to keep every shard busy, few enough to leave room for other callers.</summary>
+    /// <summary>
+    /// The responses that are removed at a time: enough to keep every shard busy, few enough to leave room for other callers.
+    /// </summary>
     private const int EvictedAtOnce = 256;
 
     /// <summary>The time for which a tag knows a response longer than it lasts: more than the clocks of the nodes differ.</summary>
@@ -53,12 +55,14 @@ internal sealed class RedisOutputCacheStore(IRedisConnection connection, string 
         // Tags know a response before it is there: one that only its key finds could not be evicted.
         await Task.WhenAll(tags.ToArray().Select(tag => AddToTagAsync(tag, key, validFor, cancellationToken))).ConfigureAwait(false);
         await connection.ExecuteTransactionAsync(
-            [RedisCommand.Create("SET", ResponseKey(key), value, "PX", Milliseconds(validFor))], isRepeatable: true, cancellationToken).ConfigureAwait(false);
+            [RedisCommand.Create("SET", ResponseKey(key), value, "PX", Milliseconds(validFor))],
+            isRepeatable: true,
+            cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
-    /// Removes the responses of a tag. Their keys stay in it until they would have ended: a response that is being stored at this moment has to be found
-    /// by the next eviction.
+    /// Removes the responses of a tag. Their keys stay in it until they would have ended: a response that is being stored at this moment
+    /// has to be found by the next eviction.
     /// </summary>
     public async ValueTask EvictByTagAsync(string tag, CancellationToken cancellationToken)
     {
@@ -83,7 +87,8 @@ internal sealed class RedisOutputCacheStore(IRedisConnection connection, string 
     }
 
     private async Task RemoveAsync(string key, CancellationToken cancellationToken) =>
-        await connection.ExecuteTransactionAsync([RedisCommand.Create("UNLINK", ResponseKey(key))], isRepeatable: true, cancellationToken).ConfigureAwait(false);
+        await connection.ExecuteTransactionAsync([RedisCommand.Create("UNLINK", ResponseKey(key))], isRepeatable: true, cancellationToken)
+            .ConfigureAwait(false);
 
     private async Task AddToTagAsync(string tag, string key, TimeSpan validFor, CancellationToken cancellationToken)
     {

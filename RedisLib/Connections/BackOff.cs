@@ -9,7 +9,10 @@ internal static class BackOff
     /// <summary>The longest wait. A promoted or restarted node is noticed within a second, and a dead one costs a SYN a second.</summary>
     public static readonly TimeSpan Longest = TimeSpan.FromSeconds(1);
 
-    /// <summary>Doubles from <see cref="Shortest"/> to <see cref="Longest"/>, and takes off up to half at random so that clients do not come in step.</summary>
+    /// <summary>
+    /// Doubles from <see cref="Shortest"/> to <see cref="Longest"/>, and takes off up to half at random so that clients do not come in
+    /// step.
+    /// </summary>
     /// <param name="failures">Attempts failed in a row, at least 1.</param>
     /// <param name="random">0 to 1.</param>
     public static TimeSpan Delay(int failures, double random)

@@ -9,8 +9,8 @@ internal static partial class ConnectionsLog
     private const int LastingAttempt = 8;
 
     /// <summary>
-    /// Returns the level at which a failed attempt to connect is logged. A server that is starting refuses a few attempts, which is nothing to warn
-    /// of; one that stays away is tried every second and told ever more rarely; a refused password does not go away by itself.
+    /// Returns the level at which a failed attempt to connect is logged. A server that is starting refuses a few attempts, which is nothing
+    /// to warn of; one that stays away is tried every second and logged ever more rarely; a refused password does not go away by itself.
     /// </summary>
     /// <param name="attempt">Attempts failed in a row, at least 1.</param>
     /// <param name="isNews">Whether the last failure had another reason.</param>
@@ -38,5 +38,6 @@ internal static partial class ConnectionsLog
     public static partial void HandlerFailed(this ILogger logger, string? topology, RedisEndpoint node, Exception exception);
 
     [LoggerMessage(105, LogLevel.Information, "{Topology}: {Node} does not let this user run {Command}: {Consequence}")]
-    public static partial void CommandWithheld(this ILogger logger, string? topology, RedisEndpoint node, string command, string consequence);
+    public static partial void CommandWithheld(
+        this ILogger logger, string? topology, RedisEndpoint node, string command, string consequence);
 }

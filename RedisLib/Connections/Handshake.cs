@@ -4,8 +4,8 @@ using RedisLib.Telemetry;
 namespace RedisLib.Connections;
 
 /// <summary>
-/// Settles on a new connection what has to be said before callers may use it: the protocol (HELLO, or RESP2 for a server that
-/// has none), the password, the client's name, and the set-up commands. Runs on the connection's own thread.
+/// Sets up a new connection before callers may use it: the protocol (HELLO, or RESP2 for a server that has none), the password, the
+/// client's name, and the set-up commands. Runs on the connection's own thread.
 /// </summary>
 internal sealed class Handshake(
     NodeConnectionOptions options, NodeSocket socket, Deadline deadline, CancellationToken cancellationToken)

@@ -42,10 +42,12 @@ internal sealed class LinkKeeper : IAsyncDisposable
     /// <summary>The link; null, or broken, while the connection is down.</summary>
     public NodeLink? Link => Volatile.Read(ref _link);
 
-    /// <summary>Why the last attempt to connect failed; null when it did not, or when none has ended since the link broke.</summary>
+    /// <summary>
+    /// The reason why the last attempt to connect failed; null when it did not, or when none has ended since the link broke.
+    /// </summary>
     public Exception? Failure => Volatile.Read(ref _failure);
 
-    /// <summary>Why the last link broke; null while none has.</summary>
+    /// <summary>The reason why the last link broke; null while none has.</summary>
     public string? LastBreak => Volatile.Read(ref _lastBreak);
 
     public bool IsClosed => Volatile.Read(ref _isClosing) == 1;
@@ -66,7 +68,7 @@ internal sealed class LinkKeeper : IAsyncDisposable
     public ValueTask DisposeAsync() => CloseAsync(ClosedByOwner);
 
     /// <summary>Breaks the link for good and returns when the thread has ended.</summary>
-    /// <param name="reason">Why, for those who wait for a reply.</param>
+    /// <param name="reason">The reason for the errors of waiting callers.</param>
     public async ValueTask CloseAsync(string reason)
     {
         if (Interlocked.Exchange(ref _isClosing, 1) == 0)
@@ -122,7 +124,7 @@ internal sealed class LinkKeeper : IAsyncDisposable
         }
         catch (Exception exception)
         {
-            // Whatever it is: above this is the end of a thread, and with it of the process.
+            // Any exception that escaped here would end the thread, and with it the process.
             socket?.Dispose();
             if (!IsClosed)
             {
@@ -179,8 +181,8 @@ internal sealed class LinkKeeper : IAsyncDisposable
         Volatile.Write(ref _link, null);
         link.Dispose();
 
-        // What it means is told by the topology, and by the attempts to connect when they go on failing.
-        // A link that broke soon counts as a failure, or a server that hangs up on everybody would be called without pause.
+        // The topology logs the consequences, and so do repeated failures to connect. A link that broke soon counts as a failure, or a
+        // server that closes every connection would be called without pause.
         _failures = link.Age < BackOff.Longest ? _failures + 1 : 0;
         _logger.Disconnected(IsClosed ? LogLevel.Debug : LogLevel.Information, _options.TopologyName, _options.Endpoint, link.BreakReason!);
         Announce();
@@ -241,7 +243,7 @@ internal sealed class LinkKeeper : IAsyncDisposable
         }
     }
 
-    /// <summary>Wakes everybody who waits for the link to come up or for an attempt to fail.</summary>
+    /// <summary>Wakes all callers that wait for the link to come up or for an attempt to fail.</summary>
     private void Announce() =>
         Interlocked.Exchange(ref _changed, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
 }

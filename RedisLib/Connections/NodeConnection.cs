@@ -12,17 +12,19 @@ namespace RedisLib.Connections;
 /// <remarks>
 /// <para>While the link is down a call fails with <see cref="RedisConnectionException"/> and
 /// <see cref="RedisConnectionException.MayHaveBeenApplied"/> false: at once when the last attempt to connect failed, and after
-/// <see cref="ReconnectGrace"/> when the link has only just gone, so that a blip does not show. Which node to ask instead is
-/// for the caller to decide.</para>
-/// <para>Commands that block on the server (BLPOP, WAIT, XREAD BLOCK) hold up everybody on the connection, and
-/// MULTI belongs in <see cref="SendBatchAsync"/>.</para>
-/// <para>Reading has a thread of its own. Callers go on on the thread pool, except that the continuation of the only command
-/// in flight runs on the reading thread; should it block there, another thread takes over reading within tens of milliseconds,
-/// and that connection uses the thread pool from then on.</para>
+/// <see cref="ReconnectGrace"/> when the link has only just gone, so that a blip does not show. The caller decides which node to ask
+/// instead.</para>
+/// <para>Commands that block on the server (BLPOP, WAIT, XREAD BLOCK) hold up all callers on the connection, and MULTI belongs in
+/// <see cref="SendBatchAsync"/>.</para>
+/// <para>Reading has a thread of its own. Callers go on on the thread pool, except that the continuation of the only command in flight runs
+/// on the reading thread; should it block there, another thread takes over reading within tens of milliseconds, and that connection uses
+/// the thread pool from then on.</para>
 /// </remarks>
 public sealed class NodeConnection : IAsyncDisposable
 {
-    /// <summary>The time that a call waits for a link that has just broken. A server on the same machine or network is back sooner, or not at all.</summary>
+    /// <summary>
+    /// The time that a call waits for a link that has just broken. A server on the same machine or network is back sooner, or not at all.
+    /// </summary>
     public static readonly TimeSpan ReconnectGrace = TimeSpan.FromMilliseconds(100);
 
     private readonly NodeConnectionOptions _options;
@@ -31,7 +33,7 @@ public sealed class NodeConnection : IAsyncDisposable
 
     /// <summary>Starts to connect.</summary>
     /// <param name="options">The options.</param>
-    /// <param name="logger">The log that is told about it, or null.</param>
+    /// <param name="logger">The log of the connection, or null.</param>
     /// <exception cref="RedisConfigurationException">A setting is out of range.</exception>
     public NodeConnection(NodeConnectionOptions options, ILogger<NodeConnection>? logger = null)
     {
@@ -53,10 +55,12 @@ public sealed class NodeConnection : IAsyncDisposable
     /// <summary>The version of the protocol that the server speaks, or null while the link is down.</summary>
     public RespVersion? Protocol => _keeper.Link?.Protocol;
 
-    /// <summary>Why another server has taken this one's place, or null. What it acknowledges from then on may be lost.</summary>
+    /// <summary>
+    /// The reason why another server has replaced this one, or null. Writes that it acknowledges from then on may be lost.
+    /// </summary>
     internal string? WhyReplaced { get; set; }
 
-    /// <summary>Of a replica, the last round of its owner's writes that it is known to have; 0 for none.</summary>
+    /// <summary>The last round of the topology connection's writes that this replica is known to have; 0 for none.</summary>
     internal long ConfirmedRound
     {
         get => Volatile.Read(ref field);
@@ -69,10 +73,12 @@ public sealed class NodeConnection : IAsyncDisposable
     /// <summary>The number of commands in flight.</summary>
     public int PendingCommands => _keeper.Link?.PendingCount ?? 0;
 
-    /// <summary>Why a command sent now would not go out, naming the node, or null when it would.</summary>
+    /// <summary>The reason why a command sent now would not go out, naming the node, or null when it would.</summary>
     internal string? WhyNotConnected => IsConnected ? null : $"{Endpoint}: {Absence()}";
 
-    /// <summary>The optional set-up commands that the server does not know or does not let this user run; none while the link is down.</summary>
+    /// <summary>
+    /// The optional set-up commands that the server does not know or does not let this user run; none while the link is down.
+    /// </summary>
     internal IReadOnlyList<string> Withheld => _keeper.Link?.Withheld ?? [];
 
     /// <summary>The time since a part of a long value or reply has moved; null while the link is down.</summary>
@@ -120,8 +126,8 @@ public sealed class NodeConnection : IAsyncDisposable
         SendAsync(command, throwsErrors: true, cancellationToken);
 
     /// <summary>
-    /// Sends commands back to back, with nobody else's between them, and waits for all their replies: ASKING and the command
-    /// that it is for, or MULTI to EXEC. Error replies are values like any other.
+    /// Sends commands back to back, with no other caller's between them, and waits for all their replies: ASKING and the command that it is
+    /// for, or MULTI to EXEC. Error replies are values like any other.
     /// </summary>
     /// <param name="commands">At least one; none of them may be a subscription.</param>
     /// <param name="cancellationToken">Frees the caller at once; commands that were sent may still run.</param>
@@ -142,14 +148,14 @@ public sealed class NodeConnection : IAsyncDisposable
         return replies.AsArray();
     }
 
-    /// <summary>Breaks the link now: what is in flight fails, and the connection is made anew.</summary>
-    /// <param name="reason">Why; the failed callers and the log are told.</param>
+    /// <summary>Breaks the link now: commands in flight fail, and the connection is made anew.</summary>
+    /// <param name="reason">The reason, for the log and the errors of the failed calls.</param>
     public void Drop(string reason) => _keeper.Link?.Break(reason);
 
-    /// <summary>Closes the connection for good. What is in flight fails at once.</summary>
+    /// <summary>Closes the connection for good. Commands in flight fail at once.</summary>
     public ValueTask DisposeAsync() => CloseAsync(LinkKeeper.ClosedByOwner);
 
-    /// <summary>Closes the connection as <see cref="DisposeAsync"/> does, with a reason for those who wait for a reply.</summary>
+    /// <summary>Closes the connection as <see cref="DisposeAsync"/> does, with a reason for the errors of waiting callers.</summary>
     internal async ValueTask CloseAsync(string reason)
     {
         await _keeper.CloseAsync(reason).ConfigureAwait(false);
@@ -162,7 +168,8 @@ public sealed class NodeConnection : IAsyncDisposable
         var subscription = PushMessages.SubscriptionOf(command);
         if (subscription is not null && command.ArgumentCount == 0)
         {
-            throw new ArgumentException($"{command.Name} without channels has no fixed number of replies: name the channels.", nameof(command));
+            throw new ArgumentException(
+                $"{command.Name} without channels has no fixed number of replies: name the channels.", nameof(command));
         }
 
         var reply = NewReply(subscription is null ? 1 : command.ArgumentCount, isBatch: false, throwsErrors, subscription);
@@ -245,7 +252,10 @@ public sealed class NodeConnection : IAsyncDisposable
                     return;
                 case NodeLink.SendOutcome.Full when deadline.HasPassed:
                     throw new RedisConnectionException(
-                        $"{Endpoint}: {link!.PendingCount} commands are in flight and none was answered within {_options.CommandTimeout.TotalMilliseconds:F0} ms (CommandTimeout, MaxPendingCommands)", Endpoint, mayHaveBeenApplied: false);
+                        $"{Endpoint}: {link!.PendingCount} commands are in flight and none was answered within "
+                        + $"{_options.CommandTimeout.TotalMilliseconds:F0} ms (CommandTimeout, MaxPendingCommands)",
+                        Endpoint,
+                        mayHaveBeenApplied: false);
                 case NodeLink.SendOutcome.Full:
                     await WaitAsync(link!.WaitForRoomAsync(), deadline, cancellationToken).ConfigureAwait(false);
                     break;
@@ -265,7 +275,7 @@ public sealed class NodeConnection : IAsyncDisposable
     private PendingReply NewReply(int expected, bool isBatch, bool throwsErrors, string? subscription = null) =>
         new(Endpoint, _options.TimeProvider.GetTimestamp(), expected, isBatch, throwsErrors, subscription);
 
-    /// <summary>Waits for a task, a deadline or the token; the caller looks itself what it was, unless it was the token.</summary>
+    /// <summary>Waits for a task, a deadline or the token. Only cancellation throws.</summary>
     private async Task WaitAsync(Task task, Deadline deadline, CancellationToken cancellationToken)
     {
         try
@@ -278,7 +288,8 @@ public sealed class NodeConnection : IAsyncDisposable
         }
     }
 
-    private RedisConnectionException NotConnected() => new($"{Endpoint}: {Absence()}", Endpoint, mayHaveBeenApplied: false, _keeper.Failure);
+    private RedisConnectionException NotConnected() =>
+        new($"{Endpoint}: {Absence()}", Endpoint, mayHaveBeenApplied: false, _keeper.Failure);
 
     private string Absence() => _keeper switch
     {

@@ -2,7 +2,7 @@ using RedisLib.Resp;
 
 namespace RedisLib.Connections;
 
-/// <summary>The options of a connection to one node: how to reach it, and how patient to be with it.</summary>
+/// <summary>The options of a connection to one node: its address, credentials and time-outs.</summary>
 public sealed record NodeConnectionOptions
 {
     /// <summary>A bound for <see cref="MaxPendingCommands"/>: each place in line costs 8 bytes from the start.</summary>
@@ -44,10 +44,14 @@ public sealed record NodeConnectionOptions
     /// <summary>The most commands in flight; further callers wait. 8,192 are a few milliseconds of a server's work.</summary>
     public int MaxPendingCommands { get; init; } = 8192;
 
-    /// <summary>Commands run after HELLO and AUTH on every connect, such as READONLY or SUBSCRIBE; an error reply to one fails the attempt.</summary>
+    /// <summary>
+    /// Commands run after HELLO and AUTH on every connect, such as READONLY or SUBSCRIBE; an error reply to one fails the attempt.
+    /// </summary>
     public IReadOnlyList<RedisCommand> SetupCommands { get; init; } = [];
 
-    /// <summary>Commands run after those; a server that does not know one of them, or does not let this user run it, is taken as it is.</summary>
+    /// <summary>
+    /// Commands run after those; a server that does not know one of them, or does not let this user run it, is taken as it is.
+    /// </summary>
     public IReadOnlyList<RedisCommand> OptionalSetupCommands { get; init; } = [];
 
     /// <summary>The protocol to ask for. A server that has no HELLO gets RESP2 in any case.</summary>
@@ -66,8 +70,8 @@ public sealed record NodeConnectionOptions
     public RedisMode? Mode { get; init; }
 
     /// <summary>
-    /// Gets what no command asked for: RESP3 pushes, and in RESP2 the messages of a subscribed connection (as arrays). It is
-    /// called in order on the thread that reads from the socket, so it must return at once; hand the message to a channel.
+    /// Receives unrequested messages: RESP3 pushes, and in RESP2 the messages of a subscribed connection (as arrays). It is called in order
+    /// on the thread that reads from the socket, so it must return at once; hand the message to a channel.
     /// </summary>
     public Action<RespValue>? PushHandler { get; init; }
 
@@ -85,9 +89,15 @@ public sealed record NodeConnectionOptions
         Require(CommandTimeout > TimeSpan.Zero, nameof(CommandTimeout), "write a time longer than zero");
         Require(TransferTimeout > TimeSpan.Zero, nameof(TransferTimeout), "write a time longer than zero");
         Require(HeartbeatInterval > TimeSpan.Zero, nameof(HeartbeatInterval), "write a time longer than zero");
-        Require(MaxPendingCommands is >= 1 and <= HighestMaxPendingCommands, nameof(MaxPendingCommands), $"write 1 to {HighestMaxPendingCommands}");
+        Require(
+            MaxPendingCommands is >= 1 and <= HighestMaxPendingCommands,
+            nameof(MaxPendingCommands),
+            $"write 1 to {HighestMaxPendingCommands}");
         Require(User is null || Password is not null, nameof(Password), "a user needs a password");
-        Require(ClientName is null || !ClientName.AsSpan().ContainsAnyExceptInRange('!', '~'), nameof(ClientName), "blanks and line breaks are not allowed");
+        Require(
+            ClientName is null || !ClientName.AsSpan().ContainsAnyExceptInRange('!', '~'),
+            nameof(ClientName),
+            "blanks and line breaks are not allowed");
     }
 
     private static void Require(bool isMet, string setting, string problem)
@@ -101,5 +111,5 @@ public sealed record NodeConnectionOptions
 
 /// <summary>Whether a connection is up.</summary>
 /// <param name="IsConnected">Whether commands can be sent.</param>
-/// <param name="Reason">Why it went down, or null when it is up.</param>
+/// <param name="Reason">The reason why it went down, or null when it is up.</param>
 public readonly record struct NodeConnectionState(bool IsConnected, string? Reason);

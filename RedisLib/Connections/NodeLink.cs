@@ -5,15 +5,17 @@ using RedisLib.Telemetry;
 namespace RedisLib.Connections;
 
 /// <summary>
-/// One established TCP connection, from the end of the handshake until it breaks. Callers add their command under a short
-/// lock; the first of them to find nobody writing writes for all. One thread reads.
+/// One established TCP connection, from the end of the handshake until it breaks. Callers add their command under a short lock; the first
+/// of them to find no active writer writes for all. One thread reads.
 /// </summary>
 internal sealed class NodeLink : IDisposable
 {
     /// <summary>The bytes that one read takes from the kernel: the replies to a full line of small commands in a few reads.</summary>
     private const int ReceiveBytes = 64 * 1024;
 
-    /// <summary>The bytes that a caller writes, its own and others' commands, before the thread pool goes on: about a millisecond's worth.</summary>
+    /// <summary>
+    /// The bytes that a caller writes, its own and others' commands, before the thread pool goes on: about a millisecond's worth.
+    /// </summary>
     private const int MostBytesOfOneCaller = 1024 * 1024;
 
     private readonly NodeConnectionOptions _options;
@@ -71,12 +73,11 @@ internal sealed class NodeLink : IDisposable
     /// <summary>The reason why the link is broken, or null while it is not.</summary>
     public string? BreakReason => Volatile.Read(ref _breakReason);
 
-    /// <summary>The time for which it has been up.</summary>
     public TimeSpan Age => _options.TimeProvider.GetElapsedTime(_upSince);
 
     public int PendingCount => _pending.Count;
 
-    /// <summary>The time since a part of a long reply came, or the peer took a part of what it had not kept up with; before either, the age.</summary>
+    /// <summary>The time since a part of a long reply came, or a slow peer took more bytes. Before either, it is the link's age.</summary>
     public TimeSpan SinceTransfer => _options.TimeProvider.GetElapsedTime(Volatile.Read(ref _lastTransferAt));
 
     /// <summary>Puts the commands in line behind the others, all or none, and sees to it that they are written.</summary>
@@ -139,7 +140,7 @@ internal sealed class NodeLink : IDisposable
         }
     }
 
-    /// <summary>Takes in what came right behind the handshake's last reply, such as the first messages of a subscription.</summary>
+    /// <summary>Reads the bytes that came right behind the handshake's last reply, such as the first messages of a subscription.</summary>
     public void TakeInRestOfHandshake()
     {
         try
@@ -181,7 +182,8 @@ internal sealed class NodeLink : IDisposable
                 }
             }
         }
-        catch (Exception exception) when (exception is SocketException or IOException or RespProtocolException or ObjectDisposedException or OutOfMemoryException)
+        catch (Exception exception)
+            when (exception is SocketException or IOException or RespProtocolException or ObjectDisposedException or OutOfMemoryException)
         {
             Break(exception.Message, exception);
         }
@@ -190,10 +192,13 @@ internal sealed class NodeLink : IDisposable
         return _publisher.PublishAll(mayStayHere: false);
     }
 
-    /// <summary>Whether the reading thread has been kept by a caller's continuation for too long; if so, the asker is to read from now on.</summary>
+    /// <summary>
+    /// Takes reading over from a thread that a caller's continuation has kept too long. If true, the calling thread must see to the
+    /// reading.
+    /// </summary>
     public bool TryTakeOverReading() => _publisher.TryTakeOver();
 
-    /// <summary>Fails what has waited too long, and breaks the link when the peer has been silent for too long.</summary>
+    /// <summary>Fails the commands that have waited too long, and breaks the link when the peer has been silent for too long.</summary>
     public void CheckTimeouts()
     {
         var clock = _options.TimeProvider;
@@ -218,14 +223,17 @@ internal sealed class NodeLink : IDisposable
                     return;
                 }
 
-                // Replies come in order, so what is on the way is the oldest command's, and all others wait behind it.
-                var limit = isTransferring && _options.TransferTimeout > _options.CommandTimeout ? _options.TransferTimeout : _options.CommandTimeout;
+                // Replies come in order, so the transfer in progress is the oldest command's, and all others wait behind it.
+                var limit = isTransferring && _options.TransferTimeout > _options.CommandTimeout
+                    ? _options.TransferTimeout
+                    : _options.CommandTimeout;
                 if (waited >= limit)
                 {
                     var setting = limit == _options.CommandTimeout ? nameof(_options.CommandTimeout) : nameof(_options.TransferTimeout);
 
-                    // What has not been sent yet still will be, since the link goes on.
-                    _ = reply.TryFail(Failure($"no reply within {limit.TotalMilliseconds:F0} ms ({setting})", mayHaveBeenApplied: true, null));
+                    // Unsent commands will still be sent, since the link stays up.
+                    _ = reply.TryFail(
+                        Failure($"no reply within {limit.TotalMilliseconds:F0} ms ({setting})", mayHaveBeenApplied: true, null));
                 }
             }
 
@@ -262,7 +270,9 @@ internal sealed class NodeLink : IDisposable
         }
     }
 
-    /// <summary>Tells, after <see cref="Read"/>, that nobody reads any more. Reader and writer share the socket: the last of them closes it.</summary>
+    /// <summary>
+    /// Marks the end of reading, after <see cref="Read"/>. Reader and writer share the socket: the last of them closes it.
+    /// </summary>
     public void Dispose()
     {
         bool isLast;
@@ -325,8 +335,8 @@ internal sealed class NodeLink : IDisposable
     }
 
     /// <summary>
-    /// Writes until nothing is left. The kernel's buffer is full when the peer does not keep up; then a thread of its own
-    /// waits for it, because a caller is never to be held by a slow peer. Nor is it to be held by others who add and add.
+    /// Writes until nothing is left. The kernel's buffer is full when the peer does not keep up; then a thread of its own waits for it,
+    /// because a caller is never to be held by a slow peer. Nor is it to be held by other callers that keep adding commands.
     /// </summary>
     private void SendAll(bool mayWait = false)
     {

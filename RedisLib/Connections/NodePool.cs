@@ -7,11 +7,10 @@ internal sealed class NodePool(Func<RedisEndpoint, NodeConnection> connect) : IA
     private readonly Lock _lock = new();
     private readonly Dictionary<RedisEndpoint, NodeConnection> _nodes = [];
 
-    /// <summary>The connections that nobody is given any more and that still wait for replies.</summary>
+    /// <summary>The retired connections that still wait for replies.</summary>
     private readonly HashSet<NodeConnection> _retiring = [];
     private bool _isDisposed;
 
-    /// <summary>The connections there are.</summary>
     public IReadOnlyList<NodeConnection> Nodes
     {
         get
@@ -60,9 +59,9 @@ internal sealed class NodePool(Func<RedisEndpoint, NodeConnection> connect) : IA
         }
     }
 
-    /// <summary>Closes a connection for good, at once: what is in flight fails, and nothing more goes out on it.</summary>
+    /// <summary>Closes a connection for good, at once: commands in flight fail, and nothing more goes out on it.</summary>
     /// <param name="node">The connection; the next <see cref="Get"/> of its node makes a new one.</param>
-    /// <param name="reason">Why, for those who wait for a reply.</param>
+    /// <param name="reason">The reason for the errors of waiting callers.</param>
     public void Close(NodeConnection node, string reason)
     {
         lock (_lock)
@@ -74,11 +73,12 @@ internal sealed class NodePool(Func<RedisEndpoint, NodeConnection> connect) : IA
     }
 
     /// <summary>
-    /// Parts from a server that another one has replaced. In a failover by command it holds writes up and then refuses them, so that one that lives may answer
-    /// what is on its way. A write that it acknowledges all the same may be lost (<see cref="NodeConnection.WhyReplaced"/>). One that is silent loses its connection.
+    /// Retires a server that another one has replaced. In a failover by command it holds writes up and then refuses them, so that one that
+    /// lives may answer the commands in flight. A write that it acknowledges all the same may be lost
+    /// (<see cref="NodeConnection.WhyReplaced"/>). One that is silent loses its connection.
     /// </summary>
     /// <param name="node">The connection; the next <see cref="Get"/> of its node makes a new one.</param>
-    /// <param name="reason">Why, for those who wait for a reply in vain.</param>
+    /// <param name="reason">The reason for the errors of callers that get no reply.</param>
     /// <param name="patience">The time in which the server has to show that it lives.</param>
     public async Task RetireAsync(NodeConnection node, string reason, TimeSpan patience)
     {
@@ -94,7 +94,7 @@ internal sealed class NodePool(Func<RedisEndpoint, NodeConnection> connect) : IA
         {
             if (node.PendingCommands > 0)
             {
-                // Only a new connection tells: on the old one every question waits behind what is held up.
+                // The check needs a new connection: on the old one it would wait behind paused writes.
                 await Get(node.Endpoint).WaitUntilConnectedAsync(limit.Token).ConfigureAwait(false);
 
                 // Replies come in the order of the commands, and this is the last.
@@ -113,7 +113,6 @@ internal sealed class NodePool(Func<RedisEndpoint, NodeConnection> connect) : IA
         }
     }
 
-    /// <summary>Closes all connections.</summary>
     public async ValueTask DisposeAsync()
     {
         NodeConnection[] nodes;

@@ -40,7 +40,10 @@ internal static class NodeQuery
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns>A report a node, in the order of the nodes.</returns>
     public static async Task<T[]> RunAsync<T>(
-        IEnumerable<NodeConnection> nodes, Func<NodeConnection, CancellationToken, Task<T>> ask, TimeSpan timeout, CancellationToken cancellationToken)
+        IEnumerable<NodeConnection> nodes,
+        Func<NodeConnection, CancellationToken, Task<T>> ask,
+        TimeSpan timeout,
+        CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(timeout);

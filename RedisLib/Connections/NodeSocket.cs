@@ -5,8 +5,8 @@ using RedisLib.Connections.Tls;
 namespace RedisLib.Connections;
 
 /// <summary>
-/// A TCP socket used without the thread pool: it never blocks on its own, and whoever wants to wait polls. On Linux this
-/// saves both the epoll thread and the hop to a pool thread on every reply.
+/// A TCP socket used without the thread pool: it never blocks on its own, and waiting is done by polling. On Linux this saves both the
+/// epoll thread and the hop to a pool thread on every reply.
 /// </summary>
 internal sealed class NodeSocket : IDisposable
 {
@@ -31,7 +31,10 @@ internal sealed class NodeSocket : IDisposable
 
     private NodeSocket(Socket socket) => _socket = socket;
 
-    /// <summary>Connects to the first address of the host that accepts. The addresses share the time, so that one that leads nowhere leaves some to the next.</summary>
+    /// <summary>
+    /// Connects to the first address of the host that accepts. The addresses share the time, so that one that leads nowhere leaves some to
+    /// the next.
+    /// </summary>
     /// <exception cref="SocketException">No address accepted, or the name is not known.</exception>
     /// <exception cref="TimeoutException">The deadline came first.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
@@ -46,7 +49,7 @@ internal sealed class NodeSocket : IDisposable
             }
             catch (Exception exception) when (left > 1 && exception is (SocketException or TimeoutException))
             {
-                // The last one's failure is told.
+                // The failure of the last address is thrown.
             }
         }
 
@@ -56,12 +59,14 @@ internal sealed class NodeSocket : IDisposable
     /// <summary>The address that the socket is connected to.</summary>
     public IPEndPoint? Peer => _socket.RemoteEndPoint as IPEndPoint;
 
-    /// <summary>Goes on encrypted.</summary>
-    /// <param name="tls">The settings of the encryption, which say whom to believe.</param>
+    /// <summary>Starts TLS on the socket.</summary>
+    /// <param name="tls">The TLS settings, with the trusted authorities.</param>
     /// <param name="host">The name that was connected to.</param>
     /// <param name="deadline">The end of the attempt.</param>
     /// <param name="cancellationToken">Ends it early.</param>
-    /// <exception cref="System.Security.Authentication.AuthenticationException">The server's certificate is not good, or what answers speaks no TLS.</exception>
+    /// <exception cref="System.Security.Authentication.AuthenticationException">
+    /// The server's certificate is not good, or the peer speaks no TLS.
+    /// </exception>
     public void Encrypt(RedisTls tls, string host, Deadline deadline, CancellationToken cancellationToken) =>
         _tls = TlsChannel.Open(this, tls, host, deadline, cancellationToken);
 
@@ -85,7 +90,10 @@ internal sealed class NodeSocket : IDisposable
         return tls.Receive(buffer);
     }
 
-    /// <summary>Receives as <see cref="Receive(Span{byte})"/> does, but for a limited time; of an encrypted connection that of <see cref="Encrypt"/>.</summary>
+    /// <summary>
+    /// Receives as <see cref="Receive(Span{byte})"/> does, but for a limited time; of an encrypted connection that of
+    /// <see cref="Encrypt"/>.
+    /// </summary>
     /// <exception cref="TimeoutException">The deadline came first.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public int Receive(Span<byte> buffer, Deadline deadline, CancellationToken cancellationToken) =>
@@ -129,13 +137,13 @@ internal sealed class NodeSocket : IDisposable
     {
         try
         {
-            // Closing then discards what the kernel has not sent: a command that failed must not be delivered later.
+            // Closing then discards the kernel's unsent bytes: a command that failed must not be delivered later.
             _socket.LingerState = new LingerOption(enable: true, seconds: 0);
             _socket.Shutdown(SocketShutdown.Both);
         }
         catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
         {
-            // It is closed already, which is what was asked for.
+            // The socket is closed already.
         }
     }
 

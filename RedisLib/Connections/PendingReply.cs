@@ -5,9 +5,9 @@ using RedisLib.Resp;
 namespace RedisLib.Connections;
 
 /// <summary>
-/// A caller that waits for the reply to its command, or to its commands. It is settled once: by the reply, by its
-/// cancellation, by its time-out or by the end of the connection, whichever comes first. It stays in line until its reply has
-/// come, settled or not, because replies are told apart by their order alone.
+/// A caller that waits for the reply to its command, or to its commands. It is settled once: by the reply, by its cancellation, by its
+/// time-out or by the end of the connection, whichever comes first. It stays in line until its reply has come, settled or not, because
+/// replies are matched by their order alone.
 /// </summary>
 internal sealed class PendingReply : IValueTaskSource<RespValue>, IThreadPoolWorkItem
 {
@@ -20,7 +20,7 @@ internal sealed class PendingReply : IValueTaskSource<RespValue>, IThreadPoolWor
     private int _received;
     private int _settled;
 
-    /// <summary>A caller that has just come.</summary>
+    /// <summary>Creates the pending reply of a new call.</summary>
     /// <param name="endpoint">The node, for errors.</param>
     /// <param name="startedAt">The time at which the caller came, as a timestamp of the connection's clock.</param>
     /// <param name="expectedReplies">The number of replies that settle it; more than one makes an array of them.</param>
@@ -41,17 +41,19 @@ internal sealed class PendingReply : IValueTaskSource<RespValue>, IThreadPoolWor
 
     public string? Subscription { get; }
 
-    /// <summary>The span of the caller's commands, where it is recorded: a server that takes traces is told of it.</summary>
+    /// <summary>The span of the caller's commands, where it is recorded: it is sent to servers that continue traces.</summary>
     public Activity? Span { get; set; }
 
-    /// <summary>Whether the server was told of <see cref="Span"/> just before the last command, which it answers too.</summary>
+    /// <summary>Whether <see cref="Span"/> was sent just before the last command, which adds one reply.</summary>
     public bool IsTraced { get; set; }
 
     public bool IsSettled => Volatile.Read(ref _settled) != 0;
 
     public ValueTask<RespValue> Task => new(this, _core.Version);
 
-    /// <summary>Lets the caller go when the token ends. Called before the command is sent, so that nothing is registered too late.</summary>
+    /// <summary>
+    /// Lets the caller go when the token ends. Called before the command is sent, so that nothing is registered too late.
+    /// </summary>
     public void CancelWith(CancellationToken cancellationToken)
     {
         if (cancellationToken.CanBeCanceled)
@@ -70,7 +72,7 @@ internal sealed class PendingReply : IValueTaskSource<RespValue>, IThreadPoolWor
     {
         if (IsTraced && _received == (_replies?.Length ?? 1) - 1)
         {
-            // Whatever it says of the trace is nothing to the caller.
+            // The reply to the trace command is not for the caller.
             IsTraced = false;
             return false;
         }

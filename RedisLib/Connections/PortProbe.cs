@@ -2,10 +2,13 @@ using System.Net.Sockets;
 
 namespace RedisLib.Connections;
 
-/// <summary>Tells a server that has ended from one that is stopped or busy, without a word from it.</summary>
+/// <summary>Distinguishes a server that has ended from one that is stopped or busy, without needing a reply.</summary>
 internal static class PortProbe
 {
-    /// <summary>Whether the machine refuses connections to the port. The kernel accepts them for a process that is stopped or busy, so this one has ended.</summary>
+    /// <summary>
+    /// Whether the machine refuses connections to the port. The kernel accepts them for a process that is stopped or busy, so this one has
+    /// ended.
+    /// </summary>
     public static async Task<bool> IsClosedAsync(RedisEndpoint node, Deadline deadline, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

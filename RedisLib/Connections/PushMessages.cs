@@ -3,7 +3,7 @@ using RedisLib.Resp;
 
 namespace RedisLib.Connections;
 
-/// <summary>Tells replies from what the server sends of its own accord.</summary>
+/// <summary>Distinguishes replies from pushed messages.</summary>
 internal static class PushMessages
 {
     /// <summary>The kind of confirmation that a command is answered with, channel by channel, or null for other commands.</summary>

@@ -52,7 +52,7 @@ internal sealed class ReplyPublisher(TimeProvider clock)
     }
 
     /// <summary>Takes the reading thread's part when a continuation has kept it for too long.</summary>
-    /// <returns>Whether the asker is to see to the reading now.</returns>
+    /// <returns>Whether the calling thread is to see to the reading now.</returns>
     public bool TryTakeOver()
     {
         if (Volatile.Read(ref _thread) != Lent

@@ -22,7 +22,6 @@ internal sealed class SendBuffer
 
     public bool IsFull => _bytes >= MaxBytes;
 
-    /// <summary>Adds a command.</summary>
     public void Add(byte[] wire)
     {
         _bytes += wire.Length;
@@ -42,7 +41,7 @@ internal sealed class SendBuffer
         _packed += wire.Length;
     }
 
-    /// <summary>Gives away all there is; the segments of the time before, which have been sent, are taken back for reuse.</summary>
+    /// <summary>Hands over all buffered bytes; the segments of the time before, which have been sent, are taken back for reuse.</summary>
     public List<Segment> Exchange(List<Segment> sent)
     {
         foreach (var segment in sent)

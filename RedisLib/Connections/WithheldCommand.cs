@@ -3,12 +3,16 @@ using RedisLib.Resp;
 namespace RedisLib.Connections;
 
 /// <summary>
-/// Tells that a command is not to be had: the server does not know it, as where it was renamed or a service has left it out, or an ACL keeps it from
-/// this user.
+/// Recognizes an unavailable command: the server does not know it, as where it was renamed or a service has left it out, or an ACL keeps it
+/// from this user.
 /// </summary>
 internal static class WithheldCommand
 {
-    /// <summary>Whether a reply says so: <c>ERR unknown command 'ROLE', ...</c> or <c>NOPERM User app has no permissions to run the 'role' command</c>.</summary>
+    /// <summary>
+    /// Whether a reply says so: <c>ERR unknown command 'ROLE', ...</c> or <c>NOPERM User app has no permissions to run the 'role'
+    /// command</c>.
+    /// </summary>
     public static bool Is(RespValue reply) =>
-        reply.IsError && (reply.ErrorCode == "NOPERM" || reply.AsString().StartsWith("ERR unknown command", StringComparison.OrdinalIgnoreCase));
+        reply.IsError
+            && (reply.ErrorCode == "NOPERM" || reply.AsString().StartsWith("ERR unknown command", StringComparison.OrdinalIgnoreCase));
 }

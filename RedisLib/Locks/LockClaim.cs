@@ -12,7 +12,6 @@ internal sealed class LockClaim
 
     private readonly List<LockKey> _keys;
 
-    /// <summary>Makes the claim of a new owner.</summary>
     public LockClaim(IRedisConnection connection, string name, TimeSpan lease, params IEnumerable<string> instanceNames)
     {
         Name = name;
@@ -20,11 +19,13 @@ internal sealed class LockClaim
         var owner = Convert.ToHexString(RandomNumberGenerator.GetBytes(OwnerBytes));
 
         // All owners take the keys in one order, so that two do not hold one each.
-        var prefixes = instanceNames.Append("").Where(prefix => name.StartsWith(prefix, StringComparison.Ordinal)).Distinct().Order(StringComparer.Ordinal);
+        var prefixes = instanceNames.Append("")
+            .Where(prefix => name.StartsWith(prefix, StringComparison.Ordinal))
+            .Distinct()
+            .Order(StringComparer.Ordinal);
         _keys = [.. prefixes.Select(prefix => new LockKey(connection, $"{prefix}{{lock:{name}}}", owner, lease))];
     }
 
-    /// <summary>The name of the lock.</summary>
     public string Name { get; }
 
     /// <summary>The time after which the lock is free if its owner does not keep it.</summary>
@@ -55,7 +56,8 @@ internal sealed class LockClaim
                 _keys.RemoveAt(tokens.Count);
                 if (_keys.Count == 0)
                 {
-                    const string Advice = "A user of one prefix needs it as the instance name of its locks: AddRedisLocks(name, \"shop:\").";
+                    const string Advice =
+                        "A user of one prefix needs it as the instance name of its locks: AddRedisLocks(name, \"shop:\").";
                     throw new RedisServerException(refusal.Code, $"{refusal.ServerMessage}. {Advice}", refusal.Endpoint);
                 }
             }
@@ -100,7 +102,8 @@ internal sealed class LockClaim
             return true;
         }
 
-        await Task.WhenAll(_keys.Zip(tokens, (key, token) => key.SkipTokensAsync(greatest - token, cancellationToken))).ConfigureAwait(false);
+        await Task.WhenAll(_keys.Zip(tokens, (key, token) => key.SkipTokensAsync(greatest - token, cancellationToken)))
+            .ConfigureAwait(false);
         return await KeepAsync(cancellationToken).ConfigureAwait(false);
     }
 }

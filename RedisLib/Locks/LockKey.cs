@@ -66,7 +66,7 @@ internal sealed class LockKey(IRedisConnection connection, string key, string ow
         }
     }
 
-    /// <summary>Whether anybody has the lock.</summary>
+    /// <summary>Whether the lock has an owner.</summary>
     public async Task<bool> IsTakenAsync(CancellationToken cancellationToken) =>
         (await connection.QueryAsync(RedisCommand.Create("EXISTS", key), cancellationToken).ConfigureAwait(false)).AsInt64() == 1;
 }

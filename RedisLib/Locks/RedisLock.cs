@@ -15,7 +15,7 @@ public sealed class RedisLock : IAsyncDisposable
     private readonly LockClaim _claim;
     private readonly TimeProvider _clock;
 
-    /// <summary>A timer that each renewal winds up.</summary>
+    /// <summary>Each renewal restarts this timer.</summary>
     private readonly CancellationTokenSource _lost;
     private readonly CancellationTokenSource _releasing = new();
     private readonly Task _keeping;
@@ -40,15 +40,21 @@ public sealed class RedisLock : IAsyncDisposable
     public string Name => _claim.Name;
 
     /// <summary>
-    /// The fencing token, greater than that of every earlier owner. Send it with each write to what the lock protects, which refuses a token that is
-    /// smaller than one it has seen: then an owner that was held up and does not know that it lost the lock can do no harm.
+    /// The fencing token, greater than that of every earlier owner. Send it with each write to the protected resource, which refuses a
+    /// token that is smaller than one it has seen: then an owner that was held up and does not know that it lost the lock can do no harm.
     /// </summary>
     public long Token { get; }
 
-    /// <summary>Is cancelled when the lock is lost, or may be: another owner has it, or no server has answered for almost a lease. Not by releasing it.</summary>
+    /// <summary>
+    /// Is cancelled when the lock is lost, or may be: another owner has it, or no server has answered for almost a lease. Not by releasing
+    /// it.
+    /// </summary>
     public CancellationToken Lost { get; }
 
-    /// <summary>Releases the lock, if it is still this owner's. Never throws for servers that do not answer: then the lock is free at the end of the lease.</summary>
+    /// <summary>
+    /// Releases the lock, if it is still this owner's. Never throws for servers that do not answer: then the lock is free at the end of the
+    /// lease.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) == 1)

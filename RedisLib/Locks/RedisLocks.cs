@@ -6,11 +6,13 @@ namespace RedisLib.Locks;
 /// <summary>Locks that one owner at a time holds, across processes and machines, with fencing tokens.</summary>
 /// <remarks>
 /// <para>On a Raft group a token is given once, whatever servers die: each owner has a greater one than all before.</para>
-/// <para>In the other modes a master that dies may take with it what it had not sent to the replica that takes over: a lock, and its token. Then two
-/// owners can hold the lock at the same time, <b>with the same token</b>. That is good enough to save work, and not to protect data.</para>
-/// <para>In every mode an owner may be held up for longer than its lease (by a pause of its process or machine), and go on without knowing that
-/// another one has the lock. So whatever must not be written by two compares tokens: see <see cref="RedisLock.Token"/>.</para>
-/// <para>Each name keeps one small key for its last token. A server that evicts keys (<c>maxmemory-policy allkeys-...</c>) may forget it.</para>
+/// <para>In the other modes a master that dies may lose writes that it had not sent to the replica that takes over: a lock, and its token.
+/// Then two owners can hold the lock at the same time, <b>with the same token</b>. That is good enough to save work, and not to protect
+/// data.</para>
+/// <para>In every mode an owner may be held up for longer than its lease (by a pause of its process or machine), and go on without knowing
+/// that another one has the lock. So a resource that must have only one writer compares tokens: see <see cref="RedisLock.Token"/>.</para>
+/// <para>Each name keeps one small key for its last token. A server that evicts keys (<c>maxmemory-policy allkeys-...</c>) may forget
+/// it.</para>
 /// </remarks>
 /// <param name="connection">The topology that keeps the locks.</param>
 /// <param name="clock">The clock, or null for that of the system.</param>
@@ -19,10 +21,12 @@ public sealed class RedisLocks(IRedisConnection connection, TimeProvider? clock 
     /// <summary>The shortest lease, 100 ms: a shorter one could end while its first renewal is on the way.</summary>
     public static readonly TimeSpan MinLease = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The longest lease, a day: nobody gets the lock of a dead owner before its lease ends.</summary>
+    /// <summary>The longest lease, a day: the lock of a dead owner stays taken until its lease ends.</summary>
     public static readonly TimeSpan MaxLease = TimeSpan.FromDays(1);
 
-    /// <summary>The pause between two looks at a lock that another owner has: little beside a lease, and a tiny read for the server.</summary>
+    /// <summary>
+    /// The pause between two looks at a lock that another owner has: little beside a lease, and a tiny read for the server.
+    /// </summary>
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(50);
 
     /// <summary>The time that a failed or cancelled attempt waits for its release, which goes on waiting for a master by itself.</summary>
@@ -44,17 +48,18 @@ public sealed class RedisLocks(IRedisConnection connection, TimeProvider? clock 
 
     private ILogger? Logger => (connection as TopologyConnection)?.Logger;
 
-    /// <summary>Takes a lock, and waits for it while another owner has it. Who waits longest is not preferred.</summary>
+    /// <summary>Takes a lock, and waits for it while another owner has it. Waiting callers are served in no particular order.</summary>
     /// <param name="name">The name of the lock, any text.</param>
     /// <param name="lease">
-    /// The time after which the lock is free when its owner has died, from <see cref="MinLease"/> to <see cref="MaxLease"/>. While held it is renewed. Longer than a failover
-    /// takes, 10 s or more, it outlives one.
+    /// The time after which the lock is free when its owner has died, from <see cref="MinLease"/> to <see cref="MaxLease"/>. While held it
+    /// is renewed. Longer than a failover takes, 10 s or more, it outlives one.
     /// </param>
     /// <param name="wait">The longest wait; zero tries once.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns>The lock, to be disposed of, or null when another owner has it still.</returns>
-    /// <exception cref="RedisUnavailableException">At the end of the wait no server could tell.</exception>
-    public async ValueTask<RedisLock?> TryAcquireAsync(string name, TimeSpan lease, TimeSpan wait, CancellationToken cancellationToken = default)
+    /// <exception cref="RedisUnavailableException">No server answered at the end of the wait.</exception>
+    public async ValueTask<RedisLock?> TryAcquireAsync(
+        string name, TimeSpan lease, TimeSpan wait, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         ArgumentOutOfRangeException.ThrowIfLessThan(lease, MinLease);
@@ -68,7 +73,8 @@ public sealed class RedisLocks(IRedisConnection connection, TimeProvider? clock 
         catch (Exception exception) when (exception is RedisException or OperationCanceledException)
         {
             // An attempt without a reply may have taken it.
-            await claim.ReleaseAsync().WaitAsync(ReleasePatience, _clock, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await claim.ReleaseAsync().WaitAsync(ReleasePatience, _clock, CancellationToken.None)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
     }
@@ -131,7 +137,7 @@ public sealed class RedisLocks(IRedisConnection connection, TimeProvider? clock 
         }
         catch (RedisUnavailableException)
         {
-            // The next attempt tells more.
+            // The next attempt to take the lock reports a lasting failure.
         }
     }
 }

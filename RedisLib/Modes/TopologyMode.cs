@@ -4,12 +4,11 @@ using RedisLib.Administration;
 namespace RedisLib.Modes;
 
 /// <summary>
-/// A way of using a group of servers, with all that it decides for itself. Each mode is one implementation, in a folder of its
-/// own; what is the same in all of them never asks which one it works for.
+/// A way of using a group of servers, with all that it decides for itself. Each mode is one implementation, in a folder of its own; shared
+/// code never asks which one it works for.
 /// </summary>
 internal abstract class TopologyMode
 {
-    /// <summary>The mode's value for programs.</summary>
     public abstract RedisMode Mode { get; }
 
     /// <summary>The mode's name in settings and addresses, such as <c>master-replica</c>.</summary>
@@ -27,7 +26,7 @@ internal abstract class TopologyMode
     /// <summary>The advice for options without an endpoint.</summary>
     public virtual string MissingEndpoints => "it names no server: write at least one, such as localhost:6379.";
 
-    /// <summary>Refuses options that lack what this mode needs beyond the others.</summary>
+    /// <summary>Refuses options that lack a setting of this mode.</summary>
     /// <exception cref="RedisConfigurationException">One is missing.</exception>
     public virtual void Validate(RedisOptions options)
     {

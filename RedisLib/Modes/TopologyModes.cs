@@ -9,7 +9,8 @@ namespace RedisLib.Modes;
 internal static class TopologyModes
 {
     /// <summary>All modes, in the order of <see cref="RedisMode"/>, whose values are their places.</summary>
-    public static IReadOnlyList<TopologyMode> All { get; } = [new MasterReplicaMode(), new SentinelMode(), new ClusterMode(), new RaftMode()];
+    public static IReadOnlyList<TopologyMode> All { get; } =
+        [new MasterReplicaMode(), new SentinelMode(), new ClusterMode(), new RaftMode()];
 
     /// <summary>The mode of a value, or null when there is none.</summary>
     public static TopologyMode? Find(RedisMode mode) => All.ElementAtOrDefault((int)mode);

@@ -2,7 +2,9 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace RedisLib.Resp;
 
-/// <summary>Splits a line into words by the rules of redis-cli, of inline requests and of redis.conf: blanks separate, quotes hold together.</summary>
+/// <summary>
+/// Splits a line into words by the rules of redis-cli, of inline requests and of redis.conf: blanks separate, quotes hold together.
+/// </summary>
 public static class InlineWords
 {
     /// <summary>Splits a line.</summary>

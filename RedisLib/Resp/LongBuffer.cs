@@ -4,8 +4,8 @@ using System.Runtime.Versioning;
 namespace RedisLib.Resp;
 
 /// <summary>
-/// Buffers for what is long. The system gives their memory as it is filled, in large pages where it has them: half a gigabyte at once, page by page,
-/// holds a thread up for a second in many a virtual machine.
+/// Buffers for long values. The system gives their memory as it is filled, in large pages where it has them: half a gigabyte at once, page
+/// by page, holds a thread up for a second in many a virtual machine.
 /// </summary>
 public static partial class LongBuffer
 {
@@ -33,7 +33,7 @@ public static partial class LongBuffer
     {
         fixed (byte* first = memory)
         {
-            // A system that has none says so, and gives small ones.
+            // A system without large pages returns an error and uses small ones.
             var start = ((nint)first + Environment.SystemPageSize - 1) & -Environment.SystemPageSize;
             _ = Advise(start, (nuint)Math.Max(0, (nint)first + memory.Length - start), PreferLargePages);
         }

@@ -23,7 +23,6 @@ internal struct OpenAggregate
 
     public readonly bool HasWholePairs => Type is not (RespType.Map or RespType.Null) || Count % 2 == 0;
 
-    /// <summary>Starts an aggregate.</summary>
     public void Open(RespType type, int expected)
     {
         Type = type;
@@ -32,7 +31,6 @@ internal struct OpenAggregate
         _items = new RespValue[expected == Streamed ? FirstItems : Math.Min(expected, FirstItems)];
     }
 
-    /// <summary>Adds the next item.</summary>
     public void Add(RespValue item)
     {
         if (Count == _items.Length)

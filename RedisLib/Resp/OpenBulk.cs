@@ -31,7 +31,7 @@ internal sealed class OpenBulk
         IsOpen = true;
     }
 
-    /// <summary>Takes in what there is of the string and its line end.</summary>
+    /// <summary>Takes in the available bytes of the string and its line end.</summary>
     /// <returns>Whether the string is complete; if not, <paramref name="isEndedWell"/> is false when its line end is wrong.</returns>
     public bool TryFill(ref ReadOnlySpan<byte> unread, [NotNullWhen(true)] out byte[]? content, out bool isEndedWell)
     {

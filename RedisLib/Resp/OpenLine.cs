@@ -9,7 +9,6 @@ internal sealed class OpenLine
 
     public bool IsEmpty => Length == 0;
 
-    /// <summary>Keeps more of the line.</summary>
     public void Append(ReadOnlySpan<byte> piece)
     {
         if (Length + piece.Length > _bytes.Length)

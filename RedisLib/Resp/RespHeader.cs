@@ -3,7 +3,6 @@ namespace RedisLib.Resp;
 /// <summary>The lines that lead a length-prefixed value: a type byte, a number, <c>\r\n</c>.</summary>
 internal static class RespHeader
 {
-    /// <summary>The length of <c>\r\n</c>.</summary>
     public const int LineEndLength = 2;
 
     /// <summary>The longest header: type byte, 20 characters of a 64-bit number, line end.</summary>
@@ -28,7 +27,6 @@ internal static class RespHeader
         return length + WriteLineEnd(target[length..]);
     }
 
-    /// <summary>Writes <c>\r\n</c>.</summary>
     public static int WriteLineEnd(Span<byte> target)
     {
         target[1] = (byte)'\n';

@@ -16,7 +16,7 @@ public sealed class RespLogReader
     /// <param name="start">The position of the request, or of comments before it.</param>
     /// <param name="end">The position at which the part ends.</param>
     /// <param name="request">The request; it looks into the part, and is valid until the next call.</param>
-    /// <param name="next">The position after the request; without one, the position at which begins what is not complete, comments passed over.</param>
+    /// <param name="next">The position after the request; without one, the position of the incomplete rest, comments passed over.</param>
     /// <returns>Whether there is one, all of it.</returns>
     /// <exception cref="RespProtocolException">The bytes are no request; the offset counts from the beginning of the part.</exception>
     public bool TryRead(byte[] log, int start, int end, out RespRequest request, out int next)

@@ -21,7 +21,7 @@ internal static class RespNumbers
         _ => number.ToString("R", CultureInfo.InvariantCulture),
     };
 
-    /// <summary>Writes what <see cref="Format(double)"/> answers; the target has room for them.</summary>
+    /// <summary>Writes the characters of <see cref="Format(double)"/>; the target has room for them.</summary>
     public static int Format(double number, Span<byte> target)
     {
         if (!double.IsFinite(number))
@@ -58,7 +58,8 @@ internal static class RespNumbers
     public static bool TryParseLength(ReadOnlySpan<byte> text, out long number)
     {
         number = 0;
-        return text is [>= (byte)'1' and <= (byte)'9', ..] or [(byte)'-', >= (byte)'1' and <= (byte)'9', ..] or [(byte)'0'] && TryParse(text, out number);
+        return text is [>= (byte)'1' and <= (byte)'9', ..] or [(byte)'-', >= (byte)'1' and <= (byte)'9', ..] or [(byte)'0']
+            && TryParse(text, out number);
     }
 
     /// <summary>Reads a signed 64-bit integer that fills the whole text; a leading <c>+</c> is allowed.</summary>

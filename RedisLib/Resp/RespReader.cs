@@ -3,11 +3,11 @@ using System.Buffers;
 namespace RedisLib.Resp;
 
 /// <summary>
-/// Reads RESP2 and RESP3 values out of a stream of bytes that comes in pieces of any size. Everything given is taken in:
-/// what is incomplete is kept inside, so no byte is looked at twice and a value of any size costs time linear in its length.
-/// Attributes are read and dropped. Not safe for concurrent use.
+/// Reads RESP2 and RESP3 values out of a stream of bytes that comes in pieces of any size. Everything given is taken in: an incomplete
+/// value is kept inside, so no byte is looked at twice and a value of any size costs time linear in its length. Attributes are read and
+/// dropped. Not safe for concurrent use.
 /// </summary>
-/// <param name="limits">The limits of what is accepted, or null for <see cref="RespLimits.Default"/>.</param>
+/// <param name="limits">The input limits, or null for <see cref="RespLimits.Default"/>.</param>
 public sealed class RespReader(RespLimits? limits = null)
 {
     private readonly RespLimits _limits = limits ?? RespLimits.Default;

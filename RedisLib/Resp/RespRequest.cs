@@ -1,6 +1,8 @@
 namespace RedisLib.Resp;
 
-/// <summary>A request as a client sent it: a name and arguments. It looks into the reader's buffer and is valid until the next read.</summary>
+/// <summary>
+/// A request as a client sent it: a name and arguments. It looks into the reader's buffer and is valid until the next read.
+/// </summary>
 public readonly struct RespRequest
 {
     private readonly byte[] _bytes;

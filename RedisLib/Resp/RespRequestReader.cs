@@ -3,23 +3,25 @@ using System.Buffers;
 namespace RedisLib.Resp;
 
 /// <summary>
-/// Reads what clients send to a server: arrays of bulk strings, or inline commands as typed into a terminal. The bytes are
-/// received into its buffer and the arguments are slices of it, so nothing is copied or allocated per request. Parsing
-/// goes on where it stopped when more bytes come. Not safe for concurrent use.
+/// Reads the requests of clients: arrays of bulk strings, or inline commands as typed into a terminal. The bytes are received into its
+/// buffer and the arguments are slices of it, so nothing is copied or allocated per request. Parsing goes on where it stopped when more
+/// bytes come. Not safe for concurrent use.
 /// </summary>
 /// <remarks>
-/// Whoever calls <see cref="Release"/> when the requests that came are served lets all readers of a thread receive into one and the
-/// same buffer, which then stays in the processor's cache, and an idle connection holds no memory.
+/// Calling <see cref="Release"/> when the requests that came are served lets all readers of a thread receive into one and the same buffer,
+/// which then stays in the processor's cache, and an idle connection holds no memory.
 /// </remarks>
-/// <param name="limits">The limits of what is accepted at first, or null for <see cref="RespLimits.Default"/>; an aggregate is the list of arguments.</param>
+/// <param name="limits">
+/// The initial input limits, or null for <see cref="RespLimits.Default"/>; an aggregate is the list of arguments.
+/// </param>
 public sealed class RespRequestReader(RespLimits? limits = null)
 {
     /// <summary>The room offered to a receive at least: several small requests, or a good part of a large one.</summary>
     private const int MinReceiveBytes = 16 * 1024;
 
     /// <summary>
-    /// A shared buffer: what a pipelining client sends at a time, and small enough for the processor's cache. A larger one is for a
-    /// large request and not kept after it.
+    /// The size of a shared buffer: enough for a batch of a pipelining client, and small enough for the processor's cache. A larger one is
+    /// for a large request and not kept after it.
     /// </summary>
     private const int SharedBytes = 64 * 1024;
 
@@ -33,7 +35,8 @@ public sealed class RespRequestReader(RespLimits? limits = null)
     private const int MaxKeptPieces = 64;
 
     /// <summary>
-    /// Once this part of a long argument has come there is room for all of it. Before that the buffer only doubles: nobody takes memory by announcing much.
+    /// Once this part of a long argument has come there is room for all of it. Before that the buffer only doubles: an announced length
+    /// alone reserves no memory.
     /// </summary>
     private const int TrustedPart = 16;
 
@@ -52,7 +55,7 @@ public sealed class RespRequestReader(RespLimits? limits = null)
     private long _offset;
     private (int Start, int Count) _given;
 
-    /// <summary>The limits of what is accepted from now on.</summary>
+    /// <summary>The input limits from now on.</summary>
     public RespLimits Limits { get; set; } = limits ?? RespLimits.Default;
 
     /// <summary>The number of bytes that have been received and not read as a request yet.</summary>
@@ -67,7 +70,10 @@ public sealed class RespRequestReader(RespLimits? limits = null)
     /// <summary>The size of the buffer, in bytes.</summary>
     public int BufferBytes => _buffer.Length;
 
-    /// <summary>Returns the memory into which the next bytes are to be received; <see cref="Advance"/> says how many came. Requests read before are gone.</summary>
+    /// <summary>
+    /// Returns the memory into which the next bytes are to be received; <see cref="Advance"/> says how many came. Requests read before are
+    /// gone.
+    /// </summary>
     public Memory<byte> GetBuffer()
     {
         DropRead();
@@ -75,13 +81,14 @@ public sealed class RespRequestReader(RespLimits? limits = null)
         var wanted = (int)Math.Clamp(announced - _end, MinReceiveBytes, SharedBytes);
         if (_buffer.Length - _end < wanted)
         {
-            Replace((long)_end + wanted <= SharedBytes ? ArrayPool<byte>.Shared.Rent(SharedBytes) : Allocate((long)_end + wanted, announced));
+            Replace(
+                (long)_end + wanted <= SharedBytes ? ArrayPool<byte>.Shared.Rent(SharedBytes) : Allocate((long)_end + wanted, announced));
         }
 
         return _buffer.AsMemory(_end);
     }
 
-    /// <summary>Takes in what was received into <see cref="GetBuffer"/>.</summary>
+    /// <summary>Takes in the bytes received into <see cref="GetBuffer"/>.</summary>
     /// <param name="count">The number of bytes.</param>
     public void Advance(int count)
     {
@@ -258,7 +265,7 @@ public sealed class RespRequestReader(RespLimits? limits = null)
             ? throw Malformed($"invalid {what} length")
             : number <= limit ? (int)Math.Max(number, NoLength) : throw Malformed($"{Limits.ExcessName} {what} length");
 
-    /// <summary>Moves what is unread to the front of the buffer.</summary>
+    /// <summary>Moves the unread bytes to the front of the buffer.</summary>
     private void DropRead()
     {
         if (_start == 0)
@@ -287,7 +294,7 @@ public sealed class RespRequestReader(RespLimits? limits = null)
         return LongBuffer.Allocate((int)Math.Min(Array.MaxLength, bytes));
     }
 
-    /// <summary>Goes on with what is unread in another buffer.</summary>
+    /// <summary>Moves the unread bytes to another buffer.</summary>
     private void Replace(byte[] buffer)
     {
         _buffer.AsSpan(0, _end).CopyTo(buffer);

@@ -1,10 +1,13 @@
 namespace RedisLib.Resp;
 
 /// <summary>
-/// Finds where RESP2 and RESP3 values end in a stream of bytes that comes in pieces of any size, for whoever passes them on as they are. Nothing is
-/// kept of them but the line that is incomplete. Not safe for concurrent use.
+/// Finds where RESP2 and RESP3 values end in a stream of bytes that comes in pieces of any size, so that they can be forwarded unchanged.
+/// Nothing is kept of them but the line that is incomplete. Not safe for concurrent use.
 /// </summary>
-/// <remarks>Streamed strings and aggregates (<c>$?</c>, <c>*?</c>) are refused: they are for who does not know the length yet, and servers do.</remarks>
+/// <remarks>
+/// Streamed strings and aggregates (<c>$?</c>, <c>*?</c>) are refused: they are for senders that do not know the length yet, and servers
+/// do.
+/// </remarks>
 public sealed class RespSplitter
 {
     /// <summary>A line is a header, a number or a short text; errors repeat something of a request.</summary>
@@ -77,10 +80,10 @@ public sealed class RespSplitter
         return true;
     }
 
-    /// <summary>Counts what a line begins or ends.</summary>
+    /// <summary>Counts the values that a line begins or ends.</summary>
     private void Count(byte type, ReadOnlySpan<byte> text)
     {
-        // What begins now is one of those that were to come, or the whole value.
+        // The new value is an expected item, or the top-level value.
         var others = Math.Max(0, _valuesLeft - 1);
         switch (type)
         {
@@ -98,7 +101,7 @@ public sealed class RespSplitter
                 _valuesLeft = others + (2 * Math.Max(0, Length(text)));
                 break;
             case (byte)'|':
-                // An attribute stands before the value that it tells something of.
+                // An attribute stands before the value that it describes.
                 _valuesLeft = others + (2 * Math.Max(0, Length(text))) + 1;
                 break;
             default:

@@ -31,10 +31,10 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
 
     private bool IsResp3 => Version == RespVersion.Resp3;
 
-    /// <summary>Whether more was written than a buffer holds, 2 GB. What <see cref="Written"/> has is not whole then.</summary>
+    /// <summary>Whether more was written than a buffer holds, 2 GB. <see cref="Written"/> is incomplete then.</summary>
     public bool IsOverflowed { get; private set; }
 
-    /// <summary>Forgets what was written.</summary>
+    /// <summary>Discards the written bytes.</summary>
     public void Clear()
     {
         _count = 0;
@@ -45,7 +45,7 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
         }
     }
 
-    /// <summary>Forgets the first of what was written, so that a buffer that never gets empty does not grow for ever.</summary>
+    /// <summary>Discards the first written bytes, so that a buffer that never gets empty does not grow for ever.</summary>
     /// <param name="count">The number of bytes.</param>
     public void Drop(int count)
     {
@@ -54,7 +54,7 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
         _count -= count;
     }
 
-    /// <summary>Forgets the last of what was written.</summary>
+    /// <summary>Discards the last written bytes.</summary>
     /// <param name="count">The number of bytes.</param>
     public void DropLast(int count)
     {
@@ -222,7 +222,7 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
     /// <summary><c>&gt;3</c>; RESP2 has an array.</summary>
     public void WritePushHeader(int count) => WriteHeader(IsResp3 ? (byte)'>' : (byte)'*', count);
 
-    /// <summary><c>|1</c>; as many keys, each with its value, are to follow, then the value that they tell about. RESP3 only.</summary>
+    /// <summary><c>|1</c>; as many keys, each with its value, are to follow, then the value that they describe. RESP3 only.</summary>
     /// <exception cref="InvalidOperationException">The peer speaks RESP2, which has no attributes.</exception>
     public void WriteAttributeHeader(int pairs)
     {
@@ -364,7 +364,7 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
 
         if (_buffer.Length - _count < bytes)
         {
-            // What follows a long string still fits, and does not have all of it copied.
+            // Spare room lets the next items fit without a copy of the long string.
             var wanted = (long)_count + bytes + (bytes > MaxKeptBytes ? MaxKeptBytes : 0);
             var larger = LongBuffer.Allocate((int)Math.Min(Array.MaxLength, Math.Max(wanted, 2L * _buffer.Length)));
             _buffer.AsSpan(0, _count).CopyTo(larger);
@@ -384,7 +384,9 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
         return true;
     }
 
-    /// <summary>Drops all that was written, which is of no use to anybody; the caller goes on writing, for what it does beside that.</summary>
+    /// <summary>
+    /// Drops the written bytes, which are useless now. The caller goes on writing, so that its other effects are completed.
+    /// </summary>
     private void Overflow()
     {
         IsOverflowed = true;

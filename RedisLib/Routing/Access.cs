@@ -1,6 +1,6 @@
 namespace RedisLib.Routing;
 
-/// <summary>The kind of a call, which decides who may serve it and whether it may be sent twice.</summary>
+/// <summary>The kind of a call, which decides which nodes may serve it and whether it may be sent twice.</summary>
 internal enum Access
 {
     /// <summary>Reads where <see cref="RedisOptions.ReadFrom"/> says; may be sent again.</summary>
@@ -16,8 +16,8 @@ internal enum Access
     Write,
 
     /// <summary>
-    /// Goes to the master, and may be sent again: the servers know by its number whether they have applied it, or its sender says that twice
-    /// does the same as once.
+    /// Goes to the master, and may be sent again: the servers know by its number whether they have applied it, or its sender says that
+    /// twice does the same as once.
     /// </summary>
     RepeatableWrite,
 }

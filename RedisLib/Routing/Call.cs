@@ -5,7 +5,7 @@ using RedisLib.Slots;
 
 namespace RedisLib.Routing;
 
-/// <summary>One call on its way.</summary>
+/// <summary>The state of one call across its attempts.</summary>
 internal sealed class Call(RedisCommand command, int slot, Access access, Deadline deadline)
 {
     /// <summary>The command; of a transaction its last one, which has the reply to all.</summary>
@@ -23,7 +23,7 @@ internal sealed class Call(RedisCommand command, int slot, Access access, Deadli
 
     public bool IsWrite => Access is Access.Write or Access.RepeatableWrite;
 
-    /// <summary>Whether it was sent as a write, and what became of that is not known.</summary>
+    /// <summary>Whether it was sent as a write, and its outcome is not known.</summary>
     public bool IsOutcomeUnknown { get; set; }
 
     public bool HasWaited { get; set; }
@@ -46,7 +46,7 @@ internal sealed class Call(RedisCommand command, int slot, Access access, Deadli
 
     public void Avoid(NodeConnection node) => Avoided = [.. Avoided, node];
 
-    public void AvoidNobody() => Avoided = [];
+    public void ClearAvoided() => Avoided = [];
 
     public ValueTask<RespValue> SendToAsync(NodeConnection node, bool isAsking, CancellationToken cancellationToken) =>
         Transaction is null && !isAsking ? node.SendAsync(Command, cancellationToken) : SendSeveralAsync(node, isAsking, cancellationToken);
@@ -55,7 +55,8 @@ internal sealed class Call(RedisCommand command, int slot, Access access, Deadli
     private async ValueTask<RespValue> SendSeveralAsync(NodeConnection node, bool isAsking, CancellationToken cancellationToken)
     {
         var commands = Transaction?.Commands ?? [Command];
-        var replies = await node.SendBatchAsync(isAsking ? [Routing.Redirection.Asking, .. commands] : commands, cancellationToken).ConfigureAwait(false);
+        var replies = await node.SendBatchAsync(isAsking ? [Routing.Redirection.Asking, .. commands] : commands, cancellationToken)
+            .ConfigureAwait(false);
         return Transaction is null ? replies[^1] : Transaction.ReplyOf(isAsking ? [.. replies.Skip(1)] : replies);
     }
 }

@@ -1,6 +1,9 @@
 namespace RedisLib.Routing;
 
-/// <summary>Wakes everybody who waits for the state of a topology to change. Take <see cref="Next"/> before looking at the state, so that no change is missed.</summary>
+/// <summary>
+/// Wakes all callers that wait for the state of a topology to change. Take <see cref="Next"/> before looking at the state, so that no
+/// change is missed.
+/// </summary>
 internal sealed class ChangeSignal
 {
     private TaskCompletionSource _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -8,7 +11,6 @@ internal sealed class ChangeSignal
     /// <summary>Completes at the next change.</summary>
     public Task Next => Volatile.Read(ref _next).Task;
 
-    /// <summary>Tells of a change.</summary>
     public void Set() =>
         Interlocked.Exchange(ref _next, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
 }

@@ -1,6 +1,6 @@
 namespace RedisLib.Routing;
 
-/// <summary>Tells a failover, which calls wait for, from an outage, in which waiting calls would only pile up.</summary>
+/// <summary>Distinguishes a failover, which calls wait for, from an outage, in which waiting calls would only pile up.</summary>
 internal sealed class MasterAbsence(RedisOptions options)
 {
     /// <summary>

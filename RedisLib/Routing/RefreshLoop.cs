@@ -5,12 +5,14 @@ using RedisLib.Telemetry;
 namespace RedisLib.Routing;
 
 /// <summary>
-/// Looks at a topology in rounds, one at a time: at intervals that the last round has chosen, and at once when it is told that
-/// something has changed. Any number of calls for a round while one runs make one more.
+/// Looks at a topology in rounds, one at a time: at intervals that the last round has chosen, and at once when it is triggered. Any number
+/// of calls for a round while one runs make one more.
 /// </summary>
 internal sealed class RefreshLoop : IAsyncDisposable
 {
-    /// <summary>The shortest time between the beginnings of two rounds, so that a storm of redirections does not become a storm of questions.</summary>
+    /// <summary>
+    /// The shortest time between the beginnings of two rounds, so that a storm of redirections does not become a storm of questions.
+    /// </summary>
     private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly Func<CancellationToken, Task<TimeSpan>> _round;
@@ -24,7 +26,7 @@ internal sealed class RefreshLoop : IAsyncDisposable
     /// <summary>Starts with a round at once.</summary>
     /// <param name="topology">The name of the topology, for the log.</param>
     /// <param name="round">Looks once, and answers when to look again if nothing happens.</param>
-    /// <param name="logger">The log, which is told of a round that failed.</param>
+    /// <param name="logger">The log for failed rounds.</param>
     public RefreshLoop(string topology, Func<CancellationToken, Task<TimeSpan>> round, ILogger logger)
     {
         _topology = topology;
@@ -33,7 +35,9 @@ internal sealed class RefreshLoop : IAsyncDisposable
         _loop = Task.Run(RunAsync);
     }
 
-    /// <summary>Asks for a round now. It may be called at any time, after the end too: connections that are being closed still tell of it.</summary>
+    /// <summary>
+    /// Asks for a round now. It may be called at any time, after the end too: connections that are being closed still trigger it.
+    /// </summary>
     public void Trigger() => _wanted.Set();
 
     public async ValueTask DisposeAsync()
@@ -58,7 +62,7 @@ internal sealed class RefreshLoop : IAsyncDisposable
         {
             while (true)
             {
-                // Taken before the round, so that what is told while it runs makes one more.
+                // Taken before the round, so that a trigger during the round makes one more.
                 var wanted = _wanted.Next;
                 var pause = await LookAsync().ConfigureAwait(false);
                 await Task.Delay(MinInterval, _closing.Token).ConfigureAwait(false);
@@ -80,7 +84,7 @@ internal sealed class RefreshLoop : IAsyncDisposable
         }
         catch (Exception exception)
         {
-            // A node that answers nonsense must not end the watch over the others. The end of the watch is nothing to tell.
+            // A node that answers nonsense must not end the watch over the others. The end of the watch is not logged.
             if (!_closing.IsCancellationRequested)
             {
                 _logger.RoundFailed(exception, _topology);

@@ -39,7 +39,8 @@ internal sealed class ReplicaProgress(OwnWrites writes, RoleReader roles, RedisO
         var behind = shard.Replicas.Where(replica => replica.ConfirmedRound < writes.LastWritten).ToList();
         if (behind.Count == 0
             || shard.Master is not { IsConnected: true } master
-            || await roles.ReadAsync([master], timeout, cancellationToken).ConfigureAwait(false) is not [{ Role: { Role: NodeRole.Master } role }])
+            || await roles.ReadAsync([master], timeout, cancellationToken)
+                .ConfigureAwait(false) is not [{ Role: { Role: NodeRole.Master } role }])
         {
             return;
         }

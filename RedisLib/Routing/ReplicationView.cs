@@ -11,7 +11,10 @@ internal static class ReplicationView
     public static ServingNodes Of(RedisEndpoint? master, IReadOnlyList<DataNodeReport> reports, NodePool nodes)
     {
         var replicas = reports
-            .Where(report => report.Role?.Role == NodeRole.Replica && report.Endpoint != master && !ReplicationJudge.FollowsAnother(report, master, reports))
+            .Where(report =>
+                report.Role?.Role == NodeRole.Replica
+                    && report.Endpoint != master
+                    && !ReplicationJudge.FollowsAnother(report, master, reports))
             .ToList();
         return new ServingNodes(
             master is { } endpoint ? nodes.Get(endpoint) : null,

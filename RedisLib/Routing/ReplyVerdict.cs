@@ -17,11 +17,13 @@ public enum ReplyVerdict
 }
 
 /// <summary>
-/// Tells what servers refuse from what a command answers, for <see cref="IRedisConnection"/> and for whoever sends commands by other means.
+/// Distinguishes a server's refusal from a command's own error, for <see cref="IRedisConnection"/> and for other clients.
 /// </summary>
 public static class ReplyVerdicts
 {
-    /// <summary>The additions of a server to its words: <c>... script: 6c0a..., on @user_script:1.</c>, or a reason after a colon.</summary>
+    /// <summary>
+    /// The additions of a server to its words: <c>... script: 6c0a..., on @user_script:1.</c>, or a reason after a colon.
+    /// </summary>
     private static readonly string[] Additions = [" script: ", ": "];
 
     /// <summary>

@@ -5,22 +5,25 @@ namespace RedisLib.Routing;
 /// <summary>The nodes that serve a key, and the choice among them.</summary>
 /// <param name="Master">The node that takes the writes, or null while none is known to.</param>
 /// <param name="Replicas">The replicas in sync with the master.</param>
-/// <param name="StaleReplicas">The replicas that answer but have lost their master: during a failover they are all there is to read from.</param>
-internal sealed record ServingNodes(NodeConnection? Master, IReadOnlyList<NodeConnection> Replicas, IReadOnlyList<NodeConnection> StaleReplicas)
+/// <param name="StaleReplicas">
+/// The replicas that answer but have lost their master: during a failover they are all there is to read from.
+/// </param>
+internal sealed record ServingNodes(
+    NodeConnection? Master, IReadOnlyList<NodeConnection> Replicas, IReadOnlyList<NodeConnection> StaleReplicas)
 {
-    /// <summary>Nobody.</summary>
     public static ServingNodes None { get; } = new(null, [], []);
 
-    /// <summary>Whether a replica may say that there is nothing where the master knows better, so that its word for it is not taken.</summary>
+    /// <summary>Whether a replica may miss a key that the master can find, so that its miss is not final.</summary>
     public bool MayReplicasLackKeys { get; init; }
 
-    /// <summary>A replica that reads may go to, for those who ask.</summary>
-    public RedisEndpoint? AnyReplica => Replicas.Count > 0 ? Replicas[0].Endpoint : StaleReplicas.Count > 0 ? StaleReplicas[0].Endpoint : null;
+    /// <summary>A replica that reads may go to, as results report it.</summary>
+    public RedisEndpoint? AnyReplica =>
+        Replicas.Count > 0 ? Replicas[0].Endpoint : StaleReplicas.Count > 0 ? StaleReplicas[0].Endpoint : null;
 
     /// <summary>The node to send a call to, or null when none that may serve it is connected.</summary>
     /// <param name="access">The kind of the call.</param>
     /// <param name="readFrom">The place of reads.</param>
-    /// <param name="turn">A random number. A count would not spread the calls: what else is counted in between may have a rhythm.</param>
+    /// <param name="turn">A random number. A count would not spread the calls: other calls in between may have a rhythm.</param>
     /// <param name="avoided">Nodes that have failed this call already.</param>
     public NodeConnection? Choose(Access access, ReadPreference readFrom, uint turn, IReadOnlyList<NodeConnection> avoided)
     {
@@ -34,14 +37,15 @@ internal sealed record ServingNodes(NodeConnection? Master, IReadOnlyList<NodeCo
         };
     }
 
-    /// <summary>The master, where one that a read was sent to has found nothing and may not know; null when its word is all there is.</summary>
+    /// <summary>Returns the master if it must confirm another node's miss; null when the miss is final.</summary>
     /// <param name="answered">The node that has found nothing.</param>
     /// <param name="avoided">Nodes that have failed this call already.</param>
-    public NodeConnection? WhoKnowsBetterThan(NodeConnection answered, IReadOnlyList<NodeConnection> avoided) =>
+    public NodeConnection? MasterToConfirmMiss(NodeConnection answered, IReadOnlyList<NodeConnection> avoided) =>
         MayReplicasLackKeys && Master is { IsConnected: true } master && master != answered && !Contains(avoided, master) ? master : null;
 
     /// <summary>Picks evenly among those that are connected, so that a dead node's share is spread over all others.</summary>
-    private static NodeConnection? Pick(IReadOnlyList<NodeConnection> nodes, NodeConnection? extra, uint turn, IReadOnlyList<NodeConnection> avoided)
+    private static NodeConnection? Pick(
+        IReadOnlyList<NodeConnection> nodes, NodeConnection? extra, uint turn, IReadOnlyList<NodeConnection> avoided)
     {
         var count = extra is null ? 0 : 1;
         for (var i = 0; i < nodes.Count; i++)
@@ -66,7 +70,8 @@ internal sealed record ServingNodes(NodeConnection? Master, IReadOnlyList<NodeCo
         return extra;
     }
 
-    private static bool IsUsable(NodeConnection node, IReadOnlyList<NodeConnection> avoided) => node.IsConnected && !Contains(avoided, node);
+    private static bool IsUsable(NodeConnection node, IReadOnlyList<NodeConnection> avoided) =>
+        node.IsConnected && !Contains(avoided, node);
 
     private static bool Contains(IReadOnlyList<NodeConnection> nodes, NodeConnection node)
     {

@@ -1,16 +1,13 @@
 namespace RedisLib.Routing;
 
-/// <summary>
-/// Which commands have no place on a connection that all callers share: those that change it for everybody, and those for
-/// whose reply all others would wait.
-/// </summary>
+/// <summary>Refuses the commands that do not belong on a shared connection: those that change its state, and those that block it.</summary>
 internal static class SharedConnectionRules
 {
     private const string ChangesConnection = "it changes the connection, which all callers share";
     private const string Blocks = "all callers that share the connection would wait behind it";
 
     /// <summary>Refuses a command that has no place there.</summary>
-    /// <exception cref="ArgumentException">It has none; the message names another way to the same end.</exception>
+    /// <exception cref="ArgumentException">The command is refused; the message names another way to the same end.</exception>
     public static void Check(RedisCommand command)
     {
         ArgumentNullException.ThrowIfNull(command);
@@ -25,12 +22,14 @@ internal static class SharedConnectionRules
     {
         var reason = command.Name switch
         {
-            "MULTI" or "EXEC" or "DISCARD" or "WATCH" or "UNWATCH" => $"{ChangesConnection}; what has to happen as one is given to ExecuteTransactionAsync, or is a script (EVAL)",
+            "MULTI" or "EXEC" or "DISCARD" or "WATCH" or "UNWATCH" =>
+                $"{ChangesConnection}; what has to happen as one is given to ExecuteTransactionAsync, or is a script (EVAL)",
             "SELECT" or "AUTH" or "HELLO" or "RESET" or "QUIT" or "READONLY" or "READWRITE" or "ASKING" or "MONITOR"
                 or "SUBSCRIBE" or "PSUBSCRIBE" or "SSUBSCRIBE" or "UNSUBSCRIBE" or "PUNSUBSCRIBE" or "SUNSUBSCRIBE"
                 or "SYNC" or "PSYNC" or "REPLCONF" => ChangesConnection,
             "CLIENT" when HasWord(command, "REPLY", "TRACKING", "CACHING", "SETNAME", "NO-EVICT", "NO-TOUCH") => ChangesConnection,
-            "BLPOP" or "BRPOP" or "BLMOVE" or "BRPOPLPUSH" or "BLMPOP" or "BZPOPMIN" or "BZPOPMAX" or "BZMPOP" or "WAIT" or "WAITAOF" => Blocks,
+            "BLPOP" or "BRPOP" or "BLMOVE" or "BRPOPLPUSH" or "BLMPOP" or "BZPOPMIN" or "BZPOPMAX" or "BZMPOP" or "WAIT" or "WAITAOF" =>
+                Blocks,
             "XREAD" or "XREADGROUP" when HasWord(command, "BLOCK") => Blocks,
             _ => null,
         };

@@ -3,7 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace RedisLib.Routing;
 
 /// <summary>A connection to a topology in which one node takes all writes.</summary>
-internal abstract class SingleMasterConnection(RedisOptions options, ILoggerFactory loggerFactory) : TopologyConnection(options, loggerFactory)
+internal abstract class SingleMasterConnection(RedisOptions options, ILoggerFactory loggerFactory)
+    : TopologyConnection(options, loggerFactory)
 {
     private ServingNodes _serving = ServingNodes.None;
     private string _absence = "no node has answered yet";
@@ -34,7 +35,7 @@ internal abstract class SingleMasterConnection(RedisOptions options, ILoggerFact
 
     protected sealed override string DescribeAbsence() => Absence;
 
-    /// <summary>Lets other nodes serve from now on, and tells the log and those who wait for a master.</summary>
+    /// <summary>Replaces the serving nodes, logs the change, and wakes the calls that wait for a master.</summary>
     protected void Publish(ServingNodes serving)
     {
         var before = MasterEndpoint;

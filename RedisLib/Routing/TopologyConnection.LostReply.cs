@@ -3,7 +3,7 @@ using RedisLib.Connections;
 namespace RedisLib.Routing;
 
 /// <summary>
-/// Finds out what became of a SET whose master died before it replied. The data of a replica stands still from the loss of its master to
+/// Finds out the outcome of a SET whose master died before it replied. The data of a replica stands still from the loss of its master to
 /// its promotion, so it shows whether the write has survived. After the promotion it does not: other clients write the key again.
 /// </summary>
 internal abstract partial class TopologyConnection
@@ -67,7 +67,8 @@ internal abstract partial class TopologyConnection
     }
 
     /// <summary>Whether the key is as the SET leaves it; null when the replica does not tell, or its data has not stood still.</summary>
-    private async Task<bool?> HasWriteAsync(NodeConnection replica, RedisCommand set, Deadline deadline, CancellationToken cancellationToken)
+    private async Task<bool?> HasWriteAsync(
+        NodeConnection replica, RedisCommand set, Deadline deadline, CancellationToken cancellationToken)
     {
         const int NoExpiry = -1;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

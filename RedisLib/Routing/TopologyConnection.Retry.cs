@@ -95,7 +95,7 @@ internal abstract partial class TopologyConnection
             return false;
         }
 
-        return !reply.IsNull || wasRedirected || IsAbsent(call, node);
+        return !reply.IsNull || wasRedirected || !TryRedirectMissToMaster(call, node);
     }
 
     private NodeConnection? Choose(Call call, out Redirection? redirection)
@@ -137,7 +137,8 @@ internal abstract partial class TopologyConnection
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            call.LastFailure = new RedisConnectionException($"{node.Endpoint}: no reply before the call's deadline (OperationTimeout)", node.Endpoint, call.IsWrite);
+            call.LastFailure = new RedisConnectionException(
+                $"{node.Endpoint}: no reply before the call's deadline (OperationTimeout)", node.Endpoint, call.IsWrite);
             throw Unavailable(call, mayHaveBeenApplied: call.IsWrite, call.LastFailure.Message);
         }
     }
@@ -157,7 +158,7 @@ internal abstract partial class TopologyConnection
         var verdict = ReplyVerdicts.Of(call.Command.Name, reply.AsString());
         if (verdict == ReplyVerdict.Final)
         {
-            // That a node does not know the command says nothing about another one that may have applied it.
+            // One node's lack of the command does not show that no other node has applied it.
             var refusal = ToException(reply, node);
             throw call.IsOutcomeUnknown && IsUnknownCommand(refusal.ServerMessage)
                 ? Unavailable(call.Command, mayHaveBeenApplied: true, refusal.ServerMessage, call.LastFailure)
@@ -178,17 +179,17 @@ internal abstract partial class TopologyConnection
         call.Avoid(node);
     }
 
-    /// <summary>Decides whether the word of a node that was chosen for a read is the answer: that there is nothing.</summary>
-    /// <returns>Whether it is; if not, the call goes to the master, which knows or knows who does.</returns>
-    private bool IsAbsent(Call call, NodeConnection node)
+    /// <summary>Redirects a read that found nothing to the master, if the master may have the key or know its node.</summary>
+    /// <returns>Whether the call was redirected. If not, the miss is the answer.</returns>
+    private bool TryRedirectMissToMaster(Call call, NodeConnection node)
     {
-        if (call.IsWrite || ServingNodesOf(call.Slot).WhoKnowsBetterThan(node, call.Avoided) is not { } master)
+        if (call.IsWrite || ServingNodesOf(call.Slot).MasterToConfirmMiss(node, call.Avoided) is not { } master)
         {
-            return true;
+            return false;
         }
 
         call.Redirection = new Redirection(master.Endpoint, IsAsking: false);
-        return false;
+        return true;
     }
 
     private void AfterFailure(Call call, NodeConnection node, RedisConnectionException exception)
@@ -213,7 +214,7 @@ internal abstract partial class TopologyConnection
         }
     }
 
-    /// <summary>Waits for news when no node can be asked now.</summary>
+    /// <summary>Waits for a change of the topology, or for the write's turn.</summary>
     private async Task WaitAsync(Call call, Task change, CancellationToken cancellationToken)
     {
         var remaining = call.Deadline.Remaining;
@@ -221,36 +222,42 @@ internal abstract partial class TopologyConnection
         if (remaining == TimeSpan.Zero || (_masterAbsence.IsOutage && waited >= Options.OutageTimeout))
         {
             var reason = call.LastFailure?.Message ?? DescribeAbsence(call);
-            throw Unavailable(call, call.IsOutcomeUnknown, $"{reason}; the call waited {waited.TotalMilliseconds:F0} ms (OperationTimeout)");
+            throw Unavailable(
+                call, call.IsOutcomeUnknown, $"{reason}; the call waited {waited.TotalMilliseconds:F0} ms (OperationTimeout)");
         }
 
-        // Nodes that said "not now" may be asked again after a pause; where there is nobody at all, only news help.
+        // Nodes that said "not now" may be asked again after a pause; without any node, only a change helps.
         call.HasWaited = true;
         var pause = call.Avoided.Count > 0 || call.Redirections > 0 ? RetryPause : remaining;
-        call.AvoidNobody();
+        call.ClearAvoided();
         call.Redirections = 0;
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        _ = await Task.WhenAny(change, Task.Delay(pause < remaining ? pause : remaining, Options.TimeProvider, ended.Token)).ConfigureAwait(false);
+        _ = await Task.WhenAny(change, Task.Delay(pause < remaining ? pause : remaining, Options.TimeProvider, ended.Token))
+            .ConfigureAwait(false);
         await ended.CancelAsync().ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
     }
 
-    /// <summary>The reason why there was nobody to ask: the master is known and its connection is down, or none is known.</summary>
+    /// <summary>The reason why there was no node to ask: the master is known and its connection is down, or none is known.</summary>
     private string DescribeAbsence(Call call) => ServingNodesOf(call.Slot).Master is { } master
         ? master.WhyNotConnected ?? $"{master.Endpoint}: the connection came too late for this call"
         : DescribeAbsence();
 
-    /// <summary>Whether an error says that the server has no such command: <c>ERR unknown command 'FOO', ...</c>, in quotes of either kind.</summary>
+    /// <summary>
+    /// Whether an error says that the server has no such command: <c>ERR unknown command 'FOO', ...</c>, in quotes of either kind.
+    /// </summary>
     /// <param name="error">The whole text of the error.</param>
     /// <param name="command">The command, or nothing for any.</param>
     protected static bool IsUnknownCommand(string error, string command = "")
     {
         const string Start = "ERR unknown command ";
-        return error.StartsWith(Start, StringComparison.OrdinalIgnoreCase) && error.AsSpan(Start.Length).TrimStart("'`").StartsWith(command, StringComparison.OrdinalIgnoreCase);
+        return error.StartsWith(Start, StringComparison.OrdinalIgnoreCase)
+            && error.AsSpan(Start.Length).TrimStart("'`").StartsWith(command, StringComparison.OrdinalIgnoreCase);
     }
 
-    /// <summary>The error of a call that nobody answered.</summary>
-    protected RedisUnavailableException Unavailable(RedisCommand command, bool mayHaveBeenApplied, string reason, RedisException? cause = null)
+    /// <summary>The error of a call that no node answered.</summary>
+    protected RedisUnavailableException Unavailable(
+        RedisCommand command, bool mayHaveBeenApplied, string reason, RedisException? cause = null)
     {
         var advice = mayHaveBeenApplied
             ? "It may have been applied: read the key before you write it again."
@@ -261,5 +268,6 @@ internal abstract partial class TopologyConnection
     private RedisUnavailableException Unavailable(Call call, bool mayHaveBeenApplied, string reason) =>
         Unavailable(call.Command, mayHaveBeenApplied, reason, call.LastFailure);
 
-    private static RedisServerException ToException(RespValue reply, NodeConnection node) => new(reply.ErrorCode, reply.AsString(), node.Endpoint);
+    private static RedisServerException ToException(RespValue reply, NodeConnection node) =>
+        new(reply.ErrorCode, reply.AsString(), node.Endpoint);
 }

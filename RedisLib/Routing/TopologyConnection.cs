@@ -15,7 +15,7 @@ internal abstract partial class TopologyConnection : IRedisConnection
     /// <summary>Applications name it in their settings of log levels, so that it is a contract and no namespace.</summary>
     private const string LogCategory = "RedisLib.Topologies";
 
-    /// <summary>The time after which it is worth to call again: by then a failover has gone a good part of its way.</summary>
+    /// <summary>The time after which a retry is worthwhile: by then a failover has gone a good part of its way.</summary>
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
     /// <summary>The pause of a call that all nodes have answered "not now", when no news has come.</summary>
@@ -35,7 +35,8 @@ internal abstract partial class TopologyConnection : IRedisConnection
         LoggerFactory = loggerFactory;
         Logger = loggerFactory.CreateLogger($"{LogCategory}.{GetType().Name}");
         var nodeLogger = loggerFactory.CreateLogger<NodeConnection>();
-        Nodes = new NodePool(endpoint => new NodeConnection(NodeOptions(endpoint) with { OptionalSetupCommands = OptionalSetup }, nodeLogger));
+        Nodes =
+            new NodePool(endpoint => new NodeConnection(NodeOptions(endpoint) with { OptionalSetupCommands = OptionalSetup }, nodeLogger));
         Roles = new RoleReader(options.Name, Logger);
         _masterAbsence = new MasterAbsence(options);
     }
@@ -66,16 +67,17 @@ internal abstract partial class TopologyConnection : IRedisConnection
     /// <summary>Whether every key has a master that is connected.</summary>
     protected abstract bool HasAllMasters { get; }
 
-    /// <summary>Reads the roles of data nodes.</summary>
     protected RoleReader Roles { get; }
 
-    /// <summary>The time that a node has to say what it is: as long as for any other command, since no network is faster for this one.</summary>
+    /// <summary>
+    /// The time that a node has to report its role: as long as for any other command, since no network is faster for this one.
+    /// </summary>
     protected TimeSpan AnswerTimeout => RefreshIntervals.AnswerTimeout(Options);
 
     /// <summary>The connections to the data nodes.</summary>
     protected NodePool Nodes { get; }
 
-    /// <summary>Set when roles, addresses or connections have changed, so that a call that found nobody looks again.</summary>
+    /// <summary>Set when roles, addresses or connections have changed, so that a call that found no node looks again.</summary>
     protected ChangeSignal Changed { get; } = new();
 
     public ValueTask<ReadResult> ReadAsync(string key, CancellationToken cancellationToken = default) =>
@@ -138,7 +140,9 @@ internal abstract partial class TopologyConnection : IRedisConnection
         await Nodes.DisposeAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Sends a command to the master until it is answered, or until its outcome is unknown where the mode has no way to ask for it.</summary>
+    /// <summary>
+    /// Sends a command to the master until it is answered, or until its outcome is unknown where the mode has no way to ask for it.
+    /// </summary>
     /// <inheritdoc cref="CallAsync(RedisCommand, int, Access, CancellationToken)" path="/exception"/>
     protected virtual ValueTask<(RespValue Reply, NodeConnection Node)> WriteAsync(
         RedisCommand command, int slot, Deadline deadline, CancellationToken cancellationToken) =>
@@ -171,7 +175,7 @@ internal abstract partial class TopologyConnection : IRedisConnection
     /// <returns>The node that the reply points to, or null when it is no redirection.</returns>
     protected virtual Redirection? Redirect(RedisCommand command, RespValue reply, NodeConnection answered, int slot) => null;
 
-    /// <summary>Takes note that the connection to a node broke, before it can be made anew.</summary>
+    /// <summary>Notes that the connection to a node broke, before it can be made anew.</summary>
     protected virtual void OnDisconnected(RedisEndpoint endpoint)
     {
     }
@@ -179,7 +183,7 @@ internal abstract partial class TopologyConnection : IRedisConnection
     /// <summary>Whether roles have not moved yet, or so long ago that no second switch is to be expected.</summary>
     protected bool HasSettled => _settling is not { HasPassed: false };
 
-    /// <summary>Takes note that roles have moved.</summary>
+    /// <summary>Notes that roles have moved.</summary>
     protected void BeginSettling() => _settling = new Deadline(Options.TimeProvider, RefreshIntervals.AfterSwitch);
 
     /// <summary>Begins to watch the topology; called at the end of the constructor of each mode.</summary>
@@ -197,7 +201,6 @@ internal abstract partial class TopologyConnection : IRedisConnection
     /// <summary>Asks for a look at the topology now.</summary>
     protected void TriggerRefresh() => _refresh?.Trigger();
 
-    /// <summary>The options of the connection to a node.</summary>
     protected NodeConnectionOptions NodeOptions(RedisEndpoint endpoint) => new()
     {
         Endpoint = endpoint,
@@ -231,9 +234,10 @@ internal abstract partial class TopologyConnection : IRedisConnection
     /// <param name="access">The kind of the call.</param>
     /// <param name="cancellationToken">Ends the wait; a command that was sent may still run.</param>
     /// <exception cref="RedisServerException">A server refused it.</exception>
-    /// <exception cref="RedisUnavailableException">Nobody answered it in time.</exception>
+    /// <exception cref="RedisUnavailableException">No node answered it in time.</exception>
     /// <exception cref="ObjectDisposedException">The connection is closed.</exception>
-    protected ValueTask<(RespValue Reply, NodeConnection Node)> CallAsync(RedisCommand command, int slot, Access access, CancellationToken cancellationToken) =>
+    protected ValueTask<(RespValue Reply, NodeConnection Node)> CallAsync(
+        RedisCommand command, int slot, Access access, CancellationToken cancellationToken) =>
         CallAsync(command, slot, access, NewDeadline(), cancellationToken);
 
     /// <summary>Sends one of several commands that are one call, and have one deadline.</summary>

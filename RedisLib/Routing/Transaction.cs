@@ -47,7 +47,8 @@ internal sealed class Transaction
 
         return common != CommandKeys.CrossSlot
             ? common
-            : throw new ArgumentException("The keys of a transaction are of one slot in a cluster: give them a hash tag, as in {user:7}:cart.");
+            : throw new ArgumentException(
+                "The keys of a transaction are of one slot in a cluster: give them a hash tag, as in {user:7}:cart.");
     }
 
     /// <summary>The reply to all: that of EXEC, or the refusal for which the server has run none of them.</summary>
@@ -56,7 +57,7 @@ internal sealed class Transaction
     {
         if (replies[0].IsError)
         {
-            // Whoever may not begin a transaction has sent plain commands.
+            // Without MULTI the commands have run one by one.
             return RespValue.Error($"{replies[0].AsString()} (MULTI was refused, so that the commands ran one by one)");
         }
 
@@ -68,7 +69,7 @@ internal sealed class Transaction
 
         foreach (var reply in replies)
         {
-            // What EXEC says is only that something was refused before.
+            // EXEC only reports that an earlier command was refused.
             if (reply.IsError && reply.ErrorCode != "EXECABORT")
             {
                 return reply;

@@ -33,9 +33,11 @@ internal static class ClusterSlotsReply
         var port = (int)fields[1].AsInt64();
         var id = fields.Count > 2 ? fields[2].AsString() : "";
 
-        // "?" is a node that is to be known by its host name and has not announced one. Its address is among what else is said of it.
+        // "?" is a node that is to be known by its host name and has not announced one. Its address is in its metadata.
         host = host is "?" && fields.Count > 3 && fields[3].AsMap().TryGetValue("ip", out var address) ? address.AsString() : host;
-        RedisEndpoint? endpoint = host is "?" || port is < 1 or > 65535 ? null : new RedisEndpoint(host.Length == 0 ? asked.Host : host, port);
+        RedisEndpoint? endpoint = host is "?" || port is < 1 or > 65535
+            ? null
+            : new RedisEndpoint(host.Length == 0 ? asked.Host : host, port);
         return (endpoint, id);
     }
 }

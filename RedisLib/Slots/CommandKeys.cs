@@ -3,7 +3,9 @@ using System.Text;
 
 namespace RedisLib.Slots;
 
-/// <summary>Finds the keys of a command, for routing it to the node that serves them. A command that is not listed has its key first, as most have.</summary>
+/// <summary>
+/// Finds the keys of a command, for routing it to the node that serves them. A command that is not listed has its key first, as most have.
+/// </summary>
 internal static class CommandKeys
 {
     /// <summary>A command without a key: any master may run it.</summary>
@@ -47,7 +49,6 @@ internal static class CommandKeys
         return slot;
     }
 
-    /// <summary>The keys of a command.</summary>
     public static KeyEnumerator Of(RedisCommand command) => LayoutOf(command) switch
     {
         Layout.None => default,
@@ -68,12 +69,13 @@ internal static class CommandKeys
     private static Layout LayoutOf(RedisCommand command) => command.Name switch
     {
         "ACL" or "ASKING" or "AUTH" or "BGREWRITEAOF" or "BGSAVE" or "CLIENT" or "CLUSTER" or "COMMAND" or "CONFIG" or "DBSIZE" or "DISCARD"
-            or "ECHO" or "EXEC" or "FLUSHALL" or "FLUSHDB" or "FUNCTION" or "HELLO" or "INFO" or "KEYS" or "LASTSAVE" or "LATENCY" or "LOLWUT"
-            or "MODULE" or "MULTI" or "PING" or "PUBLISH" or "PUBSUB" or "QUIT" or "RANDOMKEY" or "READONLY" or "READWRITE" or "RESET" or "ROLE"
-            or "SAVE" or "SCAN" or "SCRIPT" or "SELECT" or "SHUTDOWN" or "SLOWLOG" or "SWAPDB" or "TIME" or "UNWATCH" or "WAIT" or "WAITAOF" => Layout.None,
+            or "ECHO" or "EXEC" or "FLUSHALL" or "FLUSHDB" or "FUNCTION" or "HELLO" or "INFO" or "KEYS" or "LASTSAVE" or "LATENCY"
+            or "LOLWUT" or "MODULE" or "MULTI" or "PING" or "PUBLISH" or "PUBSUB" or "QUIT" or "RANDOMKEY" or "READONLY" or "READWRITE"
+            or "RESET" or "ROLE" or "SAVE" or "SCAN" or "SCRIPT" or "SELECT" or "SHUTDOWN" or "SLOWLOG" or "SWAPDB" or "TIME" or "UNWATCH"
+            or "WAIT" or "WAITAOF" => Layout.None,
         "OBJECT" or "XGROUP" or "XINFO" or "MEMORY" or "DEBUG" or "PFDEBUG" => Layout.Second,
-        "DEL" or "EXISTS" or "MGET" or "PFCOUNT" or "PFMERGE" or "SDIFF" or "SDIFFSTORE" or "SINTER" or "SINTERSTORE" or "SUNION" or "SUNIONSTORE"
-            or "TOUCH" or "UNLINK" or "WATCH" => Layout.All,
+        "DEL" or "EXISTS" or "MGET" or "PFCOUNT" or "PFMERGE" or "SDIFF" or "SDIFFSTORE" or "SINTER" or "SINTERSTORE" or "SUNION"
+            or "SUNIONSTORE" or "TOUCH" or "UNLINK" or "WATCH" => Layout.All,
         "MSET" or "MSETNX" => Layout.EveryOther,
         "MSETEX" => Layout.CountAndPairs,
         "BLMOVE" or "BRPOPLPUSH" or "COPY" or "GEOSEARCHSTORE" or "LCS" or "LMOVE" or "RENAME" or "RENAMENX" or "RPOPLPUSH" or "SMOVE"

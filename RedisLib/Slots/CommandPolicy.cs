@@ -15,7 +15,7 @@ internal enum ReplyCombination
     /// <summary>The sum of the numbers.</summary>
     Sum,
 
-    /// <summary>Of lists of truth values, what holds everywhere.</summary>
+    /// <summary>The logical AND of lists of truth values.</summary>
     LogicalAnd,
 
     /// <summary>One list with the items of all lists.</summary>
@@ -29,9 +29,9 @@ internal enum ReplyCombination
 }
 
 /// <summary>
-/// The nodes that run a command which concerns more of a cluster than the node of a key, and the way in which their replies become one. Servers say it
-/// themselves in the tips of COMMAND (REQUEST_POLICY, RESPONSE_POLICY), those older than Redis 7 do not. The report of a node about itself (INFO, MEMORY
-/// STATS) is a whole answer of any one, and so is the reply to PING.
+/// The nodes that run a command which concerns more of a cluster than the node of a key, and the way in which their replies become one.
+/// Servers say it themselves in the tips of COMMAND (REQUEST_POLICY, RESPONSE_POLICY), those older than Redis 7 do not. The report of a
+/// node about itself (INFO, MEMORY STATS) is a whole answer of any one, and so is the reply to PING.
 /// </summary>
 /// <param name="IncludesReplicas">Whether all nodes run it, or only the masters.</param>
 /// <param name="Combination">The way in which the replies become one.</param>
@@ -57,7 +57,8 @@ internal sealed record CommandPolicy(bool IncludesReplicas, ReplyCombination Com
         ReplyCombination.OneSucceeded => replies.FirstOrDefault(reply => !reply.IsError, replies[0]),
         ReplyCombination.Sum => RespValue.Integer(replies.Sum(reply => reply.AsInt64())),
         ReplyCombination.LogicalAnd => RespValue.Aggregate(
-            RespType.Array, [.. replies[0].AsArray().Select((_, index) => RespValue.Integer(replies.Min(reply => reply.AsArray()[index].AsInt64())))]),
+            RespType.Array,
+            [.. replies[0].AsArray().Select((_, index) => RespValue.Integer(replies.Min(reply => reply.AsArray()[index].AsInt64())))]),
         ReplyCombination.Concatenation => RespValue.Aggregate(RespType.Array, [.. replies.SelectMany(reply => reply.AsArray())]),
         ReplyCombination.AnyFound => replies.FirstOrDefault(reply => !reply.IsNull),
         _ => replies[0],
@@ -65,11 +66,12 @@ internal sealed record CommandPolicy(bool IncludesReplicas, ReplyCombination Com
 
     private static CommandPolicy? OfSubcommand(string command) => command switch
     {
-        "FUNCTION DELETE" or "FUNCTION FLUSH" or "FUNCTION LOAD" or "FUNCTION RESTORE" or "MEMORY PURGE" => Masters(ReplyCombination.AllSucceeded),
+        "FUNCTION DELETE" or "FUNCTION FLUSH" or "FUNCTION LOAD" or "FUNCTION RESTORE" or "MEMORY PURGE" =>
+            Masters(ReplyCombination.AllSucceeded),
         "FUNCTION KILL" or "SCRIPT KILL" => Masters(ReplyCombination.OneSucceeded),
         "SCRIPT EXISTS" => Masters(ReplyCombination.LogicalAnd),
-        "ACL DELUSER" or "ACL LOAD" or "ACL SAVE" or "ACL SETUSER" or "CONFIG RESETSTAT" or "CONFIG REWRITE" or "CONFIG SET" or "SCRIPT FLUSH" or "SCRIPT LOAD"
-            or "SLOWLOG RESET" => AllNodes(ReplyCombination.AllSucceeded),
+        "ACL DELUSER" or "ACL LOAD" or "ACL SAVE" or "ACL SETUSER" or "CONFIG RESETSTAT" or "CONFIG REWRITE" or "CONFIG SET"
+            or "SCRIPT FLUSH" or "SCRIPT LOAD" or "SLOWLOG RESET" => AllNodes(ReplyCombination.AllSucceeded),
         "LATENCY RESET" or "SLOWLOG LEN" => AllNodes(ReplyCombination.Sum),
         "SLOWLOG GET" => AllNodes(ReplyCombination.Concatenation),
         _ => null,

@@ -2,7 +2,9 @@ using System.Text;
 
 namespace RedisLib.Slots;
 
-/// <summary>The hash slot of a key: CRC16 of the key, or of its hash tag, modulo 16,384 (Redis Cluster specification, "Key distribution model").</summary>
+/// <summary>
+/// The hash slot of a key: CRC16 of the key, or of its hash tag, modulo 16,384 (Redis Cluster specification, "Key distribution model").
+/// </summary>
 public static class HashSlot
 {
     /// <summary>The number of slots in a cluster.</summary>
@@ -40,7 +42,9 @@ public static class HashSlot
         return crc;
     }
 
-    /// <summary>Finds the part of a key that is hashed: the one between the first <c>{</c> and the next <c>}</c> unless it is empty, else all of it.</summary>
+    /// <summary>
+    /// Finds the part of a key that is hashed: the one between the first <c>{</c> and the next <c>}</c> unless it is empty, else all of it.
+    /// </summary>
     private static ReadOnlySpan<byte> Tag(ReadOnlySpan<byte> key)
     {
         var open = key.IndexOf((byte)'{');

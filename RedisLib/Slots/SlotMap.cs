@@ -1,6 +1,6 @@
 namespace RedisLib.Slots;
 
-/// <summary>Which shard serves each of the 16,384 slots, at one moment. Immutable.</summary>
+/// <summary>The shard of each of the 16,384 slots, at one moment. Immutable.</summary>
 internal sealed class SlotMap
 {
     private const ushort NoShard = ushort.MaxValue;
@@ -15,7 +15,6 @@ internal sealed class SlotMap
         IsComplete = !shardOfSlot.AsSpan().Contains(NoShard);
     }
 
-    /// <summary>A map that knows no shard.</summary>
     public static SlotMap Empty { get; } = new(NoShards(), []);
 
     /// <summary>The shards, by lowest slot where the map came from the cluster's own tables.</summary>
@@ -27,11 +26,11 @@ internal sealed class SlotMap
     /// <summary>Every node of every shard, each once.</summary>
     public IEnumerable<RedisEndpoint> Nodes => Shards.SelectMany(shard => shard.Replicas.Prepend(shard.Master)).Distinct();
 
-    /// <summary>The index in <see cref="Shards"/> of the shard of a slot; -1 when nobody is known to serve it.</summary>
+    /// <summary>The index in <see cref="Shards"/> of the shard of a slot; -1 when no shard is known to serve it.</summary>
     public int ShardIndexOf(int slot) => _shardOfSlot[slot] is var index && index != NoShard ? index : -1;
 
     /// <summary>
-    /// Makes a map of what several nodes say. For each slot the claim with the highest configuration epoch wins, which is the
+    /// Makes a map from the claims of several nodes. For each slot the claim with the highest configuration epoch wins, which is the
     /// cluster's own rule: a node that has not heard of a failover yet does no harm.
     /// </summary>
     public static SlotMap Create(IEnumerable<SlotClaim> claims)
@@ -47,7 +46,8 @@ internal sealed class SlotMap
                 shards.Add(claim.Shard);
             }
 
-            shards[index] = claim.Shard with { Replicas = [.. shards[index].Replicas.Union(claim.Shard.Replicas)], ConfigEpoch = claim.ConfigEpoch };
+            shards[index] =
+                claim.Shard with { Replicas = [.. shards[index].Replicas.Union(claim.Shard.Replicas)], ConfigEpoch = claim.ConfigEpoch };
             shardOfSlot.AsSpan(claim.Slots.First, claim.Slots.Count).Fill(index);
         }
 
@@ -56,8 +56,8 @@ internal sealed class SlotMap
 
     /// <summary>The map after a MOVED reply.</summary>
     /// <remarks>
-    /// A slot that moved to a replica of its own shard tells of a failover: then all slots of the shard move. Whoever takes a slot
-    /// over has a higher epoch than who had it.
+    /// A slot that moved to a replica of its own shard indicates a failover: then all slots of the shard move. A slot's new master has a
+    /// higher epoch than its old one.
     /// </remarks>
     public SlotMap WithMoved(int slot, RedisEndpoint master)
     {
@@ -70,7 +70,8 @@ internal sealed class SlotMap
         var shards = Shards.ToList();
         if (current != NoShard && shards[current].Replicas.Contains(master))
         {
-            shards[current] = new ClusterShard(master, [.. shards[current].Replicas.Where(replica => replica != master)], shards[current].ConfigEpoch + 1);
+            shards[current] = new ClusterShard(
+                master, [.. shards[current].Replicas.Where(replica => replica != master)], shards[current].ConfigEpoch + 1);
             return new SlotMap(_shardOfSlot, [.. shards]);
         }
 
@@ -132,7 +133,8 @@ internal sealed class SlotMap
 
     /// <summary>Whether another map names the same master for every slot.</summary>
     public bool HasMastersOf(SlotMap other) =>
-        _shardOfSlot.AsSpan().SequenceEqual(other._shardOfSlot) && Shards.Select(shard => shard.Master).SequenceEqual(other.Shards.Select(shard => shard.Master));
+        _shardOfSlot.AsSpan().SequenceEqual(other._shardOfSlot)
+            && Shards.Select(shard => shard.Master).SequenceEqual(other.Shards.Select(shard => shard.Master));
 
     /// <summary>The slots of a shard as ranges, lowest first.</summary>
     public IReadOnlyList<SlotRange> SlotsOf(ClusterShard shard)

@@ -10,7 +10,6 @@ namespace RedisLib.Slots;
 /// <param name="Parts">The command of each slot.</param>
 internal sealed record SplitCommand(string Name, IReadOnlyList<SplitCommand.Part> Parts)
 {
-    /// <summary>Whether the command changes data.</summary>
     public bool IsWrite => Name is "DEL" or "MSET" or "UNLINK";
 
     /// <summary>Splits a command; null when it cannot be split.</summary>

@@ -5,7 +5,7 @@ using RedisLib.Connections;
 
 namespace RedisLib.Telemetry;
 
-/// <summary>Tells telemetry of one node's connection; the attributes that never change are made once.</summary>
+/// <summary>Records the telemetry of one node's connection; the attributes that never change are made once.</summary>
 internal sealed class NodeTelemetry
 {
     private object? _peerAddress;
@@ -48,7 +48,9 @@ internal sealed class NodeTelemetry
         _peerPort = peer?.Port;
     }
 
-    /// <summary>Starts the span of a command or of a batch; null when nobody samples it, and for what a connection asks on its own.</summary>
+    /// <summary>
+    /// Starts the span of a command or of a batch; null when it is not sampled, and for a connection's background queries.
+    /// </summary>
     public Activity? StartActivity(string operation, int batchSize)
     {
         if (!RedisTelemetry.Source.HasListeners() || Activity.Current is { OperationName: RedisTelemetry.BackgroundActivity })
@@ -77,7 +79,9 @@ internal sealed class NodeTelemetry
     /// <param name="operation">The command's name.</param>
     /// <param name="duration">From the call to its end.</param>
     /// <param name="statusCode">The code of an error reply, or null.</param>
-    /// <param name="errorType">The code of an error reply or the type of an exception, or null. Never its message, which may quote arguments.</param>
+    /// <param name="errorType">
+    /// The code of an error reply or the type of an exception, or null. Never its message, which may quote arguments.
+    /// </param>
     public void End(Activity? activity, string operation, TimeSpan duration, string? statusCode, string? errorType)
     {
         if (activity is not null && errorType is not null)

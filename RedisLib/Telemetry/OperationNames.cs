@@ -6,8 +6,8 @@ namespace RedisLib.Telemetry;
 internal static class OperationNames
 {
     /// <summary>
-    /// A command's own name. Of several it is <c>PIPELINE</c>, or <c>MULTI</c> for a transaction, followed by the name of the commands when all have the
-    /// same, as the conventions for Redis say.
+    /// A command's own name. Of several it is <c>PIPELINE</c>, or <c>MULTI</c> for a transaction, followed by the name of the commands when
+    /// all have the same, as the conventions for Redis say.
     /// </summary>
     /// <param name="commands">The commands.</param>
     /// <param name="batchSize">The number of commands that have an effect of their own, which MULTI and EXEC have not.</param>

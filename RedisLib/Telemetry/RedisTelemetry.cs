@@ -5,8 +5,8 @@ using System.Diagnostics.Metrics;
 namespace RedisLib.Telemetry;
 
 /// <summary>
-/// The traces and metrics of this library, by the OpenTelemetry conventions for database clients. They cost next to nothing
-/// while nobody listens. Keys, values and passwords never appear in them.
+/// The traces and metrics of this library, by the OpenTelemetry conventions for database clients. They cost next to nothing without a
+/// listener. Keys, values and passwords never appear in them.
 /// </summary>
 public static class RedisTelemetry
 {
@@ -16,10 +16,10 @@ public static class RedisTelemetry
     /// <summary>The name of the meter; give it to <c>AddMeter</c>.</summary>
     public const string MeterName = "RedisLib";
 
-    /// <summary>The activity in which a connection asks its own questions; what is sent in it starts no spans, whatever the sampler.</summary>
+    /// <summary>The activity in which a connection sends its background queries. They start no spans, whatever the sampler.</summary>
     internal const string BackgroundActivity = "RedisLib.Background";
 
-    // From a command on the same machine to a call at the end of its patience.
+    // The buckets reach from a command on the same machine to a call that times out.
     private static readonly InstrumentAdvice<double> DurationBuckets = new()
     {
         HistogramBucketBoundaries =

@@ -18,7 +18,8 @@ internal static class TraceCommand
         hello.Type == RespType.Map
         && hello.AsMap().TryGetValue("modules", out var modules)
         && modules.Type == RespType.Array
-        && modules.AsArray().Any(module => module.Type == RespType.Map && module.AsMap().TryGetValue("name", out var name) && name.ToString() == Module);
+        && modules.AsArray()
+            .Any(module => module.Type == RespType.Map && module.AsMap().TryGetValue("name", out var name) && name.ToString() == Module);
 
     /// <summary>The command for a request within a span.</summary>
     public static RedisCommand Of(Activity span) => RedisCommand.Create(Name, span.Id!);

@@ -16,7 +16,7 @@ public sealed record HealthAnswer(string Status, IReadOnlyList<CheckAnswer> Chec
 }
 
 /// <summary>The answer of one check.</summary>
-/// <param name="Name">The name of what was checked.</param>
+/// <param name="Name">The name of the check.</param>
 /// <param name="Status"><c>Healthy</c>, <c>Degraded</c> or <c>Unhealthy</c>.</param>
 /// <param name="Description">The problem, or null.</param>
 /// <param name="DurationMilliseconds">The time that the check took.</param>

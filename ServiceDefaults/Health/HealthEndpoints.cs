@@ -44,7 +44,7 @@ public static class HealthEndpoints
     private static async Task<Results<Ok<HealthAnswer>, JsonHttpResult<HealthAnswer>>> Answer(
         HealthCheckService checks, Func<HealthCheckRegistration, bool> which, CancellationToken cancellationToken)
     {
-        // What a check asks in turn would otherwise start a trace each time.
+        // The requests of a check would otherwise each start a trace.
         using var unseen = SuppressInstrumentationScope.Begin();
         var report = await checks.CheckHealthAsync(which, cancellationToken);
         var answer = HealthAnswer.From(report);

@@ -12,7 +12,10 @@ namespace ServiceDefaults.Telemetry;
 /// <summary>Logs, metrics and traces over OTLP.</summary>
 public static class TelemetryExtensions
 {
-    /// <summary>The variable with the address to which telemetry goes. Aspire gives it to every project; without it nothing is collected, so that it costs nothing.</summary>
+    /// <summary>
+    /// The variable with the address to which telemetry goes. Aspire gives it to every project; without it nothing is collected, so that it
+    /// costs nothing.
+    /// </summary>
     public const string EndpointVariable = "OTEL_EXPORTER_OTLP_ENDPOINT";
 
     /// <summary>The source and the meter of our own Redis client.</summary>
@@ -20,7 +23,7 @@ public static class TelemetryExtensions
 
     private const string RequestDuration = "http.server.request.duration";
 
-    /// <summary>Says what the durations of requests say by their routes, but of the health probes too.</summary>
+    /// <summary>This metric repeats the request durations by route, and counts the health probes too.</summary>
     private const string RouteMatches = "aspnetcore.routing.match_attempts";
 
     /// <summary>
@@ -33,8 +36,8 @@ public static class TelemetryExtensions
     ];
 
     /// <summary>
-    /// Collects logs, metrics and traces when <see cref="EndpointVariable"/> says where to send them, or those alone for which a variable of their own does
-    /// (<c>OTEL_EXPORTER_OTLP_TRACES_ENDPOINT</c>).
+    /// Collects logs, metrics and traces when <see cref="EndpointVariable"/> says where to send them, or those alone for which a variable
+    /// of their own does (<c>OTEL_EXPORTER_OTLP_TRACES_ENDPOINT</c>).
     /// </summary>
     public static TBuilder AddTelemetry<TBuilder>(this TBuilder builder)
         where TBuilder : IHostApplicationBuilder
@@ -84,7 +87,7 @@ public static class TelemetryExtensions
         .AddHttpClientInstrumentation()
         .AddSource(RedisLibrary, application);
 
-    /// <summary>An orchestrator asks for the health every few seconds, which would bury what users do.</summary>
+    /// <summary>An orchestrator asks for the health every few seconds, which would bury the requests of users.</summary>
     private static bool IsNoProbe(HttpContext context) =>
         context.Request.Path != HealthEndpoints.ReadyPath && context.Request.Path != HealthEndpoints.LivePath;
 }

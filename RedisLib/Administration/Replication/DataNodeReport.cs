@@ -12,9 +12,9 @@ internal sealed record DataNodeReport(RedisEndpoint Endpoint, RoleReply? Role, s
     /// <summary>The data of a replica that has lost its master; null for other nodes, and when it has not said.</summary>
     public StaleCopy? Copy { get; init; }
 
-    /// <summary>Whether it is a replica that has its master's data and gets what is new.</summary>
+    /// <summary>Whether it is a replica that has its master's data and gets new writes.</summary>
     public bool IsInSync => Role is { Role: NodeRole.Replica, IsLinkUp: true };
 
-    /// <summary>Whether it is a replica that has lost its master and still has what it copied.</summary>
+    /// <summary>Whether it is a replica that has lost its master and still has its copy.</summary>
     public bool HasStaleCopy => Role is { HasStaleCopy: true };
 }

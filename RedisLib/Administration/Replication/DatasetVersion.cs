@@ -11,7 +11,7 @@ internal sealed record DatasetVersion(bool HasKeys, string ReplicationId, long O
     private static readonly RedisCommand Command = RedisCommand.Create("INFO");
 
     /// <summary>Asks a node.</summary>
-    /// <exception cref="RedisAdministrationException">It does not answer.</exception>
+    /// <exception cref="RedisAdministrationException">The node does not answer.</exception>
     public static async Task<DatasetVersion> ReadAsync(AdministeredNodes nodes, RedisEndpoint node, CancellationToken cancellationToken) =>
         Parse((await nodes.RunAsync(node, Command, cancellationToken).ConfigureAwait(false)).AsString());
 
@@ -37,9 +37,12 @@ internal sealed record DatasetVersion(bool HasKeys, string ReplicationId, long O
     /// </summary>
     /// <param name="master">The version that the master has.</param>
     /// <param name="isMaster">Whether the node is a master itself at present.</param>
-    public bool WouldBeLostUnder(DatasetVersion master, bool isMaster) => HasKeys && !master.Includes(this) && (isMaster || !master.HasKeys);
+    public bool WouldBeLostUnder(DatasetVersion master, bool isMaster) =>
+        HasKeys && !master.Includes(this) && (isMaster || !master.HasKeys);
 
-    /// <summary>Whether the other is an earlier version of this one: it belongs to the same history, or to the former one before its end.</summary>
+    /// <summary>
+    /// Whether the other is an earlier version of this one: it belongs to the same history, or to the former one before its end.
+    /// </summary>
     private bool Includes(DatasetVersion other) =>
         (other.ReplicationId == ReplicationId && other.Offset <= Offset) || (other.ReplicationId == FormerId && other.Offset < FormerEnd);
 }

@@ -1,6 +1,6 @@
 namespace RedisLib.Administration.Replication;
 
-/// <summary>Decides which replica may take the place of a master, from what all nodes say.</summary>
+/// <summary>Decides which replica may take the place of a master, from the reports of all nodes.</summary>
 internal static class ReplicaSelection
 {
     private const string HeirRemedy = "start the master again, or run REPLICAOF NO ONE on the node to go on from.";
@@ -10,7 +10,8 @@ internal static class ReplicaSelection
     /// <param name="wanted">The replica asked for, or null.</param>
     /// <param name="neverPromoted">The replicas with a replica-priority of 0, which are promoted only when they are asked for.</param>
     /// <exception cref="RedisAdministrationException">There is none, or it must not be promoted.</exception>
-    public static RedisEndpoint Choose(IReadOnlyList<DataNodeReport> reports, RedisEndpoint? wanted, IReadOnlySet<RedisEndpoint>? neverPromoted = null)
+    public static RedisEndpoint Choose(
+        IReadOnlyList<DataNodeReport> reports, RedisEndpoint? wanted, IReadOnlySet<RedisEndpoint>? neverPromoted = null)
     {
         var candidates = reports
             .Where(report => report.Role is { Role: NodeRole.Replica, IsLinkUp: true })
@@ -21,7 +22,8 @@ internal static class ReplicaSelection
         {
             null when candidates.Find(candidate => neverPromoted?.Contains(candidate) != true) is { Port: > 0 } best => best,
             null when candidates.Count > 0 => throw new RedisAdministrationException(
-                $"{string.Join(" and ", candidates)} have a replica-priority of 0 and are promoted only when they are asked for: name one, or give it another priority."),
+                $"{string.Join(" and ", candidates)} have a replica-priority of 0 and are promoted only when they are asked for: "
+                + "name one, or give it another priority."),
             null => throw new RedisAdministrationException("No replica is in sync with its master, so none can take over."),
             { } endpoint when candidates.Contains(endpoint) => endpoint,
             _ => throw new RedisAdministrationException($"{wanted} is not a replica in sync with its master, so it cannot take over."),
@@ -29,12 +31,13 @@ internal static class ReplicaSelection
     }
 
     /// <summary>
-    /// The replica to go on from when the master has ended: the one that has most of its data. Nobody can hand over what the
-    /// others have more of, so that one that was asked for and has less is refused.
+    /// The replica with most of the data of a master that has ended. A requested replica with less is refused, since no master is left to
+    /// send it the rest.
     /// </summary>
     /// <inheritdoc cref="Choose" path="/param"/>
     /// <exception cref="RedisAdministrationException">There is none, or it must not be promoted.</exception>
-    public static RedisEndpoint ChooseHeir(IReadOnlyList<DataNodeReport> reports, RedisEndpoint? wanted, IReadOnlySet<RedisEndpoint>? neverPromoted = null)
+    public static RedisEndpoint ChooseHeir(
+        IReadOnlyList<DataNodeReport> reports, RedisEndpoint? wanted, IReadOnlySet<RedisEndpoint>? neverPromoted = null)
     {
         var candidates = reports
             .Where(report => report.Role is { Role: NodeRole.Replica } role && (role.IsLinkUp || role.HasStaleCopy))
@@ -54,9 +57,12 @@ internal static class ReplicaSelection
         var role = reports.FirstOrDefault(report => report.Endpoint == wanted)?.Role;
         var problem = role is not { Role: NodeRole.Replica } ? "is not a replica that answers"
             : role.IsCopying ? "was just copying its master's data and may have little of it"
-            : candidates.TrueForAll(candidate => candidate.Endpoint != wanted) ? "has copied nothing since its start and may have old data or none"
+            : candidates.TrueForAll(candidate => candidate.Endpoint != wanted)
+                ? "has copied nothing since its start and may have old data or none"
             : role.Offset < best.Role!.Offset ? $"lacks {best.Role.Offset - role.Offset} bytes of changes that {best.Endpoint} has"
             : null;
-        return problem is null ? wanted.Value : throw new RedisAdministrationException($"{wanted} {problem}, so it cannot take over: fail over to {best.Endpoint}.");
+        return problem is null
+            ? wanted.Value
+            : throw new RedisAdministrationException($"{wanted} {problem}, so it cannot take over: fail over to {best.Endpoint}.");
     }
 }

@@ -8,15 +8,18 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
     private const string Remedy = "run REPLICAOF on those that are to follow, which drops their data.";
 
     /// <summary>
-    /// The data nodes that have been in sync in this topology, in the last run or since the administrator was made. One of them that comes back as
-    /// a master with data has what it had as a part of this topology. A look and a repair may change them at the same time.
+    /// The data nodes that have been in sync in this topology, in the last run or since the administrator was made. One of them that comes
+    /// back as a master with data has what it had as a part of this topology. A look and a repair may change them at the same time.
     /// </summary>
     private ImmutableHashSet<RedisEndpoint> _members = [.. specification.LastInSync];
 
-    /// <summary>The members that had all that the master had when the topology was in sync last; null where nobody knows.</summary>
+    /// <summary>The members that had all that the master had when the topology was in sync last; null if unknown.</summary>
     private ImmutableHashSet<RedisEndpoint>? _current = specification.LastCurrent?.ToImmutableHashSet();
 
-    /// <summary>The node that is to be the master: the one that others follow, else the one that holds data, else the first. Of copies of the same data it is the best.</summary>
+    /// <summary>
+    /// The node that is to be the master: the one that others follow, else the one that holds data, else the first. Of copies of the same
+    /// data it is the best.
+    /// </summary>
     /// <exception cref="RedisAdministrationException">Several nodes hold data of their own and none follows another.</exception>
     public async Task<RedisEndpoint> ChooseMasterAsync(
         RedisEndpoint? lastMaster, CancellationToken cancellationToken)
@@ -43,14 +46,16 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
             return reports.MaxBy(report => report.Role?.Offset ?? -1)!.Endpoint;
         }
 
-        var copies = new KeyCounts(await Task.WhenAll(masters.Select(master => ReadKeysAsync(master.Endpoint, cancellationToken))).ConfigureAwait(false));
+        var copies = new KeyCounts(
+            await Task.WhenAll(masters.Select(master => ReadKeysAsync(master.Endpoint, cancellationToken))).ConfigureAwait(false));
         var holders = string.Join(" and ", copies.Holders);
         if (copies.Holders.Count > 1 && !copies.Holders.All(_members.Contains))
         {
-            throw new RedisAdministrationException($"{holders} are masters with data of their own, and to follow one of them would wipe the others: {Remedy}");
+            throw new RedisAdministrationException(
+                $"{holders} are masters with data of their own, and to follow one of them would wipe the others: {Remedy}");
         }
 
-        // Those that had fallen behind are copies that the last master supersedes, but when it has lost its data they are all there is, and old.
+        // The last master supersedes lagging copies. If it has lost its data, only those old copies are left.
         return copies.Best(lastMaster: nodes.DataNodes[0], _current) ?? throw new RedisAdministrationException(copies.NoneIsCurrent);
     }
 
@@ -78,7 +83,8 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
                     pause.RefuseUnlessHeld(report.Endpoint);
                 }
 
-                await nodes.RunAsync(report.Endpoint, RedisCommand.Create("REPLICAOF", master.Host, master.Port), cancellationToken).ConfigureAwait(false);
+                await nodes.RunAsync(report.Endpoint, RedisCommand.Create("REPLICAOF", master.Host, master.Port), cancellationToken)
+                    .ConfigureAwait(false);
                 await nodes.SaveConfigurationAsync(report.Endpoint, cancellationToken).ConfigureAwait(false);
             }
         }
@@ -110,7 +116,8 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
     /// </summary>
     public async Task ForgetStrayedAsync(TopologyDescription seen, CancellationToken cancellationToken)
     {
-        foreach (var node in seen.Nodes.Where(node => node.Role == NodeRole.Master && !seen.Masters.Contains(node.Endpoint)).Select(node => node.Endpoint))
+        foreach (var node in seen.Nodes.Where(node => node.Role == NodeRole.Master && !seen.Masters.Contains(node.Endpoint))
+            .Select(node => node.Endpoint))
         {
             try
             {
@@ -127,20 +134,22 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
     }
 
     /// <summary>The node that says it is the master, or null when none does.</summary>
-    /// <exception cref="RedisAdministrationException">Several do.</exception>
+    /// <exception cref="RedisAdministrationException">Several nodes report that role.</exception>
     public static DataNodeReport? OnlyMaster(IReadOnlyList<DataNodeReport> reports)
     {
         var masters = reports.Where(report => report.Role?.Role == NodeRole.Master).ToList();
         return masters.Count <= 1 ? masters.FirstOrDefault() : throw new RedisAdministrationException(
-            $"{string.Join(" and ", masters.Select(master => master.Endpoint))} are masters, so there is not one that can hand over: {Remedy}");
+            $"{string.Join(" and ", masters.Select(master => master.Endpoint))} are masters, so there is not one that "
+            + $"can hand over: {Remedy}");
     }
 
     /// <summary>A node that is made a replica drops all it has, so it must have nothing that is not the master's.</summary>
-    /// <exception cref="RedisAdministrationException">One has.</exception>
+    /// <exception cref="RedisAdministrationException">A node has data that the master lacks.</exception>
     public async Task RefuseToWipeAsync(
         RedisEndpoint master, IReadOnlyList<DataNodeReport> reports, CancellationToken cancellationToken)
     {
-        var toFollow = reports.Where(report => report.Role is not null && report.Endpoint != master && report.Role.Master != master).ToList();
+        var toFollow =
+            reports.Where(report => report.Role is not null && report.Endpoint != master && report.Role.Master != master).ToList();
         if (toFollow.Count == 0)
         {
             return;
@@ -152,17 +161,19 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
             var node = report.Endpoint;
             var isMaster = report.Role!.Role == NodeRole.Master;
             var holding = await DatasetVersion.ReadAsync(nodes, node, cancellationToken).ConfigureAwait(false);
-            if (holding.WouldBeLostUnder(kept, isMaster) && !(isMaster && await IsBackFromDiskAsync(node, cancellationToken).ConfigureAwait(false)))
+            if (holding.WouldBeLostUnder(kept, isMaster)
+                && !(isMaster && await IsBackFromDiskAsync(node, cancellationToken).ConfigureAwait(false)))
             {
                 throw new RedisAdministrationException(
-                    $"{node} holds data that {master} does not have, so it is not made to follow it. To drop the data of {node}, run REPLICAOF {master.Host} {master.Port} "
-                    + $"on {node}; to drop that of {master} instead, run REPLICAOF {node.Host} {node.Port} on {master}.");
+                    $"{node} holds data that {master} does not have, so it is not made to follow it. To drop the data of {node}, "
+                    + $"run REPLICAOF {master.Host} {master.Port} on {node}; "
+                    + $"to drop that of {master} instead, run REPLICAOF {node.Host} {node.Port} on {master}.");
             }
         }
     }
 
     /// <summary>Asks the data nodes for their roles until all have answered at the same time: a node left out may be the master.</summary>
-    /// <exception cref="RedisAdministrationException">One does not answer.</exception>
+    /// <exception cref="RedisAdministrationException">A node does not answer.</exception>
     private async Task<DataNodeReport[]> ReadAllRolesAsync(CancellationToken cancellationToken)
     {
         DataNodeReport[] reports = [];
@@ -183,8 +194,8 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
         (node, KeyCounts.Parse((await nodes.RunAsync(node, KeyCounts.Command, cancellationToken).ConfigureAwait(false)).AsString()));
 
     /// <summary>
-    /// Whether a master of this topology has been started again from its disk and nothing has happened to it since. It forgot its
-    /// history, for an append-only file has none, but has nothing newer than what the others went on from.
+    /// Whether a master of this topology has been started again from its disk and nothing has happened to it since. It forgot its history,
+    /// for an append-only file has none, but has nothing newer than the data that the others continued from.
     /// </summary>
     private async Task<bool> IsBackFromDiskAsync(RedisEndpoint node, CancellationToken cancellationToken) =>
         _members.Contains(node) && !await ServedCommands.HaveChangedAsync(nodes, node, cancellationToken).ConfigureAwait(false);

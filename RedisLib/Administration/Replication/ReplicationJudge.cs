@@ -1,6 +1,6 @@
 namespace RedisLib.Administration.Replication;
 
-/// <summary>Says what the answers of data nodes make of a master with replicas.</summary>
+/// <summary>Judges a master with replicas by the reports of its data nodes.</summary>
 internal static class ReplicationJudge
 {
     /// <summary>
@@ -13,7 +13,6 @@ internal static class ReplicationJudge
         .ThenByDescending(report => report.Endpoint == preferred)
         .FirstOrDefault();
 
-    /// <summary>Describes the topology.</summary>
     public static TopologyDescription Describe(RedisMode mode, IReadOnlyList<DataNodeReport> reports, RedisEndpoint? preferredMaster = null)
     {
         var master = FindMaster(reports, preferredMaster);
@@ -38,11 +37,13 @@ internal static class ReplicationJudge
     }
 
     /// <summary>
-    /// Whether a replica copies another node that says it is a master too, so that what it has is not the data of this one. An
-    /// address that differs is no sign of that: the same master may be known by a name.
+    /// Whether a replica copies another node that says it is a master too, so that its data is not that of this one. An address that
+    /// differs is no sign of that: the same master may be known by a name.
     /// </summary>
     public static bool FollowsAnother(DataNodeReport replica, RedisEndpoint? master, IReadOnlyList<DataNodeReport> reports) =>
-        master is not null && replica.Role!.Master != master && reports.Any(other => other.Endpoint != master && other.Role?.Role == NodeRole.Master
+        master is not null
+            && replica.Role!.Master != master
+            && reports.Any(other => other.Endpoint != master && other.Role?.Role == NodeRole.Master
             && (other.Endpoint == replica.Role.Master || other.Role.Followers.Contains(replica.Endpoint)));
 
     private static NodeDescription Describe(DataNodeReport report, RedisEndpoint? master, IReadOnlyList<DataNodeReport> reports)
@@ -50,9 +51,13 @@ internal static class ReplicationJudge
         var problem = report switch
         {
             { Role: null } => report.Problem ?? $"{report.Endpoint}: does not answer",
-            { Role.Role: NodeRole.Master } when report.Endpoint != master => $"{report.Endpoint}: says that it is a master, as {master} does: unless it soon follows by itself, run REPLICAOF on the one whose data is to be dropped",
-            { Role.Role: NodeRole.Replica } when FollowsAnother(report, master, reports) => $"{report.Endpoint}: follows {report.Role.Master}, which is a master beside {master}",
-            { Role: { Role: NodeRole.Replica, IsLinkUp: false } } => $"{report.Endpoint}: its link to the master {report.Role.Master} is down",
+            { Role.Role: NodeRole.Master } when report.Endpoint != master =>
+                $"{report.Endpoint}: says that it is a master, as {master} does: unless it soon follows by itself, "
+                + "run REPLICAOF on the one whose data is to be dropped",
+            { Role.Role: NodeRole.Replica } when FollowsAnother(report, master, reports) =>
+                $"{report.Endpoint}: follows {report.Role.Master}, which is a master beside {master}",
+            { Role: { Role: NodeRole.Replica, IsLinkUp: false } } =>
+                $"{report.Endpoint}: its link to the master {report.Role.Master} is down",
             { Role.Role: NodeRole.Sentinel or NodeRole.Unknown } => $"{report.Endpoint}: is not a data node but a {report.Role.Role}",
             _ => null,
         };

@@ -6,18 +6,21 @@ using RedisLib.Resp;
 namespace RedisLib.Administration.Replication;
 
 /// <summary>
-/// Asks data nodes for their roles, each by the first command that it lets this user run: managed services leave out ROLE, and administrators
-/// often keep it and INFO for themselves.
+/// Asks data nodes for their roles, each by the first command that it lets this user run: managed services leave out ROLE, and
+/// administrators often keep it and INFO for themselves.
 /// </summary>
 /// <param name="topology">The name of the topology, for the log.</param>
-/// <param name="logger">The log, which is told once of a command that is withheld.</param>
+/// <param name="logger">The log, which gets one line for each withheld command.</param>
 internal sealed class RoleReader(string topology, ILogger logger)
 {
     /// <summary>The best first, and last the one that no user can be denied.</summary>
     private static readonly Question[] Questions =
     [
         new(RoleReply.Command, RoleReply.Parse, "INFO replication is asked instead"),
-        new(RedisCommand.Create("INFO", "replication"), reply => RoleReply.ParseInfo(reply.AsString()), "replicas that have lost their master, or copy it, are not told from others"),
+        new(
+            RedisCommand.Create("INFO", "replication"),
+            reply => RoleReply.ParseInfo(reply.AsString()),
+            "replicas that have lost their master, or copy it, are not distinguished from others"),
         new(RedisCommand.Create("HELLO", (int)RespVersion.Resp3), RoleReply.ParseHello, "its role is not known"),
     ];
 
@@ -27,7 +30,8 @@ internal sealed class RoleReader(string topology, ILogger logger)
     private readonly ConcurrentDictionary<string, bool> _told = new(StringComparer.Ordinal);
 
     /// <summary>
-    /// Asks data nodes, all at the same time. ROLE has no offset for a replica that has lost its master, so those are asked for it in a second step.
+    /// Asks data nodes, all at the same time. ROLE has no offset for a replica that has lost its master, so those are asked for it in a
+    /// second step.
     /// </summary>
     /// <param name="nodes">The nodes.</param>
     /// <param name="timeout">The time that each has.</param>
@@ -35,7 +39,8 @@ internal sealed class RoleReader(string topology, ILogger logger)
     public async Task<DataNodeReport[]> ReadAsync(IEnumerable<NodeConnection> nodes, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var asked = nodes.ToArray();
-        var reports = await NodeQuery.RunAsync(asked, (node, limit) => AskAsync(node, timeout, limit), timeout, cancellationToken).ConfigureAwait(false);
+        var reports = await NodeQuery.RunAsync(asked, (node, limit) => AskAsync(node, timeout, limit), timeout, cancellationToken)
+            .ConfigureAwait(false);
         var copies = await StaleCopy.ReadAsync(
             asked.Where((_, index) => reports[index].Role is { IsCutOff: true }),
             node => TellWithheld(node, "INFO", "replicas that have lost their master are not read from"),
@@ -46,10 +51,10 @@ internal sealed class RoleReader(string topology, ILogger logger)
             : report)];
     }
 
-    /// <summary>Tells the log, once, that nodes do not let this user run a command.</summary>
+    /// <summary>Logs once that nodes do not let this user run a command.</summary>
     /// <param name="node">The first of them.</param>
     /// <param name="command">The name of the command.</param>
-    /// <param name="consequence">The words for what is lost without it.</param>
+    /// <param name="consequence">A description of the feature that is lost without it.</param>
     public void TellWithheld(RedisEndpoint node, string command, string consequence)
     {
         if (_told.TryAdd(command, true))
@@ -87,12 +92,13 @@ internal sealed class RoleReader(string topology, ILogger logger)
 
         // Rights may be given at any time, so the next look begins anew.
         _answered.TryRemove(node.Endpoint, out _);
-        return new DataNodeReport(node.Endpoint, null, $"{node.Endpoint}: does not tell its role: let this user run ROLE or INFO") { HidesRole = true };
+        return new DataNodeReport(
+            node.Endpoint, null, $"{node.Endpoint}: does not tell its role: let this user run ROLE or INFO") { HidesRole = true };
     }
 
     /// <summary>A way to ask a node for its role.</summary>
     /// <param name="Command">The command.</param>
     /// <param name="Parse">Reads the reply; null when it does not tell.</param>
-    /// <param name="WithoutIt">The words for what becomes of a node that withholds it.</param>
+    /// <param name="WithoutIt">A description of the consequence when a node withholds it.</param>
     private sealed record Question(RedisCommand Command, Func<RespValue, RoleReply?> Parse, string WithoutIt);
 }

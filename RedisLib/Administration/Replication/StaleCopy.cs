@@ -12,13 +12,14 @@ internal readonly record struct StaleCopy(long Offset, long Keys)
 
     /// <summary>Asks replicas, all at the same time. Those that do not answer are left out.</summary>
     /// <param name="nodes">The nodes.</param>
-    /// <param name="onWithheld">Is told of those that do not let this user ask.</param>
+    /// <param name="onWithheld">Logs the replicas that withhold INFO from this user.</param>
     /// <param name="timeout">The time that each has.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     public static async Task<Dictionary<RedisEndpoint, StaleCopy>> ReadAsync(
         IEnumerable<NodeConnection> nodes, Action<RedisEndpoint> onWithheld, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var answers = await NodeQuery.RunAsync(nodes, Questions, (endpoint, answer) => (endpoint, answer), timeout, cancellationToken).ConfigureAwait(false);
+        var answers = await NodeQuery.RunAsync(nodes, Questions, (endpoint, answer) => (endpoint, answer), timeout, cancellationToken)
+            .ConfigureAwait(false);
         foreach (var (endpoint, _) in answers.Where(one => one.answer.Replies.Any(WithheldCommand.Is)))
         {
             onWithheld(endpoint);
@@ -40,8 +41,8 @@ internal readonly record struct StaleCopy(long Offset, long Keys)
     }
 
     /// <summary>
-    /// Whether this copy may have what the best one lacks, which is the one with the highest offset, else with the most keys. Offsets
-    /// tell; a server that came back from its append-only file has none, and a copy with fewer keys is no older for that.
+    /// Whether this copy may have data that the best copy lacks. The best has the highest offset, or else the most keys. Only offsets prove
+    /// age: a server that restarted from its append-only file has none, and fewer keys do not make a copy older.
     /// </summary>
     public bool MayHaveMoreThan(StaleCopy best) =>
         Offset == 0 && Keys > 0 && (best.Offset > 0 ? Keys > best.Keys : Keys != best.Keys);

@@ -3,17 +3,19 @@ using RedisLib.Connections;
 namespace RedisLib.Administration.Replication;
 
 /// <summary>
-/// Holds the writes of clients at masters that are to become replicas, until it is disposed of: one that a client of a former run
-/// had acknowledged between the look at such a node and its REPLICAOF would be wiped. What was held is refused by the replica with
-/// READONLY, which tells that nothing was applied. Replicas take no writes, and to hold the stream that they copy would cost them
-/// their place in it.
+/// Pauses client writes on masters that are to become replicas, until it is disposed of. A write acknowledged between the check of such a
+/// node and its REPLICAOF would be wiped. The new replica refuses paused writes with READONLY, which means that nothing was applied.
+/// Replicas are not paused: they take no writes, and would lose their place in the replication stream.
 /// </summary>
 internal sealed class WritePause : IAsyncDisposable
 {
     /// <summary>The time that the looks and the changes may take in all: with nodes that answer it is some milliseconds.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(5);
 
-    /// <summary>The time for which writes are held beyond that, for a REPLICAOF that was sent at the limit; then nodes let them through by themselves.</summary>
+    /// <summary>
+    /// The time for which writes are held beyond that, for a REPLICAOF that was sent at the limit; then nodes let them through by
+    /// themselves.
+    /// </summary>
     private static readonly TimeSpan Margin = AdministeredNodes.CommandTimeout;
 
     private readonly AdministeredNodes _nodes;
@@ -23,8 +25,9 @@ internal sealed class WritePause : IAsyncDisposable
     private WritePause(AdministeredNodes nodes) => _nodes = nodes;
 
     /// <summary>Returns when the masters take no writes.</summary>
-    /// <exception cref="RedisAdministrationException">One does not answer, or is older than Redis 6.2.</exception>
-    public static async Task<WritePause> BeginAsync(AdministeredNodes nodes, IEnumerable<RedisEndpoint> masters, CancellationToken cancellationToken)
+    /// <exception cref="RedisAdministrationException">A node does not answer, or is older than Redis 6.2.</exception>
+    public static async Task<WritePause> BeginAsync(
+        AdministeredNodes nodes, IEnumerable<RedisEndpoint> masters, CancellationToken cancellationToken)
     {
         var pause = new WritePause(nodes);
         var command = RedisCommand.Create("CLIENT", "PAUSE", (long)(Limit + Margin).TotalMilliseconds, "WRITE");
@@ -46,13 +49,14 @@ internal sealed class WritePause : IAsyncDisposable
     }
 
     /// <summary>Makes sure that no write can have been acknowledged since the node was looked at.</summary>
-    /// <exception cref="RedisAdministrationException">One may have been: look again.</exception>
+    /// <exception cref="RedisAdministrationException">A write may have been acknowledged: check the node again.</exception>
     public void RefuseUnlessHeld(RedisEndpoint master)
     {
         if (!_held.Contains(master) || _deadline.HasPassed)
         {
             throw new RedisAdministrationException(
-                $"{master} may have taken writes since it was looked at, so it is not made a replica now: it became a master meanwhile, or nodes answer slowly. Try again.");
+                $"{master} may have taken writes since it was looked at, so it is not made a replica now: it became a master meanwhile, "
+                + "or nodes answer slowly. Try again.");
         }
     }
 

@@ -23,25 +23,32 @@ internal static class CertificateProblem
         if (chain?.ChainStatus.Any(status => status.Status.HasFlag(X509ChainStatusFlags.NotTimeValid)) == true)
         {
             return string.Create(CultureInfo.InvariantCulture,
-                $"the server's certificate or its authority's is not valid now: the server's is from {shown.NotBefore.ToUniversalTime():yyyy-MM-dd HH:mm} to {shown.NotAfter.ToUniversalTime():yyyy-MM-dd HH:mm} (UTC)");
+                $"the server's certificate or its authority's is not valid now: the server's is from "
+                + $"{shown.NotBefore.ToUniversalTime():yyyy-MM-dd HH:mm} to {shown.NotAfter.ToUniversalTime():yyyy-MM-dd HH:mm} (UTC)");
         }
 
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
         {
-            return $"the server's certificate is for {Names(shown)} and not for '{target}': connect by a name that it has, or set Redis:TlsHost (sslHost) to one";
+            return $"the server's certificate is for {Names(shown)} and not for '{target}': connect by a name that it has, "
+                + "or set Redis:TlsHost (sslHost) to one";
         }
 
-        var reasons = string.Join(", ", chain?.ChainStatus.Select(status => status.StatusInformation.Trim()).Distinct(StringComparer.Ordinal) ?? []);
-        return $"the server's certificate is of an authority that is not trusted ({reasons}): set Redis:TlsAuthorityFile to the authority's certificate";
+        var reasons =
+            string.Join(", ", chain?.ChainStatus.Select(status => status.StatusInformation.Trim()).Distinct(StringComparer.Ordinal) ?? []);
+        return $"the server's certificate is of an authority that is not trusted ({reasons}): "
+            + "set Redis:TlsAuthorityFile to the authority's certificate";
     }
 
     private static string Names(X509Certificate2 certificate)
     {
         var names = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
-            .SelectMany(extension => extension.EnumerateDnsNames().Concat(extension.EnumerateIPAddresses().Select(address => address.ToString())));
-        return string.Join(", ", names.DefaultIfEmpty(certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false)).Select(name => $"'{name}'"));
+            .SelectMany(
+                extension => extension.EnumerateDnsNames().Concat(extension.EnumerateIPAddresses().Select(address => address.ToString())));
+        return string.Join(
+            ", ", names.DefaultIfEmpty(certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false)).Select(name => $"'{name}'"));
     }
 }
 
 /// <summary>A server's certificate was refused; the message says why.</summary>
-internal sealed class CertificateException(string message, Exception innerException) : System.Security.Authentication.AuthenticationException(message, innerException);
+internal sealed class CertificateException(string message, Exception innerException)
+    : System.Security.Authentication.AuthenticationException(message, innerException);

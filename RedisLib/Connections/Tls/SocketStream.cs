@@ -1,7 +1,8 @@
 namespace RedisLib.Connections.Tls;
 
 /// <summary>
-/// The socket as <see cref="System.Net.Security.SslStream"/> wants it. Writing never waits: what the kernel does not take at once is kept until <see cref="TryFlush"/>.
+/// The socket as <see cref="System.Net.Security.SslStream"/> wants it. Writing never waits: bytes that the kernel does not take at once are
+/// kept until <see cref="TryFlush"/>.
 /// </summary>
 internal sealed class SocketStream(NodeSocket socket) : Stream
 {
@@ -62,7 +63,7 @@ internal sealed class SocketStream(NodeSocket socket) : Stream
 
     public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
 
-    /// <summary>Sends what is left of earlier writes as far as the kernel takes it.</summary>
+    /// <summary>Sends the rest of earlier writes as far as the kernel takes it.</summary>
     /// <returns>Whether nothing is left.</returns>
     public bool TryFlush()
     {

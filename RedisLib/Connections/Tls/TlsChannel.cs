@@ -20,7 +20,7 @@ internal sealed class TlsChannel : IDisposable
         _stream = stream;
     }
 
-    /// <summary>Agrees on keys with the server and checks who it is.</summary>
+    /// <summary>Agrees on keys with the server and checks its identity.</summary>
     /// <exception cref="AuthenticationException">The server's certificate is not good, or the two have no version in common.</exception>
     public static TlsChannel Open(NodeSocket socket, RedisTls tls, string host, Deadline deadline, CancellationToken cancellationToken)
     {
@@ -30,7 +30,9 @@ internal sealed class TlsChannel : IDisposable
         var stream = new SslStream(inner);
         try
         {
-            stream.AuthenticateAsClient(OptionsOf(tls, target, (certificate, chain, errors) => problem = CertificateProblem.Of(certificate, chain, errors, target)));
+            stream.AuthenticateAsClient(
+                OptionsOf(
+                    tls, target, (certificate, chain, errors) => problem = CertificateProblem.Of(certificate, chain, errors, target)));
         }
         catch (AuthenticationException exception) when (problem is not null)
         {
@@ -56,7 +58,8 @@ internal sealed class TlsChannel : IDisposable
     public void EndLimit() => _socket.Limit = null;
 
     /// <summary>
-    /// Encrypts the next bytes and sends them. While the kernel has not taken all of them, the answer is 0, and the next call must begin with the same bytes.
+    /// Encrypts the next bytes and sends them. While the kernel has not taken all of them, the answer is 0, and the next call must begin
+    /// with the same bytes.
     /// </summary>
     public int SendSome(ReadOnlySpan<byte> bytes)
     {

@@ -28,7 +28,8 @@ internal sealed class ClusterAdministrator(TopologySpecification specification, 
     public async Task<FailoverResult> FailOverAsync(RedisEndpoint? replica, CancellationToken cancellationToken)
     {
         var reports = await ReadAsync(cancellationToken).ConfigureAwait(false);
-        var (target, isForced) = ClusterFailover.Choose(reports, replica, await nodes.ReadNeverPromotedAsync(cancellationToken).ConfigureAwait(false));
+        var (target, isForced) =
+            ClusterFailover.Choose(reports, replica, await nodes.ReadNeverPromotedAsync(cancellationToken).ConfigureAwait(false));
         var myself = reports.First(report => report.Endpoint == target).Myself!;
         var oldMaster = reports.First(report => report.Endpoint == target).Nodes.First(node => node.Id == myself.MasterId);
 
@@ -41,7 +42,8 @@ internal sealed class ClusterAdministrator(TopologySpecification specification, 
                 var problem = ClusterFailover.Problem(seen, myself.Id, oldMaster.Id);
                 if (problem is not null && attempt.HasPassed)
                 {
-                    // The reply does not matter: a replica that has become the master meanwhile refuses. The old master may have come back meanwhile.
+                    // The reply does not matter: a replica that has become the master meanwhile refuses. The old master may have come back
+                    // meanwhile.
                     var mustBeForced = ClusterFailover.MustBeForced(seen, target);
                     isForced |= mustBeForced;
                     _ = await nodes[target].SendAsync(Command(mustBeForced), token).ConfigureAwait(false);
@@ -63,11 +65,13 @@ internal sealed class ClusterAdministrator(TopologySpecification specification, 
     private Task<ClusterNodeReport[]> ReadAsync(CancellationToken cancellationToken) =>
         ClusterNodeReport.ReadAsync(nodes.DataConnections, nodes.Roles, AdministeredNodes.AnswerTimeout, cancellationToken);
 
-    /// <summary>With its master the replica agrees on the point of the switch; without it, it needs only the votes of the other masters.</summary>
+    /// <summary>
+    /// With its master the replica agrees on the point of the switch; without it, it needs only the votes of the other masters.
+    /// </summary>
     private static RedisCommand Command(bool isForced) =>
         isForced ? RedisCommand.Create("CLUSTER", "FAILOVER", "FORCE") : RedisCommand.Create("CLUSTER", "FAILOVER");
 
-    /// <summary>Looks how far the nodes are, and gives them what they need to go on.</summary>
+    /// <summary>Checks the progress of the nodes, and sends them their next steps.</summary>
     private async Task<string?> FormationProblemAsync(CancellationToken cancellationToken)
     {
         var reports = await ReadAsync(cancellationToken).ConfigureAwait(false);

@@ -13,14 +13,15 @@ internal sealed partial class ClusterConnection
         if (policy.Combination == ReplyCombination.None)
         {
             throw new ArgumentException(
-                $"{command.Name} is not sent, since each node of a cluster has a reply of its own. A NodeConnection of your own takes any command.",
+                $"{command.Name} is not sent, since each node of a cluster has a reply of its own. "
+                + "A NodeConnection of your own takes any command.",
                 nameof(command));
         }
 
         var deadline = NewDeadline();
         var replies = new OrderedDictionary<RedisEndpoint, RespValue>();
 
-        // One master alone at first: what servers refuse is refused before another has run it, and by then the map is known.
+        // One master goes first, so that a refused command has run nowhere else. By then the map is known.
         var (first, firstReply) = await AskMasterAsync(Random.Shared.Next(HashSlot.Count)).ConfigureAwait(false);
         replies[first] = firstReply;
         try
@@ -33,13 +34,15 @@ internal sealed partial class ClusterConnection
 
             if (policy.IncludesReplicas)
             {
-                await TakeAllAsync(_routing.Map.Nodes.Where(node => !replies.ContainsKey(node)).ToList().Select(AskReplicaAsync)).ConfigureAwait(false);
+                await TakeAllAsync(_routing.Map.Nodes.Where(node => !replies.ContainsKey(node)).ToList().Select(AskReplicaAsync))
+                    .ConfigureAwait(false);
             }
         }
         catch (RedisException failure)
         {
             // A refusal too: by itself it would say that nothing was applied.
-            throw Unavailable(command, mayHaveBeenApplied: true, $"{replies.Count} nodes have run it and others have not: {failure.Message}", failure);
+            throw Unavailable(
+                command, mayHaveBeenApplied: true, $"{replies.Count} nodes have run it and others have not: {failure.Message}", failure);
         }
 
         var reply = policy.Combine([.. replies.Values]);
@@ -78,7 +81,8 @@ internal sealed partial class ClusterConnection
             }
             catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
             {
-                throw new RedisConnectionException($"{replica}: no reply before the call's deadline (OperationTimeout)", replica, mayHaveBeenApplied: true);
+                throw new RedisConnectionException(
+                    $"{replica}: no reply before the call's deadline (OperationTimeout)", replica, mayHaveBeenApplied: true);
             }
         }
     }

@@ -24,7 +24,8 @@ internal sealed partial class ClusterConnection
             {
                 if (deadline.HasPassed)
                 {
-                    throw Unavailable(command, mayHaveBeenApplied: false, "its keys are too many for the call's deadline (OperationTimeout)");
+                    throw Unavailable(
+                        command, mayHaveBeenApplied: false, "its keys are too many for the call's deadline (OperationTimeout)");
                 }
 
                 sent.AddRange(parts.Select(SendAsync));
@@ -35,7 +36,8 @@ internal sealed partial class ClusterConnection
         {
             // The failure of one part would by itself say that nothing was applied.
             var done = sent.Count(part => part.IsCompletedSuccessfully);
-            throw Unavailable(command, mayHaveBeenApplied: true, $"it has run for {done} of {split.Parts.Count} slots: {failure.Message}", failure);
+            throw Unavailable(
+                command, mayHaveBeenApplied: true, $"it has run for {done} of {split.Parts.Count} slots: {failure.Message}", failure);
         }
 
         return split.Combine(await Task.WhenAll(sent).ConfigureAwait(false));

@@ -7,7 +7,9 @@ using RedisLib.Slots;
 
 namespace RedisLib.Modes.Cluster;
 
-/// <summary>A cluster: each call goes to the shard of its key's slot, redirections are followed, and the map of the slots is kept up to date.</summary>
+/// <summary>
+/// A cluster: each call goes to the shard of its key's slot, redirections are followed, and the map of the slots is kept up to date.
+/// </summary>
 internal sealed partial class ClusterConnection : TopologyConnection, IRedisClusterConnection
 {
     /// <summary>
@@ -59,13 +61,15 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
 
     public async ValueTask<IReadOnlyDictionary<string, string>> ClusterInfoAsync(CancellationToken cancellationToken = default)
     {
-        var (reply, _) = await CallAsync(ClusterNodeReport.InfoCommand, CommandKeys.NoSlot, Access.Read, cancellationToken).ConfigureAwait(false);
+        var (reply, _) = await CallAsync(ClusterNodeReport.InfoCommand, CommandKeys.NoSlot, Access.Read, cancellationToken)
+            .ConfigureAwait(false);
         return InfoReply.Parse(reply.AsString());
     }
 
     public async ValueTask<IReadOnlyList<ClusterNode>> ClusterNodesAsync(CancellationToken cancellationToken = default)
     {
-        var (reply, node) = await CallAsync(ClusterNodesReply.Command, CommandKeys.NoSlot, Access.Read, cancellationToken).ConfigureAwait(false);
+        var (reply, node) = await CallAsync(ClusterNodesReply.Command, CommandKeys.NoSlot, Access.Read, cancellationToken)
+            .ConfigureAwait(false);
         return ClusterNodesReply.Parse(reply.AsString(), node.Endpoint);
     }
 
@@ -97,7 +101,9 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
         return redirection;
     }
 
-    /// <summary>A replica whose connection broke may be another process when it is back, so it is to say first that it is in sync.</summary>
+    /// <summary>
+    /// A replica whose connection broke may be another process when it is back, so it is to say first that it is in sync.
+    /// </summary>
     protected override void OnDisconnected(RedisEndpoint endpoint)
     {
         lock (_lock)
@@ -119,17 +125,18 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
 
         Random.Shared.Shuffle(connected);
         var isSettled = _routing.IsSettled;
-        var (map, answers) = await ReadMapAsync(connected.Take(isSettled ? NodesAskedWhenSettled : NodesAskedWhenUnsettled), cancellationToken)
+        var (map, answers) = await ReadMapAsync(
+            connected.Take(isSettled ? NodesAskedWhenSettled : NodesAskedWhenUnsettled), cancellationToken)
             .ConfigureAwait(false);
         if (isSettled && !map.HasMastersOf(_routing.Map))
         {
-            // The one may be the last to have heard of a failover: a master that was stopped and goes on still takes itself for one.
+            // A single node may be the last to have heard of a failover: a master that was stopped and goes on still takes itself for one.
             (map, answers) = await ReadMapAsync(connected.Take(NodesAskedWhenUnsettled), cancellationToken).ConfigureAwait(false);
         }
 
         if (!ReferenceEquals(map.WithNewerOf(_routing.Map), map))
         {
-            // What some say is older than what is known: only all of them together can outvote that.
+            // Some replies are older than the known map. Only all nodes together can outvote it.
             (map, answers) = await ReadMapAsync(connected, cancellationToken).ConfigureAwait(false);
         }
 
@@ -185,7 +192,10 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
             _broken.Clear();
         }
 
-        var replicas = _routing.Map.Shards.SelectMany(shard => shard.Replicas).Distinct().Select(Nodes.Get).ToLookup(node => node.Withheld.Contains(ReadOnly.Name));
+        var replicas = _routing.Map.Shards.SelectMany(shard => shard.Replicas)
+            .Distinct()
+            .Select(Nodes.Get)
+            .ToLookup(node => node.Withheld.Contains(ReadOnly.Name));
         if (replicas[true].FirstOrDefault() is { } unreadable)
         {
             Roles.TellWithheld(unreadable.Endpoint, ReadOnly.Name, "its keys are read from the master");
@@ -201,11 +211,12 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
 
     private static string Absence(IReadOnlyList<ClusterMapAnswer> answers) => answers.Count == 0
         ? "no node is connected"
-        : answers.FirstOrDefault(answer => answer.Problem is not null)?.Problem ?? "the master of the slot is down and no replica has taken over yet";
+        : answers.FirstOrDefault(answer => answer.Problem is not null)?.Problem
+            ?? "the master of the slot is down and no replica has taken over yet";
 
     /// <summary>
-    /// Puts another map in place of the present one, and parts from masters that were replaced: one that was paused would still
-    /// acknowledge what is on its way to it when it goes on. One that tells of its successor itself redirects that, too.
+    /// Replaces the map, and retires replaced masters: a paused one would still acknowledge commands in flight when it resumes. A master
+    /// that names its successor itself redirects those commands.
     /// </summary>
     private void TakeOver(Func<SlotMap, SlotMap> change, RedisEndpoint? teller = null)
     {

@@ -13,7 +13,10 @@ internal static class ClusterFailover
         IReadOnlyList<ClusterNodeReport> reports, RedisEndpoint? wanted, IReadOnlySet<RedisEndpoint>? neverPromoted = null) =>
         wanted is { } replica && MustBeForced(reports, replica)
             ? (replica, true)
-            : (ReplicaSelection.Choose([.. reports.Select(report => new DataNodeReport(report.Endpoint, report.Role, report.Problem))], wanted, neverPromoted), false);
+            : (
+                ReplicaSelection.Choose(
+                    [.. reports.Select(report => new DataNodeReport(report.Endpoint, report.Role, report.Problem))], wanted, neverPromoted),
+                false);
 
     /// <summary>
     /// Whether a cluster node can take over only without its master's word. That the replica's link is down does not say so: it is

@@ -6,7 +6,9 @@ namespace RedisLib.Modes.Cluster;
 /// <summary>Fills a cluster with test data: <c>fill:0</c>, <c>fill:1</c> and so on, spread over all slots by their hashes.</summary>
 internal static class ClusterFill
 {
-    /// <summary>Writes in flight at a time: enough to keep several masters busy through one connection each, and few enough to answer in time.</summary>
+    /// <summary>
+    /// Writes in flight at a time: enough to keep several masters busy through one connection each, and few enough to answer in time.
+    /// </summary>
     private const int MaxInFlight = 512;
 
     /// <summary>The size of a value, that of a small cached object.</summary>

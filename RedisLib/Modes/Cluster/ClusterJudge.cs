@@ -3,10 +3,9 @@ using RedisLib.Slots;
 
 namespace RedisLib.Modes.Cluster;
 
-/// <summary>Says what the answers of cluster nodes make of the cluster.</summary>
+/// <summary>Judges a cluster by the reports of its nodes.</summary>
 internal static class ClusterJudge
 {
-    /// <summary>Describes the cluster.</summary>
     public static TopologyDescription Describe(IReadOnlyList<ClusterNodeReport> reports)
     {
         var owners = reports
@@ -30,22 +29,33 @@ internal static class ClusterJudge
         var isServing = covered >= HashSlot.Count && owners.TrueForAll(owner => IsStateOk(reports, owner.Endpoint));
         var health = !isServing ? TopologyHealth.Unhealthy : problems.Count > 0 ? TopologyHealth.Degraded : TopologyHealth.Healthy;
         return new TopologyDescription(
-            RedisMode.Cluster, health, problems, [.. owners.Select(owner => owner.Endpoint)], [.. replicas.Select(replica => replica.Endpoint)], nodes)
+            RedisMode.Cluster,
+            health,
+            problems,
+            [.. owners.Select(owner => owner.Endpoint)],
+            [.. replicas.Select(replica => replica.Endpoint)],
+            nodes)
         {
-            OpenSlots = [.. SlotRange.Of(reports.SelectMany(report => report.Myself?.OpenSlots ?? []).Select(open => open.Slot).Distinct().Order())],
+            OpenSlots =
+            [
+                .. SlotRange.Of(reports.SelectMany(report => report.Myself?.OpenSlots ?? []).Select(open => open.Slot).Distinct().Order()),
+            ],
         };
     }
 
-    /// <summary>While a slot is open, a command with several of its keys may be refused, and nobody has all of them.</summary>
+    /// <summary>While a slot is open, a command with several of its keys may be refused, and no node has all of them.</summary>
     private static IEnumerable<string> OpenSlots(IReadOnlyList<ClusterNodeReport> reports) => reports
         .SelectMany(report => report.Myself?.OpenSlots ?? [])
         .Distinct()
         .GroupBy(slot => (slot.SourceId, slot.TargetId), slot => slot.Slot)
-        .Select(slots => $"{NameOf(slots.Key.SourceId, reports)}: is handing slots over to {NameOf(slots.Key.TargetId, reports)} ({string.Join(", ", SlotRange.Of(slots.Order()))}): "
-            + "if nobody moves them any more, end it with redis-cli --cluster fix");
+        .Select(slots =>
+            $"{NameOf(slots.Key.SourceId, reports)}: is handing slots over to {NameOf(slots.Key.TargetId, reports)} "
+            + $"({string.Join(", ", SlotRange.Of(slots.Order()))}): "
+            + "if the move has stopped, end it with redis-cli --cluster fix");
 
     private static string NameOf(string id, IReadOnlyList<ClusterNodeReport> reports) =>
-        (reports.FirstOrDefault(report => report.Myself?.Id == id)?.Endpoint ?? reports.SelectMany(report => report.Nodes).FirstOrDefault(node => node.Id == id)?.Endpoint)
+        (reports.FirstOrDefault(report => report.Myself?.Id == id)?.Endpoint
+            ?? reports.SelectMany(report => report.Nodes).FirstOrDefault(node => node.Id == id)?.Endpoint)
             ?.ToString() ?? $"the node {id}";
 
     private static bool IsStateOk(IReadOnlyList<ClusterNodeReport> reports, RedisEndpoint endpoint) =>
@@ -55,7 +65,8 @@ internal static class ClusterJudge
     {
         if (report.Problem is not null || report.Myself is not { } myself)
         {
-            return new NodeDescription(report.Endpoint, NodeRole.Unknown, null, [], report.Problem ?? $"{report.Endpoint}: does not answer");
+            return new NodeDescription(
+                report.Endpoint, NodeRole.Unknown, null, [], report.Problem ?? $"{report.Endpoint}: does not answer");
         }
 
         if (myself.MasterId is null)

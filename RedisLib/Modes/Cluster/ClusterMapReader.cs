@@ -61,7 +61,11 @@ internal static class ClusterMapReader
         }
 
         var fresh = leftOut.ToLookup(replica => replica.Value, replica => replica.Key);
-        return [.. claims.Select(claim => claim with { Shard = claim.Shard with { Replicas = [.. claim.Shard.Replicas.Union(fresh[claim.Shard.Master])] } })];
+        return
+        [
+            .. claims.Select(
+                claim => claim with { Shard = claim.Shard with { Replicas = [.. claim.Shard.Replicas.Union(fresh[claim.Shard.Master])] } }),
+        ];
     }
 
     private static bool IsUnusable(string flag) => flag is "fail" or "fail?" or "handshake" or "noaddr";
@@ -75,6 +79,7 @@ internal static class ClusterMapReader
 
         var nodes = ClusterNodesReply.Parse(answer.Replies[1].AsString(), endpoint);
         var epochs = nodes.ToDictionary(known => known.Id, known => known.ConfigEpoch, StringComparer.Ordinal);
-        return new ClusterMapAnswer([.. ClusterSlotsReply.Parse(answer.Replies[0], endpoint, id => epochs.GetValueOrDefault(id))], nodes, null);
+        return new ClusterMapAnswer(
+            [.. ClusterSlotsReply.Parse(answer.Replies[0], endpoint, id => epochs.GetValueOrDefault(id))], nodes, null);
     }
 }

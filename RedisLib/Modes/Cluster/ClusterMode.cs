@@ -20,7 +20,8 @@ internal sealed class ClusterMode : TopologyMode
             $"{specification.Masters} of {nodes} nodes cannot be masters: write 1 to {nodes}.");
     }
 
-    public override IRedisConnection CreateConnection(RedisOptions options, ILoggerFactory loggerFactory) => new ClusterConnection(options, loggerFactory);
+    public override IRedisConnection CreateConnection(RedisOptions options, ILoggerFactory loggerFactory) =>
+        new ClusterConnection(options, loggerFactory);
 
     public override ITopologyAdministrator CreateAdministrator(TopologySpecification specification, AdministeredNodes nodes) =>
         new ClusterAdministrator(specification, nodes);

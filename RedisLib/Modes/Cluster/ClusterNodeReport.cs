@@ -13,7 +13,6 @@ namespace RedisLib.Modes.Cluster;
 internal sealed record ClusterNodeReport(
     RedisEndpoint Endpoint, IReadOnlyDictionary<string, string> Info, IReadOnlyList<ClusterNode> Nodes, RoleReply? Role, string? Problem)
 {
-    /// <summary>The command for the state of the cluster.</summary>
     public static RedisCommand InfoCommand { get; } = RedisCommand.Create("CLUSTER", "INFO");
 
     private static readonly RedisCommand[] Questions = [InfoCommand, ClusterNodesReply.Command];
@@ -27,7 +26,9 @@ internal sealed record ClusterNodeReport(
     /// <summary>Whether it takes the cluster for able to serve.</summary>
     public bool IsStateOk => Info.TryGetValue("cluster_state", out var state) && state == "ok";
 
-    /// <summary>Asks cluster nodes, all at the same time, and then those that have lost their masters for what they have.</summary>
+    /// <summary>
+    /// Asks cluster nodes, all at the same time, and then those that have lost their masters for the state of their data.
+    /// </summary>
     /// <param name="nodes">The nodes.</param>
     /// <param name="roles">Asks for their roles.</param>
     /// <param name="timeout">The time that each has.</param>
@@ -39,10 +40,16 @@ internal sealed record ClusterNodeReport(
         var replication = roles.ReadAsync(asked, timeout, cancellationToken);
         var reports = await NodeQuery.RunAsync(asked, Questions, Create, timeout, cancellationToken).ConfigureAwait(false);
         return [.. reports.Zip(
-            await replication.ConfigureAwait(false), (report, role) => report with { Role = role.Role, Copy = role.Copy, Problem = report.Problem ?? role.Problem })];
+            await replication.ConfigureAwait(false),
+            (report, role) => report with { Role = role.Role, Copy = role.Copy, Problem = report.Problem ?? role.Problem })];
     }
 
     private static ClusterNodeReport Create(RedisEndpoint endpoint, NodeAnswer answer) => answer.Problem is { } problem
         ? new ClusterNodeReport(endpoint, new Dictionary<string, string>(), [], null, problem)
-        : new ClusterNodeReport(endpoint, InfoReply.Parse(answer.Replies[0].AsString()), ClusterNodesReply.Parse(answer.Replies[1].AsString(), endpoint), null, null);
+        : new ClusterNodeReport(
+            endpoint,
+            InfoReply.Parse(answer.Replies[0].AsString()),
+            ClusterNodesReply.Parse(answer.Replies[1].AsString(), endpoint),
+            null,
+            null);
 }

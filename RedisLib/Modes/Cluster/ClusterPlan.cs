@@ -6,16 +6,18 @@ using RedisLib.Slots;
 namespace RedisLib.Modes.Cluster;
 
 /// <summary>
-/// Works out, from what all nodes say, which steps are still needed to make them one cluster. Run again after the steps have
-/// taken effect until nothing is left: so it makes no difference whether the nodes are new, half formed or back with old data.
+/// Works out, from the reports of all nodes, which steps are still needed to make them one cluster. Run again after the steps have taken
+/// effect until nothing is left: so it makes no difference whether the nodes are new, half formed or back with old data.
 /// </summary>
 internal static class ClusterPlan
 {
     /// <summary>The steps that can be taken now; none when the nodes have to hear from each other first, or when all is done.</summary>
-    /// <param name="specification">The nodes; the first <see cref="TopologySpecification.Masters"/> are to be masters if they are new.</param>
+    /// <param name="specification">
+    /// The nodes; the first <see cref="TopologySpecification.Masters"/> are to be masters if they are new.
+    /// </param>
     /// <param name="reports">The answers of the nodes, in the same order. All must have answered.</param>
     /// <exception cref="RedisAdministrationException">
-    /// The nodes belong to more than one cluster, or what a master that is gone had is nowhere or in copies of which none is the best.
+    /// The nodes belong to several clusters, or the data of a lost master has no copy, or no clearly best one.
     /// </exception>
     public static IReadOnlyList<ClusterStep> Next(TopologySpecification specification, IReadOnlyList<ClusterNodeReport> reports)
     {
@@ -31,8 +33,10 @@ internal static class ClusterPlan
                 : Replicas(reports).Concat(MovedMasters(reports)));
         }
 
-        // Waiting brings no data back, so that whoever forms the cluster is told at once.
-        return steps.Count > 0 || meetings.Count > 0 || LostSlots(reports) is not { } problem ? steps : throw new RedisAdministrationException(problem);
+        // Waiting brings no data back, so the formation fails at once.
+        return steps.Count > 0 || meetings.Count > 0 || LostSlots(reports) is not { } problem
+            ? steps
+            : throw new RedisAdministrationException(problem);
     }
 
     /// <summary>The reason why the cluster is not formed yet, or null when it is.</summary>
@@ -43,7 +47,8 @@ internal static class ClusterPlan
             var problem = report.Problem
                 ?? (report.Myself is not { } myself ? $"{report.Endpoint} does not know itself"
                 : !report.IsStateOk ? $"{report.Endpoint} takes the cluster for down"
-                : reports.FirstOrDefault(other => !Knows(report, other)) is { } stranger ? $"{report.Endpoint} does not know {stranger.Endpoint}"
+                : reports.FirstOrDefault(other => !Knows(report, other)) is { } stranger
+                    ? $"{report.Endpoint} does not know {stranger.Endpoint}"
                 : myself is { MasterId: null, Slots.Count: 0 } ? $"{report.Endpoint} has neither slots nor a master"
                 : IsOrphan(report, reports) ? $"{report.Endpoint} has the data of a master that is gone and has not taken its place yet"
                 : report.Role is not { IsLinkUp: true } ? $"{report.Endpoint} has not got the data of its master yet"
@@ -61,7 +66,9 @@ internal static class ClusterPlan
     internal static SlotRange ShareOf(int master, int masters) =>
         new(master * HashSlot.Count / masters, ((master + 1) * HashSlot.Count / masters) - 1);
 
-    /// <summary>Slots that only a master has that is none of the nodes, such as one whose data directory was removed, and that left no replica.</summary>
+    /// <summary>
+    /// The slots of a master that is not among the nodes and left no replica, such as one whose data directory was removed.
+    /// </summary>
     private static string? LostSlots(IReadOnlyList<ClusterNodeReport> reports)
     {
         var isServed = Served(reports.Select(report => report.Myself!));
@@ -100,7 +107,8 @@ internal static class ClusterPlan
         if (formed > 1 || (groups.Count > 1 && claimed > HashSlot.Count))
         {
             throw new RedisAdministrationException(
-                $"{string.Join(" and ", groups.Select(group => group.First.Endpoint))} belong to different clusters with slots of their own, and to join them would lose data: "
+                $"{string.Join(" and ", groups.Select(group => group.First.Endpoint))} belong to different clusters "
+                + "with slots of their own, and to join them would lose data: "
                 + "use nodes of one cluster, or run FLUSHALL and CLUSTER RESET HARD on those whose data is not wanted.");
         }
     }
@@ -108,10 +116,11 @@ internal static class ClusterPlan
     private static List<ClusterNode> OwnersIn(List<ClusterNodeReport> group) =>
         [.. group.SelectMany(report => report.Nodes).Where(node => node.Slots.Count > 0).DistinctBy(node => node.Id)];
 
-    private static bool IsPlanned(TopologySpecification specification, IReadOnlyList<ClusterNodeReport> reports, ClusterNode owner) => reports
-        .Take(specification.Masters)
-        .Select((report, index) => report.Myself!.Id == owner.Id && owner.Slots is [var slots] && slots == ShareOf(index, specification.Masters))
-        .Any(isPlanned => isPlanned);
+    private static bool IsPlanned(TopologySpecification specification, IReadOnlyList<ClusterNodeReport> reports, ClusterNode owner) =>
+        reports.Take(specification.Masters)
+            .Select((report, index) =>
+                report.Myself!.Id == owner.Id && owner.Slots is [var slots] && slots == ShareOf(index, specification.Masters))
+            .Any(isPlanned => isPlanned);
 
     /// <summary>The nodes grouped by acquaintance.</summary>
     private static List<List<ClusterNodeReport>> Groups(IReadOnlyList<ClusterNodeReport> reports)
@@ -135,7 +144,9 @@ internal static class ClusterPlan
         var isServed = Served(reports.SelectMany(report => report.Nodes));
         for (var master = 0; master < specification.Masters; master++)
         {
-            var owner = reports[master].Myself!.MasterId is null ? reports[master] : reports.First(report => report.Myself!.MasterId is null);
+            var owner = reports[master].Myself!.MasterId is null
+                ? reports[master]
+                : reports.First(report => report.Myself!.MasterId is null);
             foreach (var slots in Gaps(ShareOf(master, specification.Masters), isServed))
             {
                 yield return ClusterStep.Of(owner.Endpoint, "ADDSLOTSRANGE", $"{slots.First}", $"{slots.Last}");
@@ -172,7 +183,9 @@ internal static class ClusterPlan
         }
     }
 
-    /// <summary>Masters that start with different epochs need not sort out a collision first. Only a node that is alone takes one.</summary>
+    /// <summary>
+    /// Masters that start with different epochs need not sort out a collision first. Only a node that is alone takes one.
+    /// </summary>
     private static IEnumerable<ClusterStep> Epochs(TopologySpecification specification, IReadOnlyList<ClusterNodeReport> reports) => reports
         .Take(specification.Masters)
         .Select((report, index) => (report, Epoch: index + 1))
@@ -230,8 +243,9 @@ internal static class ClusterPlan
     {
         var best = orphans.MaxBy(orphan => (orphan.Copy.Offset, orphan.Copy.Keys));
         return !orphans.Exists(orphan => orphan.Copy.MayHaveMoreThan(best.Copy)) ? best.Report : throw new RedisAdministrationException(
-            $"{string.Join(" and ", orphans.Select(orphan => $"{orphan.Report.Endpoint} ({orphan.Copy.Keys} keys)"))} are replicas of a master that is gone, "
-            + "and which of them has its latest data is not known: run CLUSTER FAILOVER FORCE on the one to go on from, and the others will drop theirs.");
+            $"{string.Join(" and ", orphans.Select(orphan => $"{orphan.Report.Endpoint} ({orphan.Copy.Keys} keys)"))} "
+            + "are replicas of a master that is gone, and which of them has its latest data is not known: "
+            + "run CLUSTER FAILOVER FORCE on the one to go on from, and the others will drop theirs.");
     }
 
     /// <summary>Whether a node is the replica of a master that is none of the nodes and has slots to inherit.</summary>

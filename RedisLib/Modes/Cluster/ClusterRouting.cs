@@ -15,7 +15,6 @@ internal sealed class ClusterRouting
         _shards = shards;
     }
 
-    /// <summary>A routing that knows nobody.</summary>
     public static ClusterRouting Empty { get; } = new(SlotMap.Empty, []);
 
     /// <summary>The slots with their masters.</summary>
@@ -31,14 +30,16 @@ internal sealed class ClusterRouting
     /// <param name="map">The map.</param>
     /// <param name="replicas">The replicas of the map that may serve.</param>
     /// <param name="nodes">The connections.</param>
-    public static ClusterRouting Of(SlotMap map, ClusterReplicas replicas, NodePool nodes) => new(map, [.. map.Shards.Select(shard => new ServingNodes(
-        nodes.Get(shard.Master),
-        [.. shard.Replicas.Where(replicas.InSync.Contains).Select(nodes.Get)],
-        [.. shard.Replicas.Where(replicas.Stale.Contains).Select(nodes.Get)])
-    {
-        // While a slot moves, and for good where that was broken off, some of its keys are elsewhere. Only the master sends on who asks for one.
-        MayReplicasLackKeys = true,
-    })]);
+    public static ClusterRouting Of(SlotMap map, ClusterReplicas replicas, NodePool nodes) =>
+        new(map, [.. map.Shards.Select(shard => new ServingNodes(
+            nodes.Get(shard.Master),
+            [.. shard.Replicas.Where(replicas.InSync.Contains).Select(nodes.Get)],
+            [.. shard.Replicas.Where(replicas.Stale.Contains).Select(nodes.Get)])
+        {
+            // While a slot moves, and for good where that was broken off, some of its keys are elsewhere. Only the master redirects
+            // requests for them.
+            MayReplicasLackKeys = true,
+        })]);
 
     /// <summary>The nodes that serve a slot; for <see cref="CommandKeys.NoSlot"/> those of any shard whose master is connected.</summary>
     public ServingNodes Serving(int slot, int turn)

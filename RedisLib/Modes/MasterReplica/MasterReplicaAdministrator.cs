@@ -3,7 +3,7 @@ using RedisLib.Administration.Replication;
 
 namespace RedisLib.Modes.MasterReplica;
 
-/// <summary>Forms a master with replicas and fails it over by command; nobody else does.</summary>
+/// <summary>Forms a master with replicas and fails it over by command; this mode has no automatic failover.</summary>
 internal sealed class MasterReplicaAdministrator(TopologySpecification specification, AdministeredNodes nodes) : ITopologyAdministrator
 {
     /// <summary>The time that the replica has to catch up while the master takes no writes (FAILOVER ... TIMEOUT).</summary>
@@ -35,23 +35,31 @@ internal sealed class MasterReplicaAdministrator(TopologySpecification specifica
         var reports = await MasterFailureDetector.ReadRolesAsync(nodes, cancellationToken).ConfigureAwait(false);
         var master = ReplicationFormation.OnlyMaster(reports);
         var neverPromoted = await nodes.ReadNeverPromotedAsync(cancellationToken).ConfigureAwait(false);
-        var target = master is not null ? ReplicaSelection.Choose(reports, replica, neverPromoted) : ReplicaSelection.ChooseHeir(reports, replica, neverPromoted);
+        var target = master is not null
+            ? ReplicaSelection.Choose(reports, replica, neverPromoted)
+            : ReplicaSelection.ChooseHeir(reports, replica, neverPromoted);
         var oldMaster = master?.Endpoint ?? reports.First(report => report.Endpoint == target).Role!.Master!.Value;
         if (master is not null)
         {
             await AdministeredNodes.UntilAsync(
-                token => BeginProblemAsync(oldMaster, target, token), AdministeredNodes.FailoverTimeout, $"failover to {target}", cancellationToken)
+                token => BeginProblemAsync(oldMaster, target, token),
+                AdministeredNodes.FailoverTimeout,
+                $"failover to {target}",
+                cancellationToken)
                 .ConfigureAwait(false);
         }
         else
         {
-            // Nobody is left to hand over: what the master acknowledged and had not sent is lost. What the others have is not to be.
+            // No master is left to hand over, so its unreplicated writes are lost. Writes that reached any replica must survive.
             await _replication.RefuseToWipeAsync(target, reports, cancellationToken).ConfigureAwait(false);
             await nodes.RunAsync(target, RedisCommand.Create("REPLICAOF", "NO", "ONE"), cancellationToken).ConfigureAwait(false);
         }
 
         await AdministeredNodes.UntilAsync(
-            token => RoleProblemAsync(oldMaster, target, token), AdministeredNodes.FailoverTimeout, $"failover to {target}", cancellationToken)
+            token => RoleProblemAsync(oldMaster, target, token),
+            AdministeredNodes.FailoverTimeout,
+            $"failover to {target}",
+            cancellationToken)
             .ConfigureAwait(false);
         _lastMaster = target;
         await _replication.FollowAsync(target, cancellationToken).ConfigureAwait(false);
@@ -83,7 +91,8 @@ internal sealed class MasterReplicaAdministrator(TopologySpecification specifica
     {
         var reports = await nodes.ReadRolesAsync(cancellationToken).ConfigureAwait(false);
         return reports.First(report => report.Endpoint == target).Role?.Role != NodeRole.Master ? $"{target} is not a master yet"
-            : reports.FirstOrDefault(report => report.Endpoint == oldMaster)?.Role?.Role == NodeRole.Master ? $"{oldMaster} is still a master"
+            : reports.FirstOrDefault(report => report.Endpoint == oldMaster)?.Role?.Role == NodeRole.Master
+                ? $"{oldMaster} is still a master"
             : null;
     }
 }

@@ -12,7 +12,9 @@ namespace RedisLib.Modes.MasterReplica;
 /// </summary>
 internal sealed class MasterReplicaConnection : SingleMasterConnection
 {
-    /// <summary>The time without a master after which addresses are looked behind: several times what it takes to hand the role over.</summary>
+    /// <summary>
+    /// The time without a master after which connections are made anew: several times what it takes to hand the role over.
+    /// </summary>
     private static readonly TimeSpan RedialInterval = TimeSpan.FromMilliseconds(500);
 
     private Deadline? _redial;
@@ -36,16 +38,18 @@ internal sealed class MasterReplicaConnection : SingleMasterConnection
         var before = Serving.Master;
         var master = MasterOf(reports, before);
         Absence = master is null
-            ? $"no node is a master: {string.Join("; ", reports.Select(report => report.Problem ?? $"{report.Endpoint} is a {report.Role!.Role}"))}"
+            ? "no node is a master: "
+                + $"{string.Join("; ", reports.Select(report => report.Problem ?? $"{report.Endpoint} is a {report.Role!.Role}"))}"
             : Absence;
         Publish(ReplicationView.Of(master, reports, Nodes));
         LookBehindAddresses(master, reports);
         if (master is { } now && now != before?.Endpoint)
         {
             BeginSettling();
-            if (before is { } old && !Array.Exists(reports, report => report.Endpoint == old.Endpoint && report.Role?.Role == NodeRole.Replica))
+            if (before is { } old
+                && !Array.Exists(reports, report => report.Endpoint == old.Endpoint && report.Role?.Role == NodeRole.Replica))
             {
-                // A replica refuses what is on its way to it; a master that was paused would acknowledge it when it goes on.
+                // A replica refuses the writes in flight. A paused master would acknowledge them when it resumes.
                 _ = Nodes.RetireAsync(old, $"{now} is the master now", AnswerTimeout);
             }
         }
@@ -57,13 +61,13 @@ internal sealed class MasterReplicaConnection : SingleMasterConnection
     {
         var reports = await Roles.ReadAsync(Options.Endpoints.Select(Nodes.Get), AnswerTimeout, cancellationToken).ConfigureAwait(false);
 
-        // The only address there is can be nobody's but the master's.
+        // A single address can only be the master's.
         return reports is [{ HidesRole: true } only] ? [only with { Role = RoleReply.LoneMaster, Problem = null }] : reports;
     }
 
     /// <summary>
-    /// An address may stand for whoever is the master, as those of services, load balancers and names do, while a connection stays with the server
-    /// that it was made to. So where all answer and follow a master that none of them is, the connections are made anew.
+    /// An address may stand for the current master, as those of services, load balancers and names do, while a connection stays with the
+    /// server that it was made to. So where all answer and follow a master that none of them is, the connections are made anew.
     /// </summary>
     private void LookBehindAddresses(RedisEndpoint? master, DataNodeReport[] reports)
     {
@@ -87,13 +91,14 @@ internal sealed class MasterReplicaConnection : SingleMasterConnection
     }
 
     /// <summary>
-    /// The master by what the nodes say. One that is believed in and has only not answered in time, on a link that is up, stays it:
-    /// a node that says that it is a master beside it may be an old one that came back. Replicas that follow another decide.
+    /// Chooses the master from the reports. A known master that is only late, on a link that is up, stays the master: another node that
+    /// claims the role may be an old master that came back. Replicas that follow another node overrule this.
     /// </summary>
     private static RedisEndpoint? MasterOf(DataNodeReport[] reports, NodeConnection? believed)
     {
         var found = ReplicationJudge.FindMaster(reports, believed?.Endpoint);
-        var isSilent = believed is { IsConnected: true } && Array.Exists(reports, report => report.Endpoint == believed.Endpoint && report.Role is null);
+        var isSilent = believed is { IsConnected: true }
+            && Array.Exists(reports, report => report.Endpoint == believed.Endpoint && report.Role is null);
         return isSilent && found is null or { Role.Followers.Count: 0 } ? believed!.Endpoint : found?.Endpoint;
     }
 }

@@ -8,7 +8,8 @@ internal static class LeaderTransfer
     public static RaftNodeReport Choose(IReadOnlyList<RaftNodeReport> reports, RaftNodeReport leader, RedisEndpoint? wanted)
     {
         var candidates = reports
-            .Where(report => report != leader && report.Info is { State: "up", IsVoting: true } info && info.ClusterId == leader.Info!.ClusterId)
+            .Where(report =>
+                report != leader && report.Info is { State: "up", IsVoting: true } info && info.ClusterId == leader.Info!.ClusterId)
             .OrderByDescending(report => report.Info!.AppliedIndex)
             .ToList();
         if (wanted is not { } endpoint)
@@ -31,7 +32,8 @@ internal static class LeaderTransfer
         var leader = RaftJudge.FindLeader(reports);
         return leader is not { IsServing: true } || leader.Endpoint != target
             ? $"{target} does not lead yet"
-            : reports.FirstOrDefault(report => report.Info is { IsMember: true } && report != leader && !RaftJudge.IsFollower(report, leader)) is { } late
+            : reports.FirstOrDefault(
+                report => report.Info is { IsMember: true } && report != leader && !RaftJudge.IsFollower(report, leader)) is { } late
                 ? $"{late.Endpoint} has not heard of the new leader yet"
                 : null;
     }

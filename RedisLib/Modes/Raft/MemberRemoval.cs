@@ -19,15 +19,21 @@ internal static class MemberRemoval
         RefuseToStrand(reports, leader, member);
         return isLeader
             ? new RaftStep(member, RedisCommand.Create("RAFT.TRANSFER_LEADER"))
-            : new RaftStep(leader.Endpoint, RedisCommand.Create("RAFT.NODE", "REMOVE", leader.Info!.Peers.First(peer => peer.Client == member).Id));
+            : new RaftStep(
+                leader.Endpoint, RedisCommand.Create("RAFT.NODE", "REMOVE", leader.Info!.Peers.First(peer => peer.Client == member).Id));
     }
 
-    /// <summary>Refuses a removal where no majority of those who stay answers: they decide alone from the moment of the change on, this change included.</summary>
+    /// <summary>
+    /// Refuses a removal where no majority of the remaining members answers: they decide alone from the moment of the change on, this
+    /// change included.
+    /// </summary>
     private static void RefuseToStrand(IReadOnlyList<RaftNodeReport> reports, RaftNodeReport leader, RedisEndpoint member)
     {
         var staying = leader.Info!.Peers.Where(peer => peer.IsVoting && peer.Client != member).ToList();
         var others = leader.Endpoint == member ? 0 : 1;
-        var answering = staying.Count(peer => peer.IsConnected && !reports.Any(report => report.Info is null && report.Endpoint == peer.Client)) + others;
+        var answering = staying.Count(
+            peer => peer.IsConnected && !reports.Any(report => report.Info is null && report.Endpoint == peer.Client))
+            + others;
         var voters = staying.Count + others;
         if (voters == 0)
         {
@@ -37,7 +43,8 @@ internal static class MemberRemoval
         if (answering <= voters / 2)
         {
             throw new RedisAdministrationException(
-                $"Without {member} only {answering} of {voters} voting members would answer, and the group could agree on nothing: start the others first, or remove those.");
+                $"Without {member} only {answering} of {voters} voting members would answer, and the group could agree on nothing: "
+                + "start the others first, or remove those.");
         }
     }
 }

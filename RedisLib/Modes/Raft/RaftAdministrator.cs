@@ -113,7 +113,7 @@ internal sealed class RaftAdministrator(TopologySpecification specification, Adm
         }
     }
 
-    /// <summary>A server that refuses the password, or does not know what a group is, will not do otherwise while one waits.</summary>
+    /// <summary>Waiting does not help with a server that refuses the password or has no group commands.</summary>
     private static void RefuseOthers(RaftNodeReport[] reports)
     {
         if (Array.Find(reports, report => report.IsRefusal) is { } refusing)
@@ -121,9 +121,11 @@ internal sealed class RaftAdministrator(TopologySpecification specification, Adm
             throw new RedisAdministrationException(refusing.Problem!);
         }
 
-        if (Array.Find(reports, report => report.Problem?.Contains("unknown command", StringComparison.OrdinalIgnoreCase) == true) is { } other)
+        if (Array.Find(
+            reports, report => report.Problem?.Contains("unknown command", StringComparison.OrdinalIgnoreCase) == true) is { } other)
         {
-            throw new RedisAdministrationException($"{other.Endpoint} is not a server of a Raft group: start a RaftNode with raft.enabled yes.");
+            throw new RedisAdministrationException(
+                $"{other.Endpoint} is not a server of a Raft group: start a RaftNode with raft.enabled yes.");
         }
     }
 }

@@ -9,9 +9,9 @@ using RedisLib.Routing;
 namespace RedisLib.Modes.Raft;
 
 /// <summary>
-/// A group of RaftNode servers. All members are asked who leads; writes go there with a number by which whoever leads knows
-/// whether they were applied, so that one whose reply got lost is sent again and applied once. Reads that go to a follower are as
-/// fresh as those of the leader, for the follower asks the leader how far it has to be.
+/// A group of RaftNode servers. All members are asked for the leader; writes go there with a number by which any leader knows whether they
+/// were applied, so that one whose reply got lost is sent again and applied once. Reads that go to a follower are as fresh as those of the
+/// leader, for the follower asks the leader how far it has to be.
 /// </summary>
 internal sealed class RaftConnection : SingleMasterConnection
 {
@@ -21,7 +21,10 @@ internal sealed class RaftConnection : SingleMasterConnection
     private readonly Lock _lock = new();
     private readonly WriteNumbers _numbers = new(Random.Shared.NextInt64(1, long.MaxValue));
 
-    /// <summary>Names of commands that the servers do not execute under a number, such as those on the server itself. There are as many as it has such commands.</summary>
+    /// <summary>
+    /// Names of commands that the servers do not execute under a number, such as those on the server itself. There are as many as it has
+    /// such commands.
+    /// </summary>
     private readonly ConcurrentDictionary<string, bool> _plain = new(StringComparer.Ordinal);
 
     private RaftView _view;
@@ -99,9 +102,12 @@ internal sealed class RaftConnection : SingleMasterConnection
             Publish(view);
         }
 
-        if (view.Leader is { } leader && _lastLeader is { } old && leader != old && Array.Exists(reports, report => report.Endpoint == old && report.Info is null))
+        if (view.Leader is { } leader
+            && _lastLeader is { } old
+            && leader != old
+            && Array.Exists(reports, report => report.Endpoint == old && report.Info is null))
         {
-            // What waits there for an answer is asked of the new leader at once. One that answers says itself that it leads no more.
+            // Calls that wait on the old leader go to the new one at once. An old leader that answers redirects them itself.
             Nodes.Close(Nodes.Get(old), $"{leader} leads now");
         }
 
@@ -140,14 +146,15 @@ internal sealed class RaftConnection : SingleMasterConnection
                 throw Unavailable(command, mayHaveBeenApplied: false, $"{WriteNumbers.MaxAhead} writes wait for their replies");
             }
 
-            await room.WaitAsync(deadline.Remaining, Options.TimeProvider, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await room.WaitAsync(deadline.Remaining, Options.TimeProvider, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
         }
     }
 
     /// <summary>
-    /// Whether the server has not executed a write because it does not execute it under a number, or knows no numbers at all. What it says
-    /// then names the command of the numbers, which no error of the write itself does.
+    /// Whether the server has not executed a write because it does not execute it under a number, or knows no numbers at all. The error
+    /// then names RAFT.ONCE, which no error of the write itself does.
     /// </summary>
     private bool MustBePlain(RedisCommand command, RedisServerException refusal)
     {

@@ -2,7 +2,7 @@ using RedisLib.Administration;
 
 namespace RedisLib.Modes.Raft;
 
-/// <summary>The reply to RAFT.INFO: what a RaftNode server knows of its group, under the names that RedisRaft has.</summary>
+/// <summary>The reply to RAFT.INFO: a RaftNode server's view of its group, under the names that RedisRaft has.</summary>
 /// <param name="State"><c>uninitialized</c>, <c>joining</c>, <c>loading</c> or <c>up</c>.</param>
 /// <param name="ClusterId">The group's id; empty while the server does not know it.</param>
 /// <param name="Id">Its own id in the group, or 0.</param>
@@ -27,13 +27,12 @@ internal sealed record RaftInfoReply(
 {
     private const string PeerPrefix = "raft_node";
 
-    /// <summary>The command that asks for it.</summary>
     public static RedisCommand Command { get; } = RedisCommand.Create("RAFT.INFO");
 
     /// <summary>Whether it is a member of a group, if only of one whose log it still loads.</summary>
     public bool IsMember => State is "up" or "loading";
 
-    /// <summary>Whether it is a member of nothing and has not been told to become one.</summary>
+    /// <summary>Whether it belongs to no group and is not joining one.</summary>
     public bool IsUninitialized => State == "uninitialized";
 
     /// <summary>Whether it leads, or still takes itself for the leader.</summary>
@@ -61,11 +60,16 @@ internal sealed record RaftInfoReply(
 
     /// <summary>Not <c>raft_node_id</c>.</summary>
     private static bool IsPeer(string name) =>
-        name.StartsWith(PeerPrefix, StringComparison.Ordinal) && name.Length > PeerPrefix.Length && char.IsAsciiDigit(name[PeerPrefix.Length]);
+        name.StartsWith(PeerPrefix, StringComparison.Ordinal)
+            && name.Length > PeerPrefix.Length
+            && char.IsAsciiDigit(name[PeerPrefix.Length]);
 
     private static RaftPeer ParsePeer(string text)
     {
-        var fields = text.Split(',').Select(part => part.Split('=', 2)).Where(pair => pair.Length == 2).ToDictionary(pair => pair[0], pair => pair[1], StringComparer.Ordinal);
+        var fields = text.Split(',')
+            .Select(part => part.Split('=', 2))
+            .Where(pair => pair.Length == 2)
+            .ToDictionary(pair => pair[0], pair => pair[1], StringComparer.Ordinal);
         return new RaftPeer(
             fields.Number("id"),
             RedisEndpoint.TryParse(fields.GetValueOrDefault("client"), out var client) ? client : null,

@@ -2,7 +2,7 @@ using RedisLib.Administration;
 
 namespace RedisLib.Modes.Raft;
 
-/// <summary>Says what the answers of RaftNode servers make of their group.</summary>
+/// <summary>Judges a Raft group by the reports of its servers.</summary>
 internal static class RaftJudge
 {
     /// <summary>
@@ -16,7 +16,8 @@ internal static class RaftJudge
     public static TopologyDescription Describe(IReadOnlyList<RaftNodeReport> asked)
     {
         var leader = FindLeader(asked);
-        RaftNodeReport[] reports = [.. asked.Where(report => report.Info is not null || report.IsRefusal || MayBeMember(report.Endpoint, leader))];
+        RaftNodeReport[] reports =
+            [.. asked.Where(report => report.Info is not null || report.IsRefusal || MayBeMember(report.Endpoint, leader))];
         var nodes = reports.Select(report => Describe(report, leader)).ToList();
         var problems = nodes.Where(node => node.Problem is not null).Select(node => node.Problem!).ToList();
         if (leader is not { IsServing: true })
@@ -25,7 +26,9 @@ internal static class RaftJudge
         }
 
         problems.AddRange(leader is null ? [] : PeerProblems(leader, reports));
-        var health = leader is not { IsServing: true } ? TopologyHealth.Unhealthy : problems.Count > 0 ? TopologyHealth.Degraded : TopologyHealth.Healthy;
+        var health = leader is not { IsServing: true } ? TopologyHealth.Unhealthy
+            : problems.Count > 0 ? TopologyHealth.Degraded
+            : TopologyHealth.Healthy;
         return new TopologyDescription(
             RedisMode.Raft,
             health,
@@ -35,13 +38,15 @@ internal static class RaftJudge
             nodes);
     }
 
-    /// <summary>Returns the members that follow the leader.</summary>
     public static IReadOnlyList<RedisEndpoint> Followers(IReadOnlyList<RaftNodeReport> reports, RaftNodeReport? leader) =>
         [.. reports.Where(report => IsFollower(report, leader)).Select(report => report.Endpoint)];
 
-    /// <summary>Whether a member follows the leader.</summary>
     public static bool IsFollower(RaftNodeReport report, RaftNodeReport? leader) =>
-        leader is not null && report != leader && report.Info is { State: "up", IsLeader: false } info && info.LeaderId == leader.Info!.Id && IsOfGroup(report, leader);
+        leader is not null
+            && report != leader
+            && report.Info is { State: "up", IsLeader: false } info
+            && info.LeaderId == leader.Info!.Id
+            && IsOfGroup(report, leader);
 
     /// <summary>The leader knows the members; without one any server may be a member.</summary>
     private static bool MayBeMember(RedisEndpoint endpoint, RaftNodeReport? leader) =>
@@ -56,13 +61,14 @@ internal static class RaftJudge
             return $"{leader.Endpoint} leads but is not ready yet: reads and writes cannot be served";
         }
 
-        var elsewhere = reports.Select(report => report.Info?.LeaderEndpoint).FirstOrDefault(endpoint => endpoint is not null && reports.All(report => report.Endpoint != endpoint));
+        var elsewhere = reports.Select(report => report.Info?.LeaderEndpoint)
+            .FirstOrDefault(endpoint => endpoint is not null && reports.All(report => report.Endpoint != endpoint));
         return elsewhere is null
             ? "no member leads: reads and writes cannot be served"
             : $"the group follows {elsewhere}, which is none of these nodes";
     }
 
-    /// <summary>The problems of members that only the leader tells of.</summary>
+    /// <summary>The problems of members that only the leader reports.</summary>
     private static IEnumerable<string> PeerProblems(RaftNodeReport leader, IReadOnlyList<RaftNodeReport> reports)
     {
         foreach (var peer in leader.Info!.Peers)
@@ -85,7 +91,8 @@ internal static class RaftJudge
     {
         if (report.Info is not { } info)
         {
-            return new NodeDescription(report.Endpoint, NodeRole.Unknown, null, [], report.Problem ?? $"{report.Endpoint}: does not answer");
+            return new NodeDescription(
+                report.Endpoint, NodeRole.Unknown, null, [], report.Problem ?? $"{report.Endpoint}: does not answer");
         }
 
         var isLeader = report == leader;
@@ -107,7 +114,8 @@ internal static class RaftJudge
             [],
             problem is null ? null : $"{report.Endpoint}: {problem}")
         {
-            Raft = new RaftMemberState(info.Id, info.State, info.Role, info.IsVoting, info.Term, info.CommitIndex, info.AppliedIndex, LagOf(info, leader)),
+            Raft = new RaftMemberState(
+                info.Id, info.State, info.Role, info.IsVoting, info.Term, info.CommitIndex, info.AppliedIndex, LagOf(info, leader)),
         };
     }
 

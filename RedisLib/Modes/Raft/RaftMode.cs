@@ -13,7 +13,8 @@ internal sealed class RaftMode : TopologyMode
     /// <summary>The leader: a follower has to ask it before it answers a read.</summary>
     public override ReadPreference DefaultReadFrom => ReadPreference.Master;
 
-    public override IRedisConnection CreateConnection(RedisOptions options, ILoggerFactory loggerFactory) => new RaftConnection(options, loggerFactory);
+    public override IRedisConnection CreateConnection(RedisOptions options, ILoggerFactory loggerFactory) =>
+        new RaftConnection(options, loggerFactory);
 
     public override ITopologyAdministrator CreateAdministrator(TopologySpecification specification, AdministeredNodes nodes) =>
         new RaftAdministrator(specification, nodes);

@@ -27,14 +27,20 @@ internal sealed record RaftNodeReport(RedisEndpoint Endpoint, RaftInfoReply? Inf
             async (node, limit) =>
             {
                 var role = roles.AskAsync(node, timeout, limit);
-                return Create(node.Endpoint, await NodeQuery.AskAsync(node, Questions, timeout, limit).ConfigureAwait(false), await role.ConfigureAwait(false));
+                return Create(
+                    node.Endpoint,
+                    await NodeQuery.AskAsync(node, Questions, timeout, limit).ConfigureAwait(false),
+                    await role.ConfigureAwait(false));
             },
             timeout,
             cancellationToken);
 
-    /// <summary>A leader that does not tell its role is taken at its word that it leads: one that is not ready yet refuses by itself.</summary>
+    /// <summary>
+    /// A leader that does not tell its role is taken at its word that it leads: one that is not ready yet refuses by itself.
+    /// </summary>
     private static RaftNodeReport Create(RedisEndpoint endpoint, NodeAnswer answer, DataNodeReport role) =>
         (answer.Problem ?? (role.HidesRole ? null : role.Problem)) is { } problem
             ? new RaftNodeReport(endpoint, null, IsServing: false, problem) { IsRefusal = answer.IsRefusal }
-            : new RaftNodeReport(endpoint, RaftInfoReply.Parse(answer.Replies[0].AsString()), role.HidesRole || role.Role?.Role == NodeRole.Master, null);
+            : new RaftNodeReport(
+                endpoint, RaftInfoReply.Parse(answer.Replies[0].AsString()), role.HidesRole || role.Role?.Role == NodeRole.Master, null);
 }

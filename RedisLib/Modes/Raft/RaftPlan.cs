@@ -1,8 +1,8 @@
 namespace RedisLib.Modes.Raft;
 
 /// <summary>
-/// Decides what to do next so that servers become one Raft group. A group is founded only when every server has said that it is a
-/// member of nothing: a silent one may be a member, and a second group beside its own would be another history of the same data.
+/// Decides the next step so that servers become one Raft group. A group is founded only when every server has said that it is a member of
+/// nothing: a silent one may be a member, and a second group beside its own would be another history of the same data.
 /// </summary>
 internal static class RaftPlan
 {
@@ -24,13 +24,14 @@ internal static class RaftPlan
             : Forget(leader, newcomer) ?? Join(leader, newcomer, reports);
     }
 
-    /// <summary>Whether the group serves and all who answer vote in it, so that nothing is missing but those who do not.</summary>
+    /// <summary>Whether the group serves and all servers that answer are voters, so that only silent servers are missing.</summary>
     public static bool IsLeftToTheSilent(IReadOnlyList<RaftNodeReport> reports) =>
         RaftJudge.FindLeader(reports) is { IsServing: true } leader
         && reports.All(report => report.Info is null or { IsMember: true, State: "up", IsVoting: true })
         && RaftJudge.Followers(reports, leader).Count == reports.Count(report => report.Info is not null) - 1;
 
-    private static bool IsUnderway(RaftNodeReport report) => report.Info is { State: "joining" } or { IsMember: true, State: "up", IsVoting: false };
+    private static bool IsUnderway(RaftNodeReport report) =>
+        report.Info is { State: "joining" } or { IsMember: true, State: "up", IsVoting: false };
 
     /// <summary>
     /// A server without a log is not the member any more that it was at this address, and will never be it again: in the count of a
@@ -45,7 +46,8 @@ internal static class RaftPlan
     {
         var members = reports.Where(report => report.Info is { IsMember: true }).OrderByDescending(report => report == leader);
         return new RaftStep(
-            newcomer.Endpoint, RedisCommand.Create("RAFT.CLUSTER", ["JOIN", .. members.Select(member => (RedisArgument)member.Endpoint.ToString())]));
+            newcomer.Endpoint,
+            RedisCommand.Create("RAFT.CLUSTER", ["JOIN", .. members.Select(member => (RedisArgument)member.Endpoint.ToString())]));
     }
 
     private static void RefuseTwoGroups(IReadOnlyList<RaftNodeReport> reports)
@@ -58,7 +60,8 @@ internal static class RaftPlan
         if (groups.Count > 1)
         {
             throw new RedisAdministrationException(
-                $"The servers are members of different groups: {string.Join("; ", groups)}. Groups are not merged: keep the servers of one, and remove the data of the others.");
+                $"The servers are members of different groups: {string.Join("; ", groups)}. Groups are not merged: "
+                + "keep the servers of one, and remove the data of the others.");
         }
     }
 }

@@ -1,6 +1,6 @@
 namespace RedisLib.Modes.Raft;
 
-/// <summary>A command that brings the formation of a Raft group on.</summary>
+/// <summary>A command that advances the formation of a Raft group.</summary>
 /// <param name="Node">The node that is to run it.</param>
 /// <param name="Command">The command.</param>
 internal sealed record RaftStep(RedisEndpoint Node, RedisCommand Command);

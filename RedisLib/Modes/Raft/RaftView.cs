@@ -6,14 +6,15 @@ namespace RedisLib.Modes.Raft;
 /// <param name="Known">The nodes to ask: those that are configured, and members that are none of them.</param>
 internal sealed record RaftView(RedisEndpoint? Leader, IReadOnlyList<RedisEndpoint> Followers, IReadOnlyList<RedisEndpoint> Known)
 {
-    /// <summary>Makes a view of what was answered.</summary>
+    /// <summary>Makes a view from the reports.</summary>
     /// <param name="reports">The answers of the nodes.</param>
     /// <param name="configured">The nodes to start from, which are always asked.</param>
-    /// <param name="before">The members known before, for as long as nobody who has a leader says who they are.</param>
+    /// <param name="before">The members known before. They count until a node that has a leader lists the members.</param>
     public static RaftView Of(IReadOnlyList<RaftNodeReport> reports, IReadOnlyList<RedisEndpoint> configured, RaftView? before)
     {
         var own = RaftJudge.FindLeader(reports);
-        var opinion = reports.Where(report => report.Info is { State: "up", IsLeader: false, LeaderEndpoint: not null }).MaxBy(report => report.Info!.Term);
+        var opinion = reports.Where(report => report.Info is { State: "up", IsLeader: false, LeaderEndpoint: not null })
+            .MaxBy(report => report.Info!.Term);
         var isElsewhere = opinion is not null && (own is null || own.Info!.Term < opinion.Info!.Term);
         return new RaftView(
             isElsewhere ? Elsewhere(opinion!.Info!, reports) : own is { IsServing: true } ? own.Endpoint : null,
@@ -22,16 +23,29 @@ internal sealed record RaftView(RedisEndpoint? Leader, IReadOnlyList<RedisEndpoi
     }
 
     /// <summary>
-    /// A leader of which others tell and which has not answered itself in time: it is believed in until they tell of another. One that
-    /// answers and does not say that it leads has given up the lead.
+    /// A leader that others name and that has not answered in time stays the leader until they name another. A node that answers and does
+    /// not claim the lead has given it up.
     /// </summary>
     private static RedisEndpoint? Elsewhere(RaftInfoReply opinion, IReadOnlyList<RaftNodeReport> reports) =>
-        reports.Any(report => report.Info is { } info && info.ClusterId == opinion.ClusterId && info.Id == opinion.LeaderId) ? null : opinion.LeaderEndpoint;
+        reports.Any(report => report.Info is { } info && info.ClusterId == opinion.ClusterId && info.Id == opinion.LeaderId)
+            ? null
+            : opinion.LeaderEndpoint;
 
-    /// <summary>A member that answers under a configured address is known by that one: the address that it announces may be for others.</summary>
-    private static RedisEndpoint[] KnownTo(RaftNodeReport teller, IReadOnlyList<RaftNodeReport> reports, IReadOnlyList<RedisEndpoint> configured)
+    /// <summary>
+    /// A member that answers under a configured address is known by that one: the address that it announces may be for others.
+    /// </summary>
+    private static RedisEndpoint[] KnownTo(
+        RaftNodeReport teller, IReadOnlyList<RaftNodeReport> reports, IReadOnlyList<RedisEndpoint> configured)
     {
-        var configuredIds = reports.Where(report => report.Info is not null && configured.Contains(report.Endpoint)).Select(report => report.Info!.Id).ToHashSet();
-        return [.. configured.Concat(teller.Info!.Peers.Where(peer => !configuredIds.Contains(peer.Id)).Select(peer => peer.Client).OfType<RedisEndpoint>()).Append(teller.Endpoint).Distinct()];
+        var configuredIds = reports.Where(report => report.Info is not null && configured.Contains(report.Endpoint))
+            .Select(report => report.Info!.Id)
+            .ToHashSet();
+        return
+        [
+            .. configured.Concat(
+                teller.Info!.Peers.Where(peer => !configuredIds.Contains(peer.Id)).Select(peer => peer.Client).OfType<RedisEndpoint>())
+            .Append(teller.Endpoint)
+            .Distinct(),
+        ];
     }
 }

@@ -7,8 +7,8 @@ namespace RedisLib.Modes.Raft;
 internal sealed class WriteNumbers(long session)
 {
     /// <summary>
-    /// The distance by which the numbers may run ahead of the oldest write that is not over. The servers keep every reply from there on, and refuse
-    /// more than four times as many.
+    /// The distance by which the numbers may run ahead of the oldest write that is not over. The servers keep every reply from there on,
+    /// and refuse more than four times as many.
     /// </summary>
     public const int MaxAhead = 4096;
 
@@ -39,7 +39,7 @@ internal sealed class WriteNumbers(long session)
         }
     }
 
-    /// <summary>A write is over: it has its reply, or nobody waits for it any more.</summary>
+    /// <summary>Ends a write that has its reply or was given up.</summary>
     public void End(WriteNumber number)
     {
         var wasFull = false;

@@ -1,19 +1,20 @@
 namespace RedisLib.Modes.Sentinel;
 
 /// <summary>
-/// Fences that could not be removed when their failovers ended: their masters were silent, or nobody knew whether they had been
+/// Fences that could not be removed when their failovers ended: their masters were silent, or it was unknown whether they had been
 /// replaced. Each look at the topology tries again.
 /// </summary>
 internal sealed class RemainingFences : IAsyncDisposable
 {
-    /// <summary>Held while fences are removed, and during a failover: to remove an old fence would remove the one that protects it.</summary>
+    /// <summary>
+    /// Held while fences are removed, and during a failover: to remove an old fence would remove the one that protects it.
+    /// </summary>
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly CancellationTokenSource _ending = new();
     private readonly Lock _gate = new();
     private readonly List<WriteFence> _fences = [];
     private Task _removal = Task.CompletedTask;
 
-    /// <summary>Remembers a fence.</summary>
     public void Add(WriteFence fence)
     {
         lock (_gate)
@@ -22,7 +23,9 @@ internal sealed class RemainingFences : IAsyncDisposable
         }
     }
 
-    /// <summary>Begins to remove those that may be removed, where neither that nor a failover is under way, and waits for nothing.</summary>
+    /// <summary>
+    /// Begins to remove those that may be removed, where neither that nor a failover is under way, and waits for nothing.
+    /// </summary>
     public void BeginToRemove()
     {
         if (Newest().Length > 0 && _turn.Wait(0, CancellationToken.None))
@@ -62,7 +65,7 @@ internal sealed class RemainingFences : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // Nobody looks any more.
+            // The administrator is closed.
         }
         finally
         {

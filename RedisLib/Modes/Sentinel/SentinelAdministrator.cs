@@ -24,11 +24,13 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
             await _replication.WaitUntilSyncedAsync(master.Value, AdministeredNodes.StepTimeout, cancellationToken).ConfigureAwait(false);
         }
 
-        await Task.WhenAll(nodes.Sentinels.Select(sentinel => _steps.WatchAsync(sentinel, master.Value, cancellationToken))).ConfigureAwait(false);
+        await Task.WhenAll(nodes.Sentinels.Select(sentinel => _steps.WatchAsync(sentinel, master.Value, cancellationToken)))
+            .ConfigureAwait(false);
         var periods = await ShortenedPeriods.ToFormAsync(nodes, cancellationToken).ConfigureAwait(false);
         await using (periods.ConfigureAwait(false))
         {
-            await AdministeredNodes.UntilAsync(FormationProblemAsync, AdministeredNodes.StepTimeout, "forming sentinels", cancellationToken).ConfigureAwait(false);
+            await AdministeredNodes.UntilAsync(FormationProblemAsync, AdministeredNodes.StepTimeout, "forming sentinels", cancellationToken)
+                .ConfigureAwait(false);
         }
 
         // By now a master that was replaced in the meantime is a replica.
@@ -49,7 +51,8 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
         using var held = await _remaining.HoldAsync(cancellationToken).ConfigureAwait(false);
         var sentinels = await ReadSentinelsAsync(cancellationToken).ConfigureAwait(false);
         var leader = SentinelJudge.Newest(sentinels)
-            ?? throw new RedisAdministrationException($"No sentinel knows the master '{specification.ServiceName}': {sentinels.FirstOrDefault()?.Problem}");
+            ?? throw new RedisAdministrationException(
+                $"No sentinel knows the master '{specification.ServiceName}': {sentinels.FirstOrDefault()?.Problem}");
         var oldMaster = leader.CurrentMaster!.Value;
         var newMaster = oldMaster;
         var healthBefore = (await DescribeAsync(cancellationToken).ConfigureAwait(false)).Health;
@@ -63,7 +66,8 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
                 cancellationToken).ConfigureAwait(false);
             var preference = await _steps.PreferAsync(leader.Endpoint, oldMaster, replica, cancellationToken).ConfigureAwait(false);
             await using var restored = preference.ConfigureAwait(false);
-            var fence = await WriteFence.SetAsync(nodes, oldMaster, ReadSentinelsAsync, leader.Endpoint, _remaining, Timeout, cancellationToken).ConfigureAwait(false);
+            var fence = await WriteFence.SetAsync(
+                nodes, oldMaster, ReadSentinelsAsync, leader.Endpoint, _remaining, Timeout, cancellationToken).ConfigureAwait(false);
             await using var removed = fence.ConfigureAwait(false);
             await _steps.PromoteAsync(leader.Endpoint, cancellationToken).ConfigureAwait(false);
             await AdministeredNodes.UntilAsync(
@@ -71,7 +75,8 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
                 {
                     var reports = await ReadSentinelsAsync(token).ConfigureAwait(false);
                     newMaster = SentinelJudge.Newest(reports)?.CurrentMaster ?? oldMaster;
-                    return SentinelFailover.Problem(oldMaster, healthBefore, await nodes.ReadRolesAsync(token).ConfigureAwait(false), reports);
+                    return SentinelFailover.Problem(
+                        oldMaster, healthBefore, await nodes.ReadRolesAsync(token).ConfigureAwait(false), reports);
                 },
                 Timeout,
                 $"failover from {oldMaster}",
@@ -99,7 +104,8 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
         return newest is null || nodes.DataNodes.Contains(newest.CurrentMaster!.Value)
             ? newest?.CurrentMaster
             : throw new RedisAdministrationException(
-                $"{newest.Endpoint} watches {newest.CurrentMaster} as '{specification.ServiceName}', which is none of {string.Join(", ", nodes.DataNodes)}: "
+                $"{newest.Endpoint} watches {newest.CurrentMaster} as '{specification.ServiceName}', "
+                + $"which is none of {string.Join(", ", nodes.DataNodes)}: "
                 + "give the topology another service name, or run SENTINEL REMOVE on the sentinels.");
     }
 

@@ -9,10 +9,10 @@ internal static class SentinelAgreement
     /// <param name="highestEpoch">The highest epoch seen so far.</param>
     /// <param name="isSwitchRecent">Whether the master was switched so lately that sentinels may not have heard of it.</param>
     /// <remarks>
-    /// An answer older than what is known comes from a sentinel that has not heard of a failover, and would lead writes to a
-    /// superseded master. Right after a switch that may be most of them: the one that promotes tells the others within two
-    /// seconds, and it may just be slow to answer. Later a majority of one mind is believed that the count began anew, as it
-    /// does when a master is registered again. The same holds for another master of the same epoch.
+    /// An answer older than the known epoch comes from a sentinel that has not heard of a failover, and would lead writes to a superseded
+    /// master. Right after a switch that may be most of them: the one that promotes tells the others within two seconds, and it may just be
+    /// slow to answer. Later a majority of one mind is believed that the count began anew, as it does when a master is registered again.
+    /// The same holds for another master of the same epoch.
     /// </remarks>
     public static SentinelReport? Choose(
         IReadOnlyList<SentinelReport> reports, RedisEndpoint? named, long highestEpoch, bool isSwitchRecent)
@@ -32,7 +32,7 @@ internal static class SentinelAgreement
     /// from then on the old master is superseded. Two candidates are two failovers in a row: then the sentinels' word is awaited.
     /// </summary>
     /// <param name="reports">The answers of the sentinels.</param>
-    /// <param name="highestEpoch">The highest epoch seen so far; a sentinel that is behind promotes nobody who matters.</param>
+    /// <param name="highestEpoch">The highest epoch seen so far; a promotion by a sentinel with a lower one is ignored.</param>
     public static RedisEndpoint? Candidate(IReadOnlyList<SentinelReport> reports, long highestEpoch)
     {
         var candidates = reports

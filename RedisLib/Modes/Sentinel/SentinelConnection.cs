@@ -18,7 +18,9 @@ internal sealed class SentinelConnection : SingleMasterConnection
     private readonly SentinelPool _sentinels;
     private RedisEndpoint? _named;
 
-    /// <summary>The nodes that the sentinels know, the master first. Replaced as a whole, because callers read it while it changes.</summary>
+    /// <summary>
+    /// The nodes that the sentinels know, the master first. Replaced as a whole, because callers read it while it changes.
+    /// </summary>
     private IReadOnlyList<RedisEndpoint> _dataNodes = [];
     private long _highestEpoch;
 
@@ -62,23 +64,27 @@ internal sealed class SentinelConnection : SingleMasterConnection
         var roles = await Roles.ReadAsync(_dataNodes.Select(Nodes.Get), AnswerTimeout, cancellationToken).ConfigureAwait(false);
         var master = ConfirmedMaster(roles);
         Absence = master is not null ? Absence
-            : _named is { } named ? $"the sentinels name {named} as the master, but {Array.Find(roles, role => role.Endpoint == named)?.Problem ?? "it is none"}"
+            : _named is { } named
+                ? $"the sentinels name {named} as the master, but "
+                    + $"{Array.Find(roles, role => role.Endpoint == named)?.Problem ?? "it is none"}"
             : $"no sentinel knows the master '{Options.ServiceName}': {string.Join("; ", reports.Select(report => report.Problem))}";
         Publish(ReplicationView.Of(master, roles, Nodes));
         Nodes.Keep(_dataNodes.ToHashSet());
         return newest is not null && HasSettled ? RefreshIntervals.Settled : RefreshIntervals.Unsettled;
     }
 
-    /// <summary>Takes over what a sentinel says.</summary>
+    /// <summary>Adopts a sentinel's report.</summary>
     private void Believe(SentinelReport report)
     {
         _highestEpoch = report.Master!.ConfigEpoch;
         var named = report.CurrentMaster!.Value;
-        Volatile.Write(ref _dataNodes, [.. report.Replicas.Select(replica => replica.Endpoint).Prepend(report.Master.Endpoint).Prepend(named).Distinct()]);
+        Volatile.Write(
+            ref _dataNodes,
+            [.. report.Replicas.Select(replica => replica.Endpoint).Prepend(report.Master.Endpoint).Prepend(named).Distinct()]);
         Take(named);
     }
 
-    /// <summary>Takes a node for the master, and parts at once from another that was it.</summary>
+    /// <summary>Makes a node the known master, and retires the previous one at once.</summary>
     private void Take(RedisEndpoint named)
     {
         if (named == _named)
@@ -116,7 +122,10 @@ internal sealed class SentinelConnection : SingleMasterConnection
         }
     }
 
-    /// <summary>The named master if it says that it is one. One that has been a master and does not answer now stays it until a sentinel names another.</summary>
+    /// <summary>
+    /// The named master if it says that it is one. One that has been a master and does not answer now stays it until a sentinel names
+    /// another.
+    /// </summary>
     private RedisEndpoint? ConfirmedMaster(DataNodeReport[] roles) => Array.Find(roles, report => report.Endpoint == _named) switch
     {
         { Role.Role: NodeRole.Master } => _named,

@@ -7,9 +7,9 @@ namespace RedisLib.Modes.Sentinel;
 internal static class SentinelFailover
 {
     /// <summary>
-    /// The reason why no replica may be promoted now, or null. A sentinel that has last heard from a replica that it is a master, as
-    /// it was before an earlier failover, takes the promoted one for an old master and makes it a replica again, which drops what
-    /// it took meanwhile.
+    /// The reason why no replica may be promoted now, or null. A sentinel that has last heard from a replica that it is a master, as it was
+    /// before an earlier failover, takes the promoted one for an old master and makes it a replica again, which drops the writes that it
+    /// took meanwhile.
     /// </summary>
     public static string? PromotionProblem(IReadOnlyList<SentinelReport> sentinels) => sentinels
         .SelectMany(report => report.Replicas
@@ -39,7 +39,9 @@ internal static class SentinelFailover
         }
 
         var wrong = roles.FirstOrDefault(report => report.Role is { } role
-            ? report.Endpoint == newMaster ? role.Role != NodeRole.Master : role.Role != NodeRole.Replica || !role.IsLinkUp || role.Master != newMaster
+            ? report.Endpoint == newMaster
+                ? role.Role != NodeRole.Master
+                : role.Role != NodeRole.Replica || !role.IsLinkUp || role.Master != newMaster
             : report.Endpoint == oldMaster);
         if (wrong is not null)
         {
@@ -57,7 +59,7 @@ internal static class SentinelFailover
     /// <param name="master">The master.</param>
     /// <param name="role">Its role as it says itself; null when it does not answer.</param>
     /// <param name="sentinels">The answers of the sentinels.</param>
-    /// <param name="leader">The sentinel that was to promote another node: without its word nobody knows how far it is.</param>
+    /// <param name="leader">The sentinel that was to promote another node: only its report shows the progress.</param>
     /// <param name="hasLeaderEnded">
     /// Whether that one has certainly ended, before the others were asked. Its failover ended with it: where all the others go on
     /// with the master, a replica that it promoted is made a replica again.
@@ -69,7 +71,8 @@ internal static class SentinelFailover
         var others = sentinels.Where(report => report.Endpoint != leader).ToList();
         return role is { Role: NodeRole.Replica }
             || (role is not null
-                && (watching.Exists(report => report.Endpoint == leader) || (hasLeaderEnded && others.Count > 0 && others.TrueForAll(watching.Contains)))
+                && (watching.Exists(report => report.Endpoint == leader)
+                    || (hasLeaderEnded && others.Count > 0 && others.TrueForAll(watching.Contains)))
                 && watching.TrueForAll(report => report.CurrentMaster == master && !report.IsFailingOver));
     }
 }

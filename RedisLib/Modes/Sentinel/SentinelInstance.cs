@@ -4,9 +4,13 @@ using RedisLib.Resp;
 
 namespace RedisLib.Modes.Sentinel;
 
-/// <summary>A master, replica or sentinel as a sentinel describes it (https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/).</summary>
+/// <summary>
+/// A master, replica or sentinel as a sentinel describes it (https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/).
+/// </summary>
 /// <param name="Endpoint">Its address.</param>
-/// <param name="Flags">Such as <c>master</c>, <c>slave</c>, <c>s_down</c>, <c>o_down</c>, <c>failover_in_progress</c>, <c>disconnected</c>.</param>
+/// <param name="Flags">
+/// Such as <c>master</c>, <c>slave</c>, <c>s_down</c>, <c>o_down</c>, <c>failover_in_progress</c>, <c>disconnected</c>.
+/// </param>
 /// <param name="Fields">All fields by name.</param>
 internal sealed record SentinelInstance(RedisEndpoint Endpoint, IReadOnlyList<string> Flags, IReadOnlyDictionary<string, string> Fields)
 {
@@ -30,6 +34,5 @@ internal sealed record SentinelInstance(RedisEndpoint Endpoint, IReadOnlyList<st
         return new SentinelInstance(new RedisEndpoint(fields["ip"], port), fields["flags"].Split(','), fields);
     }
 
-    /// <summary>Reads a list of instances.</summary>
     public static IReadOnlyList<SentinelInstance> ParseList(RespValue reply) => [.. reply.AsArray().Select(Parse)];
 }

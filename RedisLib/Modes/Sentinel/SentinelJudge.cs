@@ -3,13 +3,12 @@ using RedisLib.Administration.Replication;
 
 namespace RedisLib.Modes.Sentinel;
 
-/// <summary>Says what the answers of data nodes and sentinels make of a topology that sentinels watch.</summary>
+/// <summary>Judges a Sentinel topology by the reports of its data nodes and sentinels.</summary>
 internal static class SentinelJudge
 {
     /// <summary>
-    /// The answer to believe: the one with the highest configuration epoch, which only a finished failover raises. Where
-    /// sentinels were told of different masters by hand, epochs may be equal: then the master that most of them name, then
-    /// the preferred one.
+    /// The answer to believe: the one with the highest configuration epoch, which only a finished failover raises. Where sentinels were
+    /// given different masters by hand, epochs may be equal: then the master that most of them name, then the preferred one.
     /// </summary>
     public static SentinelReport? Newest(IEnumerable<SentinelReport> reports, RedisEndpoint? preferred = null) => reports
         .Where(report => report is { Master: not null, CurrentMaster: not null })
@@ -19,7 +18,6 @@ internal static class SentinelJudge
         .ThenByDescending(alike => alike.Key.CurrentMaster == preferred)
         .FirstOrDefault()?.First();
 
-    /// <summary>Describes the topology.</summary>
     public static TopologyDescription Describe(IReadOnlyList<DataNodeReport> dataNodes, IReadOnlyList<SentinelReport> sentinels)
     {
         var newest = Newest(sentinels);
@@ -59,7 +57,8 @@ internal static class SentinelJudge
 
         var upReplicas = report.Replicas.Count(replica => !replica.IsDown);
         var upSentinels = report.Sentinels.Count(sentinel => !sentinel.IsDown);
-        return report.CurrentMaster != newest!.CurrentMaster ? $"{report.Endpoint}: names {report.CurrentMaster} as the master, others {newest.CurrentMaster}"
+        return report.CurrentMaster != newest!.CurrentMaster
+            ? $"{report.Endpoint}: names {report.CurrentMaster} as the master, others {newest.CurrentMaster}"
             : report.Master.IsDown ? $"{report.Endpoint}: takes the master {report.CurrentMaster} for down"
             : upReplicas < dataNodes - 1 ? $"{report.Endpoint}: sees {upReplicas} of {dataNodes - 1} replicas"
             : upSentinels < sentinels - 1 ? $"{report.Endpoint}: sees {upSentinels} of {sentinels - 1} other sentinels"

@@ -27,14 +27,17 @@ internal sealed class SentinelMode : TopologyMode
         var sentinels = specification.Sentinels.Count;
         ThrowUnless(sentinels > 0, nameof(specification.Sentinels), "there is none: name at least one.");
         ThrowUnless(
-            !string.IsNullOrWhiteSpace(specification.ServiceName), nameof(specification.ServiceName), "it is empty: write a name such as mymaster.");
+            !string.IsNullOrWhiteSpace(specification.ServiceName),
+            nameof(specification.ServiceName),
+            "it is empty: write a name such as mymaster.");
         ThrowUnless(
             specification.Quorum >= 1 && specification.Quorum <= sentinels,
             nameof(specification.Quorum),
             $"{specification.Quorum} of {sentinels} sentinels can never agree: write 1 to {sentinels}.");
     }
 
-    public override IRedisConnection CreateConnection(RedisOptions options, ILoggerFactory loggerFactory) => new SentinelConnection(options, loggerFactory);
+    public override IRedisConnection CreateConnection(RedisOptions options, ILoggerFactory loggerFactory) =>
+        new SentinelConnection(options, loggerFactory);
 
     public override ITopologyAdministrator CreateAdministrator(TopologySpecification specification, AdministeredNodes nodes) =>
         new SentinelAdministrator(specification, nodes);

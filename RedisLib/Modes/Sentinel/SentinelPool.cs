@@ -4,11 +4,19 @@ using RedisLib.Routing;
 
 namespace RedisLib.Modes.Sentinel;
 
-/// <summary>The sentinels: two connections to each, one to ask and one on which it tells of switches by itself.</summary>
+/// <summary>The sentinels: two connections to each, one for queries and one for its announcements of switches.</summary>
 internal sealed class SentinelPool : IAsyncDisposable
 {
     private static readonly RedisCommand Subscribe = RedisCommand.Create(
-        "SUBSCRIBE", "+switch-master", "+promoted-slave", "+failover-state-wait-promotion", "+sdown", "-sdown", "+odown", "+slave", "+reset-master");
+        "SUBSCRIBE",
+        "+switch-master",
+        "+promoted-slave",
+        "+failover-state-wait-promotion",
+        "+sdown",
+        "-sdown",
+        "+odown",
+        "+slave",
+        "+reset-master");
 
     private readonly string _serviceName;
     private readonly TimeSpan _answerTimeout;
@@ -19,9 +27,10 @@ internal sealed class SentinelPool : IAsyncDisposable
     /// <summary>Connects to the sentinels.</summary>
     /// <param name="options">The options of the connection.</param>
     /// <param name="nodeOptions">The options of the connection to one.</param>
-    /// <param name="onEvent">Called when a sentinel tells of something.</param>
+    /// <param name="onEvent">Called when a sentinel publishes an event.</param>
     /// <param name="logger">The log of the connections.</param>
-    public SentinelPool(RedisOptions options, Func<RedisEndpoint, NodeConnectionOptions> nodeOptions, Action onEvent, ILogger<NodeConnection> logger)
+    public SentinelPool(
+        RedisOptions options, Func<RedisEndpoint, NodeConnectionOptions> nodeOptions, Action onEvent, ILogger<NodeConnection> logger)
     {
         _serviceName = options.ServiceName!;
         _answerTimeout = RefreshIntervals.AnswerTimeout(options);

@@ -27,8 +27,8 @@ internal sealed record SentinelReport(
     public bool IsFailingOver => Master is not null && Master.Flags.Contains("failover_in_progress");
 
     /// <summary>
-    /// The replica that it was elected to promote and has told so, from up to a second before it hands out the address: it first
-    /// waits to hear of the new role. Null while it promotes none.
+    /// The replica that it was elected to promote and has sent the command to, from up to a second before it hands out the address: it
+    /// first waits to hear of the new role. Null while it promotes none.
     /// </summary>
     public RedisEndpoint? Promoting => IsFailingOver
         ? Replicas.FirstOrDefault(replica => replica.Flags.Contains("promoted"))?.Endpoint

@@ -12,11 +12,15 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
     /// <summary>Makes a sentinel watch the master, with the settings of the specification.</summary>
     public async Task WatchAsync(RedisEndpoint sentinel, RedisEndpoint master, CancellationToken cancellationToken)
     {
-        var known = await nodes[sentinel].SendAsync(RedisCommand.Create("SENTINEL", "MASTER", specification.ServiceName), cancellationToken).ConfigureAwait(false);
+        var known = await nodes[sentinel].SendAsync(RedisCommand.Create("SENTINEL", "MASTER", specification.ServiceName), cancellationToken)
+            .ConfigureAwait(false);
         var current = known.IsError ? null : SentinelInstance.Parse(known);
         if (current is null)
         {
-            await nodes.RunAsync(sentinel, RedisCommand.Create("SENTINEL", "MONITOR", specification.ServiceName, master.Host, master.Port, specification.Quorum), cancellationToken)
+            await nodes.RunAsync(
+                sentinel,
+                RedisCommand.Create("SENTINEL", "MONITOR", specification.ServiceName, master.Host, master.Port, specification.Quorum),
+                cancellationToken)
                 .ConfigureAwait(false);
         }
 
@@ -42,11 +46,13 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
 
         var roles = await nodes.ReadRolesAsync(cancellationToken).ConfigureAwait(false);
         _ = ReplicaSelection.Choose(roles, replica);
-        var priority = await nodes.RunAsync(replica, RedisCommand.Create("CONFIG", "GET", "replica-priority"), cancellationToken).ConfigureAwait(false);
+        var priority = await nodes.RunAsync(replica, RedisCommand.Create("CONFIG", "GET", "replica-priority"), cancellationToken)
+            .ConfigureAwait(false);
         var preference = new Preference(nodes, replica, priority.AsMap()["replica-priority"].AsString());
         try
         {
-            await nodes.RunAsync(replica, RedisCommand.Create("CONFIG", "SET", "replica-priority", PreferredPriority), cancellationToken).ConfigureAwait(false);
+            await nodes.RunAsync(replica, RedisCommand.Create("CONFIG", "SET", "replica-priority", PreferredPriority), cancellationToken)
+                .ConfigureAwait(false);
             await AdministeredNodes.UntilAsync(
                 token => PriorityProblemAsync(sentinel, replica, token),
                 AdministeredNodes.FailoverTimeout,
@@ -106,8 +112,8 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
     }
 
     /// <summary>
-    /// A sentinel counts everybody it ever met when it looks for a majority. Those at addresses that the topology no longer uses
-    /// are forgotten by SENTINEL RESET; what is alive is found again within seconds.
+    /// A sentinel counts every sentinel that it ever met when it looks for a majority. Those at addresses that the topology no longer uses
+    /// are forgotten by SENTINEL RESET; living ones are found again within seconds.
     /// </summary>
     private async Task ForgetStrangersAsync(RedisEndpoint sentinel, CancellationToken cancellationToken)
     {
@@ -117,13 +123,15 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
             .Concat(reports[0].Replicas.Where(replica => replica.IsDown && !nodes.DataNodes.Contains(replica.Endpoint)));
         if (strangers.Any())
         {
-            await nodes.RunAsync(sentinel, RedisCommand.Create("SENTINEL", "RESET", specification.ServiceName), cancellationToken).ConfigureAwait(false);
+            await nodes.RunAsync(sentinel, RedisCommand.Create("SENTINEL", "RESET", specification.ServiceName), cancellationToken)
+                .ConfigureAwait(false);
         }
     }
 
     private async Task<string?> PriorityProblemAsync(RedisEndpoint sentinel, RedisEndpoint replica, CancellationToken cancellationToken)
     {
-        var reply = await nodes[sentinel].SendAsync(RedisCommand.Create("SENTINEL", "REPLICAS", specification.ServiceName), cancellationToken)
+        var reply = await nodes[sentinel].SendAsync(
+            RedisCommand.Create("SENTINEL", "REPLICAS", specification.ServiceName), cancellationToken)
             .ConfigureAwait(false);
         var seen = reply.IsError ? null : SentinelInstance.ParseList(reply).FirstOrDefault(instance => instance.Endpoint == replica);
         return seen?.Number("slave-priority") == PreferredPriority ? null : $"{sentinel} has not seen that {replica} is preferred";
@@ -142,7 +150,7 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
                 }
                 catch (RedisAdministrationException failure)
                 {
-                    // Neither does a failover fail for this after it is complete, nor is this why one failed.
+                    // This error must not fail a completed failover, or hide the cause of a failed one.
                     nodes.Logger.PriorityNotRestored(preferred, failure.Message);
                 }
             }

@@ -10,7 +10,7 @@ namespace RedisLib.Modes.Sentinel;
 /// </summary>
 internal sealed class ShortenedPeriods : IAsyncDisposable
 {
-    /// <summary>While forming nobody is promoted, so that nothing depends on how old an answer may be.</summary>
+    /// <summary>No replica is promoted during formation, so the age of an answer does not matter.</summary>
     private static readonly IReadOnlyDictionary<string, int> WhileForming = Milliseconds(info: 100);
 
     /// <summary>A sentinel promotes only a replica whose last answer is younger than three times the period in which it asks.</summary>
@@ -52,17 +52,19 @@ internal sealed class ShortenedPeriods : IAsyncDisposable
         {
             try
             {
-                var before = await nodes[sentinel].SendAsync(RedisCommand.Create("SENTINEL", "DEBUG"), cancellationToken).ConfigureAwait(false);
+                var before = await nodes[sentinel].SendAsync(RedisCommand.Create("SENTINEL", "DEBUG"), cancellationToken)
+                    .ConfigureAwait(false);
                 if (!before.IsError)
                 {
                     shortened._periodsBefore[sentinel] = before.AsMap().ToDictionary(
                         period => period.Key.ToLowerInvariant(), period => period.Value.AsString(), StringComparer.Ordinal);
-                    await shortened.SetAsync(sentinel, period => periods[period].ToString(CultureInfo.InvariantCulture), cancellationToken).ConfigureAwait(false);
+                    await shortened.SetAsync(sentinel, period => periods[period].ToString(CultureInfo.InvariantCulture), cancellationToken)
+                        .ConfigureAwait(false);
                 }
             }
             catch (RedisConnectionException)
             {
-                // A sentinel that does not answer is told of by whoever waits for it.
+                // The step that waits for a silent sentinel reports it.
             }
         }
 

@@ -5,20 +5,22 @@ using RedisLib.Connections;
 namespace RedisLib.Modes.Sentinel;
 
 /// <summary>
-/// A fence around a master, which refuses all writes until it is disposed of, so that the replicas can catch up before one of them
-/// takes over. The master is told to want more replicas than there are (min-replicas-to-write), and refuses with NOREPLICAS, which
-/// tells clients that nothing was applied. CLIENT PAUSE is no way: it also holds up what sentinels publish, and they would take the
-/// master for dead.
+/// A fence around a master, which refuses all writes until it is disposed of, so that the replicas can catch up before one of them takes
+/// over. The master is configured to require more replicas than there are (min-replicas-to-write), and refuses with NOREPLICAS, which tells
+/// clients that nothing was applied. CLIENT PAUSE does not work: it also holds up the messages of sentinels, and they would take the master
+/// for dead.
 /// </summary>
 internal sealed class WriteFence : IAsyncDisposable
 {
     private const string Setting = "min-replicas-to-write";
     private const string LagSetting = "min-replicas-max-lag";
 
-    /// <summary>More replicas than a master can have, and a number that nobody configures: it tells a fence that was forgotten.</summary>
+    /// <summary>More replicas than a master can have, and an unusual number, which identifies a forgotten fence.</summary>
     private const int ImpossibleReplicas = int.MaxValue;
 
-    /// <summary>The time by which the last words of a sentinel that has ended have reached the others: they hear each other within milliseconds.</summary>
+    /// <summary>
+    /// The time by which the last messages of a sentinel that has ended have reached the others: they hear each other within milliseconds.
+    /// </summary>
     private static readonly TimeSpan LeaderSettlingTime = TimeSpan.FromSeconds(2);
 
     /// <summary>The server's default. A lag of 0 would switch the check off, and the fence with it.</summary>
@@ -84,10 +86,12 @@ internal sealed class WriteFence : IAsyncDisposable
         {
             if (lagBefore == "0")
             {
-                await nodes.RunAsync(master, RedisCommand.Create("CONFIG", "SET", LagSetting, EffectiveLagSeconds), cancellationToken).ConfigureAwait(false);
+                await nodes.RunAsync(master, RedisCommand.Create("CONFIG", "SET", LagSetting, EffectiveLagSeconds), cancellationToken)
+                    .ConfigureAwait(false);
             }
 
-            await nodes.RunAsync(master, RedisCommand.Create("CONFIG", "SET", Setting, ImpossibleReplicas), cancellationToken).ConfigureAwait(false);
+            await nodes.RunAsync(master, RedisCommand.Create("CONFIG", "SET", Setting, ImpossibleReplicas), cancellationToken)
+                .ConfigureAwait(false);
             await AdministeredNodes.UntilAsync(
                 token => fence.CatchUpProblemAsync(token), AdministeredNodes.FailoverTimeout, $"failover from {master}", cancellationToken)
                 .ConfigureAwait(false);
@@ -121,8 +125,9 @@ internal sealed class WriteFence : IAsyncDisposable
     {
         try
         {
-            // Whoever gave up waiting did not stop the sentinels.
-            await AdministeredNodes.UntilAsync(RemovalProblemAsync, _timeout, $"letting {Master} take writes again", CancellationToken.None).ConfigureAwait(false);
+            // Cancelling the wait does not stop the sentinels.
+            await AdministeredNodes.UntilAsync(RemovalProblemAsync, _timeout, $"letting {Master} take writes again", CancellationToken.None)
+                .ConfigureAwait(false);
             await RemoveAsync(CancellationToken.None).ConfigureAwait(false);
         }
         catch (RedisAdministrationException failure)
@@ -149,7 +154,7 @@ internal sealed class WriteFence : IAsyncDisposable
         }
         catch (RedisAdministrationException)
         {
-            // It was told when the fence remained.
+            // The remaining fence has been logged already.
             return false;
         }
     }
@@ -159,7 +164,8 @@ internal sealed class WriteFence : IAsyncDisposable
         await _nodes.RunAsync(Master, RedisCommand.Create("CONFIG", "SET", Setting, _before), cancellationToken).ConfigureAwait(false);
         if (_lagBefore == "0")
         {
-            await _nodes.RunAsync(Master, RedisCommand.Create("CONFIG", "SET", LagSetting, _lagBefore), cancellationToken).ConfigureAwait(false);
+            await _nodes.RunAsync(Master, RedisCommand.Create("CONFIG", "SET", LagSetting, _lagBefore), cancellationToken)
+                .ConfigureAwait(false);
         }
 
         // Sentinels save a server's settings when they give it another role, the fence with them.
@@ -168,7 +174,7 @@ internal sealed class WriteFence : IAsyncDisposable
 
     private async Task<string?> RemovalProblemAsync(CancellationToken cancellationToken)
     {
-        // In this order: what the others say counts only if they said it after the end of the leader.
+        // The order matters: the reports of the others count only if they were made after the leader ended.
         var hasLeaderEnded = await HasLeaderEndedAsync(cancellationToken).ConfigureAwait(false);
         var sentinels = await _readSentinels(cancellationToken).ConfigureAwait(false);
         var roles = await _nodes.ReadRolesAsync(cancellationToken).ConfigureAwait(false);
@@ -193,7 +199,8 @@ internal sealed class WriteFence : IAsyncDisposable
 
     private static bool IsForgotten(string value) => value == ImpossibleReplicas.ToString(CultureInfo.InvariantCulture);
 
-    private static async Task<string> ReadAsync(AdministeredNodes nodes, RedisEndpoint node, string setting, CancellationToken cancellationToken)
+    private static async Task<string> ReadAsync(
+        AdministeredNodes nodes, RedisEndpoint node, string setting, CancellationToken cancellationToken)
     {
         var reply = await nodes.RunAsync(node, RedisCommand.Create("CONFIG", "GET", setting), cancellationToken).ConfigureAwait(false);
         return reply.AsMap().TryGetValue(setting, out var value)
@@ -205,7 +212,8 @@ internal sealed class WriteFence : IAsyncDisposable
     {
         var roles = await _nodes.ReadRolesAsync(cancellationToken).ConfigureAwait(false);
         var taken = Array.Find(roles, report => report.Endpoint == Master)?.Role?.Offset;
-        var followers = roles.Where(report => report.Role is { Role: NodeRole.Replica, IsLinkUp: true } role && role.Master == Master).ToList();
+        var followers =
+            roles.Where(report => report.Role is { Role: NodeRole.Replica, IsLinkUp: true } role && role.Master == Master).ToList();
         return taken is null ? $"{Master} does not answer"
             : followers.Count == 0 ? $"no replica is in sync with {Master}"
             : followers.Find(report => report.Role!.Offset < taken) is { } late ? $"{late.Endpoint} has not caught up with {Master}"

@@ -97,11 +97,11 @@ public sealed class ServingNodesTests : IAsyncLifetime
     {
         var lacking = All with { MayReplicasLackKeys = true };
 
-        Assert.Same(Master, lacking.WhoKnowsBetterThan(First, []));
-        Assert.Null(lacking.WhoKnowsBetterThan(Master, []));
-        Assert.Null(lacking.WhoKnowsBetterThan(First, [Master]));
-        Assert.Null((lacking with { Master = Dead }).WhoKnowsBetterThan(First, []));
-        Assert.Null(All.WhoKnowsBetterThan(First, []));
+        Assert.Same(Master, lacking.MasterToConfirmMiss(First, []));
+        Assert.Null(lacking.MasterToConfirmMiss(Master, []));
+        Assert.Null(lacking.MasterToConfirmMiss(First, [Master]));
+        Assert.Null((lacking with { Master = Dead }).MasterToConfirmMiss(First, []));
+        Assert.Null(All.MasterToConfirmMiss(First, []));
     }
 
     private static NodeConnection? Choose(Access access, ServingNodes serving, params NodeConnection[] avoided) =>
