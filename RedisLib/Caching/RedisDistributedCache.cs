@@ -158,7 +158,17 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
         }
 
         var start = clock.GetTimestamp();
-        await RaiseExpiryAsync(redisKey, expiration.RemainingMilliseconds(now)!.Value, token).ConfigureAwait(false);
+        var remaining = expiration.RemainingMilliseconds(now)!.Value;
+        try
+        {
+            await RaiseExpiryAsync(redisKey, remaining, token).ConfigureAwait(false);
+        }
+        catch (RedisServerException refusal) when (refusal.ServerMessage.StartsWith("ERR wrong number", StringComparison.Ordinal))
+        {
+            _lacksExpiryOptions = true;
+            await RaiseExpiryAsync(redisKey, remaining, token).ConfigureAwait(false);
+        }
+
         if (clock.GetElapsedTime(start) > LateProlonging
             && await ReadExpirationAsync(redisKey, token).ConfigureAwait(false) is var present
             && present != expiration
@@ -168,23 +178,9 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
         }
     }
 
-    private async ValueTask RaiseExpiryAsync(string redisKey, long milliseconds, CancellationToken token)
-    {
-        if (!_lacksExpiryOptions)
-        {
-            try
-            {
-                await connection.ExecuteAsync(RedisCommand.Create("PEXPIRE", redisKey, milliseconds, "GT"), token).ConfigureAwait(false);
-                return;
-            }
-            catch (RedisServerException refusal) when (refusal.ServerMessage.StartsWith("ERR wrong number", StringComparison.Ordinal))
-            {
-                _lacksExpiryOptions = true;
-            }
-        }
-
-        await connection.ExecuteAsync(RedisCommand.Create("PEXPIRE", redisKey, milliseconds), token).ConfigureAwait(false);
-    }
+    private ValueTask<RespValue> RaiseExpiryAsync(string redisKey, long milliseconds, CancellationToken token) => _lacksExpiryOptions
+        ? connection.ExecuteAsync(RedisCommand.Create("PEXPIRE", redisKey, milliseconds), token)
+        : connection.ExecuteAsync(RedisCommand.Create("PEXPIRE", redisKey, milliseconds, "GT"), token);
 
     private async ValueTask<CacheExpiration> ReadExpirationAsync(string redisKey, CancellationToken token)
     {

@@ -22,6 +22,24 @@ public sealed class RaftConnectionTests
     }
 
     [Fact]
+    public async Task Pipelined_writes_of_a_key_keep_their_order_through_the_death_of_the_leader()
+    {
+        await using var group = await RaftGroup.CreateAsync();
+        await group.WriteAsync("key", "");
+        var leader = await group.Servers.LeaderAsync();
+        var numbers = Enumerable.Range(0, 400).ToList();
+
+        leader.Pause();
+        var inFlight = Task.WhenAll(numbers[..200].Select(AppendAsync));
+        await leader.KillAsync();
+        await Task.WhenAll(numbers[200..].Select(AppendAsync).Append(inFlight));
+
+        Assert.Equal(string.Concat(numbers), (await group.Connection.ReadAsync("key")).Text);
+
+        async Task AppendAsync(int number) => await group.Connection.ExecuteAsync(RedisCommand.Create("APPEND", "key", number));
+    }
+
+    [Fact]
     public async Task One_member_is_enough_to_find_the_others()
     {
         await using var group = await RaftGroup.CreateAsync();
