@@ -67,6 +67,7 @@ public static class RedisHostApplicationBuilderExtensions
         builder.AddConnection(connectionName).AddSingleton(services => new RedisLocks(services.Connection(connectionName), services.Clock())
         {
             InstanceName = instanceName,
+            Logger = services.GetService<ILogger<RedisLocks>>(),
             CacheInstanceNames = [.. services.GetKeyedServices<CacheInstance>(connectionName).Select(cache => cache.Name)],
         });
         return builder;

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using RedisLib.Routing;
 
 namespace RedisLib.Locks;
 
@@ -46,7 +45,7 @@ public sealed class RedisLocks(IRedisConnection connection, TimeProvider? clock 
     /// </summary>
     internal IReadOnlyList<string> CacheInstanceNames { get; init; } = [];
 
-    private ILogger? Logger => (connection as TopologyConnection)?.Logger;
+    internal ILogger? Logger { get; init; }
 
     /// <summary>Takes a lock, and waits for it while another owner has it. Waiting callers are served in no particular order.</summary>
     /// <param name="name">The name of the lock, any text.</param>

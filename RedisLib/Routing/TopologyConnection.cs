@@ -51,7 +51,7 @@ internal abstract partial class TopologyConnection : IRedisConnection
 
     protected RedisOptions Options { get; }
 
-    public ILogger Logger { get; }
+    protected ILogger Logger { get; }
 
     protected ILoggerFactory LoggerFactory { get; }
 
