@@ -74,7 +74,12 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
                     Summary = "Kill the script currently in execution.", Flags = CommandFlags.NoScript | CommandFlags.AllowBusy, Tips = ["request_policy:all_shards", "response_policy:one_succeeded"],
                     Difference = DifferenceOfKill,
                 },
-                Row("load", 3, Load) with { Summary = "Load the specified Lua script into the script cache.", Complexity = "O(N) of the script's bytes", Arguments = "script:string", Flags = CommandFlags.NoScript | CommandFlags.Stale | _changesAtLeader, Tips = OnAllNodes },
+                Row("load", 3, Load) with
+                {
+                    Summary = "Load the specified Lua script into the script cache.", Complexity = "O(N) of the script's bytes",
+                    Arguments = "script:string", Flags = CommandFlags.NoScript | CommandFlags.Stale | _changesAtLeader, Tips = OnAllNodes,
+                    Difference = "is a write in a Raft group, as SCRIPT FLUSH is: the leader executes it, and CLIENT PAUSE WRITE holds it",
+                },
             ],
         },
     ];
