@@ -7,6 +7,9 @@ namespace Simulation.Nemeses;
 /// <summary>Has servers die between two messages: what they have said before was heard, and what comes after it never leaves.</summary>
 internal sealed class MomentNemesis(Life life)
 {
+    /// <summary>Not all pre-votes between rivals are lost, so that an election that needs both still ends.</summary>
+    private const int RivalLossPercent = 80;
+
     private readonly HashSet<SimulatedNode> _dying = [];
 
     private Random Random => life.Random;
@@ -26,6 +29,11 @@ internal sealed class MomentNemesis(Life life)
         if (life.Nodes.Find(node => node.Id == message.From) is not { } sender)
         {
             return true;
+        }
+
+        if (message is PreVoteRequest && VoterPercent > 0 && AreRivals(message) && Random.Next(100) < RivalLossPercent)
+        {
+            return false;
         }
 
         if (!_dying.Contains(sender))
@@ -48,6 +56,12 @@ internal sealed class MomentNemesis(Life life)
 
     /// <summary>Lets all live.</summary>
     public void Rest() => life.Network.Filter = _ => true;
+
+    /// <summary>
+    /// Whether two members miss each other's pre-votes: a third of the pairs do, other ones in each term. Pre-candidates that meet settle
+    /// the election, but only two candidates of one term can show a lost vote.
+    /// </summary>
+    private static bool AreRivals(RaftMessage message) => ((long)(message.From + message.To) + message.Term) % 3 == 0;
 
     private void Die(SimulatedNode node, TimeSpan within, TimeSpan isBackWithin)
     {
