@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 
 namespace RedisLib.Resp;
 
@@ -39,6 +40,9 @@ public sealed class RespRequestReader(RespLimits? limits = null)
     /// alone reserves no memory.
     /// </summary>
     private const int TrustedPart = 16;
+
+    /// <summary>The longest header that <see cref="TryReadWhole"/> reads: five digits cover all that fits into a shared buffer.</summary>
+    private const int MaxShortHeaderBytes = 8;
 
     private const int NoLength = -1;
 
@@ -103,7 +107,7 @@ public sealed class RespRequestReader(RespLimits? limits = null)
     public bool TryRead(out RespRequest request)
     {
         request = default;
-        if (_expected == NoLength && !TryBegin())
+        if (_expected == NoLength && !TryReadWhole() && !TryBegin())
         {
             return false;
         }
@@ -144,6 +148,53 @@ public sealed class RespRequestReader(RespLimits? limits = null)
         {
             Array.Resize(ref _pieces, FewPieces);
         }
+    }
+
+    /// <summary>Reads the common request in one pass: complete, short and well-formed. Any other is left to the resumable way.</summary>
+    private bool TryReadWhole()
+    {
+        var (pieces, limits, at) = (_pieces, Limits, _at);
+        var bytes = new ReadOnlySpan<byte>(_buffer, 0, _end);
+        var count = ReadShortHeader(bytes, ref at, (byte)'*');
+        if ((uint)count > pieces.Length || count > limits.MaxAggregateItems || limits.MaxLineBytes < MaxShortHeaderBytes)
+        {
+            return false;
+        }
+
+        for (var i = 0; i < count; i++)
+        {
+            var length = ReadShortHeader(bytes, ref at, (byte)'$');
+            if (length < 0 || length > limits.MaxBulkBytes || length > bytes.Length - at || !bytes[(at + length)..].StartsWith("\r\n"u8))
+            {
+                return false;
+            }
+
+            pieces[i] = new RespRequest.Piece(at, length);
+            at += length + RespHeader.LineEndLength;
+        }
+
+        (_at, _count, _expected, _searched) = (at, count, count, 0);
+        return true;
+    }
+
+    /// <summary>Reads <c>$12\r\n</c> and returns its positive number, or else <see cref="NoLength"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static int ReadShortHeader(ReadOnlySpan<byte> bytes, ref int at, byte marker)
+    {
+        var header = bytes.Slice(at, Math.Min(MaxShortHeaderBytes, bytes.Length - at));
+        if (header is not [var first, >= (byte)'1' and <= (byte)'9', ..] || first != marker)
+        {
+            return NoLength;
+        }
+
+        var (number, end) = (header[1] - '0', 2);
+        while (end < header.Length && char.IsAsciiDigit((char)header[end]))
+        {
+            number = (number * 10) + header[end++] - '0';
+        }
+
+        at += end + RespHeader.LineEndLength;
+        return header[end..].StartsWith("\r\n"u8) ? number : NoLength;
     }
 
     /// <summary>Reads <c>*3\r\n</c>, or a whole inline command.</summary>

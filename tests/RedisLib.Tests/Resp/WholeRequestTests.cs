@@ -1,0 +1,51 @@
+using RedisLib.Resp;
+
+namespace RedisLib.Tests.Resp;
+
+/// <summary>The reader has a quick way for complete requests and a resumable way for the others.</summary>
+public sealed class WholeRequestTests
+{
+    [Fact]
+    public void Requests_read_the_same_at_once_as_byte_by_byte_whatever_the_damage_and_the_limits()
+    {
+        var random = new Random(1);
+        for (var round = 0; round < 5000; round++)
+        {
+            var bytes = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$12\r\n0123456789\r\n\r\n*2\r\n$3\r\nGET\r\n$0\r\n\r\n"u8.ToArray();
+            bytes[random.Next(bytes.Length)] = random.GetItems("*$01239-\r\n x"u8, 1)[0];
+            var limits = new RespLimits
+            {
+                MaxAggregateItems = random.Next(2, 10),
+                MaxBulkBytes = random.Next(10, 30),
+                MaxLineBytes = random.Next(2, 30),
+            };
+
+            Assert.Equal(Read(bytes.Chunk(1), limits), Read([bytes], limits));
+        }
+    }
+
+    private static List<string> Read(IEnumerable<byte[]> pieces, RespLimits limits)
+    {
+        var reader = new RespRequestReader(limits);
+        var seen = new List<string>();
+        try
+        {
+            foreach (var piece in pieces)
+            {
+                piece.CopyTo(reader.GetBuffer());
+                reader.Advance(piece.Length);
+                while (reader.TryRead(out var request))
+                {
+                    seen.Add(string.Join(' ', Enumerable.Range(0, request.Count).Select(index => Convert.ToHexString(request[index]))));
+                }
+            }
+        }
+        catch (RespProtocolException malformed)
+        {
+            seen.Add(malformed.Message);
+        }
+
+        reader.Release();
+        return seen;
+    }
+}
