@@ -13,6 +13,7 @@ internal static class FileErrors
     private const int WindowsDiskFull = WindowsError | 112;
     private const int WindowsQuotaExceeded = WindowsError | 1295;
 
+    private const int AccessDenied = 13;
     private const int WindowsAccessDenied = WindowsError | 5;
     private const int WindowsSharingViolation = WindowsError | 32;
 
@@ -36,6 +37,8 @@ internal static class FileErrors
     /// <summary>Whether the disk or the user's quota is full.</summary>
     public static bool IsFull(Exception problem) =>
         problem.HResult is NoSpace or WindowsHandleDiskFull or WindowsDiskFull or WindowsQuotaExceeded || problem.HResult == QuotaExceeded;
+
+    public static bool IsDenied(Exception problem) => problem.HResult is AccessDenied or WindowsAccessDenied;
 
     /// <summary>Whether Windows may have refused because another program has the file open.</summary>
     public static bool IsInUse(Exception problem) =>

@@ -91,8 +91,12 @@ internal sealed record CommandLine(string? Path, IReadOnlyList<(string Line, str
     }
 
     /// <summary>A file of settings may have the name of a program, as <c>/etc/raftnode</c> has, but is in no folder <c>bin</c>.</summary>
-    private static bool IsProgram(string argument, string[] names) => names.Any(name =>
-        argument.EndsWith($"bin/{name}", StringComparison.Ordinal) || (argument == name && !File.Exists(argument)));
+    private static bool IsProgram(string argument, string[] names) => argument.Split('/') switch
+    {
+        [var name] => names.Contains(name) && !File.Exists(name),
+        [.., "bin" or "sbin", var name] => names.Contains(name),
+        _ => false,
+    };
 
     private static bool IsOption(string argument) => argument.StartsWith(OptionStart, StringComparison.Ordinal);
 

@@ -71,7 +71,14 @@ internal sealed class FolderDisk : IDisk, IDisposable
         }
 
         folder.Create();
-        flushFolder(parent.FullName);
+        try
+        {
+            flushFolder(parent.FullName);
+        }
+        catch (IOException problem) when (FileErrors.IsDenied(problem.GetBaseException()))
+        {
+            // A sync needs the right to read the parent, and a member needs only the right to enter it.
+        }
     }
 
     private static void Try(Action action) => Try(() =>

@@ -24,12 +24,20 @@ internal static class StreamRequests
             WriteEntry(requests, key, ref cursor);
         }
 
+        // XSETID can set the last id below a deleted one, but not both in one request.
+        var isSetBack = stream.LastId < stream.MaxDeletedId;
         Write(requests, "XSETID"u8, key, 5);
-        Write(requests, stream.LastId);
+        Write(requests, isSetBack ? stream.MaxDeletedId : stream.LastId);
         requests.Write("ENTRIESADDED"u8);
         requests.Write(stream.EntriesAdded);
         requests.Write("MAXDELETEDID"u8);
         Write(requests, stream.MaxDeletedId);
+        if (isSetBack)
+        {
+            Write(requests, "XSETID"u8, key, 1);
+            Write(requests, stream.LastId);
+        }
+
         foreach (var group in stream.Groups.All)
         {
             WriteGroup(requests, key, group);

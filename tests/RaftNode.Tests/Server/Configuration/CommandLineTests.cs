@@ -95,6 +95,16 @@ public sealed class CommandLineTests
     }
 
     [Fact]
+    public void A_file_of_settings_may_have_the_name_of_a_program()
+    {
+        using var folder = new TemporaryDirectory();
+        var file = Path.Combine(Directory.CreateDirectory(Path.Combine(folder.Path, "robin")).FullName, "raftnode");
+        File.WriteAllText(file, "requirepass secret");
+
+        Assert.Equal("secret", Read(file).Configuration.Server.Password);
+    }
+
+    [Fact]
     public void A_shell_as_the_command_is_refused_with_a_hint() => Assert.Contains(
         "Leave the shell out",
         Assert.Throws<ConfigurationException>(() => Read("/bin/sh", "-c", "redis-server --save 60 1")).Message,

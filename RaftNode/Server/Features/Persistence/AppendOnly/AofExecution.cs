@@ -14,7 +14,11 @@ internal sealed class AofExecution(ServerParts server, string fileName)
         + "while no client writes, and bring the files again";
 
     /// <summary>The beginnings of errors that are about the data and not about the request. Redis passes over such requests too.</summary>
-    private static readonly string[] DataErrors = ["WRONGTYPE", "NOGROUP", "BUSY", "ERR no such key", "ERR The ID specified"];
+    private static readonly string[] DataErrors =
+    [
+        "WRONGTYPE", "NOGROUP", "BUSY", "INVALIDOBJ", "ERR no such key", "ERR resulting score", "ERR The ID specified",
+        "ERR The entries_added specified", "ERR The stream has exhausted", "ERR The XGROUP subcommand requires the key",
+    ];
 
     private readonly Session _session = Session.OfLog();
     private readonly RespWriter _reply = new();

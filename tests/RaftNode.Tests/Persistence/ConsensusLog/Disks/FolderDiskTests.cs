@@ -116,6 +116,19 @@ public sealed class FolderDiskTests : IDisposable
     }
 
     [Fact]
+    public void A_parent_that_may_not_be_read_is_no_obstacle_but_a_failed_sync_is()
+    {
+        const int AccessDenied = 13;
+        const int InputOutputError = 5;
+
+        Open(AccessDenied).Dispose();
+        Assert.Throws<DiskException>(() => Open(InputOutputError));
+
+        FolderDisk Open(int error) =>
+            new(_folder.Path, TimeSpan.Zero, Assert.Fail, _ => throw new IOException("No sync", new IOException("Refused", error)));
+    }
+
+    [Fact]
     public void A_folder_is_used_by_one_at_a_time()
     {
         using (new FolderDisk(_folder.Path))

@@ -346,6 +346,27 @@ public sealed class AppendOnlyTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData("yes")]
+    [InlineData("no")]
+    public void A_base_keeps_a_last_id_that_was_set_below_a_deleted_entry(string hasRdbBase)
+    {
+        using (var former = _folder.Start("appendonly no"))
+        {
+            using var writing = former.Connect();
+            Assert.All(
+                ["XADD s 1 f v", "XADD s 5 f v", "XDEL s 5", "XSETID s 3", "SAVE"], request => Assert.False(writing.Ask(request).IsError));
+        }
+
+        _folder.Start($"aof-use-rdb-preamble {hasRdbBase}").Dispose();
+        using var server = _folder.Start();
+        using var connection = server.Connect();
+
+        var facts = connection.Ask("XINFO STREAM s").AsArray().Chunk(2).ToDictionary(pair => pair[0].AsString(), pair => pair[1]);
+        Assert.Equal(("3-0", "5-0"), (facts["last-generated-id"].AsString(), facts["max-deleted-entry-id"].AsString()));
+        Assert.Equal(2, facts["entries-added"].AsInt64());
+    }
+
     private static void Fill(TestConnection connection, int seed, int count)
     {
         var requests = new RandomRequests(new Random(seed), timeUnit: 100_000, hasNewer: true);

@@ -82,6 +82,24 @@ public sealed class NewerLogTests : IDisposable
         Assert.True(log.Has("AofErrors", "3 requests"));
     }
 
+    [Theory]
+    [InlineData("XGROUP CREATE gone g 0")]
+    [InlineData("XADD s 1 f v", "XSETID s 1 ENTRIESADDED 0")]
+    [InlineData("XADD s 1 f v", "XSETID s 1 ENTRIESADDED 2 MAXDELETEDID 5")]
+    [InlineData("XADD s 18446744073709551615-18446744073709551615 f v", "XADD s 1 f v")]
+    [InlineData("ZADD z inf m", "ZADD z INCR -inf m")]
+    [InlineData("PFADD h a", "APPEND h damage", "PFMERGE sum h")]
+    public void A_command_with_options_may_fail_on_its_data_too(params string[] requests)
+    {
+        Write([.. requests, "SET k v"]);
+        var log = new RecordedLog();
+        using var server = _folder.Start(log);
+        using var connection = server.Connect();
+
+        Assert.Equal("v", connection.Ask("GET k").AsString());
+        Assert.True(log.Has("AofError", "offset"));
+    }
+
     private static string Ask(TestConnection connection, string request) =>
         string.Join(' ', connection.Ask(request).AsArray().Select(value => value.AsString()));
 
