@@ -18,8 +18,8 @@ if (args is ["--version" or "-v"])
     return 0;
 }
 
-// SIGXFSZ, a file has reached the limit of its length, would end the process: the write fails as well, which is dealt with where it was made.
-// It is kept to the end: a signal that is on its way to a handler which is gone ends the process after all.
+// SIGXFSZ (a file has reached its size limit) would end the process. The write fails too, and its caller handles that. The registration
+// lives to the end, since a pending signal without a handler would end the process after all.
 const PosixSignal FileLimitSignal = (PosixSignal)25;
 var fileLimit = OperatingSystem.IsWindows() ? null : PosixSignalRegistration.Create(FileLimitSignal, static signal => signal.Cancel = true);
 
@@ -35,7 +35,9 @@ try
 
     if (args.Contains(HealthCheck.Option))
     {
-        return HealthCheck.Run(ServerSetup.Read(CommandLine.Read([.. args.Where(argument => argument != HealthCheck.Option)])).Configuration.Server, Console.Out);
+        return HealthCheck.Run(
+            ServerSetup.Read(CommandLine.Read([.. args.Where(argument => argument != HealthCheck.Option)])).Configuration.Server,
+            Console.Out);
     }
 
     var setup = ServerSetup.Read(CommandLine.Read(args));
@@ -45,7 +47,11 @@ try
     using var server = RedisServer.Create(setup, TimeProvider.System, log);
     using var http = setup.Configuration.Http.Port == 0
         ? null
-        : new HttpMonitor(setup.Configuration.Http, server.Metrics, new MetricsPage(server.Metrics, TimeProvider.System, () => log.LostLines), TimeProvider.System);
+        : new HttpMonitor(
+            setup.Configuration.Http,
+            server.Metrics,
+            new MetricsPage(server.Metrics, TimeProvider.System, () => log.LostLines),
+            TimeProvider.System);
     using var export = TelemetryExport.IsWanted ? new TelemetryExport(server.Metrics, log) : null;
     server.Open();
     using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
@@ -63,7 +69,8 @@ try
         server.Stop();
     }
 }
-catch (Exception problem) when (problem is ConfigurationException or RdbException or AofException or LogException or EntryException or IOException or System.Net.Sockets.SocketException)
+catch (Exception problem) when (problem is ConfigurationException or RdbException or AofException or LogException or EntryException
+    or IOException or System.Net.Sockets.SocketException)
 {
     log?.Failed(problem.Message);
     await Console.Error.WriteLineAsync(problem.Message);

@@ -18,7 +18,9 @@ internal interface INetwork
     /// <param name="path">The path of a Unix socket, or null.</param>
     IListener Accepting(Socket socket, string? path);
 
-    /// <summary>Begins to connect. The socket is ready for writing once that is over, and <see cref="INetworkSocket.ConnectProblem"/> says how.</summary>
+    /// <summary>
+    /// Begins to connect. The socket is ready for writing once that is over, and <see cref="INetworkSocket.ConnectProblem"/> says how.
+    /// </summary>
     /// <param name="endpoint">The address and the port.</param>
     /// <exception cref="IOException">It cannot even be tried: there is no way there, or no descriptor left.</exception>
     INetworkSocket Connecting(IPEndPoint endpoint);

@@ -21,14 +21,16 @@ internal interface IPoller : IDisposable
     /// <param name="token">The number that <see cref="Wait"/> answers for the socket, above 0.</param>
     void Add(IPollable socket, int token);
 
-    /// <summary>Watches a socket for bytes, for room, for both or for neither. Only epoll reports a broken connection in the last case.</summary>
+    /// <summary>
+    /// Watches a socket for bytes, for room, for both or for neither. Only epoll reports a broken connection in the last case.
+    /// </summary>
     void Watch(IPollable socket, int token, Readiness readiness);
 
     /// <summary>Forgets a socket, which is not closed yet.</summary>
     void Remove(IPollable socket, int token);
 
-    /// <summary>Waits until a socket is ready, somebody calls <see cref="Wake"/>, or the time is over.</summary>
-    /// <param name="ready">Takes token and readiness of the sockets that are.</param>
+    /// <summary>Waits for a ready socket, a call of <see cref="Wake"/>, or the timeout.</summary>
+    /// <param name="ready">Receives token and readiness of each ready socket.</param>
     /// <param name="milliseconds">The longest wait; 0 only looks.</param>
     /// <returns>The number of sockets that are ready.</returns>
     int Wait(Span<(int Token, Readiness Readiness)> ready, int milliseconds);

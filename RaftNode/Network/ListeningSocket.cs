@@ -9,7 +9,7 @@ internal static class ListeningSocket
     /// <summary>Listens on a port.</summary>
     /// <param name="endpoint">The address and the port.</param>
     /// <param name="backlog">Connections that the system keeps until they are accepted.</param>
-    /// <exception cref="SocketException">Somebody else has the port, or the address is not this machine's.</exception>
+    /// <exception cref="SocketException">The port is in use, or the address is not this machine's.</exception>
     public static Socket OfTcp(IPEndPoint endpoint, int backlog)
     {
         // The runtime allows an address that was in use a moment ago by itself; its option ReuseAddress would share the port as well.

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace RaftNode.Network;
 
-/// <summary>Asks for the addresses of names without making the event loop wait.</summary>
+/// <summary>Resolves host names without blocking the event loop.</summary>
 /// <param name="wake">Ends the wait of the event loop; called by other threads.</param>
 internal sealed class NameResolver(Action wake) : IDisposable
 {
@@ -32,7 +32,7 @@ internal sealed class NameResolver(Action wake) : IDisposable
         null => "its name has no address",
     };
 
-    /// <summary>Wakes nobody any more.</summary>
+    /// <summary>Stops waking the event loop.</summary>
     public void Dispose()
     {
         lock (_lock)
@@ -41,7 +41,7 @@ internal sealed class NameResolver(Action wake) : IDisposable
         }
     }
 
-    /// <summary>Asks for the addresses of a host. A text that is no name at all fails in the same way as a name that has no address.</summary>
+    /// <summary>Resolves a host name. An invalid name fails in the same way as a name without an address.</summary>
     private static async Task<IPAddress[]> AskAsync(string host) => await Dns.GetHostAddressesAsync(host);
 
     private void Wake()

@@ -17,7 +17,8 @@ internal static partial class GroupLog
     [LoggerMessage(403, LogLevel.Information, "The members are {Members}")]
     public static partial void MembersChanged(this ILogger log, string members);
 
-    [LoggerMessage(404, LogLevel.Warning, "What this member had executed up to {Position} as a leader was not agreed upon: its data is loaded again")]
+    [LoggerMessage(
+        404, LogLevel.Warning, "This member's changes as a leader up to {Position} were not committed: its data is loaded again")]
     public static partial void DataRebuilt(this ILogger log, string position);
 
     [LoggerMessage(405, LogLevel.Information, "A snapshot up to entry {Index} was taken, {Bytes} bytes")]
@@ -47,22 +48,29 @@ internal static partial class GroupLog
     [LoggerMessage(413, LogLevel.Information, "The log can be written again")]
     public static partial void LogRecovered(this ILogger log);
 
-    [LoggerMessage(414, LogLevel.Warning, "No raft.secret is set: whoever reaches port {Port} can be taken for a member")]
+    [LoggerMessage(414, LogLevel.Warning, "No raft.secret is set: any program that reaches port {Port} can pose as a member")]
     public static partial void NoSecret(this ILogger log, int port);
 
-    [LoggerMessage(415, LogLevel.Information, "Ready to accept connections on port {Port}; data is there once this server is a member of a group and hears of its leader")]
+    [LoggerMessage(
+        415,
+        LogLevel.Information,
+        "Ready to accept connections on port {Port}; data is there once this server is a member of a group and hears of its leader")]
     public static partial void ReadyInGroup(this ILogger log, int port);
 
-    [LoggerMessage(416, LogLevel.Warning, "The server at {Address} was not told where this member is now: {Problem}")]
+    [LoggerMessage(416, LogLevel.Warning, "The server at {Address} did not get this member's new address: {Problem}")]
     public static partial void AddressNotTold(this ILogger log, string address, string problem);
 
-    [LoggerMessage(418, LogLevel.Warning, "Where this member is could not be noted, so its group is told again after the next start: {Problem}")]
+    [LoggerMessage(
+        418, LogLevel.Warning, "This member's address could not be saved, so it is announced again after the next start: {Problem}")]
     public static partial void AddressNotNoted(this ILogger log, string problem);
 
     [LoggerMessage(419, LogLevel.Error, "This server cannot be a member: {Problem}")]
     public static partial void MemberNotOpened(this ILogger log, string problem);
 
-    [LoggerMessage(420, LogLevel.Error, "This member was removed from its group, and its files stay in {Folder}: {Problem}. Move them away before it joins again")]
+    [LoggerMessage(
+        420,
+        LogLevel.Error,
+        "This member was removed from its group, and its files stay in {Folder}: {Problem}. Move them away before it joins again")]
     public static partial void RemovedFilesStay(this ILogger log, string folder, string problem);
 
     [LoggerMessage(417, LogLevel.Warning, "Another process may have {Folder}, which is waited for up to {Seconds} s: {Problem}")]

@@ -18,16 +18,19 @@ internal static partial class ServerLog
     [LoggerMessage(4, LogLevel.Debug, "{Problem}, from client {Client}")]
     public static partial void MalformedRequest(this ILogger log, string problem, string client);
 
-    [LoggerMessage(5, LogLevel.Warning, "Client {Client} is closed: its query buffer has {Bytes} bytes, more than client-query-buffer-limit")]
+    [LoggerMessage(
+        5, LogLevel.Warning, "Client {Client} is closed: its query buffer has {Bytes} bytes, more than client-query-buffer-limit")]
     public static partial void QueryBufferExceeded(this ILogger log, string client, long bytes);
 
-    [LoggerMessage(6, LogLevel.Warning, "Client {Client} is closed: {Bytes} bytes wait to be sent to it, more than its client-output-buffer-limit")]
+    [LoggerMessage(
+        6, LogLevel.Warning, "Client {Client} is closed: {Bytes} bytes wait to be sent to it, more than its client-output-buffer-limit")]
     public static partial void OutputBufferExceeded(this ILogger log, string client, long bytes);
 
     [LoggerMessage(7, LogLevel.Debug, "Client {Client} is closed: it was idle for longer than timeout")]
     public static partial void IdleClientClosed(this ILogger log, string client);
 
-    [LoggerMessage(8, LogLevel.Warning, "Client {Client} is closed: it sent {Word}, which is HTTP and likely an attack by way of a browser")]
+    [LoggerMessage(
+        8, LogLevel.Warning, "Client {Client} is closed: it sent {Word}, which is HTTP and likely an attack by way of a browser")]
     public static partial void HttpRefused(this ILogger log, string client, string word);
 
     [LoggerMessage(9, LogLevel.Warning, "This machine has no address {Address} to listen on, and may do without")]
@@ -39,8 +42,13 @@ internal static partial class ServerLog
     [LoggerMessage(11, LogLevel.Error, "{Path} cannot be written anew: {Problem}")]
     public static partial void RewriteFailed(this ILogger log, string path, string problem);
 
-    [LoggerMessage(12, LogLevel.Information, "RaftNode {Version} (Redis {RedisVersion}) is starting: pid {ProcessId}, port {Port}, mode {Mode}, data in {Folder}, persistence {Persistence}")]
-    public static partial void Starting(this ILogger log, string version, string redisVersion, int processId, int port, string mode, string folder, string persistence);
+    [LoggerMessage(
+        12,
+        LogLevel.Information,
+        "RaftNode {Version} (Redis {RedisVersion}) is starting: "
+        + "pid {ProcessId}, port {Port}, mode {Mode}, data in {Folder}, persistence {Persistence}")]
+    public static partial void Starting(
+        this ILogger log, string version, string redisVersion, int processId, int port, string mode, string folder, string persistence);
 
     [LoggerMessage(13, LogLevel.Information, "Ready to accept connections on port {Port}: {Keys} keys were loaded in {Seconds:F3} seconds")]
     public static partial void Ready(this ILogger log, int port, long keys, double seconds);

@@ -26,10 +26,17 @@ internal static partial class SnapshotLog
     [LoggerMessage(156, LogLevel.Information, "{Changes} changes in {Seconds} seconds. Saving...")]
     public static partial void RuleMet(this ILogger log, int changes, long seconds);
 
-    [LoggerMessage(157, LogLevel.Information, "Loading RDB produced by version {Version}, {Age} seconds old, memory usage when created {Megabytes:F2} Mb")]
+    [LoggerMessage(
+        157,
+        LogLevel.Information,
+        "Loading RDB produced by version {Version}, {Age} seconds old, memory usage when created {Megabytes:F2} Mb")]
     public static partial void Loading(this ILogger log, string version, long age, double megabytes);
 
-    [LoggerMessage(158, LogLevel.Information, "Done loading RDB, keys loaded: {Loaded}, keys expired: {Expired}, empty keys skipped: {Empty}. DB loaded from disk: {Seconds:F3} seconds")]
+    [LoggerMessage(
+        158,
+        LogLevel.Information,
+        "Done loading RDB, keys loaded: {Loaded}, keys expired: {Expired}, empty keys skipped: {Empty}. "
+        + "DB loaded from disk: {Seconds:F3} seconds")]
     public static partial void Loaded(this ILogger log, long loaded, long expired, long empty, double seconds);
 
     [LoggerMessage(168, LogLevel.Warning, "{Name}: {Adaptation}")]
@@ -56,7 +63,8 @@ internal static partial class SnapshotLog
     [LoggerMessage(167, LogLevel.Warning, "Writing initial AOF. Exit anyway.")]
     public static partial void EndsWithoutLog(this ILogger log);
 
-    [LoggerMessage(164, LogLevel.Warning, "SIGTERM received but errors trying to shut down the server, check the logs for more information")]
+    [LoggerMessage(
+        164, LogLevel.Warning, "SIGTERM received but errors trying to shut down the server, check the logs for more information")]
     public static partial void SignalRefused(this ILogger log);
 
     [LoggerMessage(165, LogLevel.Warning, "RaftNode is now ready to exit, bye bye...")]

@@ -13,15 +13,15 @@ internal static class Spans
 
     private static readonly ActivitySource Source = new(SourceName);
 
-    /// <summary>Whether anybody listens.</summary>
+    /// <summary>Whether the source has a listener.</summary>
     public static bool AreWanted => Source.HasListeners();
 
     /// <summary>Begins a span.</summary>
     /// <param name="name">The name of the work, the same for all that do it.</param>
-    /// <param name="kind">Whether somebody else has asked for it.</param>
+    /// <param name="kind">Whether the span serves a remote request or is internal.</param>
     /// <param name="parent">The span above it, which may be another process's; default for none.</param>
     /// <param name="start">The time at which the span began; default for now.</param>
-    /// <returns>Null where nobody wants it; else it is to be ended.</returns>
+    /// <returns>The span, which the caller must end; null if no listener samples it.</returns>
     public static Activity? Begin(string name, ActivityKind kind, ActivityContext parent, DateTimeOffset start = default)
     {
         var span = Source.StartActivity(name, kind, parent, startTime: start);

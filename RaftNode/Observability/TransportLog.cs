@@ -20,9 +20,13 @@ internal static partial class TransportLog
     [LoggerMessage(354, LogLevel.Warning, "{Name} at {Address} refuses the connection ({Reason}): {Text}")]
     public static partial void RefusedByPeer(this ILogger log, string name, string address, string reason, string text);
 
-    [LoggerMessage(355, LogLevel.Warning, "A connection with {Name} at {Address} is closed, since what came is not what members tell each other: {Problem}")]
+    [LoggerMessage(
+        355,
+        LogLevel.Warning,
+        "A connection with {Name} at {Address} is closed, since its data breaks the members' protocol: {Problem}")]
     public static partial void PeerProtocolBroken(this ILogger log, string name, string address, string problem);
 
-    [LoggerMessage(356, LogLevel.Warning, "The listener for other members rests: accepting a connection failed, for want of descriptors or memory")]
+    [LoggerMessage(
+        356, LogLevel.Warning, "The listener for other members rests: accepting a connection failed, for want of descriptors or memory")]
     public static partial void PeerAcceptFailed(this ILogger log);
 }

@@ -6,7 +6,7 @@ namespace RaftNode.Lua.Compiler;
 /// <summary>Gathers the instructions of a function.</summary>
 internal sealed class CodeBuilder
 {
-    /// <summary>A register is told by a byte, and some values of it are kept.</summary>
+    /// <summary>A register's number is a byte, and some values of it are reserved.</summary>
     private const int MaxRegisters = 250;
 
     private static readonly LuaString Unknown = LuaString.Of("?"u8);
@@ -89,12 +89,12 @@ internal sealed class CodeBuilder
             return _numbers.TryGetValue(bits, out var known) ? known : _numbers[bits] = Add(value);
         }
 
-        // Nil, true and false: a false one is told by a type that no constant has.
+        // Nil, true and false: false is marked by a type that no constant has.
         var kind = value.IsNil ? LuaType.Nil : value.IsFalse ? LuaType.UserData : LuaType.Boolean;
         return _others.TryGetValue(kind, out var index) ? index : _others[kind] = Add(value);
     }
 
-    /// <summary>Notes how an operand of the last instruction is called.</summary>
+    /// <summary>Records the name of an operand of the last instruction.</summary>
     public void Name(int operand, Expression expression)
     {
         if (NameOf(expression) is { } name)
@@ -120,6 +120,8 @@ internal sealed class CodeBuilder
     private int Add(in LuaValue value)
     {
         _constants.Add(value);
-        return _constants.Count <= ushort.MaxValue - Instruction.FirstConstant ? _constants.Count - 1 : throw new LuaSyntaxException("constant table overflow");
+        return _constants.Count <= ushort.MaxValue - Instruction.FirstConstant
+            ? _constants.Count - 1
+            : throw new LuaSyntaxException("constant table overflow");
     }
 }

@@ -56,14 +56,15 @@ internal sealed partial class FunctionCompiler
 
     /// <summary>Finds out container and key of a target before its value is known.</summary>
     /// <param name="target">The target.</param>
-    /// <param name="all">All targets of the statement. What one of them changes is copied before.</param>
+    /// <param name="all">All targets of the statement. A variable that one of them changes is copied first.</param>
     private (int Container, int Key) PlaceOf(Expression target, IReadOnlyList<Expression> all)
     {
         return target is IndexExpression index ? (Kept(index.Container, isOperand: false), Kept(index.Key, isOperand: true)) : default;
 
         int Kept(Expression expression, bool isOperand)
         {
-            var isChanged = expression is LocalExpression local && all.Any(one => one is LocalExpression other && other.Variable == local.Variable);
+            var isChanged = expression is LocalExpression local
+                && all.Any(one => one is LocalExpression other && other.Variable == local.Variable);
             return isChanged ? Push(expression) : isOperand ? Operand(expression) : Register(expression);
         }
     }

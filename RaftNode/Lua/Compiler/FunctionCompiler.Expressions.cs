@@ -10,8 +10,8 @@ internal sealed partial class FunctionCompiler
     private const int ElementsAtOnce = 50;
 
     /// <summary>
-    /// Whether an operand is read just before it is used, and not in its turn: a local variable, whose register is named there. One that functions within
-    /// share lies in a box, and what comes between may change it.
+    /// Whether an operand is read just before its use, out of turn. That holds for a local variable, since the instruction names its
+    /// register. A variable shared with inner functions lies in a box, and code in between may change it.
     /// </summary>
     private static bool IsReadLate(Expression expression) => Plain(expression) is LocalExpression { Variable.IsShared: true };
 
@@ -26,13 +26,15 @@ internal sealed partial class FunctionCompiler
         return expression;
     }
 
-    /// <summary>Has the value of an expression in a register: its own, or a new one.</summary>
+    /// <summary>Returns a register with the value of an expression: its own, or a new one.</summary>
     private int Register(Expression expression) =>
         Plain(expression) is LocalExpression { Variable: { IsShared: false } variable } ? variable.Register : Push(expression);
 
-    /// <summary>Has the value of an expression in a register, as <see cref="Register"/> does, but a constant stays where it is.</summary>
+    /// <summary>Works as <see cref="Register"/> does, but leaves a constant in the table of constants.</summary>
     private int Operand(Expression expression) =>
-        Plain(expression) is ConstantExpression constant ? Instruction.FirstConstant + _builder.Constant(constant.Value) : Register(expression);
+        Plain(expression) is ConstantExpression constant
+            ? Instruction.FirstConstant + _builder.Constant(constant.Value)
+            : Register(expression);
 
     /// <summary>Two operands, in the order in which Lua reads them.</summary>
     private (int Left, int Right) Operands(Expression left, Expression right)
@@ -64,7 +66,7 @@ internal sealed partial class FunctionCompiler
     }
 
     /// <summary>Puts values into the next registers, all that the last one has.</summary>
-    /// <returns>The number of values, and 1; 0 where only the run tells.</returns>
+    /// <returns>The number of values plus 1; 0 if it is known only at run time.</returns>
     private int PushOpen(IReadOnlyList<Expression> expressions)
     {
         for (var i = 0; i < expressions.Count; i++)
@@ -137,7 +139,7 @@ internal sealed partial class FunctionCompiler
 
     /// <summary>Puts a function and its arguments into the next registers.</summary>
     /// <param name="call">The call.</param>
-    /// <param name="count">The number of arguments, and 1; 0 where only the run tells.</param>
+    /// <param name="count">The number of arguments plus 1; 0 if it is known only at run time.</param>
     private int PushCall(CallExpression call, out int count)
     {
         int function;
@@ -170,8 +172,9 @@ internal sealed partial class FunctionCompiler
     }
 
     /// <summary>
-    /// Puts the value of an expression into the next free register, which what it is made of may take before: a long sum needs no more registers than a short
-    /// one. Or into that of a variable, unless <see cref="IsMadeInSteps"/>: what it is made of is read before.
+    /// Compiles an expression into the next free register. Its operands may use that register first, so a long sum needs no more registers
+    /// than a short one. The target may also be a variable's register, unless <see cref="IsMadeInSteps"/>: the operands are read before it
+    /// is written.
     /// </summary>
     private void Compile(Expression expression, int target)
     {
@@ -259,9 +262,14 @@ internal sealed partial class FunctionCompiler
     {
         var elements = table.Items.Count(static item => item.Key is null);
         var open = table.Items is [.., { Key: null, Value.IsOpen: true }] ? 1 : 0;
-        _builder.Emit(Operation.NewTable, target, Math.Min(ushort.MaxValue, RoundedSize(elements - open)), RoundedSize(table.Items.Count - elements), table.Line);
+        _builder.Emit(
+            Operation.NewTable,
+            target,
+            Math.Min(ushort.MaxValue, RoundedSize(elements - open)),
+            RoundedSize(table.Items.Count - elements),
+            table.Line);
 
-        // What is appended stands behind its table.
+        // The elements to append follow their table.
         _builder.Reserve();
         var (appended, waiting) = (0, 0);
         for (var i = 0; i < table.Items.Count; i++)

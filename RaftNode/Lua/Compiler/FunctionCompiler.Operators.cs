@@ -12,7 +12,8 @@ internal sealed partial class FunctionCompiler
         {
             case BinaryOperator.And or BinaryOperator.Or:
                 Compile(binary.Left, target);
-                var skip = _builder.Jump(binary.Line, binary.Operator == BinaryOperator.And ? Operation.JumpIfFalse : Operation.JumpIfTrue, target);
+                var skip = _builder.Jump(
+                    binary.Line, binary.Operator == BinaryOperator.And ? Operation.JumpIfFalse : Operation.JumpIfTrue, target);
                 Compile(binary.Right, target);
                 _builder.Land(skip);
                 break;
@@ -37,7 +38,7 @@ internal sealed partial class FunctionCompiler
         }
     }
 
-    /// <summary>All that is put together stands in registers that follow each other.</summary>
+    /// <summary>The operands of a concatenation lie in consecutive registers.</summary>
     private void CompileConcat(BinaryExpression binary, int target)
     {
         var operands = new List<Expression> { binary.Left };
@@ -58,7 +59,7 @@ internal sealed partial class FunctionCompiler
         }
     }
 
-    /// <summary>Jumps where a condition comes out in a way, and goes on where it comes out in the other.</summary>
+    /// <summary>Jumps if a condition has the given outcome, and falls through otherwise.</summary>
     private void JumpWhen(Expression condition, bool isTrue, List<int> jumps)
     {
         _nesting.Enter();

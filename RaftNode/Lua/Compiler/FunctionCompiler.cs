@@ -2,7 +2,7 @@ using RaftNode.Lua.Syntax;
 
 namespace RaftNode.Lua.Compiler;
 
-/// <summary>Makes the instructions of a function from what was read.</summary>
+/// <summary>Compiles the syntax tree of a function into instructions.</summary>
 internal sealed partial class FunctionCompiler
 {
     private readonly CodeBuilder _builder = new();
@@ -244,7 +244,7 @@ internal sealed partial class FunctionCompiler
 
     private void CompileFor(GenericForStatement loop)
     {
-        // The function, what it goes through, and where it is.
+        // The iterator function, its state, and the control variable.
         const int State = 3;
         var first = PushExactly(loop.Values, State, loop.Line);
         var enter = _builder.Jump(loop.Line);

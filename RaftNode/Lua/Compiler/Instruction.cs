@@ -1,6 +1,9 @@
 namespace RaftNode.Lua.Compiler;
 
-/// <summary>The operation of an instruction. <c>R</c> is a register, <c>K</c> a constant, and <c>RK</c> either of them (<see cref="Instruction.FirstConstant"/>).</summary>
+/// <summary>
+/// The operation of an instruction. <c>R</c> is a register, <c>K</c> a constant, and <c>RK</c> either of them
+/// (<see cref="Instruction.FirstConstant"/>).
+/// </summary>
 internal enum Operation : byte
 {
     /// <summary><c>R[A] = R[B]</c></summary>
@@ -76,7 +79,10 @@ internal enum Operation : byte
     Less,
     LessOrEqual,
 
-    /// <summary><c>R[A..] = R[A](R[A + 1..])</c> with B - 1 arguments, or all up to the top if B is 0; C - 1 results, or as many as there are if C is 0</summary>
+    /// <summary>
+    /// <c>R[A..] = R[A](R[A + 1..])</c> with B - 1 arguments, or all up to the top if B is 0; C - 1 results, or as many as there are if C
+    /// is 0
+    /// </summary>
     Call,
 
     /// <summary>Calls with all results. A function of a script takes over the frame of this one, and never comes back here.</summary>

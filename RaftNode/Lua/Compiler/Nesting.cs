@@ -4,8 +4,8 @@ using RaftNode.Lua.Syntax;
 namespace RaftNode.Lua.Compiler;
 
 /// <summary>
-/// Counts how deep expressions are within each other. A chain such as <c>a and a and a</c> is as deep as it is long. The limit is a number, and not the
-/// stack that is left: a script that one server accepts compiles on all others.
+/// Counts how deep expressions are within each other. A chain such as <c>a and a and a</c> is as deep as it is long. The limit is a number,
+/// and not the stack that is left: a script that one server accepts compiles on all others.
 /// </summary>
 internal sealed class Nesting
 {

@@ -21,7 +21,7 @@ internal readonly ref struct LuaCall(LuaThread thread, int first, int count)
     public LuaValue this[int index] => index < count ? thread[first + index] : default;
 
     /// <summary>Returns a value behind those before it.</summary>
-    /// <returns>1, which is what a function says that returns only this one.</returns>
+    /// <returns>1, the result count of a function that returns only this value.</returns>
     public int Return(in LuaValue value)
     {
         if (value.Is<LuaString>(out var text))
@@ -59,7 +59,7 @@ internal readonly ref struct LuaCall(LuaThread thread, int first, int count)
 
     public double Number(int index, double otherwise) => this[index].IsNil ? otherwise : Number(index);
 
-    /// <summary>A whole number: what is behind the point is left out.</summary>
+    /// <summary>An integer argument, without its fraction.</summary>
     public long Integer(int index) => ToInteger(Number(index));
 
     public long Integer(int index, long otherwise) => this[index].IsNil ? otherwise : Integer(index);
@@ -87,6 +87,6 @@ internal readonly ref struct LuaCall(LuaThread thread, int first, int count)
         return Error(number == 0 ? $"calling '{name}' on bad self ({problem})" : $"bad argument #{number} to '{name}' ({problem})");
     }
 
-    /// <summary>A number without what is behind its point, as C makes it.</summary>
+    /// <summary>Truncates a number as a cast in C does.</summary>
     public static long ToInteger(double number) => number is >= long.MinValue and < long.MaxValue ? (long)number : long.MinValue;
 }

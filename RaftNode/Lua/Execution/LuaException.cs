@@ -3,7 +3,7 @@ using RaftNode.Lua.Values;
 namespace RaftNode.Lua.Execution;
 
 /// <summary>An error that a script can catch with <c>pcall</c>.</summary>
-/// <param name="value">The error: a text, but for what scripts throw themselves.</param>
+/// <param name="value">The error: a string, unless a script has thrown another value.</param>
 internal sealed class LuaException(LuaValue value) : Exception
 {
     public LuaValue Value => value;

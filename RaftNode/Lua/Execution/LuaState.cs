@@ -7,7 +7,7 @@ namespace RaftNode.Lua.Execution;
 /// <summary>An instance of Lua: global variables, and all that its functions share. It belongs to one thread at a time.</summary>
 internal sealed class LuaState
 {
-    /// <summary>Calls and backward jumps between two looks at the world outside: some tens of microseconds.</summary>
+    /// <summary>Calls and backward jumps between two calls of <see cref="Interrupt"/>: some tens of microseconds.</summary>
     private const int StepsAtOnce = 10_000;
 
     private const int BytesOfStep = 64;
@@ -18,19 +18,17 @@ internal sealed class LuaState
 
     public LuaTable Globals { get; } = new();
 
-    /// <summary>The metatable of all strings.</summary>
     public LuaTable? StringMetatable { get; set; }
 
-    /// <summary>The thread that runs what is no coroutine.</summary>
+    /// <summary>The thread for all code outside coroutines.</summary>
     public LuaThread Main { get; }
 
-    /// <summary>The thread that runs now.</summary>
     public LuaThread Current { get; set; }
 
-    /// <summary>Functions of libraries that call functions within each other now: each takes some of the process's own stack.</summary>
+    /// <summary>The depth of nested calls from library functions. Each uses the native stack.</summary>
     public int NativeCalls { get; set; }
 
-    /// <summary>Called now and then while a script runs. What it throws ends the script, and no <c>pcall</c> stops that.</summary>
+    /// <summary>Called periodically while a script runs. An exception from it ends the script, and no <c>pcall</c> catches it.</summary>
     public Action? Interrupt { get; set; }
 
     /// <summary>The function <c>next</c>, which loops can do without calling it.</summary>
@@ -52,8 +50,10 @@ internal sealed class LuaState
         }
     }
 
-    /// <summary>Counts what a function of a library does with a long string or a long table.</summary>
-    /// <param name="length">The length of the string or the table: as many bytes as <see cref="BytesOfStep"/> take as long as a step.</param>
+    /// <summary>Counts the work of a library function on a long string or table.</summary>
+    /// <param name="length">
+    /// The length of the string or the table: as many bytes as <see cref="BytesOfStep"/> take as long as a step.
+    /// </param>
     public void Step(int length)
     {
         _steps -= length / BytesOfStep;
@@ -72,6 +72,6 @@ internal sealed class LuaState
     public LuaTable? MetatableOf(in LuaValue value) =>
         value.Is<LuaTable>(out var table) ? table.Metatable : value.Type == LuaType.String ? StringMetatable : null;
 
-    /// <summary>The function, or whatever stands there, by which a value does an operation in its own way; nil without one.</summary>
+    /// <summary>The metamethod of a value for an operation, which may be any value; nil if there is none.</summary>
     public LuaValue MetamethodOf(in LuaValue value, LuaString name) => MetatableOf(value) is { } metatable ? metatable[name] : default;
 }

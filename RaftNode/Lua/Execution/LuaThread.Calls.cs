@@ -8,7 +8,8 @@ internal sealed partial class LuaThread
     private static readonly LuaString CountName = LuaString.Of("n"u8);
 
     /// <summary>The first slot that nothing needs any more.</summary>
-    private int ScratchSlot => _depth > 0 && _frames[_depth - 1] is { Closure: { } closure } frame ? frame.Base + closure.Prototype.RegisterCount : _top;
+    private int ScratchSlot =>
+        _depth > 0 && _frames[_depth - 1] is { Closure: { } closure } frame ? frame.Base + closure.Prototype.RegisterCount : _top;
 
     /// <summary>The value in a slot.</summary>
     public LuaValue this[int slot]
@@ -85,7 +86,7 @@ internal sealed partial class LuaThread
                 throw TypeError("call", _stack[slot], 0);
             }
 
-            // What was called is the first argument.
+            // The called object becomes the first argument.
             Reserve(slot + count + 2);
             Array.Copy(_stack, slot, _stack, slot + 1, count + 1);
             _stack[slot] = handler;

@@ -30,7 +30,6 @@ internal sealed partial class LuaThread
 
     public CoroutineStatus Status { get; private set; } = CoroutineStatus.Running;
 
-    /// <summary>Makes a coroutine.</summary>
     public static LuaThread Create(LuaState state, LuaFunction body) => new(state) { _body = body, Status = CoroutineStatus.Suspended };
 
     /// <summary>Runs a coroutine until it yields or ends.</summary>
@@ -72,7 +71,6 @@ internal sealed partial class LuaThread
         }
     }
 
-    /// <summary>Has the coroutine that runs yield.</summary>
     public void Yield(LuaValue[] values)
     {
         if (this == state.Main || state.NativeCalls > _nativeCalls)
@@ -96,7 +94,7 @@ internal sealed partial class LuaThread
         }
         else
         {
-            // The values are what 'yield' returns there. Nothing behind its place is needed any more.
+            // The values become the results of 'yield'. The slots above it are no longer needed.
             Reserve(_resumeSlot + Math.Max(values.Length, _resumeWanted));
             values.CopyTo(_stack.AsSpan(_resumeSlot));
             Finish(_resumeSlot, values.Length, _resumeSlot, _resumeWanted);

@@ -7,8 +7,8 @@ namespace RaftNode.Lua.Execution;
 internal sealed partial class LuaThread
 {
     /// <summary>
-    /// Executes the function called last, and those that it calls, until so many frames are left. What is quickly done is done here; the rest may call
-    /// other functions, after which frame and registers are looked up anew.
+    /// Executes the function called last, and its callees, until the given number of frames is left. Fast cases run inline. The others may
+    /// call functions, so frame and registers are reloaded after them.
     /// </summary>
     private void Execute(int floor)
     {
@@ -72,7 +72,8 @@ internal sealed partial class LuaThread
                     break;
                 case Operation.SetIndex:
                     ref readonly var key = ref Operand(registers, constants, instruction.B);
-                    if (registers[instruction.A].Is<LuaTable>(out var written) && written is { Metatable: null, IsReadOnly: false } && IsKey(key))
+                    if (registers[instruction.A].Is<LuaTable>(out var written)
+                        && written is { Metatable: null, IsReadOnly: false } && IsKey(key))
                     {
                         written.Slot(key) = Operand(registers, constants, instruction.C);
                         continue;
@@ -128,14 +129,16 @@ internal sealed partial class LuaThread
                     bool isTrue;
                     if (AreNumbers(registers, constants, instruction, out var left, out var right))
                     {
-                        isTrue = instruction.Operation == Operation.Equal ? left == right : instruction.Operation == Operation.Less ? left < right : left <= right;
+                        isTrue = instruction.Operation == Operation.Equal ? left == right
+                            : instruction.Operation == Operation.Less ? left < right : left <= right;
                         next += isTrue == (instruction.A != 0) ? code[next].C + 1 : 1;
                         continue;
                     }
 
                     // The jump is made here, and whatever comes next is looked up anew.
                     frame.Next = next;
-                    isTrue = Compare(instruction.Operation, Operand(registers, constants, instruction.B), Operand(registers, constants, instruction.C));
+                    isTrue = Compare(
+                        instruction.Operation, Operand(registers, constants, instruction.B), Operand(registers, constants, instruction.C));
                     _frames[_depth - 1].Next = next + (isTrue == (instruction.A != 0) ? code[next].C + 1 : 1);
                     goto Enter;
                 case Operation.Call or Operation.TailCall:
@@ -202,7 +205,8 @@ internal sealed partial class LuaThread
     private static ref readonly LuaValue Operand(Span<LuaValue> registers, LuaValue[] constants, int index) =>
         ref index < Instruction.FirstConstant ? ref registers[index] : ref constants[index - Instruction.FirstConstant];
 
-    private static bool AreNumbers(Span<LuaValue> registers, LuaValue[] constants, in Instruction instruction, out double left, out double right)
+    private static bool AreNumbers(
+        Span<LuaValue> registers, LuaValue[] constants, in Instruction instruction, out double left, out double right)
     {
         ref readonly var first = ref Operand(registers, constants, instruction.B);
         ref readonly var second = ref Operand(registers, constants, instruction.C);
@@ -225,7 +229,7 @@ internal sealed partial class LuaThread
         return new LuaClosure(prototype, boxes, around.Globals);
     }
 
-    /// <summary>Calls a function. In the place of the current one where nothing is left to do there.</summary>
+    /// <summary>Calls a function. A tail call replaces the current frame.</summary>
     /// <returns>Whether it is one of a script, which is executed next.</returns>
     private bool TryCall(in Instruction instruction)
     {
@@ -293,7 +297,11 @@ internal sealed partial class LuaThread
                 _stack[target] = Index(registers[instruction.B], Operand(registers, constants, instruction.C), 0);
                 break;
             case Operation.SetIndex:
-                SetIndex(registers[instruction.A], Operand(registers, constants, instruction.B), Operand(registers, constants, instruction.C), 0);
+                SetIndex(
+                    registers[instruction.A],
+                    Operand(registers, constants, instruction.B),
+                    Operand(registers, constants, instruction.C),
+                    0);
                 break;
             case Operation.GetMethod:
                 var container = registers[instruction.B];
@@ -304,7 +312,8 @@ internal sealed partial class LuaThread
                 Append(instruction);
                 break;
             case >= Operation.Add and <= Operation.Power:
-                _stack[target] = Calculate(instruction.Operation, Operand(registers, constants, instruction.B), Operand(registers, constants, instruction.C));
+                _stack[target] = Calculate(
+                    instruction.Operation, Operand(registers, constants, instruction.B), Operand(registers, constants, instruction.C));
                 break;
             case Operation.Minus:
                 _stack[target] = Negate(registers[instruction.B]);

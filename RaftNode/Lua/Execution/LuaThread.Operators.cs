@@ -9,11 +9,11 @@ internal sealed partial class LuaThread
     /// <summary>Tables look for a key in each other so many times at most.</summary>
     private const int MaxIndirections = 100;
 
-    /// <summary>The longest string that can be made, in bytes: what a Redis string can hold.</summary>
+    /// <summary>The longest string, in bytes: the limit of a Redis string.</summary>
     public const int MaxStringBytes = 512 << 20;
 
     /// <summary>Gets a value by its key.</summary>
-    /// <param name="container">A table, or what behaves as one.</param>
+    /// <param name="container">A table, or a value that behaves as one.</param>
     /// <param name="key">The key.</param>
     /// <param name="operand">Which operand of the current instruction the container is, for errors.</param>
     public LuaValue Index(LuaValue container, in LuaValue key, int operand = -1)
@@ -93,7 +93,7 @@ internal sealed partial class LuaThread
         }
     }
 
-    /// <summary>Whether two values are equal, by their own way if both have the same one.</summary>
+    /// <summary>Whether two values are equal, by their metamethod if both have the same one.</summary>
     public bool AreEqual(in LuaValue left, in LuaValue right)
     {
         if (left.RawEquals(right))
@@ -152,7 +152,7 @@ internal sealed partial class LuaThread
             handler = operation == Operation.Less ? default : SharedHandler(left, right, Metamethods.Less);
             if (!handler.IsNil)
             {
-                // What is not behind another value is before it or the same.
+                // a <= b is evaluated as not (b < a).
                 return CallOne(handler, right, left).IsFalse;
             }
         }
@@ -162,7 +162,7 @@ internal sealed partial class LuaThread
             : $"attempt to compare {left.TypeName} with {right.TypeName}");
     }
 
-    /// <summary>A way of comparing counts only if both values have the same.</summary>
+    /// <summary>A comparison metamethod applies only if both values have the same one.</summary>
     private LuaValue SharedHandler(in LuaValue left, in LuaValue right, LuaString name)
     {
         var handler = state.MetamethodOf(left, name);
@@ -207,14 +207,14 @@ internal sealed partial class LuaThread
         : value.Is<LuaString>(out var text) ? text.Length
         : throw TypeError("get length of", value, 0);
 
-    /// <summary>The way of one of two operands: of the left one, if it has one.</summary>
+    /// <summary>The metamethod of the left operand, or else that of the right one.</summary>
     private LuaValue HandlerOf(in LuaValue left, in LuaValue right, LuaString name)
     {
         var handler = state.MetamethodOf(left, name);
         return handler.IsNil ? state.MetamethodOf(right, name) : handler;
     }
 
-    /// <summary>Puts values together from the last one on. What is text is copied once.</summary>
+    /// <summary>Concatenates values from right to left. Strings are copied once.</summary>
     private LuaValue Concat(int first, int count)
     {
         while (count > 1)

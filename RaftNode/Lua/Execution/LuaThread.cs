@@ -8,16 +8,16 @@ namespace RaftNode.Lua.Execution;
 /// <param name="state">The instance.</param>
 internal sealed partial class LuaThread(LuaState state)
 {
-    /// <summary>Functions of scripts call each other so deep at most.</summary>
+    /// <summary>The maximum call depth of script functions.</summary>
     private const int MaxFrames = 20_000;
 
-    /// <summary>Functions of libraries and metamethods call others so deep at most: they take the process's own stack.</summary>
+    /// <summary>The maximum call depth of library functions and metamethods, which use the native stack.</summary>
     private const int MaxNativeCalls = 200;
 
     /// <summary>Values that functions of libraries return at once at most.</summary>
     public const int MaxResults = 8_000;
 
-    /// <summary>Room for what a function of a library returns without asking for more.</summary>
+    /// <summary>The slots that a library function can fill with results without growing the stack.</summary>
     private const int FreeSlots = 20;
 
     /// <summary>A stack that is longer is not kept for the next run.</summary>
@@ -53,11 +53,11 @@ internal sealed partial class LuaThread(LuaState state)
         return _stack[slot];
     }
 
-    /// <summary>Runs something whose errors are caught.</summary>
+    /// <summary>Calls a function and catches its error.</summary>
     /// <param name="first">The slot of the function, which its arguments follow. Its results, or the error, come there.</param>
     /// <param name="count">The number of arguments.</param>
-    /// <param name="failed">Makes of an error what is seen of it.</param>
-    /// <returns>Whether it has ended well.</returns>
+    /// <param name="failed">Turns an error into the value that the caller sees.</param>
+    /// <returns>Whether the call succeeded.</returns>
     public bool TryCall(int first, int count, Func<LuaValue, LuaValue>? failed = null)
     {
         var (depth, nativeCalls) = (_depth, state.NativeCalls);
@@ -68,7 +68,7 @@ internal sealed partial class LuaThread(LuaState state)
         }
         catch (LuaException problem)
         {
-            // The error may be looked at where it happened: what was called is still there.
+            // The frames are still on the stack, so the handler can see where the error happened.
             state.NativeCalls = nativeCalls;
             var value = failed is null ? problem.Value : failed(problem.Value);
             _depth = depth;
@@ -80,10 +80,10 @@ internal sealed partial class LuaThread(LuaState state)
 
     /// <summary>Calls a function from outside any script, and catches its error.</summary>
     /// <param name="function">The function.</param>
-    /// <param name="failed">Makes of an error what is seen of it.</param>
+    /// <param name="failed">Turns an error into the value that the caller sees.</param>
     /// <param name="result">Its first result, or the error.</param>
     /// <param name="arguments">The arguments of the function.</param>
-    /// <returns>Whether it has ended well.</returns>
+    /// <returns>Whether the call succeeded.</returns>
     public bool TryCall(LuaFunction function, Func<LuaValue, LuaValue> failed, out LuaValue result, params ReadOnlySpan<LuaValue> arguments)
     {
         var slot = ScratchSlot;
@@ -105,7 +105,7 @@ internal sealed partial class LuaThread(LuaState state)
         }
     }
 
-    /// <summary>Forgets what an earlier run has left on the stack.</summary>
+    /// <summary>Clears the values that an earlier run left on the stack.</summary>
     public void Reset()
     {
         if (_stack.Length > KeptSlots)
@@ -147,7 +147,7 @@ internal sealed partial class LuaThread(LuaState state)
     /// <summary>The name by which the function that runs now was called, or null.</summary>
     public ValueName? CalledName => _depth > 1 ? NameOf(_frames[_depth - 2], 0) : null;
 
-    /// <summary>The error that a value has the wrong type for what is done with it.</summary>
+    /// <summary>The error for an operation on a value of the wrong type.</summary>
     private LuaException TypeError(string action, in LuaValue value, int operand)
     {
         var name = _depth > 0 && operand >= 0 ? NameOf(_frames[_depth - 1], operand) : null;

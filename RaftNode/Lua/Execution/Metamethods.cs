@@ -19,6 +19,7 @@ internal static class Metamethods
     /// <summary>The metamethods of the operators from <c>+</c> to <c>^</c>, in the order of their instructions.</summary>
     public static readonly LuaString[] Arithmetic =
     [
-        LuaString.Of("__add"u8), LuaString.Of("__sub"u8), LuaString.Of("__mul"u8), LuaString.Of("__div"u8), LuaString.Of("__mod"u8), LuaString.Of("__pow"u8),
+        LuaString.Of("__add"u8), LuaString.Of("__sub"u8), LuaString.Of("__mul"u8),
+        LuaString.Of("__div"u8), LuaString.Of("__mod"u8), LuaString.Of("__pow"u8),
     ];
 }

@@ -10,10 +10,10 @@ internal static class BaseLibrary
 {
     private const int BytesOfKilobyte = 1024;
 
-    /// <summary>Objects are told apart by numbers that look like the addresses that they have in C.</summary>
+    /// <summary>Objects are identified by numbers that look like addresses in C.</summary>
     private const long FirstAddress = 0x7f00_0000_0000;
 
-    /// <summary>The first byte of compiled code. Such code is refused: it could do what no script can.</summary>
+    /// <summary>The first byte of bytecode. Bytecode is refused, since it could escape the limits of scripts.</summary>
     private const byte CompiledMark = 27;
 
     public static void AddTo(LuaState state)
@@ -22,7 +22,9 @@ internal static class BaseLibrary
         globals[LuaString.Of("_G"u8)] = globals;
         globals[LuaString.Of("_VERSION"u8)] = LuaString.Of("Lua 5.1"u8);
         globals.Add("assert", static (in call) =>
-            call.Any(0).IsFalse ? throw call.Error((call.TextOrNull(1) ?? LuaString.Of("assertion failed!"u8)).ToString()) : ReturnAll(call, 0));
+            call.Any(0).IsFalse
+                ? throw call.Error((call.TextOrNull(1) ?? LuaString.Of("assertion failed!"u8)).ToString())
+                : ReturnAll(call, 0));
         globals.Add("collectgarbage", CollectGarbage);
         globals.Add("error", Error);
         globals.Add("gcinfo", static (in call) => call.Return(GC.GetTotalMemory(forceFullCollection: false) / BytesOfKilobyte));
@@ -122,7 +124,9 @@ internal static class BaseLibrary
     {
         var level = (int)call.Integer(1, 1);
         var value = call[0];
-        throw new LuaException(level > 0 && LuaThread.TextOf(value) is { } text ? LuaString.Of([.. LuaString.Of(call.Thread.Where(level)).Span, .. text.Span]) : value);
+        throw new LuaException(level > 0 && LuaThread.TextOf(value) is { } text
+            ? LuaString.Of([.. LuaString.Of(call.Thread.Where(level)).Span, .. text.Span])
+            : value);
     }
 
     private static int GetMetatable(in LuaCall call)

@@ -12,7 +12,7 @@ internal static class BitLibrary
     private const int MostDigits = 8;
     private const int ShiftMask = 31;
 
-    /// <summary>Added to a number it leaves the lowest bits of its whole part where those of a whole number are.</summary>
+    /// <summary>Adding this to a double moves the low bits of its integer part into the low bits of its representation.</summary>
     private const double Bias = 6755399441055744.0;
 
     public static void AddTo(LuaState state)

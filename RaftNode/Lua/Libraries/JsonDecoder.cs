@@ -34,7 +34,8 @@ internal ref struct JsonDecoder(LuaCall call, JsonSettings settings, LuaString t
 
     private static readonly string[] Names =
     [
-        "T_OBJ_BEGIN", "T_OBJ_END", "T_ARR_BEGIN", "T_ARR_END", "T_STRING", "T_NUMBER", "T_BOOLEAN", "T_NULL", "T_COLON", "T_COMMA", "T_END", "T_ERROR",
+        "T_OBJ_BEGIN", "T_OBJ_END", "T_ARR_BEGIN", "T_ARR_END", "T_STRING", "T_NUMBER",
+        "T_BOOLEAN", "T_NULL", "T_COLON", "T_COMMA", "T_END", "T_ERROR",
     ];
 
     public LuaValue Decode()
@@ -199,7 +200,8 @@ internal ref struct JsonDecoder(LuaCall call, JsonSettings settings, LuaString t
             return new Token(Kind.Null, start, LuaValue.Null);
         }
 
-        var isNamed = settings.DecodesInvalid && rest.Length >= 3 && (Ascii.EqualsIgnoreCase(rest[..3], "inf"u8) || Ascii.EqualsIgnoreCase(rest[..3], "nan"u8));
+        var isNamed = settings.DecodesInvalid && rest.Length >= 3
+            && (Ascii.EqualsIgnoreCase(rest[..3], "inf"u8) || Ascii.EqualsIgnoreCase(rest[..3], "nan"u8));
         return isNamed ? NextNumber() : new Token(Kind.Error, start) { Problem = "invalid token" };
     }
 
@@ -212,7 +214,7 @@ internal ref struct JsonDecoder(LuaCall call, JsonSettings settings, LuaString t
             _at++;
         }
 
-        // As C does, the longest begin that is a number is taken.
+        // The longest prefix that is a number counts, as in C.
         for (var end = _at; end > start; end--)
         {
             if (LuaNumbers.TryParse(span[start..end], out var number))
@@ -323,7 +325,9 @@ internal ref struct JsonDecoder(LuaCall call, JsonSettings settings, LuaString t
     {
         var span = text.Span;
         return start + UnicodeDigits <= span.Length
-            && int.TryParse(span.Slice(start, UnicodeDigits), System.Globalization.NumberStyles.AllowHexSpecifier, null, out var code) ? code : -1;
+            && int.TryParse(span.Slice(start, UnicodeDigits), System.Globalization.NumberStyles.AllowHexSpecifier, null, out var code)
+                ? code
+                : -1;
     }
 
     /// <summary>A word of the text.</summary>

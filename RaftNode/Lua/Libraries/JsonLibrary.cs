@@ -6,7 +6,7 @@ namespace RaftNode.Lua.Libraries;
 /// <summary>The library <c>cjson</c>. https://redis.io/docs/latest/develop/programmability/lua-api/#cjson-library</summary>
 internal static class JsonLibrary
 {
-    /// <summary>The most digits of an encoded number: as far as a double tells numbers apart.</summary>
+    /// <summary>The most digits of an encoded number, limited by the precision of a double.</summary>
     private const int MostDigits = 16;
 
     public static void AddTo(LuaState state) => state.Globals[LuaString.Of("cjson"u8)] = Create();
@@ -33,8 +33,10 @@ internal static class JsonLibrary
             settings.SparseSafe = Number(call, 2, settings.SparseSafe, 0, int.MaxValue);
             return call.Return(settings.ConvertsSparse) + call.Return(settings.SparseRatio) + call.Return(settings.SparseSafe);
         });
-        library.Add("encode_max_depth", (in call) => call.Return(settings.EncodedDepth = Number(call, 0, settings.EncodedDepth, 1, int.MaxValue)));
-        library.Add("decode_max_depth", (in call) => call.Return(settings.DecodedDepth = Number(call, 0, settings.DecodedDepth, 1, int.MaxValue)));
+        library.Add(
+            "encode_max_depth", (in call) => call.Return(settings.EncodedDepth = Number(call, 0, settings.EncodedDepth, 1, int.MaxValue)));
+        library.Add(
+            "decode_max_depth", (in call) => call.Return(settings.DecodedDepth = Number(call, 0, settings.DecodedDepth, 1, int.MaxValue)));
         library.Add("encode_number_precision", (in call) => call.Return(settings.Digits = Number(call, 0, settings.Digits, 1, MostDigits)));
         library.Add("encode_keep_buffer", (in call) => call.Return(settings.KeepsBuffer = Flag(call, 0, settings.KeepsBuffer)));
         library.Add("encode_invalid_numbers", (in call) =>
@@ -85,7 +87,9 @@ internal static class JsonLibrary
         }
 
         var number = call.Integer(index);
-        return number >= least && number <= most ? (int)number : throw call.ArgumentError(index, $"expected integer between {least} and {most}");
+        return number >= least && number <= most
+            ? (int)number
+            : throw call.ArgumentError(index, $"expected integer between {least} and {most}");
     }
 }
 

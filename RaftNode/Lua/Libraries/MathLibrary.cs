@@ -16,9 +16,12 @@ internal static class MathLibrary
         library[LuaString.Of("pi"u8)] = Math.PI;
         (string Name, Func<double, double> Function)[] functions =
         [
-            ("abs", Math.Abs), ("acos", Math.Acos), ("asin", Math.Asin), ("atan", Math.Atan), ("ceil", Math.Ceiling), ("cos", Math.Cos), ("cosh", Math.Cosh),
-            ("deg", static angle => angle / (Math.PI / DegreesOfHalfCircle)), ("exp", Math.Exp), ("floor", Math.Floor), ("log", Math.Log), ("log10", Math.Log10),
-            ("rad", static angle => angle * (Math.PI / DegreesOfHalfCircle)), ("sin", Math.Sin), ("sinh", Math.Sinh), ("sqrt", Math.Sqrt), ("tan", Math.Tan),
+            ("abs", Math.Abs), ("acos", Math.Acos), ("asin", Math.Asin), ("atan", Math.Atan),
+            ("ceil", Math.Ceiling), ("cos", Math.Cos), ("cosh", Math.Cosh),
+            ("deg", static angle => angle / (Math.PI / DegreesOfHalfCircle)), ("exp", Math.Exp), ("floor", Math.Floor),
+            ("log", Math.Log), ("log10", Math.Log10),
+            ("rad", static angle => angle * (Math.PI / DegreesOfHalfCircle)), ("sin", Math.Sin), ("sinh", Math.Sinh),
+            ("sqrt", Math.Sqrt), ("tan", Math.Tan),
             ("tanh", Math.Tanh),
         ];
         foreach (var (name, function) in functions)
@@ -30,7 +33,9 @@ internal static class MathLibrary
         library.Add("fmod", static (in call) => call.Return(call.Number(0) % call.Number(1)));
         library.Add("mod", static (in call) => call.Return(call.Number(0) % call.Number(1)));
         library.Add("frexp", Split);
-        library.Add("ldexp", static (in call) => call.Return(Math.ScaleB(call.Number(0), (int)Math.Clamp(call.Integer(1), int.MinValue, int.MaxValue))));
+        library.Add(
+            "ldexp",
+            static (in call) => call.Return(Math.ScaleB(call.Number(0), (int)Math.Clamp(call.Integer(1), int.MinValue, int.MaxValue))));
         library.Add("max", static (in call) => Choose(call, static (one, best) => one > best));
         library.Add("min", static (in call) => Choose(call, static (one, best) => one < best));
         library.Add("modf", static (in call) =>

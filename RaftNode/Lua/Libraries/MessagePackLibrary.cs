@@ -131,7 +131,9 @@ internal static class MessagePackLibrary
         AddBytes(result, (ulong)integer, size);
     }
 
-    /// <summary>Adds a length: in the mark itself, or in 1, 2 or 4 bytes behind another one. Where there is none for 1 byte, that mark is 0.</summary>
+    /// <summary>
+    /// Adds a length: in the mark itself, or in 1, 2 or 4 bytes behind another one. Where there is none for 1 byte, that mark is 0.
+    /// </summary>
     private static void AddLength(List<byte> result, int length, int small, byte mark, byte oneByte, byte twoBytes, byte fourBytes)
     {
         if (length < small)
@@ -140,7 +142,8 @@ internal static class MessagePackLibrary
             return;
         }
 
-        var (next, size) = length <= byte.MaxValue && oneByte != 0 ? (oneByte, 1) : length <= ushort.MaxValue ? (twoBytes, 2) : (fourBytes, 4);
+        var (next, size) = length <= byte.MaxValue && oneByte != 0 ? (oneByte, 1)
+            : length <= ushort.MaxValue ? (twoBytes, 2) : (fourBytes, 4);
         result.Add(next);
         AddBytes(result, (ulong)length, size);
     }

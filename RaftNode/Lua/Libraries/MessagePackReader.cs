@@ -11,7 +11,6 @@ internal ref struct MessagePackReader(LuaCall call, ReadOnlySpan<byte> rest)
 
     public readonly bool IsAtEnd => _rest.IsEmpty;
 
-    /// <summary>The number of bytes that are left.</summary>
     public readonly int Left => _rest.Length;
 
     public LuaValue Read()

@@ -167,7 +167,7 @@ internal sealed class PatternMatch(LuaThread thread, LuaString text, LuaString p
                 throw thread.CallerError("malformed pattern (missing ']')");
             }
 
-            // What comes behind an escape is no end.
+            // An escaped character does not end the set.
             p += Pattern[p] == Escape && p + 1 < Pattern.Length ? 2 : 1;
         }
         while (p >= Pattern.Length || Pattern[p] != ']');

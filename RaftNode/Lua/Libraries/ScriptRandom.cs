@@ -1,6 +1,8 @@
 namespace RaftNode.Lua.Libraries;
 
-/// <summary>The random numbers of scripts: those of <c>lrand48</c>, which Redis gives them, so that a seed has the same ones everywhere.</summary>
+/// <summary>
+/// The random numbers of scripts: those of <c>lrand48</c>, which Redis gives them, so that a seed has the same ones everywhere.
+/// </summary>
 internal sealed class ScriptRandom
 {
     private const ulong Factor = 0x5DEECE66D;
@@ -16,7 +18,6 @@ internal sealed class ScriptRandom
 
     private ulong _state = FirstState;
 
-    /// <summary>Begins a sequence.</summary>
     public void Seed(int seed) => _state = ((ulong)(uint)seed << SeedShift) | LowBitsOfSeed;
 
     /// <summary>The next number from 0 on, below 1.</summary>

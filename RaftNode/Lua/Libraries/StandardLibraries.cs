@@ -2,7 +2,9 @@ using RaftNode.Lua.Execution;
 
 namespace RaftNode.Lua.Libraries;
 
-/// <summary>All libraries that scripts of Redis have, but for <c>redis</c> itself. Those that reach files, the process or its memory are absent.</summary>
+/// <summary>
+/// All libraries that scripts of Redis have, but for <c>redis</c> itself. Those that reach files, the process or its memory are absent.
+/// </summary>
 internal static class StandardLibraries
 {
     /// <summary>Adds them.</summary>

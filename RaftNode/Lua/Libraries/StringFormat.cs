@@ -58,7 +58,11 @@ internal static class StringFormat
                 AddNumber(result, number.ToString(CultureInfo.InvariantCulture), item, isInteger: true);
                 break;
             case 'u':
-                AddNumber(result, ((ulong)call.Integer(argument)).ToString(CultureInfo.InvariantCulture), item with { Sign = "" }, isInteger: true);
+                AddNumber(
+                    result,
+                    ((ulong)call.Integer(argument)).ToString(CultureInfo.InvariantCulture),
+                    item with { Sign = "" },
+                    isInteger: true);
                 break;
             case 'o' or 'x' or 'X':
                 AddNumber(result, OfBase(call.Integer(argument), item), item with { Sign = "" }, isInteger: true);
@@ -79,7 +83,9 @@ internal static class StringFormat
 
     private static string OfBase(long number, in Item item)
     {
-        var text = item.Kind == 'o' ? System.Convert.ToString(number, 8) : number.ToString(item.Kind == 'x' ? "x" : "X", CultureInfo.InvariantCulture);
+        var text = item.Kind == 'o'
+            ? System.Convert.ToString(number, 8)
+            : number.ToString(item.Kind == 'x' ? "x" : "X", CultureInfo.InvariantCulture);
         return number == 0 || !item.IsAlternative ? text : item.Kind == 'o' ? "0" + text : $"0{item.Kind}{text}";
     }
 
@@ -104,7 +110,8 @@ internal static class StringFormat
             digits = precision == 0 && digits == "0" ? "" : digits.PadLeft(precision, '0');
         }
 
-        var hasZeros = item.HasZeros && !item.IsLeft && !(isInteger && item.Precision is not null) && char.IsAsciiLetterOrDigit(digits.Length > 0 ? digits[0] : '0')
+        var hasZeros = item.HasZeros && !item.IsLeft && !(isInteger && item.Precision is not null)
+            && char.IsAsciiLetterOrDigit(digits.Length > 0 ? digits[0] : '0')
             && digits is not ("inf" or "nan" or "INF" or "NAN");
         if (hasZeros)
         {
@@ -207,7 +214,8 @@ internal static class StringFormat
 
             var sign = flags.Contains((byte)'+') ? "+" : flags.Contains((byte)' ') ? " " : "";
             return new Item(
-                i < format.Length ? (char)format[i] : '\0', width, precision, flags.Contains((byte)'-'), flags.Contains((byte)'0'), flags.Contains((byte)'#'), sign);
+                i < format.Length ? (char)format[i] : '\0', width, precision, flags.Contains((byte)'-'),
+                flags.Contains((byte)'0'), flags.Contains((byte)'#'), sign);
         }
 
         /// <summary>Reads two digits at most.</summary>

@@ -23,7 +23,8 @@ internal static class StringLibrary
         library.Add("gfind", FindAll);
         library.Add("gsub", Replace);
         library.Add("len", static (in call) => call.Return(call.Text(0).Length));
-        library.Add("lower", static (in call) => Convert(call, static character => character is >= (byte)'A' and <= (byte)'Z' ? (byte)(character | 0x20) : character));
+        library.Add("lower", static (in call) => Convert(
+            call, static character => character is >= (byte)'A' and <= (byte)'Z' ? (byte)(character | 0x20) : character));
         library.Add("match", static (in call) => Find(call, isFind: false));
         library.Add("rep", Repeat);
         library.Add("reverse", static (in call) =>
@@ -37,7 +38,8 @@ internal static class StringLibrary
             var (text, range) = RangeOf(call, first: call.Integer(1), last: call.Integer(2, -1));
             return call.Return(LuaString.Of(text.Span[range]));
         });
-        library.Add("upper", static (in call) => Convert(call, static character => character is >= (byte)'a' and <= (byte)'z' ? (byte)(character & ~0x20) : character));
+        library.Add("upper", static (in call) => Convert(
+            call, static character => character is >= (byte)'a' and <= (byte)'z' ? (byte)(character & ~0x20) : character));
         state.StringMetatable = new LuaTable { IsReadOnly = true };
         state.StringMetatable[Metamethods.Index] = library;
     }
@@ -96,7 +98,7 @@ internal static class StringLibrary
         var bytes = GC.AllocateUninitializedArray<byte>((int)(text.Length * count));
         text.Span[..Math.Min(text.Length, bytes.Length)].CopyTo(bytes);
 
-        // All that is there is copied behind itself: a short text that is repeated often takes few copies.
+        // The result is doubled in each step, so many repetitions of a short text take few copies.
         for (var filled = text.Length; filled < bytes.Length; filled *= 2)
         {
             bytes.AsSpan(0, Math.Min(filled, bytes.Length - filled)).CopyTo(bytes.AsSpan(filled));

@@ -4,8 +4,8 @@ using RaftNode.Lua.Values;
 namespace RaftNode.Lua.Libraries;
 
 /// <summary>
-/// Sorts the elements of a table. Elements that are equal to a comparing function may still differ, so their order is that of Lua 5.1: quicksort with the
-/// middle one of three.
+/// Sorts the elements of a table. Elements that are equal to a comparing function may still differ, so their order is that of Lua 5.1:
+/// quicksort with the middle one of three.
 /// </summary>
 /// <param name="thread">Compares them.</param>
 /// <param name="table">The table.</param>
@@ -50,7 +50,7 @@ internal sealed class TableSort(LuaThread thread, LuaTable table, LuaFunction? c
         }
     }
 
-    /// <summary>Puts what comes before a pivot in front of it, and the rest behind it.</summary>
+    /// <summary>Partitions the elements around a pivot.</summary>
     /// <returns>The position of the pivot.</returns>
     private int Part(int first, int last, int middle)
     {

@@ -8,7 +8,7 @@ internal static class ChunkName
 
     private const string Cut = "...";
 
-    /// <summary>The name without its mark: <c>@user_script</c> is a name, and what has no mark is the script's own text.</summary>
+    /// <summary>The name without its mark. <c>@user_script</c> is a name; a text without a mark is the script's own source.</summary>
     public static string Shown(string name)
     {
         if (name is ['=', ..])

@@ -3,7 +3,7 @@ using RaftNode.Lua.Values;
 namespace RaftNode.Lua.Syntax;
 
 /// <summary>An expression of a script.</summary>
-/// <param name="line">The line that an error in it is told with.</param>
+/// <param name="line">The line that its errors report.</param>
 internal abstract class Expression(int line)
 {
     public int Line => line;
@@ -50,7 +50,8 @@ internal sealed class IndexExpression(Expression container, Expression key, int 
 }
 
 /// <summary>A call of a function, or of a method where it has the name of one.</summary>
-internal sealed class CallExpression(Expression function, ConstantExpression? method, IReadOnlyList<Expression> arguments, int line) : Expression(line)
+internal sealed class CallExpression(Expression function, ConstantExpression? method, IReadOnlyList<Expression> arguments, int line)
+    : Expression(line)
 {
     public Expression Function => function;
 

@@ -34,7 +34,7 @@ internal sealed class FunctionSyntax(FunctionSyntax? around, int line)
 
     public bool IsVararg { get; set; }
 
-    /// <summary>Whether <c>...</c> stands in it. Else the table <c>arg</c> has what came in place of it.</summary>
+    /// <summary>Whether the body uses <c>...</c>. Otherwise the table <c>arg</c> holds the extra arguments.</summary>
     public bool UsesVararg { get; set; }
 
     public List<OuterVariable> Outer { get; } = [];

@@ -26,10 +26,9 @@ internal sealed class Lexer(ReadOnlyMemory<byte> script, string name)
 
     private Token? _ahead;
 
-    /// <summary>The token that is to be looked at.</summary>
     public Token Current { get; private set; }
 
-    /// <summary>The line up to which was read.</summary>
+    /// <summary>The line that the lexer has reached.</summary>
     public int Line { get; private set; } = 1;
 
     /// <summary>The line of the last token before the current one.</summary>
@@ -39,7 +38,6 @@ internal sealed class Lexer(ReadOnlyMemory<byte> script, string name)
 
     private bool IsAtEnd => _at >= script.Length;
 
-    /// <summary>Goes on to the next token.</summary>
     public void Next()
     {
         LastLine = Line;
@@ -53,7 +51,7 @@ internal sealed class Lexer(ReadOnlyMemory<byte> script, string name)
     /// <summary>The error that the current token is out of place.</summary>
     public LuaSyntaxException Error(string message) => Error(message, Shown(Current));
 
-    /// <summary>An error at the line up to which was read.</summary>
+    /// <summary>An error at the line that the lexer has reached.</summary>
     /// <param name="message">The text that says what is wrong.</param>
     /// <param name="near">The text there, or null.</param>
     public LuaSyntaxException Error(string message, string? near) =>
@@ -161,7 +159,8 @@ internal sealed class Lexer(ReadOnlyMemory<byte> script, string name)
                 : throw Error("invalid long string delimiter", Encoding.UTF8.GetString(script.Span[_at..(_at - level)]));
         }
 
-        if (char.IsAsciiDigit((char)character) || (character == '.' && _at + 1 < script.Length && char.IsAsciiDigit((char)script.Span[_at + 1])))
+        if (char.IsAsciiDigit((char)character)
+            || (character == '.' && _at + 1 < script.Length && char.IsAsciiDigit((char)script.Span[_at + 1])))
         {
             return new Token(TokenKind.Number, Value: ReadNumber());
         }
@@ -225,7 +224,9 @@ internal sealed class Lexer(ReadOnlyMemory<byte> script, string name)
         return LuaNumbers.TryParse(script.Span[_start.._at], out var number) ? number : throw Error("malformed number", ReadText());
     }
 
-    /// <summary>Counts the signs of equality between two opening brackets; -1 for a single bracket, and less where the second one lacks.</summary>
+    /// <summary>
+    /// Counts the signs of equality between two opening brackets; -1 for a single bracket, and less where the second one lacks.
+    /// </summary>
     private int LevelOf()
     {
         var rest = script.Span[(_at + 1)..];

@@ -52,7 +52,10 @@ internal sealed partial class Parser
         return expression;
     }
 
-    /// <summary>Whether the right side is the value whatever it is, as in <c>1 and x</c>: Lua 5.1 leaves the left one out, which errors in the right one tell.</summary>
+    /// <summary>
+    /// Whether the result is always the right operand, as in <c>1 and x</c>. Lua 5.1 drops the left one, which shows in the errors of the
+    /// right one.
+    /// </summary>
     private static bool IsDecided(BinaryOperator operation, Expression left) => left is ConstantExpression { Value: var value }
         && (operation == BinaryOperator.And ? !value.IsFalse : operation == BinaryOperator.Or && value.IsFalse);
 

@@ -43,7 +43,8 @@ internal sealed partial class Parser
 
     private Token Current => _lexer.Current;
 
-    private bool IsBlockOver => Current.Kind is TokenKind.Else or TokenKind.ElseIf or TokenKind.End or TokenKind.EndOfScript or TokenKind.Until;
+    private bool IsBlockOver =>
+        Current.Kind is TokenKind.Else or TokenKind.ElseIf or TokenKind.End or TokenKind.EndOfScript or TokenKind.Until;
 
     private Block ParseBlock()
     {
@@ -317,7 +318,7 @@ internal sealed partial class Parser
         }
     }
 
-    /// <summary>Expects what ends a construct, whose begin is told when that is on another line.</summary>
+    /// <summary>Expects the closing token of a construct. The error names the opening token if that is on another line.</summary>
     private void ExpectMatch(TokenKind kind, TokenKind begin, int line)
     {
         if (!TrySkip(kind))

@@ -1,7 +1,7 @@
 namespace RaftNode.Lua.Syntax;
 
 /// <summary>A statement of a script.</summary>
-/// <param name="line">The line that an error in it is told with.</param>
+/// <param name="line">The line that its errors report.</param>
 internal abstract class Statement(int line)
 {
     public int Line => line;
@@ -67,7 +67,8 @@ internal sealed class IfStatement(IReadOnlyList<(Expression Condition, Block Bod
 }
 
 /// <summary><c>for variable = start, limit, step do body end</c></summary>
-internal sealed class NumericForStatement(LocalVariable variable, Expression start, Expression limit, Expression? step, Block body, int line) : Statement(line)
+internal sealed class NumericForStatement(
+    LocalVariable variable, Expression start, Expression limit, Expression? step, Block body, int line) : Statement(line)
 {
     public LocalVariable Variable => variable;
 
@@ -81,7 +82,8 @@ internal sealed class NumericForStatement(LocalVariable variable, Expression sta
 }
 
 /// <summary><c>for variables in values do body end</c></summary>
-internal sealed class GenericForStatement(IReadOnlyList<LocalVariable> variables, IReadOnlyList<Expression> values, Block body, int line) : Statement(line)
+internal sealed class GenericForStatement(IReadOnlyList<LocalVariable> variables, IReadOnlyList<Expression> values, Block body, int line)
+    : Statement(line)
 {
     public IReadOnlyList<LocalVariable> Variables => variables;
 

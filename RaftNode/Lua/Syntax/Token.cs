@@ -49,14 +49,14 @@ internal readonly record struct Token(TokenKind Kind, byte Character = 0, LuaVal
 {
     private static readonly string[] Texts =
     [
-        "and", "break", "do", "else", "elseif", "end", "false", "for", "function", "if", "in", "local", "nil", "not", "or", "repeat", "return", "then",
+        "and", "break", "do", "else", "elseif", "end", "false", "for", "function",
+        "if", "in", "local", "nil", "not", "or", "repeat", "return", "then",
         "true", "until", "while", "..", "...", "==", ">=", "<=", "~=", "<number>", "<name>", "<string>", "<eof>",
     ];
 
     /// <summary>The keywords, in the order of their kinds.</summary>
     public static ReadOnlySpan<string> Keywords => Texts.AsSpan(0, (int)TokenKind.While + 1);
 
-    /// <summary>Whether it is this character.</summary>
     public bool Is(char character) => Kind == TokenKind.Character && Character == character;
 
     /// <summary>A kind, or a character, as messages have it.</summary>

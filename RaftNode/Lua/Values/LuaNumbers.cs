@@ -101,7 +101,8 @@ internal static class LuaNumbers
         if (!text.ContainsAnyExcept(DecimalCharacters))
         {
             return text is [not ((byte)'+' or (byte)'-'), ..]
-                && double.TryParse(text, NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent, CultureInfo.InvariantCulture, out number);
+                && double.TryParse(
+                    text, NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent, CultureInfo.InvariantCulture, out number);
         }
 
         number = Ascii.EqualsIgnoreCase(text, "nan"u8) ? PositiveNaN : double.PositiveInfinity;

@@ -2,10 +2,10 @@ using System.Text;
 
 namespace RaftNode.Lua.Values;
 
-/// <summary>A string of a script: any bytes, which nobody changes.</summary>
+/// <summary>A Lua string: an immutable sequence of any bytes.</summary>
 internal sealed class LuaString(byte[] bytes) : IEquatable<LuaString>
 {
-    /// <summary>A long string is told by about so many of its bytes.</summary>
+    /// <summary>Limits the bytes of a long string that go into its hash.</summary>
     private const int HashedBytesShift = 5;
 
     private uint _hash;

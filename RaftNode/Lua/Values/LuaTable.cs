@@ -4,13 +4,14 @@ using System.Runtime.CompilerServices;
 namespace RaftNode.Lua.Values;
 
 /// <summary>
-/// A table: an array for the keys from 1 on, and nodes for the others. Scripts see the order of its keys, so keys lie where Lua 5.1 has them.
+/// A table: an array for the keys from 1 on, and nodes for the others. Scripts see the order of its keys, so keys lie where Lua 5.1 has
+/// them.
 /// </summary>
 internal sealed class LuaTable
 {
     private const int None = -1;
 
-    /// <summary>An array can be as long as a power of two that its index can tell.</summary>
+    /// <summary>The length of an array is limited to the powers of two that fit its index.</summary>
     private const int ArrayPowers = 27;
 
     private LuaValue[] _array;
@@ -34,7 +35,7 @@ internal sealed class LuaTable
     /// <summary>Whether scripts may not change it.</summary>
     public bool IsReadOnly { get; set; }
 
-    /// <summary>A border: it has something there and nothing behind it, or it is 0.</summary>
+    /// <summary>A border: an index with a value and nil after it, or 0.</summary>
     public int Length
     {
         get
@@ -389,7 +390,7 @@ internal sealed class LuaTable
             start = end;
             if (end > int.MaxValue / 2)
             {
-                // Somebody has built a table for this: it is looked through one by one.
+                // Only a specially built table gets here. It is searched linearly.
                 for (start = 1; !this[start].IsNil; start++)
                 {
                 }

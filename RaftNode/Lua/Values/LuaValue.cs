@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace RaftNode.Lua.Values;
 
-/// <summary>A value of a script. The reference tells its type: a mark stands there for what is no object.</summary>
+/// <summary>A Lua value. The reference gives its type, and is a marker for values that are not objects.</summary>
 internal struct LuaValue
 {
     private object? _reference;
@@ -33,7 +33,7 @@ internal struct LuaValue
 
     public readonly bool IsNull => ReferenceEquals(_reference, Mark.Null);
 
-    /// <summary>The number; 0 of what is none.</summary>
+    /// <summary>The number; 0 for a value of another type.</summary>
     public readonly double Number => _number;
 
     public readonly LuaType Type => _reference switch

@@ -8,7 +8,7 @@ internal static class PrintedNumber
     /// <summary>Numbers closer to zero than this power of ten have an exponent with <c>%g</c>.</summary>
     private const int LeastPlainExponent = -4;
 
-    /// <summary>Digits beyond those that are asked for: with so many it is certain on which side of a half the rest is.</summary>
+    /// <summary>Extra digits beyond the requested ones, enough to decide the rounding.</summary>
     private const int CertainDigits = 25;
 
     /// <summary><c>%g</c>: plain or with an exponent, whichever suits.</summary>
@@ -66,7 +66,8 @@ internal static class PrintedNumber
 
     private static string Sign(double number) => double.IsNegative(number) ? "-" : "";
 
-    private static string NameOf(double number) => double.IsNaN(number) ? (double.IsNegative(number) ? "-nan" : "nan") : number > 0 ? "inf" : "-inf";
+    private static string NameOf(double number) =>
+        double.IsNaN(number) ? (double.IsNegative(number) ? "-nan" : "nan") : number > 0 ? "inf" : "-inf";
 
     /// <summary>The first digits of a number, rounded as the C library rounds: a half goes to the even digit.</summary>
     private static (string Digits, int Exponent) DigitsOf(double number, int count)

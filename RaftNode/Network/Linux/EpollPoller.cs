@@ -69,7 +69,7 @@ internal sealed unsafe class EpollPoller : IPoller
 
     private static Readiness ReadinessOf(int events)
     {
-        // An error is found by whoever reads.
+        // The next read finds the error.
         var readiness = (events & ~LinuxCalls.EventOut) != 0 ? Readiness.Read : Readiness.None;
         return (events & LinuxCalls.EventOut) != 0 ? readiness | Readiness.Write : readiness;
     }

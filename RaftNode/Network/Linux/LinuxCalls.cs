@@ -3,7 +3,7 @@ using System.Runtime.Versioning;
 
 namespace RaftNode.Network.Linux;
 
-/// <summary>The calls of Linux that the reactor makes itself: each saves what the runtime's asynchronous sockets cost in hops between threads.</summary>
+/// <summary>The Linux calls that the reactor makes directly. They avoid the thread hops of the runtime's asynchronous sockets.</summary>
 [SupportedOSPlatform("linux")]
 internal static unsafe partial class LinuxCalls
 {

@@ -16,7 +16,7 @@ internal sealed unsafe class LinuxListener(Socket listener, string? path) : ILis
         var descriptor = LinuxCalls.Accept(Descriptor, address: null, length: null, LinuxCalls.NonBlocking | LinuxCalls.CloseOnExec);
         if (descriptor < 0)
         {
-            // A client that is gone already is no reason to rest.
+            // A client that has already disconnected is no reason to pause accepting.
             return Marshal.GetLastPInvokeError() is LinuxCalls.TryAgain or LinuxCalls.Interrupted or LinuxCalls.ConnectionAborted
                 ? AcceptOutcome.Nothing
                 : AcceptOutcome.Exhausted;

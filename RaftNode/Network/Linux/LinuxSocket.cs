@@ -41,8 +41,7 @@ internal sealed unsafe class LinuxSocket(int descriptor, string? path) : INetwor
     public void NoDelay() => Set(LinuxCalls.LevelTcp, LinuxCalls.OptionNoDelay, 1);
 
     /// <summary>
-    /// Has the system let a server listen on the port that this connection goes out from. The system chose it, and it may be the one of a member that
-    /// is about to start.
+    /// Lets a server listen on this connection's local port. The system chose the port, and it may be that of a member about to start.
     /// </summary>
     public void GivePortToListeners() => Set(LinuxCalls.LevelSocket, LinuxCalls.OptionReuseAddress, 1);
 
@@ -68,6 +67,6 @@ internal sealed unsafe class LinuxSocket(int descriptor, string? path) : INetwor
 
     private static bool IsTransient() => Marshal.GetLastPInvokeError() is LinuxCalls.TryAgain or LinuxCalls.Interrupted;
 
-    /// <summary>A connection that does without an option is a connection all the same.</summary>
+    /// <summary>Failures are ignored: a connection works without the option.</summary>
     private void Set(int level, int option, int value) => _ = LinuxCalls.SetOption(Descriptor, level, option, &value, sizeof(int));
 }

@@ -14,11 +14,14 @@ internal static unsafe class SocketName
     /// <summary>The length of the longest address, that of a Unix socket.</summary>
     private const int MaxBytes = 110;
 
-    public static string OfPeer(int descriptor, string? path) => path is null ? Format(Read(descriptor, &LinuxCalls.PeerName)) : $"{path}:0";
+    public static string OfPeer(int descriptor, string? path) =>
+        path is null ? Format(Read(descriptor, &LinuxCalls.PeerName)) : $"{path}:0";
 
-    public static string OfSelf(int descriptor, string? path) => path is null ? Format(Read(descriptor, &LinuxCalls.SocketName)) : $"{path}:0";
+    public static string OfSelf(int descriptor, string? path) =>
+        path is null ? Format(Read(descriptor, &LinuxCalls.SocketName)) : $"{path}:0";
 
-    public static bool IsLoopback(int descriptor) => Read(descriptor, &LinuxCalls.PeerName) is { } address && IPAddress.IsLoopback(address.Address);
+    public static bool IsLoopback(int descriptor) =>
+        Read(descriptor, &LinuxCalls.PeerName) is { } address && IPAddress.IsLoopback(address.Address);
 
     public static int FamilyOf(IPEndPoint endpoint) =>
         endpoint.AddressFamily == System.Net.Sockets.AddressFamily.InterNetworkV6 ? FamilyInternet6 : FamilyInternet;

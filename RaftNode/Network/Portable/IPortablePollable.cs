@@ -5,6 +5,5 @@ namespace RaftNode.Network.Portable;
 /// <summary>A socket that the runtime's select can wait for.</summary>
 internal interface IPortablePollable : IPollable
 {
-    /// <summary>The runtime's socket.</summary>
     Socket Socket { get; }
 }

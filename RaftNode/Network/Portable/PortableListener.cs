@@ -31,7 +31,7 @@ internal sealed class PortableListener(Socket listener, string? path) : IListene
         }
         catch (SocketException problem)
         {
-            // A client that is gone already is no reason to rest.
+            // A client that has already disconnected is no reason to pause accepting.
             return problem.SocketErrorCode
                 is SocketError.WouldBlock or SocketError.Interrupted or SocketError.ConnectionAborted or SocketError.ConnectionReset
                 ? AcceptOutcome.Nothing

@@ -34,7 +34,7 @@ internal sealed class PortableNetwork : INetwork
         }
         catch (SocketException problem) when (problem.SocketErrorCode is SocketError.WouldBlock or SocketError.InProgress)
         {
-            // It goes on by itself.
+            // The connection attempt continues in the background.
         }
         catch (SocketException)
         {

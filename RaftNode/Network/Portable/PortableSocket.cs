@@ -38,7 +38,9 @@ internal sealed class PortableSocket(Socket socket, string? path) : INetworkSock
     public ConnectProblem? ConnectProblem()
     {
         var problem = (SocketError)(int)Socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error)!;
-        return problem == SocketError.Success ? null : new ConnectProblem(new SocketException((int)problem).Message, problem == SocketError.ConnectionRefused);
+        return problem == SocketError.Success
+            ? null
+            : new ConnectProblem(new SocketException((int)problem).Message, problem == SocketError.ConnectionRefused);
     }
 
     public int Receive(Span<byte> target)

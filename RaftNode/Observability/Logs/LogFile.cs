@@ -1,8 +1,8 @@
 namespace RaftNode.Observability.Logs;
 
 /// <summary>
-/// A file of lines. It is opened anew for each batch of them, so that one that an operator has moved or removed is begun again without
-/// being told to. One that gets too long becomes <c>name.1</c>, the one of before <c>name.2</c>, and the oldest is removed.
+/// A log file. It is reopened for each batch of lines, so a moved or removed file is recreated without a signal. A file that gets too long
+/// becomes <c>name.1</c>, the previous one <c>name.2</c>, and the oldest is removed.
 /// </summary>
 /// <param name="path">The file.</param>
 /// <param name="settings">The settings for the length of a file, and for the number of files that are kept.</param>
@@ -44,7 +44,7 @@ internal sealed class LogFile(string path, LogSettings settings) : ILogTarget
         }
     }
 
-    /// <summary>Whoever reads the file, moves it or removes it meanwhile may.</summary>
+    /// <summary>Other processes may read, move or remove the open file.</summary>
     private FileStream Open() => new(path, FileMode.Append, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
 
     private void PutAside()

@@ -9,23 +9,29 @@ namespace RaftNode.Observability.Logs;
 /// </summary>
 internal static class LogLine
 {
-    /// <summary>The most characters of a text in a line: so many say what it was. Clients choose their names, and a name may be as long as a request.</summary>
+    /// <summary>The most characters of a text in a line, enough to recognize it. A client's name may be as long as a request.</summary>
     private const int MaxTextCharacters = 1024;
 
     /// <summary>The name of the message template among the values, as the framework has it.</summary>
     private const string TemplateName = "{OriginalFormat}";
 
-    private static readonly JsonWriterOptions Options = new() { Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private static readonly JsonWriterOptions Options =
+        new() { Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>The line in UTF-8, with its end.</summary>
     /// <param name="time">The time of the event.</param>
     /// <param name="verbosity">The level of the event, which says how much it matters.</param>
     /// <param name="id">The event.</param>
     /// <param name="message">The event in words for people.</param>
-    /// <param name="values">The values that the message tells, by name; null when there are none.</param>
+    /// <param name="values">The values in the message, by name; null when there are none.</param>
     /// <param name="problem">The exception that goes with it, or null.</param>
     public static byte[] Format(
-        DateTimeOffset time, LogVerbosity verbosity, EventId id, string message, IReadOnlyList<KeyValuePair<string, object?>>? values, Exception? problem)
+        DateTimeOffset time,
+        LogVerbosity verbosity,
+        EventId id,
+        string message,
+        IReadOnlyList<KeyValuePair<string, object?>>? values,
+        Exception? problem)
     {
         var buffer = new ArrayBufferWriter<byte>();
         using (var json = new Utf8JsonWriter(buffer, Options))
@@ -103,7 +109,7 @@ internal static class LogLine
         }
     }
 
-    /// <summary>No half of a pair of characters is left at the end, which would be no text.</summary>
+    /// <summary>Never cuts a surrogate pair in half, which would give invalid text.</summary>
     private static string Shortened(string text)
     {
         if (text.Length <= MaxTextCharacters)

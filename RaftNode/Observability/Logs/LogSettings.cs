@@ -1,6 +1,8 @@
 namespace RaftNode.Observability.Logs;
 
-/// <summary>The settings of the log: its verbosity and its target. Names and meanings are those of redis.conf; the limits of the files are our own.</summary>
+/// <summary>
+/// The settings of the log: its verbosity and its target. Names and meanings are those of redis.conf; the limits of the files are our own.
+/// </summary>
 internal sealed class LogSettings
 {
     private volatile LogVerbosity _verbosity = LogVerbosity.Notice;
@@ -18,6 +20,9 @@ internal sealed class LogSettings
     /// <summary>A file that would get longer is put aside first (<c>logfile-max-size</c>); 0 for never.</summary>
     public long MaxFileBytes { get; set; } = 64L << 20;
 
-    /// <summary>The number of files that were put aside and are kept (<c>logfile-max-files</c>): with the length of <see cref="MaxFileBytes"/>, half a gigabyte.</summary>
+    /// <summary>
+    /// The number of files that were put aside and are kept (<c>logfile-max-files</c>): with the length of <see cref="MaxFileBytes"/>, half
+    /// a gigabyte.
+    /// </summary>
     public int MaxOldFiles { get; set; } = 8;
 }

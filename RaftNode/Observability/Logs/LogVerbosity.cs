@@ -10,7 +10,7 @@ internal enum LogVerbosity
     Notice,
     Warning,
 
-    /// <summary>No line is as important.</summary>
+    /// <summary>No line is logged.</summary>
     Nothing,
 }
 

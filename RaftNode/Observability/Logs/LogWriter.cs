@@ -4,15 +4,17 @@ using System.Collections.Concurrent;
 namespace RaftNode.Observability.Logs;
 
 /// <summary>
-/// Hands lines to a thread that writes them, so that whoever logs is never held up: by a full disk, nor by a pipe that nobody reads.
-/// Lines that there is no room for are counted, and the count is a line of its own once there is.
+/// Queues lines for a writer thread, so a full disk or an unread pipe never blocks the caller. Lines that do not fit are counted, and the
+/// count is logged once there is room.
 /// </summary>
 internal sealed class LogWriter : IDisposable
 {
     /// <summary>Lines that wait. A line has some hundred bytes and a few thousand at most, so they take little memory even then.</summary>
     private const int MaxWaitingLines = 4096;
 
-    /// <summary>The least size of a write to the target, in bytes, once so much waits. A call for each line would be slower than they come.</summary>
+    /// <summary>
+    /// The least size of a write to the target, in bytes, once so much waits. A call for each line would be slower than they come.
+    /// </summary>
     private const int BatchBytes = 64 * 1024;
 
     /// <summary>A target that does not take the last lines does not keep the process from ending.</summary>
@@ -27,7 +29,7 @@ internal sealed class LogWriter : IDisposable
     private long _lostTold;
 
     /// <summary>Takes lines from now on, which wait for <see cref="Start"/>.</summary>
-    /// <param name="lineOfLost">Makes the line that tells how many are missing.</param>
+    /// <param name="lineOfLost">Makes the line that reports the number of lost lines.</param>
     public LogWriter(Func<long, byte[]> lineOfLost) => _lineOfLost = lineOfLost;
 
     /// <summary>The number of lines that were lost since the start.</summary>
@@ -49,7 +51,7 @@ internal sealed class LogWriter : IDisposable
         _thread.UnsafeStart();
     }
 
-    /// <summary>Writes what waits, as far as the target takes it in time.</summary>
+    /// <summary>Writes the queued lines, as far as the target accepts them in time.</summary>
     public void Dispose()
     {
         _lines.CompleteAdding();
@@ -79,7 +81,9 @@ internal sealed class LogWriter : IDisposable
         _waitingInBatch++;
     }
 
-    /// <summary>Writes the batch to the target. Lines that it does not take are lost, and counted: it may be back for the next lines.</summary>
+    /// <summary>
+    /// Writes the batch to the target. Lines that it does not take are lost, and counted: it may be back for the next lines.
+    /// </summary>
     private void Write(ILogTarget target)
     {
         var lost = LostLines;

@@ -2,7 +2,9 @@ using Microsoft.Extensions.Logging;
 
 namespace RaftNode.Observability.Logs;
 
-/// <summary>The log of the server: a JSON object a line, to a file or the standard output, and to OpenTelemetry where that is wanted too.</summary>
+/// <summary>
+/// The log of the server: a JSON object a line, to a file or the standard output, and to OpenTelemetry where that is wanted too.
+/// </summary>
 internal sealed class ServerLogger : ILogger, IDisposable
 {
     private readonly LogSettings _settings;
@@ -19,11 +21,11 @@ internal sealed class ServerLogger : ILogger, IDisposable
     /// <summary>The logger that gets the same messages, or null.</summary>
     public ILogger? Also { get; set; }
 
-    /// <summary>The number of lines that were lost since nobody took them.</summary>
+    /// <summary>The number of lines that the target did not accept.</summary>
     public long LostLines => _writer.LostLines;
 
     /// <summary>Begins to write, where the settings say.</summary>
-    /// <param name="folder">The folder at which the path of a file begins that is not a whole one.</param>
+    /// <param name="folder">The base folder for a relative path.</param>
     /// <exception cref="IOException">The file cannot be written.</exception>
     public void Start(string folder)
     {
@@ -51,7 +53,8 @@ internal sealed class ServerLogger : ILogger, IDisposable
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
 
-    public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+    public void Log<TState>(
+        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
         if (!IsEnabled(logLevel))
         {
@@ -59,11 +62,12 @@ internal sealed class ServerLogger : ILogger, IDisposable
         }
 
         var values = state as IReadOnlyList<KeyValuePair<string, object?>>;
-        _writer.Add(LogLine.Format(_time.GetUtcNow(), LogVerbosities.Of(logLevel), eventId, formatter(state, exception), values, exception));
+        _writer.Add(
+            LogLine.Format(_time.GetUtcNow(), LogVerbosities.Of(logLevel), eventId, formatter(state, exception), values, exception));
         Also?.Log(logLevel, eventId, state, exception, formatter);
     }
 
-    /// <summary>Tells of an exception that nobody has caught, and returns when that is written: the process is about to end.</summary>
+    /// <summary>Logs an unhandled exception and waits until it is written, since the process is about to end.</summary>
     public void CrashedBy(Exception? problem)
     {
         this.Crashed(problem);

@@ -1,6 +1,6 @@
 namespace RaftNode.Observability.Logs;
 
-/// <summary>Lines for whoever started the process.</summary>
+/// <summary>Writes lines to the standard output.</summary>
 internal sealed class StandardOutput : ILogTarget
 {
     private readonly Stream _stream = Console.OpenStandardOutput();

@@ -6,19 +6,21 @@ using RedisLib.Resp;
 namespace RaftNode.Persistence.Aof;
 
 /// <summary>
-/// Appends what changes to the last increment of the log. All of a round of the event loop is written in one go before its replies are
-/// sent, and brought to the disk as often as the policy says: one wait for the disk serves all clients of the round.
+/// Appends changes to the last increment of the log. A round of the event loop is one write, before its replies are sent. Syncs follow the
+/// policy, and one sync serves all clients of the round.
 /// </summary>
 /// <remarks>
-/// With the policy of every second another thread waits for the disk. Systems differ in whether a write to a file that is being brought to
-/// the disk is held up by it. Redis expects so, and lets what is to be written wait in memory meanwhile, though it is answered; here that
-/// begins when a write was held up indeed. Until then a process that is killed has written all that it has answered.
+/// With <c>everysec</c> another thread syncs. On some systems a sync blocks writes to the same file. Redis assumes so, and keeps
+/// acknowledged changes in memory meanwhile. Here that begins only after a write was in fact blocked. Until then a killed process has
+/// written all that it has acknowledged.
 /// </remarks>
 internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeProvider time, ILogger log)
 {
     private const int NoDatabase = -1;
 
-    /// <summary>A round that changes more is written in parts of about this: they stay in the processor's cache, and their buffer is kept.</summary>
+    /// <summary>
+    /// A round that changes more is written in parts of about this: they stay in the processor's cache, and their buffer is kept.
+    /// </summary>
     private const int PartBytes = 512 * 1024;
 
     /// <summary>The most bytes that wait for a disk that holds writes up: more would take as much memory again as the data.</summary>
@@ -26,13 +28,13 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
 
     private static readonly TimeSpan SyncInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>The longest time for which what is to be written may wait for the disk before all wait.</summary>
+    /// <summary>The longest time that a write is postponed before it blocks all clients.</summary>
     private static readonly TimeSpan MaxPostponement = TimeSpan.FromSeconds(2);
 
     /// <summary>A write that takes longer was held up by the disk. Into the memory of the system it takes microseconds.</summary>
     private static readonly TimeSpan LongWrite = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>For so long it is expected that further writes would be held up.</summary>
+    /// <summary>The time for which further writes are expected to block.</summary>
     private static readonly TimeSpan Caution = TimeSpan.FromMinutes(1);
 
     /// <summary>A disk that is full fails each round anew.</summary>
@@ -61,10 +63,13 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
     /// <summary>The number of bytes that wait to be written.</summary>
     public int PendingBytes => _pending.WrittenCount;
 
-    /// <summary>Whether the disk is busy with it.</summary>
+    /// <summary>Whether a sync is running.</summary>
     public bool IsSyncing => _isSyncing;
 
-    /// <summary>The number of times that a write has waited for the disk as long as it may, and was done while the disk was still busy with the file.</summary>
+    /// <summary>
+    /// The number of times that a write has waited for the disk as long as it may, and was done while the disk was still busy with the
+    /// file.
+    /// </summary>
     public long DelayedSyncs { get; private set; }
 
     /// <summary>Whether a snapshot is being written to the same disk.</summary>
@@ -73,12 +78,12 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
     /// <summary>Why writes are refused, in the system's words, or null.</summary>
     public string? Problem => _writeProblem ?? _syncProblem?.Message;
 
-    /// <summary>Whether something waits to be written that could not be.</summary>
+    /// <summary>Whether the bytes of a failed write are still pending.</summary>
     public bool IsStuck => _writeProblem is not null;
 
     /// <summary>
-    /// Whether something may never have come to the disk that was written before. Only a new base brings it there: the system forgets
-    /// what it could not write, and says that all is well when it is asked again.
+    /// Whether written data may never have reached the disk. Only a new base repairs that: the system drops pages that it could not write,
+    /// and the next sync reports success.
     /// </summary>
     public bool HasLostSync => _syncProblem is not null;
 
@@ -93,11 +98,11 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
     }
 
     /// <summary>
-    /// Appends to another file from now on. The one before is brought to the disk in the background, unless answers are promises: what it has of
-    /// this round is answered with the rest of the round, and no later <see cref="Flush"/> would wait for it.
+    /// Switches to another file. The previous one is synced in the background, except with <c>always</c>: its part of this round is
+    /// acknowledged with the rest, and no later <see cref="Flush"/> would sync it.
     /// </summary>
-    /// <param name="open">Answers the file; nothing waits to be written any more when it is asked.</param>
-    /// <returns>False, and nothing has changed, when what waits cannot be written.</returns>
+    /// <param name="open">Returns the file. It is called once no bytes are pending.</param>
+    /// <returns>False, with nothing changed, if the pending bytes cannot be written.</returns>
     /// <exception cref="AofException">As <see cref="Flush"/>.</exception>
     public bool TrySwitch(Func<IAppendFile> open)
     {
@@ -122,7 +127,7 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         return true;
     }
 
-    /// <summary>A new base has all data of the files before this one, and is on the disk: what they have lost does not count any more.</summary>
+    /// <summary>Clears a lost sync, once a new base with all data of the earlier files is on the disk.</summary>
     public void ForgetLostSync()
     {
         if (_syncProblem?.File != _file)
@@ -164,8 +169,8 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         }
     }
 
-    /// <summary>Writes what waits, and brings it to the disk if it is time to. What follows may be answered.</summary>
-    /// <exception cref="AofException">It failed where it may not: nothing of this round can be answered, and none of it taken back.</exception>
+    /// <summary>Writes the pending bytes, and syncs if that is due. Replies may be sent afterwards.</summary>
+    /// <exception cref="AofException">The policy allows no failure: the round can be neither acknowledged nor undone.</exception>
     public void Flush()
     {
         if (_file is not null && TryWrite(isForced: false))
@@ -174,8 +179,8 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         }
     }
 
-    /// <summary>Writes what waits, brings all of it to the disk and ends.</summary>
-    /// <exception cref="AofException">It could not.</exception>
+    /// <summary>Writes the pending bytes, syncs and closes the file.</summary>
+    /// <exception cref="AofException">The write or the sync failed.</exception>
     public void Close()
     {
         if (_file is null)
@@ -205,7 +210,7 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         }
     }
 
-    /// <summary>Ends without what waits: the file does not count.</summary>
+    /// <summary>Drops the pending bytes and closes a file that is no part of the log.</summary>
     public void Abandon()
     {
         if (_file is not null)
@@ -214,7 +219,7 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         }
     }
 
-    /// <summary>Lets the file go. The worker disposes of it then: it may have been asked to bring it to the disk, and comes to that first.</summary>
+    /// <summary>Hands the file to the worker, which disposes of it after any queued sync.</summary>
     private IAppendFile Leave()
     {
         var file = _file!;
@@ -297,7 +302,7 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         return true;
     }
 
-    /// <summary>Whether what waits is to wait for the disk.</summary>
+    /// <summary>Whether the pending bytes may wait for the running sync.</summary>
     private bool MayPostpone()
     {
         if (settings.Sync != AofSync.EverySecond || !_isSyncing || _heldUpAt is not { } heldUpAt || time.GetElapsedTime(heldUpAt) > Caution)

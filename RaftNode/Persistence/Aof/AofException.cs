@@ -1,6 +1,8 @@
 namespace RaftNode.Persistence.Aof;
 
-/// <summary>The append-only log cannot be used, and the server cannot go on without it. The message names the file and where in it.</summary>
+/// <summary>
+/// The append-only log cannot be used, and the server cannot go on without it. The message names the file and where in it.
+/// </summary>
 internal sealed class AofException : Exception
 {
     public AofException(string message)

@@ -7,20 +7,20 @@ namespace RaftNode.Persistence.Aof;
 /// <summary>The folder that the log is in, with its files and the manifest that says which of them count.</summary>
 /// <param name="dataFolder">The folder of all data, in which this one is.</param>
 /// <param name="settings">The settings, which name the folder and its files.</param>
-/// <param name="log">Takes what happens.</param>
-/// <param name="bringToDisk">Brings to the disk which files a folder has, or throws an <see cref="IOException"/>.</param>
+/// <param name="log">The server's log.</param>
+/// <param name="bringToDisk">Syncs a folder, or throws an <see cref="IOException"/>.</param>
 internal sealed class AofFolder(string dataFolder, AofSettings settings, ILogger log, Action<string> bringToDisk)
 {
     private const string TemporaryPrefix = "temp-";
 
     private readonly string _folder = Path.Combine(dataFolder, settings.FolderName);
 
-    /// <summary>Which files count. Unless there is a <see cref="Problem"/> it is on the disk.</summary>
+    /// <summary>The files of the log. The manifest is on the disk unless there is a <see cref="Problem"/>.</summary>
     public AofManifest Manifest { get; private set; } = AofManifest.Empty;
 
     /// <summary>
-    /// Why a loss of power may bring the manifest back that was before this one, or null. What is appended meanwhile may be in a file that
-    /// the other one does not name, so nothing may be promised to be kept.
+    /// The reason why a power loss may bring the previous manifest back, or null. New changes may then be in a file that it does not name,
+    /// so no write may be acknowledged.
     /// </summary>
     public string? Problem { get; private set; }
 
@@ -34,10 +34,12 @@ internal sealed class AofFolder(string dataFolder, AofSettings settings, ILogger
     /// <summary>The path that a log of one file had before there was a folder.</summary>
     private string OldPath => Path.Combine(dataFolder, settings.FileName);
 
-    /// <summary>Whether a snapshot is newer than the log as it is: <see cref="NoteOutdated"/> has said so, and nothing was written to the log since.</summary>
+    /// <summary>
+    /// Whether a snapshot is newer than the log as it is: <see cref="NoteOutdated"/> has said so, and nothing was written to the log since.
+    /// </summary>
     public bool IsOutdated => HasLog && File.Exists(OutdatedPath) && DataFiles.ReadText(OutdatedPath) == Description;
 
-    /// <summary>Says which state of the log is outdated.</summary>
+    /// <summary>The file that records the outdated state of the log.</summary>
     private string OutdatedPath => Path.Combine(dataFolder, $"{settings.FileName}.outdated");
 
     /// <summary>The files of the log with their lengths, which change with all that is written to it.</summary>
@@ -53,13 +55,12 @@ internal sealed class AofFolder(string dataFolder, AofSettings settings, ILogger
 
     private string TemporaryIncrementPath => Path.Combine(_folder, $"{TemporaryPrefix}{settings.FileName}.incr");
 
-    /// <summary>Returns the path of a file.</summary>
     public string PathOf(AofFile file) => Path.Combine(_folder, file.Name);
 
-    /// <summary>A place for what is needed while a file is made; what a crash leaves there is removed.</summary>
+    /// <summary>A path for temporary data while a file is made. Leftovers of a crash there are removed.</summary>
     public string TemporaryPathOf(AofFile file) => Path.Combine(_folder, $"{TemporaryPrefix}{file.Name}.rdb");
 
-    /// <summary>Reads the manifest, if there is one, and removes what a crash has left.</summary>
+    /// <summary>Reads the manifest, if there is one, and removes the leftovers of a crash.</summary>
     /// <param name="migrates">Whether a log of one file, as servers had it before Redis 7.0, is taken over.</param>
     /// <exception cref="AofException">The manifest is damaged, or names a file that is not there.</exception>
     /// <exception cref="IOException">The folder cannot be read.</exception>
@@ -106,7 +107,7 @@ internal sealed class AofFolder(string dataFolder, AofSettings settings, ILogger
         bringToDisk(dataFolder);
     }
 
-    /// <summary>Makes another list of files the one that counts. Should its name not come to the disk it counts all the same, with a <see cref="Problem"/>.</summary>
+    /// <summary>Replaces the manifest. If the folder cannot be synced, the new one applies anyway, with a <see cref="Problem"/>.</summary>
     /// <exception cref="IOException">The one before still counts.</exception>
     public void Replace(AofManifest manifest)
     {
@@ -160,7 +161,8 @@ internal sealed class AofFolder(string dataFolder, AofSettings settings, ILogger
 
     /// <summary>The last increment, to go on with; one is added where there is none.</summary>
     /// <exception cref="IOException">It cannot be written.</exception>
-    public AppendFile OpenLastIncrement() => Manifest.Increments.Count == 0 ? AddIncrement() : new AppendFile(PathOf(Manifest.Increments[^1]));
+    public AppendFile OpenLastIncrement() =>
+        Manifest.Increments.Count == 0 ? AddIncrement() : new AppendFile(PathOf(Manifest.Increments[^1]));
 
     /// <summary>Begins an increment that does not count until its base is there.</summary>
     /// <exception cref="IOException">It cannot be written.</exception>
@@ -169,8 +171,8 @@ internal sealed class AofFolder(string dataFolder, AofSettings settings, ILogger
     /// <summary>Removes an increment that never counted.</summary>
     public void RemoveTemporaryIncrement() => Remove(TemporaryIncrementPath);
 
-    /// <summary>Lets the log begin with a base that is there; what it has already becomes history.</summary>
-    /// <exception cref="IOException">It does not, and the log is as it was.</exception>
+    /// <summary>Makes an existing base the start of the log. The files that it covers become history.</summary>
+    /// <exception cref="IOException">The log is unchanged.</exception>
     public void AdoptBase(AofFile file, NextIncrement increment)
     {
         var manifest = Manifest.WithBase(file, increments: increment == NextIncrement.Another ? 1 : 0);
@@ -186,7 +188,7 @@ internal sealed class AofFolder(string dataFolder, AofSettings settings, ILogger
     /// <summary>Removes a file that does not count.</summary>
     public void Remove(AofFile file) => Remove(PathOf(file));
 
-    /// <summary>Makes a file anew; what an earlier try has left there is gone.</summary>
+    /// <summary>Creates an empty file, in place of any that an earlier attempt left.</summary>
     private AppendFile Create(string path)
     {
         Create();

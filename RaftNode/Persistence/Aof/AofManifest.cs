@@ -4,8 +4,8 @@ using RedisLib.Resp;
 namespace RaftNode.Persistence.Aof;
 
 /// <summary>
-/// Which files make the append-only log, in the order in which they are loaded. It is a file itself, replaced as a whole: what it names
-/// is the log, whatever else lies in the folder.
+/// The files of the append-only log, in loading order. The manifest is a file itself, replaced atomically. Files that it does not name are
+/// no part of the log.
 /// </summary>
 /// <remarks>
 /// The format is that of Redis 7.0, a line for a file:
@@ -21,7 +21,7 @@ internal sealed record AofManifest
     private const string SequenceKey = "seq";
     private const string KindKey = "type";
 
-    /// <summary>The three keys with their values; what newer versions add follows.</summary>
+    /// <summary>The three keys with their values. Newer versions may add more.</summary>
     private const int LeastWords = 6;
 
     /// <summary>The length from which on Redis does not read a line.</summary>
@@ -42,7 +42,7 @@ internal sealed record AofManifest
     public bool IsEmpty => Base is null && Increments.Count == 0;
 
     /// <summary>Reads the text of a manifest.</summary>
-    /// <exception cref="AofException">It is none; the message names the line.</exception>
+    /// <exception cref="AofException">The text is invalid; the message names the line.</exception>
     public static AofManifest Parse(string text)
     {
         if (text.Length == 0)
@@ -78,13 +78,11 @@ internal sealed record AofManifest
     /// <summary>The same log with another increment at its end.</summary>
     public AofManifest WithIncrement(string name) => this with { Increments = [.. Increments, NextIncrement(name)] };
 
-    /// <summary>The increment that would come next.</summary>
     public AofFile NextIncrement(string name) => AofFile.Increment(name, Next(Increments));
 
-    /// <summary>The base that would come next.</summary>
     public AofFile NextBase(string name, bool isRdb) => AofFile.Base(name, Next(Base is null ? [] : [Base]), isRdb);
 
-    /// <summary>The log that begins with another base, which has all that was but in the last increments.</summary>
+    /// <summary>The log with a new base, which covers all but the last increments.</summary>
     /// <param name="file">The base, the <see cref="NextBase"/> of this.</param>
     /// <param name="increments">The number of increments that stay.</param>
     public AofManifest WithBase(AofFile file, int increments)
@@ -94,7 +92,11 @@ internal sealed record AofManifest
         {
             Base = file,
             Increments = [.. Increments.TakeLast(increments)],
-            History = [.. History, .. (Base is null ? superfluous : [Base, .. superfluous]).Select(file => file with { Kind = AofFileKind.History })],
+            History =
+            [
+                .. History,
+                .. (Base is null ? superfluous : [Base, .. superfluous]).Select(file => file with { Kind = AofFileKind.History }),
+            ],
         };
     }
 
@@ -120,7 +122,8 @@ internal sealed record AofManifest
         }
 
         var words = bytes.Select(Encoding.UTF8.GetString).ToArray();
-        var values = words.Chunk(2).GroupBy(pair => pair[0], StringComparer.OrdinalIgnoreCase).ToDictionary(pairs => pairs.Key, pairs => pairs.Last()[1], StringComparer.OrdinalIgnoreCase);
+        var values = words.Chunk(2).GroupBy(pair => pair[0], StringComparer.OrdinalIgnoreCase)
+            .ToDictionary(pairs => pairs.Key, pairs => pairs.Last()[1], StringComparer.OrdinalIgnoreCase);
         if (!values.TryGetValue(NameKey, out var name) || name.Length == 0
             || !values.TryGetValue(SequenceKey, out var digits) || !long.TryParse(digits, out var sequence) || sequence < 1
             || !values.TryGetValue(KindKey, out var kind) || kind.Length == 0)
@@ -138,7 +141,8 @@ internal sealed record AofManifest
     /// <summary>A name that needs it in the quotes of redis-cli.</summary>
     private static string Quoted(string name)
     {
-        if (name.Length > 0 && !name.Any(character => char.IsWhiteSpace(character) || char.IsControl(character) || character is '"' or '\'' or '\\'))
+        if (name.Length > 0
+            && !name.Any(character => char.IsWhiteSpace(character) || char.IsControl(character) || character is '"' or '\'' or '\\'))
         {
             return name;
         }

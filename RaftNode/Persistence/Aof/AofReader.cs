@@ -56,7 +56,7 @@ internal sealed class AofReader(Stream stream, string name, long start)
         }
     }
 
-    /// <summary>Moves what is unread to the front, and makes room for a request that is longer than the buffer.</summary>
+    /// <summary>Moves the unread bytes to the front, and grows the buffer for a longer request.</summary>
     private void Fill()
     {
         var unread = _buffer.AsSpan(_at, _end - _at);

@@ -1,9 +1,9 @@
 namespace RaftNode.Persistence.Aof;
 
-/// <summary>The times at which what was appended is brought to the disk.</summary>
+/// <summary>The policies for syncing appended data.</summary>
 internal enum AofSync
 {
-    /// <summary>Before it is answered: nothing that was answered is ever lost.</summary>
+    /// <summary>Before the reply: no acknowledged write is ever lost.</summary>
     Always,
 
     /// <summary>Each second: a machine that loses its power loses a second, or two when the disk is slow.</summary>
@@ -19,7 +19,7 @@ internal sealed class AofSettings
     /// <summary>Whether there is one (<c>appendonly</c>).</summary>
     public bool IsOn { get; set; }
 
-    /// <summary>Is told when <see cref="IsOn"/> is about to change while the server runs.</summary>
+    /// <summary>Called before <see cref="IsOn"/> changes while the server runs.</summary>
     public Action<bool> Turning { get; set; } = static _ => { };
 
     /// <summary>The name of its files before the dot (<c>appendfilename</c>).</summary>

@@ -2,7 +2,10 @@ using System.Text;
 
 namespace RaftNode.Persistence.Aof;
 
-/// <summary>The comment that says when what follows it was written (<c>aof-timestamp-enabled</c>): <c>redis-check-aof --truncate-to-timestamp</c> looks for it.</summary>
+/// <summary>
+/// The comment with the time of the requests after it (<c>aof-timestamp-enabled</c>). <c>redis-check-aof --truncate-to-timestamp</c> looks
+/// for it.
+/// </summary>
 internal static class AofTimestamp
 {
     /// <summary>The line for a time in seconds of Unix time.</summary>

@@ -12,7 +12,10 @@ namespace RaftNode.Persistence.Aof;
 /// </summary>
 internal sealed class RequestBase : IStoreObserver, IRequestTarget
 {
-    /// <summary>The length from which on the written requests are handed on, in bytes, between two requests: a key may have far more than memory should hold twice.</summary>
+    /// <summary>
+    /// The length from which on the written requests are handed on, in bytes, between two requests: a key may have far more than memory
+    /// should hold twice.
+    /// </summary>
     private const int PieceBytes = 256 * 1024;
 
     private readonly Stream _target;
@@ -43,7 +46,7 @@ internal sealed class RequestBase : IStoreObserver, IRequestTarget
 
     public void Expired(Keyspace keyspace, ReadOnlySpan<byte> key)
     {
-        // Nobody looks for keys.
+        // No key is looked up.
     }
 
     public void Discarded(IStoredObject value) => value.Free();

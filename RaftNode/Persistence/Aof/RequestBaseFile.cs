@@ -11,7 +11,8 @@ namespace RaftNode.Persistence.Aof;
 /// <param name="databases">The number of databases.</param>
 /// <param name="storeSettings">The settings for how values are held.</param>
 /// <param name="rdbSettings">Whether there is a checksum.</param>
-internal sealed class RequestBaseFile(AtomicFile target, string rdbPath, int databases, StoreSettings storeSettings, RdbSettings rdbSettings) : ISnapshotTarget
+internal sealed class RequestBaseFile(
+    AtomicFile target, string rdbPath, int databases, StoreSettings storeSettings, RdbSettings rdbSettings) : ISnapshotTarget
 {
     private const int BufferBytes = 64 * 1024;
 

@@ -4,8 +4,8 @@ using RaftNode.Persistence.ConsensusLog.Disks;
 namespace RaftNode.Persistence.ConsensusLog;
 
 /// <summary>
-/// The file that says where the settings placed a member when its group was told last. The group may know it by another address, that of a port which is mapped
-/// to its own, so only what has changed since is news.
+/// The file with a member's configured addresses, as last announced to its group. The group may know the member by another address, such as
+/// a mapped port, so only a change since then is announced.
 /// </summary>
 internal static class AddressFile
 {

@@ -4,12 +4,10 @@ using RaftNode.Persistence.ConsensusLog.Writing;
 namespace RaftNode.Persistence.ConsensusLog;
 
 /// <summary>
-/// The thread that writes the log. All that is posted while it waits for the disk is one write and one sync then, so a slow disk makes
-/// batches longer and not the line.
+/// The thread that writes the log. Writes posted during a sync become one write and one sync, so a slow disk makes batches longer and not
+/// the queue.
 /// </summary>
-/// <remarks>
-/// Any thread may post. A disk that failed is not used again, nor is it asked once more whether it has what it was given: it would say yes.
-/// </remarks>
+/// <remarks>Any thread may post. A failed disk is not used again, and the sync is not retried: it would falsely report success.</remarks>
 internal sealed class ConsensusLogWriter : IDisposable
 {
     private readonly DurableLog _log;
@@ -37,16 +35,15 @@ internal sealed class ConsensusLogWriter : IDisposable
         _thread.UnsafeStart();
     }
 
-    /// <summary>The failure of the disk, or null: from then on nothing is written and nothing told.</summary>
+    /// <summary>The failure of the disk, or null. After a failure nothing is written or reported.</summary>
     public DiskException? Problem => _problem;
 
     /// <summary>The number of bytes that were posted and are not on the disk.</summary>
     public long PendingBytes => Interlocked.Read(ref _pendingBytes);
 
-    /// <summary>Statistics of the log.</summary>
     public LogStatistics Statistics => _log.Statistics();
 
-    /// <summary>Has something written, after all that was posted before. Nothing happens once the disk has failed, or it is closed.</summary>
+    /// <summary>Queues a write. It is ignored after a disk failure or after disposal.</summary>
     public void Post(LogWrite write)
     {
         lock (_lock)
@@ -63,19 +60,20 @@ internal sealed class ConsensusLogWriter : IDisposable
     }
 
     /// <summary>
-    /// Writes at once, on the caller's thread, unless the writer's own has something to do: to hand it over and to be told costs two switches
-    /// of threads, which is as long as a fast disk takes.
+    /// Writes on the caller's thread if the writer thread is idle. A handover costs two thread switches, as long as a fast disk takes.
     /// </summary>
     /// <returns>Whether all is on the disk; else nothing has happened, or the disk has failed, which <see cref="Problem"/> says.</returns>
     public bool TryWrite(IReadOnlyList<LogWrite> writes) => TryUse(() => _log.Write(writes));
 
-    /// <summary>Marks the last write, on the caller's thread, unless the writer's own has something to do: then another write follows, or this can be asked again.</summary>
+    /// <summary>
+    /// Marks the last write on the caller's thread if the writer thread is idle. Otherwise another write follows, or the caller can retry.
+    /// </summary>
     /// <returns>Whether it is marked.</returns>
     public bool TryMark() => TryUse(_log.Mark);
 
     /// <summary>
-    /// Lets go of entries up to an index, which a snapshot on the disk contains: those that share a file with later ones stay. It is done when
-    /// there is nothing else to do, or soon after: the disk is asked to remove files then, which takes long.
+    /// Drops entries up to an index that a snapshot on the disk covers. Entries that share a file with later ones stay. Removing files is
+    /// slow, so it is done when the writer is idle, or soon after.
     /// </summary>
     public void PostCompact(long index)
     {
@@ -89,7 +87,7 @@ internal sealed class ConsensusLogWriter : IDisposable
         }
     }
 
-    /// <summary>Writes what was posted, and closes all files.</summary>
+    /// <summary>Completes the posted writes, and closes all files.</summary>
     public void Dispose()
     {
         lock (_lock)
@@ -150,7 +148,7 @@ internal sealed class ConsensusLogWriter : IDisposable
                 }
             }
 
-            // After a failure nothing is certain that a mark would tell.
+            // After a failure a mark could be untrue.
             if (_problem is null)
             {
                 _log.Mark();

@@ -6,11 +6,11 @@ using RaftNode.Persistence.ConsensusLog.Format;
 namespace RaftNode.Persistence.ConsensusLog;
 
 /// <summary>
-/// The file that says which member a folder belongs to. A folder without it is that of a new node, which joins under an id that nobody had
-/// before: whoever lost what it had voted and acknowledged must not speak for its old self.
+/// The file that names the member that owns a folder. A folder without it belongs to a new node, which joins under an unused id: a member
+/// that has lost its votes and acknowledged entries must not act under its old id.
 /// </summary>
 /// <remarks>
-/// Text, for whoever looks:
+/// The file is text, so that operators can read it:
 /// <code>
 /// raftnode-log 1
 /// cluster 0123456789abcdef0123456789abcdef
@@ -20,7 +20,6 @@ namespace RaftNode.Persistence.ConsensusLog;
 /// </remarks>
 internal static class IdentityFile
 {
-    /// <summary>The name of the file.</summary>
     public const string Name = "identity";
 
     internal const string TemporaryName = "identity.new";
@@ -45,7 +44,7 @@ internal static class IdentityFile
         return Parse(Encoding.Latin1.GetString(bytes, 0, file.Read(bytes, 0)));
     }
 
-    /// <summary>Writes it beside its place. It counts once it is in it.</summary>
+    /// <summary>Writes the file under a temporary name. It takes effect when it is renamed.</summary>
     internal static void Prepare(IDisk disk, LogIdentity identity)
     {
         var text = $"{Form} {LogFormat.Version}\ncluster {identity.Cluster}\nmember {identity.MemberId}\n";
@@ -70,7 +69,8 @@ internal static class IdentityFile
             || !ulong.TryParse(member, NumberStyles.None, CultureInfo.InvariantCulture, out var memberId))
         {
             throw new LogException(
-                $"The file {Name} is damaged, so whose log this is cannot be known. Remove the folder, and join the cluster as a new member.");
+                $"The file {Name} is damaged, so whose log this is cannot be known. "
+                + "Remove the folder, and join the cluster as a new member.");
         }
 
         return version == $"{LogFormat.Version}"
@@ -78,5 +78,6 @@ internal static class IdentityFile
             : throw LogFormat.UnknownVersion(Name, version);
     }
 
-    private static string Checksum(string text) => Crc32C.Append(0, Encoding.ASCII.GetBytes(text)).ToString("x8", CultureInfo.InvariantCulture);
+    private static string Checksum(string text) =>
+        Crc32C.Append(0, Encoding.ASCII.GetBytes(text)).ToString("x8", CultureInfo.InvariantCulture);
 }

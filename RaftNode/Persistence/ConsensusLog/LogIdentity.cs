@@ -3,7 +3,10 @@ using RaftNode.Persistence.ConsensusLog.Format;
 
 namespace RaftNode.Persistence.ConsensusLog;
 
-/// <summary>The identity of the owner of a log. All checksums start from it, so that no record of another member or cluster is ever taken for one's own.</summary>
+/// <summary>
+/// The identity of the owner of a log. All checksums start from it, so that no record of another member or cluster is ever taken for one's
+/// own.
+/// </summary>
 /// <param name="ClusterId">Drawn when the cluster was formed.</param>
 /// <param name="MemberId">Which no other member of this cluster has or had.</param>
 internal readonly record struct LogIdentity(UInt128 ClusterId, ulong MemberId)
@@ -26,8 +29,8 @@ internal readonly record struct LogIdentity(UInt128 ClusterId, ulong MemberId)
     }
 
     /// <summary>
-    /// Returns the seed for the checksums of a file. Numbers that differ give seeds that differ, up to 4 billion segments of a member; and a CRC of the
-    /// same bytes is another one for every other seed. So what was written under one number is never intact under another one.
+    /// Returns the seed for the checksums of a file. Different numbers give different seeds, up to 4 billion segments of a member, and
+    /// different seeds give different CRCs of the same bytes. So data written under one number is never intact under another.
     /// </summary>
     /// <param name="file">Its number, so that a file is not taken for another one.</param>
     internal uint Seed(ulong file)

@@ -6,20 +6,20 @@ internal sealed record LogLimits
     public static LogLimits Default { get; } = new();
 
     /// <summary>
-    /// A segment that is as long gets nothing more, in bytes: compaction removes whole segments, so as much of what a snapshot has stays at
-    /// most. Smaller ones would cost the sync of a folder more often.
+    /// The length at which a segment is full, in bytes. Compaction removes whole segments, so at most this much of a snapshot's entries
+    /// stays. Smaller segments would need more folder syncs.
     /// </summary>
     public long SegmentBytes { get; init; } = 64 * 1024 * 1024;
 
     /// <summary>
-    /// The part of the last segment that is written before batches need it, in bytes; 0 for none. So one of a thousand and more small batches waits
-    /// for it, and no member has more than this on its disk for nothing.
+    /// The bytes of the last segment that are preallocated; 0 for none. At most one in a thousand small batches waits for that, and no
+    /// member wastes more disk space than this.
     /// </summary>
     public long PreparedBytes { get; init; } = 1024 * 1024;
 
     /// <summary>
-    /// Places of entries are kept in memory one for as many bytes of a segment: to find an entry this much is read at most, in one go,
-    /// and a log of 1 GB has 16,000 places.
+    /// The bytes of a segment between two places that are kept in memory. Finding an entry takes one read of at most this size, and a log
+    /// of 1 GB has 16,000 places.
     /// </summary>
     public int PlaceBytes { get; init; } = 64 * 1024;
 }

@@ -7,9 +7,9 @@ namespace RaftNode.Persistence.ConsensusLog;
 
 /// <summary>Reads entries that are on the disk, also while the log is written and compacted by another thread.</summary>
 /// <remarks>
-/// One thread uses it. Bytes of a segment never change once they are synced, and a segment that is removed can still be read by who has it
-/// open; or its file is another segment by now, and no checksum fits the number any more. What is read was on the disk, and no other entry with its position exists; but its caller asks only for what it has not cut off
-/// itself, since the disk may not have been told yet.
+/// One thread uses it. Synced bytes of a segment never change. A removed segment stays readable through an open handle, or its file is
+/// reused and no checksum fits the old number. An entry that is read was on the disk, and no other entry has its position. The caller must
+/// not ask for entries that it has truncated, since the truncation may not be on the disk yet.
 /// </remarks>
 internal sealed class LogReader : ILogReader, IDisposable
 {
@@ -43,7 +43,7 @@ internal sealed class LogReader : ILogReader, IDisposable
         }
         catch (DiskException)
         {
-            // The segment was just removed, or the disk fails: who asked is told by what is there.
+            // The segment was just removed, or the disk fails. The caller sees that from the entries it gets.
             Close();
         }
 

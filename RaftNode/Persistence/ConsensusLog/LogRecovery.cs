@@ -13,8 +13,8 @@ namespace RaftNode.Persistence.ConsensusLog;
 internal static class LogRecovery
 {
     /// <summary>
-    /// Opens the log, and makes that of a new member. A tail that a loss of power tore is cut off. What the disk has lost that was on it is
-    /// told in <see cref="RecoveredLog.Damage"/> and as <see cref="HardState.MustReach"/>: the log ends before it then.
+    /// Opens the log, or creates that of a new member. A tail torn by a power loss is cut off. A loss of synced data is reported in
+    /// <see cref="RecoveredLog.Damage"/> and as <see cref="HardState.MustReach"/>, and the log then ends before the loss.
     /// </summary>
     /// <param name="disk">The member's folder.</param>
     /// <param name="identity">The identity of the member; for one that is not new, as <see cref="IdentityFile.Read"/> says.</param>
@@ -34,7 +34,7 @@ internal static class LogRecovery
         }
         else
         {
-            // The names may be in the system's memory alone, after a process that was killed as it made them: no segment is to be there without.
+            // A killed process may have left these names unsynced, and no segment may be on the disk without them.
             disk.SyncFolder();
         }
 
@@ -54,20 +54,24 @@ internal static class LogRecovery
     {
         if (IdentityFile.Read(disk) is { } known)
         {
-            return known == identity ? false : throw new LogException($"The folder belongs to {known}, and this is {identity}. Give each member a folder of its own.");
+            return known == identity
+                ? false
+                : throw new LogException($"The folder belongs to {known}, and this is {identity}. Give each member a folder of its own.");
         }
 
         var names = disk.List();
         var isUnfinished = names.Contains(IdentityFile.TemporaryName);
-        return names.FirstOrDefault(name => SnapshotName.IsComplete(name) || (!isUnfinished && SegmentName.TryParse(name, out _))) is { } file
+        return names.FirstOrDefault(name => SnapshotName.IsComplete(name) || (!isUnfinished && SegmentName.TryParse(name, out _)))
+            is { } file
             ? throw new LogException(
-                $"The folder has the file {file}, but no file {IdentityFile.Name} that says whose. Remove the folder, and join the cluster as a new member.")
+                $"The folder has the file {file}, but no file {IdentityFile.Name} that says whose. "
+                + "Remove the folder, and join the cluster as a new member.")
             : true;
     }
 
     /// <summary>
-    /// The identity is put in its place last of all, when the log has what it begins with: a folder that has it has all that a member needs, unless
-    /// it was lost later. While it is beside its place, nobody has been told of a member, and what an attempt has left goes.
+    /// The identity file is renamed into place last, when the log has its initial content. So a folder with it has all that a member needs,
+    /// unless that was lost later. Until then the member is unannounced, and the leftovers of an attempt are removed.
     /// </summary>
     private static void Prepare(IDisk disk, LogIdentity identity)
     {
@@ -82,13 +86,20 @@ internal static class LogRecovery
     }
 
     private static RecoveredLog Open(
-        IDisk disk, LogIdentity identity, SnapshotContent snapshot, LogLimits limits, TimeProvider time, TermFile terms, bool isNew, RecoveredState? founding)
+        IDisk disk,
+        LogIdentity identity,
+        SnapshotContent snapshot,
+        LogLimits limits,
+        TimeProvider time,
+        TermFile terms,
+        bool isNew,
+        RecoveredState? founding)
     {
         var scanned = LogScan.Run(disk, identity, terms.Mark, limits);
         var fit = SnapshotFit.Of(scanned, terms.HardState, snapshot.Position);
         if (fit.HardState != terms.HardState)
         {
-            // Before anything is cut off that says so.
+            // This comes before the evidence is cut off.
             terms.Write(fit.HardState);
         }
 
@@ -115,7 +126,8 @@ internal static class LogRecovery
             }
 
             var reader = new LogReader(disk, identity, log.Places);
-            var state = new RecoveredState(log.HardState, snapshot, snapshot.Position, ReadEntries(reader, snapshot.Position.Index, log.Places.Last.Index));
+            var state = new RecoveredState(
+                log.HardState, snapshot, snapshot.Position, ReadEntries(reader, snapshot.Position.Index, log.Places.Last.Index));
             return new RecoveredLog(log) { State = state, Damage = fit.Damage, Reader = reader };
         }
         catch

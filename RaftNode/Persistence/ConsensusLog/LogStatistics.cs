@@ -4,7 +4,7 @@ namespace RaftNode.Persistence.ConsensusLog;
 
 /// <summary>Statistics of the log.</summary>
 /// <param name="Segments">The number of files.</param>
-/// <param name="Bytes">The number of bytes in these files that count: not what is prepared.</param>
+/// <param name="Bytes">The bytes in use in these files, without preallocated space.</param>
 /// <param name="Base">The position before the first entry that the disk still has.</param>
 /// <param name="Last">The position of the last entry on the disk.</param>
 /// <param name="Syncs">The number of waits for the disk.</param>
@@ -14,6 +14,5 @@ namespace RaftNode.Persistence.ConsensusLog;
 internal sealed record LogStatistics(
     int Segments, long Bytes, LogPosition Base, LogPosition Last, long Syncs, TimeSpan LongestSync, TimeSpan TotalSync, long Entries)
 {
-    /// <summary>The average wait for the disk.</summary>
     public TimeSpan AverageSync => Syncs == 0 ? TimeSpan.Zero : TotalSync / Syncs;
 }

@@ -18,7 +18,7 @@ internal sealed record LogWrite
     /// <summary>Entries that follow the last one.</summary>
     public IReadOnlyList<LogEntry> Entries { get; init; } = [];
 
-    /// <summary>Term, vote and what must be reached; null leaves them as they are.</summary>
+    /// <summary>Term, vote and the position to reach; null leaves them unchanged.</summary>
     public HardState? HardState { get; init; }
 
     /// <summary>The approximate size of the write, in bytes.</summary>

@@ -18,15 +18,15 @@ internal sealed class RecoveredLog : IDisposable
     /// <summary>The loss of data on the disk, described for the operator; null when the disk kept all that was entrusted to it.</summary>
     public required string? Damage { get; init; }
 
-    /// <summary>Reads entries that are on the disk. It is its user's to dispose of.</summary>
+    /// <summary>Reads entries that are on the disk. The caller disposes of it.</summary>
     public required LogReader Reader { get; init; }
 
     /// <summary>The log itself, until a writer has it.</summary>
     internal DurableLog Log => _log;
 
-    /// <summary>Starts the thread that writes the log from now on; files are its to close then.</summary>
-    /// <param name="durable">Told on that thread what is on the disk.</param>
-    /// <param name="failed">Told on that thread, once, that the disk failed, and nothing more will be on it.</param>
+    /// <summary>Starts the writer thread, which owns the files from now on.</summary>
+    /// <param name="durable">Called on that thread with the part of the log that is on the disk.</param>
+    /// <param name="failed">Called on that thread, once, when the disk has failed. Nothing is written afterwards.</param>
     public ConsensusLogWriter StartWriter(Action<LogDurable> durable, Action<DiskException> failed)
     {
         _hasWriter = true;

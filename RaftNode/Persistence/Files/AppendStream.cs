@@ -1,11 +1,12 @@
 namespace RaftNode.Persistence.Files;
 
-/// <summary>A stream that appends to a file. Every failure of the system is an <see cref="IOException"/>, the limit of a file's length too.</summary>
+/// <summary>
+/// A stream that appends to a file. Every failure of the system is an <see cref="IOException"/>, the limit of a file's length too.
+/// </summary>
 internal sealed class AppendStream(IAppendFile file) : Stream
 {
     /// <summary>
-    /// The number of bytes after which the file is brought to the disk: so a system that has lots of memory does not leave all of it to the end, when
-    /// others who wait for the disk would wait long.
+    /// The bytes between two syncs. A system with much memory would otherwise flush all at the end, and stall other users of the disk.
     /// </summary>
     private const int SyncBytes = 4 * 1024 * 1024;
 
@@ -39,7 +40,7 @@ internal sealed class AppendStream(IAppendFile file) : Stream
 
     public override void Flush()
     {
-        // What was appended is the system's already.
+        // This stream has no buffer.
     }
 
     public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();

@@ -2,11 +2,13 @@ using RaftNode.Persistence.Snapshots;
 
 namespace RaftNode.Persistence.Files;
 
-/// <summary>A file that appears as a whole or not at all: it is written beside its place, and renamed when all of it is on the disk.</summary>
+/// <summary>
+/// A file that appears as a whole or not at all: it is written beside its place, and renamed when all of it is on the disk.
+/// </summary>
 /// <remarks>Any thread may use it, one at a time.</remarks>
 internal sealed class AtomicFile : ISnapshotTarget
 {
-    /// <summary>RDB pieces are as long; this is for what comes in small ones.</summary>
+    /// <summary>The size of RDB pieces. The buffer collects smaller writes.</summary>
     private const int BufferBytes = 64 * 1024;
 
     private readonly string _path;
@@ -38,8 +40,10 @@ internal sealed class AtomicFile : ISnapshotTarget
         _isComplete = true;
     }
 
-    /// <summary>Puts the file in its place, once it is on the disk; a loss of power may undo that until its folder is on the disk as well.</summary>
-    /// <exception cref="IOException">It is not there, and what was there before still is.</exception>
+    /// <summary>
+    /// Puts the file in its place, once it is on the disk; a loss of power may undo that until its folder is on the disk as well.
+    /// </summary>
+    /// <exception cref="IOException">The previous file is still in place.</exception>
     public void PutInPlace()
     {
         if (!_isComplete)
@@ -54,14 +58,14 @@ internal sealed class AtomicFile : ISnapshotTarget
     }
 
     /// <summary>Puts the file in its place for good.</summary>
-    /// <exception cref="IOException">What was there before still is, or may be again after a loss of power.</exception>
+    /// <exception cref="IOException">The previous file is still in place, or may return after a power loss.</exception>
     public void Commit()
     {
         PutInPlace();
         FolderSync.Flush(Path.GetDirectoryName(_temporaryPath)!);
     }
 
-    /// <summary>Removes what was written, unless it is in its place.</summary>
+    /// <summary>Removes the temporary file, unless it was put in place.</summary>
     public void Dispose()
     {
         _file.Dispose();

@@ -3,8 +3,8 @@ using Microsoft.Win32.SafeHandles;
 namespace RaftNode.Persistence.Files;
 
 /// <summary>
-/// The operations on files and folders of data. An operation that the system does not allow is an <see cref="IOException"/> here, as is every other
-/// failure: whoever deals with a disk that fails deals with a folder that was made read-only too.
+/// The operations on data files and folders. A denied operation is an <see cref="IOException"/> like every other failure, so code that
+/// handles a failing disk handles a read-only folder too.
 /// </summary>
 internal static class DataFiles
 {
@@ -40,17 +40,19 @@ internal static class DataFiles
     public static string ReadText(string path) => Try(() => File.ReadAllText(path));
 
     /// <summary>Returns the length of a file, in bytes; null when it is not there.</summary>
-    /// <exception cref="IOException">The system does not tell.</exception>
+    /// <exception cref="IOException">The length cannot be read.</exception>
     public static long? LengthOf(string path) => Try(() => new FileInfo(path) is { Exists: true } file ? file.Length : (long?)null);
 
     /// <summary>Renames a file.</summary>
     /// <param name="path">The path of the file.</param>
     /// <param name="to">The new path of the file.</param>
-    /// <param name="overwrites">Whether it takes the place of what may be there.</param>
+    /// <param name="overwrites">Whether an existing file is replaced.</param>
     /// <exception cref="IOException">It is where it was.</exception>
     public static void Move(string path, string to, bool overwrites) => TryWhenFree(() => File.Move(path, to, overwrites));
 
-    /// <summary>Renames a file or a folder to its name with <c>.old</c> and the first number that is free, such as <c>appendonlydir.old.1</c>.</summary>
+    /// <summary>
+    /// Renames a file or a folder to its name with <c>.old</c> and the first number that is free, such as <c>appendonlydir.old.1</c>.
+    /// </summary>
     /// <returns>The new name, without the folder that it is in.</returns>
     /// <exception cref="IOException">It is where it was.</exception>
     public static string SetAside(string path) => Try(() =>

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace RaftNode.Persistence.Files;
 
-/// <summary>A thread for what takes long with files: bringing them to the disk, closing and removing them. It does one thing after the other.</summary>
+/// <summary>A thread for slow file operations: syncing, closing and removing. It runs them in order.</summary>
 internal sealed class FileWorker : IDisposable
 {
     /// <summary>There is one file to be brought to the disk at a time, and a rewrite leaves a handful to be removed.</summary>
@@ -17,10 +17,10 @@ internal sealed class FileWorker : IDisposable
         _thread.UnsafeStart();
     }
 
-    /// <summary>Has something done that throws nothing.</summary>
+    /// <summary>Queues a job, which must not throw.</summary>
     public void Post(Action job) => _jobs.Add(job);
 
-    /// <summary>Returns when all that was asked for is done.</summary>
+    /// <summary>Waits for all queued jobs.</summary>
     public void Dispose()
     {
         _jobs.CompleteAdding();

@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace RaftNode.Persistence.Files;
 
-/// <summary>Brings to the disk which files a folder has: a file that was renamed is lost with the power otherwise.</summary>
+/// <summary>Syncs the entries of a folder. Without that a power loss can lose a renamed file.</summary>
 internal static partial class FolderSync
 {
     private const int ReadOnly = 0;
@@ -12,8 +12,8 @@ internal static partial class FolderSync
     /// <summary>FILE_FLAG_BACKUP_SEMANTICS, without which Windows opens no folder.</summary>
     private const FileOptions BackupSemantics = (FileOptions)0x02000000;
 
-    /// <summary>Returns when all names are there, as far as the file system can be asked for that.</summary>
-    /// <exception cref="IOException">They are not.</exception>
+    /// <summary>Returns when all names are on the disk, as far as the file system supports that.</summary>
+    /// <exception cref="IOException">The sync failed.</exception>
     public static void Flush(string folder)
     {
         try

@@ -2,8 +2,12 @@ using System.Buffers.Binary;
 
 namespace RaftNode.Persistence.Rdb;
 
-/// <summary>The checksum of RDB files and DUMP payloads: CRC-64 with the polynomial of Jones, bits reflected, 0 at the start and nothing at the end.</summary>
-/// <remarks>Eight bytes a step: table <c>n</c> holds what a byte comes to that <c>n</c> others follow (slicing by eight, Kounavis and Berry, 2005).</remarks>
+/// <summary>
+/// The checksum of RDB files and DUMP payloads: CRC-64 with the polynomial of Jones, bits reflected, 0 at the start and nothing at the end.
+/// </summary>
+/// <remarks>
+/// Slicing by eight (Kounavis and Berry, 2005): table <c>n</c> holds the contribution of a byte that <c>n</c> others follow.
+/// </remarks>
 internal static class Crc64
 {
     private const ulong ReflectedPolynomial = 0x95ac9329ac4bc9b5;

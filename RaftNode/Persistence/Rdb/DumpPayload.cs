@@ -20,7 +20,7 @@ internal static class DumpPayload
         });
 
     /// <summary>A payload of a version.</summary>
-    /// <param name="version">The version that what is written needs.</param>
+    /// <param name="version">The version that the content needs.</param>
     /// <param name="settings">Whether strings are compressed, and how long it can be.</param>
     /// <param name="write">Writes all before the end.</param>
     /// <exception cref="IOException">It would be longer than a payload can be.</exception>
@@ -68,13 +68,14 @@ internal static class DumpPayload
     /// <summary>Whether earlier releases may refuse a payload: one of a newer server, or a stream, whose length may be wrong.</summary>
     public static bool IsForeign(ReadOnlySpan<byte> payload) => VersionOf(payload) > RdbFormat.Version || IsOf(DataType.Stream, payload);
 
-    /// <summary>Whether the value of a payload is of a type, as far as its head tells.</summary>
+    /// <summary>Whether the first byte of a payload stands for a type.</summary>
     public static bool IsOf(DataType type, ReadOnlySpan<byte> payload) =>
         payload.Length > FooterBytes && TypeTable.Of(RdbFormat.TypeOf(payload[0], VersionOf(payload)))?.Type == type;
 
     /// <summary>Reads the value of a payload into a key that is not there yet.</summary>
-    /// <exception cref="RdbException">It is no value, though the checksum is right, or one of nothing. The key is not there.</exception>
-    public static Entry Read(ReadOnlySpan<byte> payload, Keyspace database, ReadOnlySpan<byte> key, StoreState state, StoreSettings settings)
+    /// <exception cref="RdbException">The value is invalid or empty, though the checksum is right. The key is not created.</exception>
+    public static Entry Read(
+        ReadOnlySpan<byte> payload, Keyspace database, ReadOnlySpan<byte> key, StoreState state, StoreSettings settings)
     {
         var reader = new RdbReader(payload[..^FooterBytes].ToArray());
         var type = RdbFormat.TypeOf(reader.ReadByte(), VersionOf(payload));
@@ -88,6 +89,7 @@ internal static class DumpPayload
         return entry.IsNone ? throw reader.Problem("A collection has no elements") : entry;
     }
 
-    /// <summary>The version of a payload; 0 of what is too short to be one.</summary>
-    public static int VersionOf(ReadOnlySpan<byte> payload) => payload.Length < FooterBytes ? 0 : BinaryPrimitives.ReadUInt16LittleEndian(payload[^FooterBytes..]);
+    /// <summary>The version of a payload; 0 if it is too short.</summary>
+    public static int VersionOf(ReadOnlySpan<byte> payload) =>
+        payload.Length < FooterBytes ? 0 : BinaryPrimitives.ReadUInt16LittleEndian(payload[^FooterBytes..]);
 }

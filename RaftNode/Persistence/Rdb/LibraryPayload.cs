@@ -1,18 +1,22 @@
 namespace RaftNode.Persistence.Rdb;
 
-/// <summary>Libraries of functions outside of a file, as FUNCTION DUMP answers and FUNCTION RESTORE takes them: as in a file, and then the end of any payload.</summary>
+/// <summary>
+/// Libraries of functions outside of a file, as FUNCTION DUMP answers and FUNCTION RESTORE takes them: as in a file, and then the end of
+/// any payload.
+/// </summary>
 internal static class LibraryPayload
 {
     /// <summary>The payload of some libraries.</summary>
     /// <exception cref="IOException">It would be longer than a payload can be.</exception>
-    public static byte[] Create(IEnumerable<byte[]> libraries, RdbSettings settings) => DumpPayload.Create(RdbFormat.Version, settings, writer =>
-    {
-        foreach (var library in libraries)
+    public static byte[] Create(IEnumerable<byte[]> libraries, RdbSettings settings) =>
+        DumpPayload.Create(RdbFormat.Version, settings, writer =>
         {
-            writer.WriteOpcode(RdbOpcode.Function2);
-            writer.WriteString(library);
-        }
-    });
+            foreach (var library in libraries)
+            {
+                writer.WriteOpcode(RdbOpcode.Function2);
+                writer.WriteString(library);
+            }
+        });
 
     /// <summary>The libraries of a payload that is valid.</summary>
     /// <exception cref="RdbException">It has something else.</exception>

@@ -4,7 +4,9 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Persistence.Rdb;
 
-/// <summary>Checks the listpacks of hashes and sorted sets that were read: they have to be pairs, each name once, and scores have to be numbers.</summary>
+/// <summary>
+/// Checks the listpacks of hashes and sorted sets that were read: they have to be pairs, each name once, and scores have to be numbers.
+/// </summary>
 internal static class LoadedPairs
 {
     /// <summary>More names than a small value has, which are compared through a table.</summary>

@@ -6,7 +6,7 @@ namespace RaftNode.Persistence.Rdb;
 /// <summary>Scores of sorted sets as files have them.</summary>
 internal static class LoadedScore
 {
-    // The lengths of scores of old that are none.
+    // Old files use these lengths as marks for scores that are not finite.
     private const byte NotANumber = 253;
     private const byte Infinity = 254;
     private const byte NegativeInfinity = 255;

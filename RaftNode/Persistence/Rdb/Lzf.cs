@@ -115,7 +115,7 @@ internal sealed class Lzf
         return TryWriteLiterals(input[literal..], output, ref written) ? written : 0;
     }
 
-    /// <summary>The end of a repetition may be what it repeats.</summary>
+    /// <summary>A repetition may overlap its source.</summary>
     private static void Repeat(Span<byte> output, int source, int target, int length)
     {
         if (target - source >= length)

@@ -1,6 +1,6 @@
 namespace RaftNode.Persistence.Rdb;
 
-/// <summary>A piece of an RDB file whose longer strings are not compressed yet: that is left to whoever has the time.</summary>
+/// <summary>A piece of an RDB file whose longer strings are not compressed yet, so that another thread can do that.</summary>
 /// <param name="maxBytes">The most that it takes; an array of bytes has no more than that.</param>
 internal sealed class RdbBuffer(int maxBytes = RdbBuffer.MostBytes)
 {
@@ -12,7 +12,6 @@ internal sealed class RdbBuffer(int maxBytes = RdbBuffer.MostBytes)
     private readonly List<RdbString> _strings = [];
     private byte[] _bytes = new byte[FirstBytes];
 
-    /// <summary>The number of bytes in the buffer.</summary>
     public int Count { get; private set; }
 
     /// <summary>The number of bytes that fit in without more memory.</summary>
@@ -43,7 +42,7 @@ internal sealed class RdbBuffer(int maxBytes = RdbBuffer.MostBytes)
 
     public void Advance(int count) => Count += count;
 
-    /// <summary>Notes that what was written from <paramref name="start"/> on is a string that may be compressed.</summary>
+    /// <summary>Marks the bytes from <paramref name="start"/> on as a string that may be compressed.</summary>
     /// <param name="start">The position of the length of the string.</param>
     /// <param name="content">The position of the bytes of the string.</param>
     public void MarkString(int start, int content) => _strings.Add(new RdbString(start, content, Count));

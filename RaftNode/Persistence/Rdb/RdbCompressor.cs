@@ -1,7 +1,7 @@
 namespace RaftNode.Persistence.Rdb;
 
-/// <summary>Compresses the longer strings of what was written. One thread uses it.</summary>
-/// <param name="maxBytes">The most that comes of it.</param>
+/// <summary>Compresses the longer strings of a buffer. One thread uses it.</summary>
+/// <param name="maxBytes">The limit of the output.</param>
 internal sealed class RdbCompressor(int maxBytes = RdbBuffer.MostBytes)
 {
     private const byte LzfMark = (RdbLength.Encoded << 6) | (int)RdbStringEncoding.Lzf;
@@ -14,7 +14,7 @@ internal sealed class RdbCompressor(int maxBytes = RdbBuffer.MostBytes)
     private byte[] _compressed = [];
 
     /// <summary>The bytes as a file has them. They are gone with the next call, or when the buffer changes.</summary>
-    /// <exception cref="IOException">They are more than may come of it.</exception>
+    /// <exception cref="IOException">The output exceeds the limit.</exception>
     public ReadOnlySpan<byte> Compress(RdbBuffer buffer)
     {
         if (buffer.Strings.Count == 0)

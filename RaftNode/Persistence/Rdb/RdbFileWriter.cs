@@ -5,9 +5,9 @@ namespace RaftNode.Persistence.Rdb;
 
 /// <summary>Writes an RDB file from its head to its end; the entries may come in any order.</summary>
 /// <param name="writer">Takes it.</param>
-/// <param name="state">Has the larger values, and what is kept of how keys are used.</param>
+/// <param name="state">Holds the larger values and the access figures of keys.</param>
 /// <param name="written">
-/// Is called after each key and each element, so that what was written can be handed on: a value may be longer than any buffer.
+/// Called after each key and element, so that the output can be flushed: a value may be longer than any buffer.
 /// </param>
 internal sealed class RdbFileWriter(RdbWriter writer, StoreState state, Action written)
 {
@@ -15,7 +15,7 @@ internal sealed class RdbFileWriter(RdbWriter writer, StoreState state, Action w
 
     private int _database = NoDatabase;
 
-    /// <summary>Writes what comes before the entries.</summary>
+    /// <summary>Writes the part before the entries.</summary>
     /// <param name="auxiliary">Facts that readers may pass over, by name.</param>
     /// <param name="databases">The databases, whose numbers of keys are written first, so that a reader can make room.</param>
     public void WriteHead(IEnumerable<(string Name, string Value)> auxiliary, IReadOnlyList<Keyspace> databases)
@@ -62,7 +62,7 @@ internal sealed class RdbFileWriter(RdbWriter writer, StoreState state, Action w
         TypeTable.Of(entry).Write(writer, entry, state.Objects, written);
     }
 
-    /// <summary>Writes what comes before a value: the database if it is another one, the expiry, the use, the type and the key.</summary>
+    /// <summary>Writes the prefix of a value: the database if it changes, the expiry, the access figure, the type and the key.</summary>
     public void WriteKey(int database, Entry entry)
     {
         Select(database);
@@ -78,7 +78,7 @@ internal sealed class RdbFileWriter(RdbWriter writer, StoreState state, Action w
         written();
     }
 
-    /// <summary>Writes the end; the checksum is whose who adds it up.</summary>
+    /// <summary>Writes the end mark. The output adds the checksum.</summary>
     public void WriteEnd() => writer.WriteOpcode(RdbOpcode.End);
 
     /// <summary>Writes the figure by which the policy of eviction goes: another server has no other way to know it.</summary>

@@ -3,15 +3,17 @@ using System.Buffers.Text;
 namespace RaftNode.Persistence.Rdb;
 
 /// <summary>
-/// The numbers of the RDB format. They stand in files of others, so none ever changes. Redis and Valkey have shared them up to version 11, and go on with
-/// numbers of their own since.
+/// The numbers of the RDB format. They stand in files of others, so none ever changes. Redis and Valkey have shared them up to version 11,
+/// and go on with numbers of their own since.
 /// </summary>
 internal static class RdbFormat
 {
-    /// <summary>The version that is written unless something needs a newer one: that of Redis 7.0, which newer servers and Valkey read too.</summary>
+    /// <summary>
+    /// The version that is written unless something needs a newer one: that of Redis 7.0, which newer servers and Valkey read too.
+    /// </summary>
     public const int Version = 10;
 
-    /// <summary>The version of hashes with fields that end by themselves, of Redis 7.4.</summary>
+    /// <summary>The version of Redis 7.4, needed for hashes whose fields expire.</summary>
     public const int VersionWithTimes = 12;
 
     /// <summary>The newest version of Redis that is known, of Redis 8.10.</summary>
@@ -137,7 +139,9 @@ internal enum RdbType
     SetListpack = 20,
     Stream3 = 21,
 
-    /// <summary>With a time for each field at which it ends, or 0. Those of release candidates are without the earliest of these times at the start.</summary>
+    /// <summary>
+    /// With a time for each field at which it ends, or 0. Those of release candidates are without the earliest of these times at the start.
+    /// </summary>
     HashOfCandidate = 22,
 
     /// <summary>The same in a listpack: field, value, time.</summary>

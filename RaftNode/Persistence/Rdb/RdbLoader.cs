@@ -5,7 +5,9 @@ using RaftNode.Store.Keys;
 namespace RaftNode.Persistence.Rdb;
 
 /// <summary>Reads an RDB file into databases, some keys at a time.</summary>
-/// <remarks>Where it throws an <see cref="RdbException"/> the databases are empty again: a part of a file is nothing to go on with.</remarks>
+/// <remarks>
+/// Where it throws an <see cref="RdbException"/> the databases are empty again: a part of a file is nothing to go on with.
+/// </remarks>
 internal sealed class RdbLoader
 {
     /// <summary>No entry is shorter: a type, a key of one byte with its length, a value of none.</summary>
@@ -26,7 +28,7 @@ internal sealed class RdbLoader
     private int? _frequency;
 
     /// <summary>Begins at the start of a file.</summary>
-    /// <param name="source">The file; what follows in it is left alone, though it may have been read from the stream.</param>
+    /// <param name="source">The file. Bytes after the RDB are ignored, though they may have been read from the stream.</param>
     /// <param name="databases">The databases that take the keys.</param>
     /// <param name="state">The state that the databases share.</param>
     /// <param name="storeSettings">The settings for how values are held.</param>
@@ -42,16 +44,16 @@ internal sealed class RdbLoader
         _mostKeys = source.CanSeek ? source.Length / LeastEntryBytes : 0;
     }
 
-    /// <summary>Whether keys whose time is over are loaded too: what follows in an append-only file counts on them.</summary>
+    /// <summary>Whether expired keys are loaded too. The later requests of an append-only file depend on them.</summary>
     public bool KeepsExpired { get; init; }
 
-    /// <summary>Whether a key or a library of functions may be there already, and what is read takes its place.</summary>
+    /// <summary>Whether a loaded key or library may replace an existing one.</summary>
     public bool ReplacesKeys { get; init; }
 
-    /// <summary>The position of the next entry, or of what follows the file, in bytes from the start.</summary>
+    /// <summary>The offset of the next entry, or of the first byte after the RDB.</summary>
     public long Position => _reader.Position;
 
-    /// <summary>The facts that the file tells about itself.</summary>
+    /// <summary>The auxiliary fields of the file.</summary>
     public IReadOnlyDictionary<string, string> Auxiliary => _auxiliary;
 
     /// <inheritdoc cref="RdbValueReader.Adaptations"/>
@@ -232,7 +234,8 @@ internal sealed class RdbLoader
         }
         catch (RdbException problem)
         {
-            throw new RdbException($"The value of key '{NameOf(key)}' of database {_database.Number}, type {(byte)type}: {problem.Problem}", problem.Offset);
+            throw new RdbException(
+                $"The value of key '{NameOf(key)}' of database {_database.Number}, type {(byte)type}: {problem.Problem}", problem.Offset);
         }
     }
 

@@ -32,8 +32,8 @@ internal static class RdbModules
         }
     });
 
-    /// <summary>Passes over what a module tells about all of its data. A module that has none says so by zeros, as the search of Redis Stack does.</summary>
-    /// <exception cref="RdbException">It has some.</exception>
+    /// <summary>Skips the auxiliary data of a module. A module without data writes zeros, as the search of Redis Stack does.</summary>
+    /// <exception cref="RdbException">The module has data.</exception>
     public static void PassOver(RdbReader reader)
     {
         var module = reader.ReadLength();

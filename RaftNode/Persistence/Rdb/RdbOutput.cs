@@ -2,12 +2,12 @@ using System.Buffers.Binary;
 
 namespace RaftNode.Persistence.Rdb;
 
-/// <summary>The end of the way into a file: compresses what was written, adds up the checksum, and gives all of it to a stream.</summary>
+/// <summary>The last stage of writing a file: compresses buffers, computes the checksum, and writes to a stream.</summary>
 /// <param name="target">Takes the bytes.</param>
 /// <param name="hasChecksum">Whether there is to be one (<c>rdbchecksum</c>); else 0 stands there.</param>
 internal sealed class RdbOutput(Stream target, bool hasChecksum)
 {
-    /// <summary>The number of bytes that are written at once where nobody waits for them.</summary>
+    /// <summary>The size of one write when latency does not matter, in bytes.</summary>
     private const int PieceBytes = 256 * 1024;
 
     private readonly RdbCompressor _compressor = new();

@@ -4,13 +4,16 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Persistence.Rdb;
 
-/// <summary>Reads what RDB files are made of: lengths, strings, numbers. What it answers looks into its buffers and is gone with the next read.</summary>
+/// <summary>Reads the primitives of RDB files: lengths, strings, numbers. A returned span is valid until the next read.</summary>
 internal sealed class RdbReader
 {
     /// <summary>Enough that a call of the system costs little for each byte.</summary>
     private const int BufferBytes = 256 * 1024;
 
-    /// <summary>The most bytes that come of one byte of a compressed string, since three repeat 264 at most. A string that claims more is damaged, and gets no memory.</summary>
+    /// <summary>
+    /// The most bytes that come of one byte of a compressed string, since three repeat 264 at most. A string that claims more is damaged,
+    /// and gets no memory.
+    /// </summary>
     private const int MostFromByte = 88;
 
     private readonly Stream? _source;
@@ -115,7 +118,9 @@ internal sealed class RdbReader
     /// <summary>An error at the place where reading is now.</summary>
     public RdbException Problem(string problem) => new(problem, Position);
 
-    /// <summary>An error at the place where reading is now, for data that is not damaged but of a kind that this server does not have.</summary>
+    /// <summary>
+    /// An error at the place where reading is now, for data that is not damaged but of a kind that this server does not have.
+    /// </summary>
     public RdbException Unsupported(string problem) => new(problem, Position) { IsUnsupported = true };
 
     private ulong ReadLength(out bool isEncoded)
@@ -165,9 +170,13 @@ internal sealed class RdbReader
     }
 
     private int LengthOf(ulong length) =>
-        length <= (ulong)_longestString ? (int)length : throw Problem($"A string claims to have {length} bytes, more than the {_longestString} that one can have");
+        length <= (ulong)_longestString
+            ? (int)length
+            : throw Problem($"A string claims to have {length} bytes, more than the {_longestString} that one can have");
 
-    /// <summary>Gets more bytes until there are so many; memory grows with what there is, not with what a damaged length says.</summary>
+    /// <summary>
+    /// Reads until enough bytes are buffered. The buffer grows with the bytes that arrive, since a stated length may be damaged.
+    /// </summary>
     private void Fill(int count)
     {
         Checksum();

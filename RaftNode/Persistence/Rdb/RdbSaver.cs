@@ -9,7 +9,11 @@ internal static class RdbSaver
     /// <summary>Writes a whole file.</summary>
     /// <exception cref="IOException">The stream does not take it.</exception>
     public static void Save(
-        Stream target, IReadOnlyList<Keyspace> databases, StoreState state, RdbSettings settings, IEnumerable<(string Name, string Value)> auxiliary)
+        Stream target,
+        IReadOnlyList<Keyspace> databases,
+        StoreState state,
+        RdbSettings settings,
+        IEnumerable<(string Name, string Value)> auxiliary)
     {
         var buffer = new RdbBuffer();
         var output = new RdbOutput(target, settings.HasChecksum);

@@ -6,7 +6,7 @@ using RaftNode.Store.Packed;
 namespace RaftNode.Persistence.Rdb;
 
 /// <summary>Reads values of every encoding that Redis and Valkey have written, and trusts none of it.</summary>
-/// <remarks>What is read is held as it would be if commands had stored it, by the settings of now.</remarks>
+/// <remarks>A value gets the encoding that commands would give it under the current settings.</remarks>
 internal sealed class RdbValueReader(RdbReader reader, StoreState state, StoreSettings settings)
 {
     public RdbReader Reader { get; } = reader;
@@ -22,7 +22,9 @@ internal sealed class RdbValueReader(RdbReader reader, StoreState state, StoreSe
 
     /// <summary>Reads the value that follows into a key that is not there yet.</summary>
     /// <returns>The entry; none when the value is a collection of nothing, which no key may hold.</returns>
-    /// <exception cref="RdbException">It is damaged, ends too early, or is of a type that this server does not have. The key is not there.</exception>
+    /// <exception cref="RdbException">
+    /// It is damaged, ends too early, or is of a type that this server does not have. The key is not there.
+    /// </exception>
     public Entry Read(RdbType type, Keyspace database, ReadOnlySpan<byte> key)
     {
         var place = database.Locate(key);
@@ -99,7 +101,7 @@ internal sealed class RdbValueReader(RdbReader reader, StoreState state, StoreSe
     private RdbException ProblemOf(RdbType type) => type switch
     {
         RdbType.Module or RdbType.Module2 => Reader.Unsupported(RdbRefusals.OfModuleKey(RdbModules.NameOf(Reader.ReadLength()))),
-        RdbType.Unused => Reader.Problem("It is of a type that nobody has"),
+        RdbType.Unused => Reader.Problem("It is of a type that no server writes"),
         _ => Reader.Unsupported(RdbRefusals.OfType(type)),
     };
 

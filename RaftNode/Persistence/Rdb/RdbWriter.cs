@@ -3,7 +3,7 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Persistence.Rdb;
 
-/// <summary>Writes what RDB files are made of: lengths, strings, numbers.</summary>
+/// <summary>Writes the primitives of RDB files: lengths, strings, numbers.</summary>
 /// <param name="target">Takes the bytes.</param>
 /// <param name="compresses">Whether longer strings are to be compressed (<c>rdbcompression</c>).</param>
 internal sealed class RdbWriter(RdbBuffer target, bool compresses)
@@ -34,7 +34,7 @@ internal sealed class RdbWriter(RdbBuffer target, bool compresses)
 
     public void WriteOpcode(RdbOpcode opcode) => WriteByte((byte)opcode);
 
-    /// <summary>Writes a length. A negative number is written as one of 64 bits without a sign, so that what follows it can still be read.</summary>
+    /// <summary>Writes a length. A negative number is written as an unsigned one of 64 bits, so that the rest stays readable.</summary>
     public void WriteLength(long length) => WriteLength(unchecked((ulong)length));
 
     /// <summary>Writes a number of 64 bits in the way of a length.</summary>

@@ -1,6 +1,8 @@
 namespace RaftNode.Persistence.Snapshots;
 
-/// <summary>The target of a snapshot; a thread of its own uses it. Disposed of without <see cref="Commit"/> it leaves nothing behind.</summary>
+/// <summary>
+/// The target of a snapshot; a thread of its own uses it. Disposed of without <see cref="Commit"/> it leaves nothing behind.
+/// </summary>
 internal interface ISnapshotTarget : IDisposable
 {
     Stream Stream { get; }
@@ -10,6 +12,6 @@ internal interface ISnapshotTarget : IDisposable
     void Complete();
 
     /// <summary>Lets the snapshot count from now on, after <see cref="Complete"/>.</summary>
-    /// <exception cref="IOException">It does not, or may not after a loss of power, when what counted before may count again.</exception>
+    /// <exception cref="IOException">The commit failed, or a power loss may bring the previous snapshot back.</exception>
     void Commit();
 }

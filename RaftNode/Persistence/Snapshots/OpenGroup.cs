@@ -5,10 +5,12 @@ using RaftNode.Store.Streams;
 
 namespace RaftNode.Persistence.Snapshots;
 
-/// <summary>The pending entries of a group of a stream, which are written little by little while consumers get and acknowledge others.</summary>
+/// <summary>
+/// The pending entries of a group of a stream, which are written little by little while consumers get and acknowledge others.
+/// </summary>
 /// <remarks>
-/// A walk in the order of the ids writes each entry to the list of the group, and its id to that of its consumer. One that is about to change or go before the
-/// walk comes to it is written at once. It is passed over then, as is one that came meanwhile.
+/// A walk in the order of the ids writes each entry to the list of the group, and its id to that of its consumer. One that is about to
+/// change or go before the walk comes to it is written at once. It is passed over then, as is one that came meanwhile.
 /// </remarks>
 internal sealed class OpenGroup : IPendingWatcher
 {
@@ -27,9 +29,13 @@ internal sealed class OpenGroup : IPendingWatcher
     /// <param name="entries">Takes these, and nothing else.</param>
     /// <param name="ids">Take the ids of those that are pending for a consumer, by the consumer's number, and nothing else.</param>
     /// <param name="entriesAtOnce">The number of entries that a step writes.</param>
-    /// <param name="observer">Is given the group if nobody else has it at the end.</param>
+    /// <param name="observer">Receives the group at the end, if it has no other owner.</param>
     public OpenGroup(
-        StreamGroup group, SnapshotSection entries, IReadOnlyDictionary<int, SnapshotSection> ids, int entriesAtOnce, IStoreObserver observer)
+        StreamGroup group,
+        SnapshotSection entries,
+        IReadOnlyDictionary<int, SnapshotSection> ids,
+        int entriesAtOnce,
+        IStoreObserver observer)
     {
         (_group, _entries, _ids, _entriesAtOnce, _observer) = (group, entries, ids, entriesAtOnce, observer);
         _left = group.Pending.Count;

@@ -5,9 +5,12 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Persistence.Snapshots;
 
-/// <summary>A stream that is written little by little while it changes: node by node, as a list is, and then the pending entries of each group.</summary>
+/// <summary>
+/// A stream that is written little by little while it changes: node by node, as a list is, and then the pending entries of each group.
+/// </summary>
 /// <remarks>
-/// Short parts are written at the beginning: facts, and the names of groups and consumers. Each list between them has a section that it fills later.
+/// Short parts are written at the beginning: facts, and the names of groups and consumers. Each list between them has a section that it
+/// fills later.
 /// </remarks>
 internal sealed class OpenStream : IOpenValue, INodeSnapshot
 {
@@ -24,7 +27,7 @@ internal sealed class OpenStream : IOpenValue, INodeSnapshot
     /// <param name="stream">The stream.</param>
     /// <param name="open">Begins a section behind the last one.</param>
     /// <param name="entriesAtOnce">The number of pending entries that a step writes.</param>
-    /// <param name="observer">Is given groups that nobody else has any more.</param>
+    /// <param name="observer">Receives the groups that have no other owner any more.</param>
     public OpenStream(SnapshotSection section, StreamValue stream, Func<SnapshotSection> open, int entriesAtOnce, IStoreObserver observer)
     {
         (_stream, _open, _nodeSection, Section) = (stream, open, section, section);

@@ -3,8 +3,8 @@ using RaftNode.Store.Keys;
 namespace RaftNode.Persistence.Snapshots;
 
 /// <summary>
-/// A long string that is written little by little, and all that is left of it at once before it changes where it is. It is not compressed: that would
-/// take several times its length in memory.
+/// A long string that is written little by little, and all that is left of it at once before it changes where it is. It is not compressed:
+/// that would take several times its length in memory.
 /// </summary>
 internal sealed class OpenString : IOpenValue, IStringReader
 {

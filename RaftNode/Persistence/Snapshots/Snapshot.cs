@@ -9,8 +9,8 @@ namespace RaftNode.Persistence.Snapshots;
 
 /// <summary>Writes the data as it is when this is created, step by step, while commands go on between the steps.</summary>
 /// <remarks>
-/// A walk goes over all keys. What is about to change or go before the walk comes to it is written at once, and large values are opened
-/// then: they are written little by little as well. Every entry knows the last snapshot that has it, so that none is written twice.
+/// A walk visits all keys. An entry ahead of the walk is written at once before it changes or goes. A large value is opened instead, and
+/// written in steps. Each entry records the last snapshot that has it, so none is written twice.
 /// </remarks>
 internal sealed class Snapshot : ISnapshot
 {
@@ -23,16 +23,16 @@ internal sealed class Snapshot : ISnapshot
     private readonly Queue<DatabaseWalk> _walks = new();
     private readonly Queue<IOpenValue> _open = new();
 
-    // The values that are open, each with what it takes of memory once nobody else has it any more, and 0 before.
+    // The open values, each with its memory once the snapshot is its only owner, and 0 before.
     private readonly Dictionary<IStoredValue, long> _keptBytes = [];
 
     /// <summary>Begins: the data of this moment will be written.</summary>
     /// <param name="state">Has no snapshot under way.</param>
     /// <param name="databases">The databases that are written.</param>
-    /// <param name="settings">How.</param>
-    /// <param name="limits">The limits of what is written at once.</param>
-    /// <param name="auxiliary">The facts that the file is to tell about itself.</param>
-    /// <param name="rent">Answers buffers that are empty.</param>
+    /// <param name="settings">The settings for RDB files.</param>
+    /// <param name="limits">The limits of one step.</param>
+    /// <param name="auxiliary">The auxiliary fields of the file.</param>
+    /// <param name="rent">Returns empty buffers.</param>
     public Snapshot(
         StoreState state,
         IReadOnlyList<Keyspace> databases,
@@ -64,7 +64,6 @@ internal sealed class Snapshot : ISnapshot
 
     public long KeptBytes { get; private set; }
 
-    /// <summary>Whether all is written.</summary>
     public bool IsDone { get; private set; }
 
     /// <summary>Writes a little more: some entries, or a part of a large value.</summary>
@@ -95,7 +94,7 @@ internal sealed class Snapshot : ISnapshot
     /// <summary>The next piece of the file, if there is one already.</summary>
     public bool TryTake(out RdbBuffer piece) => _output.TryTake(out piece);
 
-    /// <summary>Gives up. What was written is of no use.</summary>
+    /// <summary>Aborts the snapshot. Its output is useless.</summary>
     public void Abort()
     {
         _state.Snapshot = null;
@@ -191,7 +190,8 @@ internal sealed class Snapshot : ISnapshot
 
     /// <summary>All of a value that has few pieces is looked at: some of them may be long.</summary>
     private bool IsLarge(IStoredValue value) =>
-        value.Pieces > (value is Quicklist ? _limits.NodesAtOnce : _limits.ElementsAtOnce) || value.BytesTaken(samples: value.Pieces) > _limits.BytesAtOnce;
+        value.Pieces > (value is Quicklist ? _limits.NodesAtOnce : _limits.ElementsAtOnce)
+            || value.BytesTaken(samples: value.Pieces) > _limits.BytesAtOnce;
 
     private void Open(int database, Entry entry, IStoredValue value)
     {

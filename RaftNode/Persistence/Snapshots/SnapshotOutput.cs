@@ -3,7 +3,7 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Persistence.Snapshots;
 
-/// <summary>Puts what is written in parts, several of them at the same time, into the order of the file.</summary>
+/// <summary>Puts sections that are written at the same time into the order of the file.</summary>
 /// <remarks>The first part is handed on as it grows. Those that were begun behind it wait in memory until it is complete.</remarks>
 internal sealed class SnapshotOutput(Func<RdbBuffer> rent, bool compresses, StoreState state, int pieceBytes)
 {

@@ -25,7 +25,7 @@ internal sealed class SnapshotSection
     /// <summary>Whether nothing will be added.</summary>
     public bool IsComplete { get; private set; }
 
-    /// <summary>Something was written; once it is enough it becomes a piece to hand on.</summary>
+    /// <summary>Cuts off a piece to hand on, once enough is written.</summary>
     public void Cut()
     {
         if (Writer.Target.Count >= _pieceBytes)

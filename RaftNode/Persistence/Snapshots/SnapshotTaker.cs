@@ -6,17 +6,22 @@ namespace RaftNode.Persistence.Snapshots;
 /// <summary>Takes snapshots, one at a time, in slices between the commands.</summary>
 /// <param name="state">The state that the databases share.</param>
 /// <param name="databases">The databases that are written.</param>
-/// <param name="settings">How.</param>
+/// <param name="settings">The settings for RDB files.</param>
 /// <param name="time">Measures the slices.</param>
 /// <param name="wake">Makes the thread that executes commands call <see cref="Work"/>; any thread may call it.</param>
 /// <param name="startThread">Starts the thread that writes; null for one of the system's.</param>
 internal sealed class SnapshotTaker(
-    StoreState state, IReadOnlyList<Keyspace> databases, RdbSettings settings, TimeProvider time, Action wake, StartThread? startThread = null)
+    StoreState state,
+    IReadOnlyList<Keyspace> databases,
+    RdbSettings settings,
+    TimeProvider time,
+    Action wake,
+    StartThread? startThread = null)
 {
     /// <summary>The longest slice: as much as a client may notice.</summary>
     private static readonly TimeSpan MaxSlice = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>The shortest slice. It is as long even where commands take less time between two slices, so that a snapshot comes to an end some time.</summary>
+    /// <summary>The shortest slice. It applies even when commands take less time between slices, so that a snapshot ends.</summary>
     private static readonly TimeSpan MinSlice = TimeSpan.FromMilliseconds(0.25);
 
     private Snapshot? _snapshot;
@@ -34,9 +39,9 @@ internal sealed class SnapshotTaker(
     public bool IsEnding => IsRunning && _snapshot is null;
 
     /// <summary>Begins a snapshot of the data of this moment.</summary>
-    /// <param name="open">Answers where it goes; it is called on another thread, and may throw an <see cref="IOException"/>.</param>
-    /// <param name="auxiliary">The facts that the file is to tell about itself.</param>
-    /// <param name="done">Is told how it ended, by <see cref="Work"/>.</param>
+    /// <param name="open">Opens the target. It is called on another thread, and may throw an <see cref="IOException"/>.</param>
+    /// <param name="auxiliary">The auxiliary fields of the file.</param>
+    /// <param name="done">Called by <see cref="Work"/> with the outcome.</param>
     public void Begin(Func<ISnapshotTarget> open, IEnumerable<(string Name, string Value)> auxiliary, Action<SnapshotResult> done)
     {
         if (IsRunning)
@@ -52,14 +57,14 @@ internal sealed class SnapshotTaker(
         _sliceEnd = time.GetTimestamp();
     }
 
-    /// <summary>Gives the one that is being taken up, if there is one.</summary>
+    /// <summary>Aborts the running snapshot, if there is one.</summary>
     public void Abort()
     {
         _isAborted = IsRunning;
         GiveUp();
     }
 
-    /// <summary>Gives the snapshot up as <see cref="Abort"/> does, and returns when nothing of it is left and its end was told.</summary>
+    /// <summary>Works as <see cref="Abort"/> does, and waits until the snapshot is cleaned up and its end is reported.</summary>
     public void Stop()
     {
         Abort();
@@ -94,7 +99,9 @@ internal sealed class SnapshotTaker(
         return !snapshot.IsDone && !writer.IsBehind;
     }
 
-    /// <summary>Works for as long as the commands took since the last slice, so that these get half of the time where they want it.</summary>
+    /// <summary>
+    /// Works for as long as the commands took since the last slice, so that these get half of the time where they want it.
+    /// </summary>
     private void Step(Snapshot snapshot, SnapshotWriter writer)
     {
         var start = time.GetTimestamp();
@@ -148,6 +155,6 @@ internal sealed class SnapshotTaker(
 /// <param name="IsAborted">Whether it was given up.</param>
 internal readonly record struct SnapshotResult(IOException? Problem, bool IsAborted)
 {
-    /// <summary>Whether it is where it was to go.</summary>
+    /// <summary>Whether the snapshot was committed.</summary>
     public bool IsWhole => Problem is null && !IsAborted;
 }

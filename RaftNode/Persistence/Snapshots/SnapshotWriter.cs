@@ -4,14 +4,17 @@ using RaftNode.Persistence.Rdb;
 
 namespace RaftNode.Persistence.Snapshots;
 
-/// <summary>Compresses and writes the pieces of a snapshot on a thread of its own, so that nobody who serves clients waits for the disk.</summary>
-[SuppressMessage("Design", "CA1001", Justification = "The thread that takes the pieces ends with them, and then nothing waits that would be given back.")]
+/// <summary>Compresses and writes the pieces of a snapshot on its own thread, so that the event loop never waits for the disk.</summary>
+[SuppressMessage(
+    "Design",
+    "CA1001",
+    Justification = "The thread that takes the pieces ends with them, and then nothing waits that would be given back.")]
 internal sealed class SnapshotWriter
 {
-    /// <summary>Whoever hands pieces on waits from here on: the disk is slower than memory, and what waits for it takes memory too.</summary>
+    /// <summary>The backlog at which the producer pauses: the disk is slower than memory, and pending pieces take memory.</summary>
     private const long MaxPendingBytes = 4 * 1024 * 1024;
 
-    /// <summary>And goes on from here.</summary>
+    /// <summary>The backlog at which the producer resumes.</summary>
     private const long FewPendingBytes = MaxPendingBytes / 2;
 
     /// <summary>Pieces kept to be used again, as many as are pending at most.</summary>
@@ -32,7 +35,7 @@ internal sealed class SnapshotWriter
     private volatile bool _isDone;
 
     /// <summary>Begins.</summary>
-    /// <param name="open">Answers where to write; it is called on the writing thread.</param>
+    /// <param name="open">Opens the target, on the writing thread.</param>
     /// <param name="settings">Whether there is to be a checksum.</param>
     /// <param name="wake">Is called on the writing thread when there is room again, and at the end.</param>
     /// <param name="startThread">Starts the writing thread; null for one of the system's.</param>
@@ -50,7 +53,7 @@ internal sealed class SnapshotWriter
     /// <summary>Whether it has ended: all is in its place, or nothing is.</summary>
     public bool IsDone => _isDone;
 
-    /// <summary>Why it failed, when it has; to be asked after the end.</summary>
+    /// <summary>The reason of a failure. It is valid after the end.</summary>
     public IOException? Problem { get; private set; }
 
     /// <summary>A buffer that is empty.</summary>

@@ -1,5 +1,5 @@
 namespace RaftNode.Persistence.Snapshots;
 
-/// <summary>Starts a thread, and answers how to wait for its end.</summary>
+/// <summary>Starts a thread, and returns an action that joins it.</summary>
 /// <param name="run">The work of the thread.</param>
 internal delegate Action StartThread(Action run);

@@ -31,7 +31,9 @@ internal sealed record BindAddress(IPAddress Address, string Text)
     {
         try
         {
-            return name.Length == 0 ? null : Dns.GetHostAddresses(name).OrderBy(address => address.AddressFamily != AddressFamily.InterNetwork).FirstOrDefault();
+            return name.Length == 0
+                ? null
+                : Dns.GetHostAddresses(name).OrderBy(address => address.AddressFamily != AddressFamily.InterNetwork).FirstOrDefault();
         }
         catch (Exception problem) when (problem is SocketException or ArgumentException)
         {

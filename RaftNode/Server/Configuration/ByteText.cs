@@ -5,8 +5,8 @@ using System.Text.Unicode;
 namespace RaftNode.Server.Configuration;
 
 /// <summary>
-/// Bytes as text and back without a loss, whatever they are: redis.conf may be in any code page, and a password is what its bytes are. A byte that is not
-/// UTF-8 is a character from U+DC80 to U+DCFF, which no text has by itself.
+/// Converts any bytes to text and back without loss: redis.conf may be in any code page, and a password is compared as bytes. A byte that
+/// is not UTF-8 becomes a character from U+DC80 to U+DCFF, which valid text never has alone.
 /// </summary>
 internal static class ByteText
 {

@@ -3,7 +3,9 @@ namespace RaftNode.Server.Configuration;
 /// <summary>The command line of the server: <c>[redis.conf] [--name value ...]...</c>, as redis-server has it.</summary>
 /// <remarks>The image puts its own file first. The command of a container follows: <c>[redis-server] [redis.conf] [options]</c>.</remarks>
 /// <param name="Path">The whole path of the last file of settings, or null.</param>
-/// <param name="Lines">The lines of the file and of those that it includes, then those of the options, each with where it comes from.</param>
+/// <param name="Lines">
+/// The lines of the file and of those that it includes, then those of the options, each with where it comes from.
+/// </param>
 internal sealed record CommandLine(string? Path, IReadOnlyList<(string Line, string Origin)> Lines)
 {
     private const string OptionStart = "--";
@@ -133,7 +135,8 @@ internal sealed record CommandLine(string? Path, IReadOnlyList<(string Line, str
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or SettingException)
         {
-            throw new ConfigurationException($"The settings cannot be read: {problem.Message} The first argument is a file of settings unless it begins with --.");
+            throw new ConfigurationException(
+                $"The settings cannot be read: {problem.Message} The first argument is a file of settings unless it begins with --.");
         }
     }
 }

@@ -31,13 +31,17 @@ internal static class ConfigurationLine
         return new string(end < 0 ? trimmed : trimmed[..end]);
     }
 
-    /// <summary>The name of a setting as messages may show it: in <c>requirepass=secret</c> the first word has more than the name.</summary>
-    public static string ShownName(string line) => new([.. FirstWord(line).TakeWhile(character => char.IsAsciiLetterOrDigit(character) || character is '-' or '_' or '.')]);
+    /// <summary>
+    /// The name of a setting as messages may show it: in <c>requirepass=secret</c> the first word has more than the name.
+    /// </summary>
+    public static string ShownName(string line) =>
+        new([.. FirstWord(line).TakeWhile(character => char.IsAsciiLetterOrDigit(character) || character is '-' or '_' or '.')]);
 
     /// <summary>A word that <see cref="Split"/> gives back as it is, with quotes where it needs them.</summary>
     public static string Quoted(string word)
     {
-        if (word.Length > 0 && !word.Any(character => char.IsWhiteSpace(character) || char.IsControl(character) || character is '"' or '\'' or '\\' or '#'))
+        if (word.Length > 0
+            && !word.Any(character => char.IsWhiteSpace(character) || char.IsControl(character) || character is '"' or '\'' or '\\' or '#'))
         {
             return word;
         }

@@ -3,8 +3,8 @@ using System.Security.Cryptography;
 namespace RaftNode.Server.Configuration;
 
 /// <summary>
-/// The line <c>user default on nopass ~* &amp;* +@all</c>, which CONFIG REWRITE of Redis 6 and later adds to every redis.conf. It is taken where it lets
-/// everybody do everything who has the password, as this server does; of other users, and of one with less rights, it has none.
+/// The line <c>user default on nopass ~* &amp;* +@all</c>, which CONFIG REWRITE of Redis 6 and later adds to every redis.conf. It is
+/// accepted if it gives all rights to clients with the password. This server has no other users and no restricted rights.
 /// </summary>
 /// <param name="server">Has the password, which may stand in the line, or beside it as its hash.</param>
 internal sealed class DefaultUser(ServerSettings server)
@@ -21,7 +21,7 @@ internal sealed class DefaultUser(ServerSettings server)
     private readonly List<string> _hashes = [];
 
     /// <summary>Takes the words of the line after its name.</summary>
-    /// <returns>Whether it is the line of a user who may do everything.</returns>
+    /// <returns>Whether the line describes a user with all rights.</returns>
     public bool TryApply(IReadOnlyList<string> words)
     {
         var rules = words.Skip(1).ToArray();
@@ -40,8 +40,8 @@ internal sealed class DefaultUser(ServerSettings server)
         return true;
     }
 
-    /// <summary>Looks whether the password is known, of which the line may have only the hash.</summary>
-    /// <exception cref="SettingException">It is not.</exception>
+    /// <summary>Checks that the password is known, since the line may have only its hash.</summary>
+    /// <exception cref="SettingException">The password is unknown.</exception>
     public void Check()
     {
         if (_hashes.Count > 0 && !_hashes.Contains(Convert.ToHexStringLower(SHA256.HashData(ByteText.Encode(server.Password)))))

@@ -1,14 +1,14 @@
 namespace RaftNode.Server.Configuration;
 
 /// <summary>Lines of redis.conf that are no settings: CONFIG neither shows nor changes them.</summary>
-/// <param name="server">Is told what they say.</param>
+/// <param name="server">The settings that the lines change.</param>
 internal sealed class Directives(ServerSettings server)
 {
     private readonly DefaultUser _user = new(server);
 
-    /// <summary>Does what a line says, if it is one of them.</summary>
-    /// <returns>Whether it is.</returns>
-    /// <exception cref="SettingException">It is, and cannot be done.</exception>
+    /// <summary>Applies a line if it is a directive.</summary>
+    /// <returns>Whether the line is a directive.</returns>
+    /// <exception cref="SettingException">The directive cannot be applied.</exception>
     public bool TryApply(string name, IReadOnlyList<string> words)
     {
         if (name.Equals("rename-command", StringComparison.OrdinalIgnoreCase))
@@ -20,15 +20,16 @@ internal sealed class Directives(ServerSettings server)
         return name.Equals("user", StringComparison.OrdinalIgnoreCase) && _user.TryApply(words);
     }
 
-    /// <summary>Looks whether the lines make sense together.</summary>
-    /// <exception cref="SettingException">They do not.</exception>
+    /// <summary>Checks that the lines are consistent.</summary>
+    /// <exception cref="SettingException">The lines contradict each other.</exception>
     public void Check() => _user.Check();
 
     private void Rename(IReadOnlyList<string> words)
     {
         if (words is not [var command, ""])
         {
-            throw new SettingException("commands keep their names here, and what is to be hidden would not be. An empty new name (\"\") removes a command");
+            throw new SettingException(
+                "commands keep their names here, and what is to be hidden would not be. An empty new name (\"\") removes a command");
         }
 
         server.RemovedCommands.Add(command);

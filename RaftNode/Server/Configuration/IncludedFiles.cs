@@ -3,7 +3,9 @@ using RaftNode.Commands.Keys;
 
 namespace RaftNode.Server.Configuration;
 
-/// <summary>The files that <c>include</c> means: a name, or a pattern such as <c>/etc/redis/conf.d/*.conf</c> that may stand for none.</summary>
+/// <summary>
+/// The files that <c>include</c> means: a name, or a pattern such as <c>/etc/redis/conf.d/*.conf</c> that may stand for none.
+/// </summary>
 internal static class IncludedFiles
 {
     private const string Wildcards = "*?[";
@@ -19,7 +21,8 @@ internal static class IncludedFiles
         }
 
         IEnumerable<string> found = [Path.GetPathRoot(pattern) is { Length: > 0 } root ? root : "."];
-        foreach (var part in pattern[Path.GetPathRoot(pattern)!.Length..].Split([Path.DirectorySeparatorChar, Path.AltDirectorySeparatorChar], StringSplitOptions.RemoveEmptyEntries))
+        foreach (var part in pattern[Path.GetPathRoot(pattern)!.Length..]
+            .Split([Path.DirectorySeparatorChar, Path.AltDirectorySeparatorChar], StringSplitOptions.RemoveEmptyEntries))
         {
             found = found.Where(Directory.Exists).SelectMany(folder => In(folder, part)).ToArray();
         }
@@ -33,7 +36,7 @@ internal static class IncludedFiles
 
     private static bool IsPattern(string name) => name.AsSpan().ContainsAny(Wildcards);
 
-    /// <summary>Hidden files have to be asked for, as a shell has it.</summary>
+    /// <summary>Hidden files match only a pattern that begins with a dot, as in a shell.</summary>
     private static bool Matches(string pattern, string name) =>
         (name[0] != '.' || pattern[0] == '.') && Glob.Matches(Encoding.UTF8.GetBytes(pattern), Encoding.UTF8.GetBytes(name));
 }

@@ -5,7 +5,7 @@ namespace RaftNode.Server.Configuration;
 /// <summary>The settings of the log.</summary>
 internal static class LogSettingRows
 {
-    /// <summary>More old files than anybody looks through.</summary>
+    /// <summary>More old files than are of any use.</summary>
     private const int MostOldFiles = 1000;
 
     /// <summary>The word of Redis 2.2 to 2.6 for no file.</summary>

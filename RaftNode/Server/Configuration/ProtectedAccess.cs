@@ -2,7 +2,7 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Configuration;
 
-/// <summary>The clients that may do what could be turned against the server (<c>enable-debug-command</c>, <c>enable-protected-configs</c>).</summary>
+/// <summary>The clients that may use dangerous features (<c>enable-debug-command</c>, <c>enable-protected-configs</c>).</summary>
 internal enum ProtectedAccess
 {
     No,
@@ -13,7 +13,7 @@ internal enum ProtectedAccess
     Yes,
 }
 
-/// <summary>Judges clients by it.</summary>
+/// <summary>Checks clients against a <see cref="ProtectedAccess"/>.</summary>
 internal static class ProtectedAccessExtensions
 {
     public static bool Includes(this ProtectedAccess access, Session session) =>

@@ -2,7 +2,9 @@ using System.Buffers;
 
 namespace RaftNode.Server.Configuration;
 
-/// <summary>Bytes in quotes as redis-cli reads them: what is no character of ASCII is <c>\x00</c>, line ends and the like have their letters.</summary>
+/// <summary>
+/// Bytes in quotes as redis-cli reads them: <c>\x00</c> for a byte that is not printable ASCII, and letters for line ends and the like.
+/// </summary>
 internal static class QuotedText
 {
     private const byte FirstPrintable = 0x20;

@@ -1,6 +1,6 @@
 namespace RaftNode.Server.Configuration;
 
-/// <summary>The rules by which a snapshot is taken unasked: after so many seconds if there were so many changes (<c>save</c>).</summary>
+/// <summary>The rules for automatic snapshots: after some seconds, if there were enough changes (<c>save</c>).</summary>
 internal sealed class SaveRules
 {
     private List<SaveRule> _rules = [new(3600, 1), new(300, 100), new(60, 10_000)];
@@ -9,8 +9,7 @@ internal sealed class SaveRules
     public IReadOnlyList<SaveRule> All => _rules;
 
     /// <summary>
-    /// Whether lines of a configuration come one after the other. The first one takes the place of what was there, further ones add to it, and one that is
-    /// empty takes all before it back.
+    /// Whether the configuration is being read. Its first line replaces the rules, further ones add to them, and an empty one clears them.
     /// </summary>
     public bool IsStarting { get; set; } = true;
 
@@ -44,7 +43,7 @@ internal sealed class SaveRules
     public override string ToString() => string.Join(' ', _rules.Select(rule => $"{rule.Seconds} {rule.Changes}"));
 }
 
-/// <summary>A rule by which a snapshot is taken unasked.</summary>
+/// <summary>A rule for automatic snapshots.</summary>
 /// <param name="Seconds">The time after the last snapshot.</param>
 /// <param name="Changes">The number of changes that there have to be since.</param>
 internal readonly record struct SaveRule(long Seconds, int Changes);

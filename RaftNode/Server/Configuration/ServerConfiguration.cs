@@ -10,10 +10,10 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Configuration;
 
-/// <summary>All that a server is told by its configuration, each part for whom it concerns.</summary>
-internal sealed record ServerConfiguration(ServerSettings Server, StoreSettings Store, RdbSettings Rdb, SnapshotSettings Snapshots, AofSettings Aof)
+/// <summary>All settings of a server, grouped by the part that uses them.</summary>
+internal sealed record ServerConfiguration(
+    ServerSettings Server, StoreSettings Store, RdbSettings Rdb, SnapshotSettings Snapshots, AofSettings Aof)
 {
-    /// <summary>The defaults.</summary>
     public ServerConfiguration()
         : this(new ServerSettings(), new StoreSettings(), new RdbSettings(), new SnapshotSettings(), new AofSettings())
     {
@@ -33,7 +33,7 @@ internal sealed record ServerConfiguration(ServerSettings Server, StoreSettings 
 
     public GroupSettings Group { get; } = new();
 
-    /// <summary>The features of the server, each with the settings that concern nobody else.</summary>
+    /// <summary>The features of the server, each with its own settings.</summary>
     public IReadOnlyList<Feature> Features { get; } = FeatureList.Create();
 
     /// <summary>The redis.conf that the server was started with, or null.</summary>

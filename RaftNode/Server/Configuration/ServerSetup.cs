@@ -7,10 +7,13 @@ namespace RaftNode.Server.Configuration;
 /// <param name="Configuration">The settings.</param>
 /// <param name="Table">The settings by name.</param>
 /// <param name="LeftOut">Settings of Redis's that this server does not have: where they stand, their names, and why.</param>
-internal sealed record ServerSetup(ServerConfiguration Configuration, SettingsTable Table, IReadOnlyList<(string Origin, string Name, string Reason)> LeftOut)
+internal sealed record ServerSetup(
+    ServerConfiguration Configuration, SettingsTable Table, IReadOnlyList<(string Origin, string Name, string Reason)> LeftOut)
 {
-    /// <summary>Reads what the command line and redis.conf say. A later line takes back what an earlier one says, also what could not be done.</summary>
-    /// <exception cref="ConfigurationException">A line that counts is wrong. The message has no value of it, which may be a secret.</exception>
+    /// <summary>Reads the command line and redis.conf. A later line overrides an earlier one, even an invalid one.</summary>
+    /// <exception cref="ConfigurationException">
+    /// A line that counts is wrong. The message has no value of it, which may be a secret.
+    /// </exception>
     public static ServerSetup Read(CommandLine start)
     {
         var configuration = new ServerConfiguration { Path = start.Path };
@@ -45,7 +48,7 @@ internal sealed record ServerSetup(ServerConfiguration Configuration, SettingsTa
         return new ServerSetup(configuration, table, leftOut);
     }
 
-    /// <summary>Tells the log what it has left out.</summary>
+    /// <summary>Logs the settings that were left out.</summary>
     public void Report(ILogger log)
     {
         foreach (var (origin, name, reason) in LeftOut)

@@ -3,16 +3,16 @@ namespace RaftNode.Server.Configuration;
 /// <summary>A setting of redis.conf: how it is read and changed, at the start and by CONFIG.</summary>
 /// <param name="Name">The name in redis.conf.</param>
 /// <param name="Read">Its value as CONFIG GET answers it.</param>
-/// <param name="ParseWords">Reads the words that follow the name, and answers what sets it to them; until that runs nothing has changed.</param>
+/// <param name="ParseWords">Parses the words after the name, and returns the action that sets the value. Parsing changes nothing.</param>
 internal sealed record Setting(string Name, Func<string> Read, Func<IReadOnlyList<string>, Action> ParseWords)
 {
     /// <summary>Whether only the start can set it.</summary>
     public bool IsFixed { get; init; }
 
-    /// <summary>Whether its value is nobody's business: MONITOR and SLOWLOG do not show it.</summary>
+    /// <summary>Whether MONITOR and SLOWLOG hide the value.</summary>
     public bool IsSecret { get; init; }
 
-    /// <summary>Whether CONFIG SET is allowed only to those whom <c>enable-protected-configs</c> names.</summary>
+    /// <summary>Whether CONFIG SET needs the permission of <c>enable-protected-configs</c>.</summary>
     public bool IsProtected { get; init; }
 
     /// <summary>The step in which the setting is set among others.</summary>
@@ -36,7 +36,8 @@ internal sealed record Setting(string Name, Func<string> Read, Func<IReadOnlyLis
         OfWords(name, read, words => parse(One(words)), write) with { HasManyWords = false };
 
     /// <summary>A value of several words, as <see cref="Of"/> has one of one.</summary>
-    public static Setting OfWords<TValue>(string name, Func<string> read, Func<IReadOnlyList<string>, TValue> parse, Action<TValue> write) => new(
+    public static Setting OfWords<TValue>(
+        string name, Func<string> read, Func<IReadOnlyList<string>, TValue> parse, Action<TValue> write) => new(
         name,
         read,
         words =>
@@ -79,20 +80,22 @@ internal sealed record Setting(string Name, Func<string> Read, Func<IReadOnlyLis
         write);
 
     /// <summary>A value that is one of some words.</summary>
-    public static Setting Choice<TValue>(string name, IReadOnlyList<(string Word, TValue Value)> choices, Func<TValue> read, Action<TValue> write)
+    public static Setting Choice<TValue>(
+        string name, IReadOnlyList<(string Word, TValue Value)> choices, Func<TValue> read, Action<TValue> write)
         where TValue : struct, Enum => Of(
         name,
         () => choices.First(choice => choice.Value.Equals(read())).Word,
         word => choices.ToList().FindIndex(choice => choice.Word.Equals(word, StringComparison.OrdinalIgnoreCase)) is >= 0 and var index
             ? choices[index].Value
-            : throw new SettingException($"argument(s) must be one of the following: {string.Join(", ", choices.Select(choice => choice.Word))}"),
+            : throw new SettingException(
+                $"argument(s) must be one of the following: {string.Join(", ", choices.Select(choice => choice.Word))}"),
         write);
 
     /// <summary>Any text.</summary>
     public static Setting Text(string name, Func<string> read, Action<string> write) => Of(name, read, static word => word, write);
 
-    /// <summary>Reads a value as CONFIG SET is given it, and answers what sets it.</summary>
-    /// <exception cref="SettingException">It does not take it.</exception>
+    /// <summary>Parses a value of CONFIG SET, and returns the action that sets it.</summary>
+    /// <exception cref="SettingException">The value is invalid.</exception>
     public Action Parse(string value)
     {
         IReadOnlyList<string> words = HasManyWords ? ConfigurationLine.WordsOf(value) : [value];
@@ -110,13 +113,15 @@ internal sealed record Setting(string Name, Func<string> Read, Func<IReadOnlyLis
 /// <summary>The steps in which one CONFIG SET sets its settings: all of them or none.</summary>
 internal enum SettingStep
 {
-    /// <summary>First, what only keeps a value: that cannot fail.</summary>
+    /// <summary>First, settings that only store a value, which cannot fail.</summary>
     Value,
 
-    /// <summary>Then what does something that may fail, and can be undone.</summary>
+    /// <summary>Then settings with an effect that may fail and can be undone.</summary>
     Deed,
 
-    /// <summary>At last what undoing does not bring back: a log that was ended and begun anew counts only when all data is written again.</summary>
+    /// <summary>
+    /// Last, settings that cannot be undone: a log that was stopped and restarted is valid only once all data is rewritten.
+    /// </summary>
     Last,
 }
 

@@ -25,34 +25,82 @@ internal sealed class SettingsTable
         [
             .. configuration.Features.SelectMany(feature => feature.Settings(configuration)),
             .. LogSettingRows.Of(configuration.Logs),
-            Setting.OfWords("bind", () => string.Join(' ', server.Bind), words => words is [""] ? [] : Addresses(words), value => Move(server, value, server.Port, "Failed to bind to specified addresses.")) with { Step = SettingStep.Deed },
-            Setting.Number("busy-wait-microseconds", () => server.BusyWaitMicroseconds, value => server.BusyWaitMicroseconds = (int)value, 0, MaxBusyWaitMicroseconds),
+            Setting.OfWords(
+                "bind",
+                () => string.Join(' ', server.Bind),
+                words => words is [""] ? [] : Addresses(words),
+                value => Move(server, value, server.Port, "Failed to bind to specified addresses.")) with
+            {
+                Step = SettingStep.Deed,
+            },
+            Setting.Number(
+                "busy-wait-microseconds",
+                () => server.BusyWaitMicroseconds,
+                value => server.BusyWaitMicroseconds = (int)value,
+                0,
+                MaxBusyWaitMicroseconds),
             Setting.OfWords("client-output-buffer-limit", server.OutputLimits.ToString, OutputLimitsOf, server.OutputLimits.Set),
             Setting.Memory("client-query-buffer-limit", () => server.MaxQueryBytes, value => server.MaxQueryBytes = value, Megabyte),
-            Setting.Number("databases", () => server.Databases, value => server.Databases = (int)value, 1, int.MaxValue) with { IsFixed = true },
+            Setting.Number("databases", () => server.Databases, value => server.Databases = (int)value, 1, int.MaxValue) with
+            {
+                IsFixed = true,
+            },
             Access("enable-debug-command", () => server.DebugAccess, value => server.DebugAccess = value),
             Access("enable-protected-configs", () => server.ProtectedSettings, value => server.ProtectedSettings = value),
-            Setting.Number("hash-max-listpack-entries", () => store.HashMaxListpackEntries, value => store.HashMaxListpackEntries = Capped(value), 0, long.MaxValue),
-            Setting.Number("hash-max-listpack-value", () => store.HashMaxListpackValue, value => store.HashMaxListpackValue = Capped(value), 0, long.MaxValue),
-            Setting.OfWords("http-bind", () => string.Join(' ', configuration.Http.Bind), Addresses, value => configuration.Http.Bind = value) with { IsFixed = true },
-            Setting.Number("http-port", () => configuration.Http.Port, value => configuration.Http.Port = (int)value, 0, ushort.MaxValue) with { IsFixed = true },
+            Limit("hash-max-listpack-entries", () => store.HashMaxListpackEntries, value => store.HashMaxListpackEntries = value),
+            Limit("hash-max-listpack-value", () => store.HashMaxListpackValue, value => store.HashMaxListpackValue = value),
+            Setting.OfWords(
+                "http-bind", () => string.Join(' ', configuration.Http.Bind), Addresses, value => configuration.Http.Bind = value) with
+            {
+                IsFixed = true,
+            },
+            Setting.Number(
+                "http-port", () => configuration.Http.Port, value => configuration.Http.Port = (int)value, 0, ushort.MaxValue) with
+            {
+                IsFixed = true,
+            },
             Setting.Memory("hll-sparse-max-bytes", () => store.HllSparseMaxBytes, value => store.HllSparseMaxBytes = Capped(value)),
-            Setting.Number("list-max-listpack-size", () => store.ListMaxListpackSize, value => store.ListMaxListpackSize = (int)value, int.MinValue, int.MaxValue),
+            Setting.Number(
+                "list-max-listpack-size",
+                () => store.ListMaxListpackSize,
+                value => store.ListMaxListpackSize = (int)value,
+                int.MinValue,
+                int.MaxValue),
             Setting.Number("maxclients", () => server.MaxClients, value => server.MaxClients = value, 1, uint.MaxValue),
-            Setting.Number("port", () => server.Port, value => Move(server, server.Bind, (int)value, "Unable to listen on this port. Check server logs."), 0, ushort.MaxValue) with { Step = SettingStep.Deed },
-            Setting.Memory("proto-max-bulk-len", () => store.MaxStringBytes, value => SetMaxStringBytes(server, store, (int)value), Megabyte, StoreSettings.MostStringBytes),
+            Setting.Number(
+                "port",
+                () => server.Port,
+                value => Move(server, server.Bind, (int)value, "Unable to listen on this port. Check server logs."),
+                0,
+                ushort.MaxValue) with
+            {
+                Step = SettingStep.Deed,
+            },
+            Setting.Memory(
+                "proto-max-bulk-len",
+                () => store.MaxStringBytes,
+                value => SetMaxStringBytes(server, store, (int)value),
+                Megabyte,
+                StoreSettings.MostStringBytes),
             Setting.Flag("protected-mode", () => server.IsProtected, value => server.IsProtected = value),
             Setting.Text("requirepass", () => server.Password, value => server.Password = value) with { IsSecret = true },
             Setting.Memory("stream-node-max-bytes", () => store.StreamNodeMaxBytes, value => store.StreamNodeMaxBytes = value),
-            Setting.Number("stream-node-max-entries", () => store.StreamNodeMaxEntries, value => store.StreamNodeMaxEntries = value, 0, long.MaxValue),
-            Setting.Number("set-max-intset-entries", () => store.SetMaxIntsetEntries, value => store.SetMaxIntsetEntries = Capped(value), 0, long.MaxValue),
-            Setting.Number("tcp-backlog", () => server.Backlog, value => server.Backlog = (int)value, 0, int.MaxValue) with { IsFixed = true },
+            Setting.Number(
+                "stream-node-max-entries", () => store.StreamNodeMaxEntries, value => store.StreamNodeMaxEntries = value, 0, long.MaxValue),
+            Limit("set-max-intset-entries", () => store.SetMaxIntsetEntries, value => store.SetMaxIntsetEntries = value),
+            Setting.Number("tcp-backlog", () => server.Backlog, value => server.Backlog = (int)value, 0, int.MaxValue) with
+            {
+                IsFixed = true,
+            },
             Setting.Number("tcp-keepalive", () => server.KeepAliveSeconds, value => server.KeepAliveSeconds = (int)value, 0, int.MaxValue),
             Setting.Number("timeout", () => server.IdleSeconds, value => server.IdleSeconds = (int)value, 0, int.MaxValue),
             Setting.Text("unixsocket", () => server.UnixSocket, value => server.UnixSocket = value) with { IsFixed = true },
-            Setting.Of("unixsocketperm", () => Octal(server.UnixSocketMode), Mode, value => server.UnixSocketMode = value) with { IsFixed = true },
-            Setting.Number("zset-max-listpack-entries", () => store.ZsetMaxListpackEntries, value => store.ZsetMaxListpackEntries = Capped(value), 0, long.MaxValue),
-            Setting.Number("zset-max-listpack-value", () => store.ZsetMaxListpackValue, value => store.ZsetMaxListpackValue = Capped(value), 0, long.MaxValue),
+            Setting.Of("unixsocketperm", () => Octal(server.UnixSocketMode), Mode, value => server.UnixSocketMode = value) with
+            {
+                IsFixed = true,
+            },
+            Limit("zset-max-listpack-entries", () => store.ZsetMaxListpackEntries, value => store.ZsetMaxListpackEntries = value),
+            Limit("zset-max-listpack-value", () => store.ZsetMaxListpackValue, value => store.ZsetMaxListpackValue = value),
         ];
         var aliases =
             from row in rows
@@ -62,7 +110,6 @@ internal sealed class SettingsTable
         _settings = rows.Concat(aliases).ToDictionary(setting => setting.Name, StringComparer.OrdinalIgnoreCase);
     }
 
-    /// <summary>All, by name.</summary>
     public IReadOnlyCollection<Setting> All => _settings.Values;
 
     public Setting? Find(string name) => _settings.GetValueOrDefault(FormerNames.Today(name));
@@ -70,7 +117,7 @@ internal sealed class SettingsTable
     /// <summary>The lines of redis.conf that are no settings.</summary>
     public Directives Directives { get; }
 
-    /// <summary>Sets what a line of redis.conf says.</summary>
+    /// <summary>Applies a line of redis.conf.</summary>
     /// <param name="line">The line.</param>
     /// <param name="isOfFile">Whether it stands in a file, which may be that of a later version.</param>
     /// <returns>The setting or value that is left out, and why; null when the line counts as it is.</returns>
@@ -109,8 +156,11 @@ internal sealed class SettingsTable
         read,
         write) with { IsFixed = true };
 
-    /// <summary>More than an index of an array can tell is as good as no limit.</summary>
+    /// <summary>A limit beyond the range of an array's index is as good as none.</summary>
     private static int Capped(long value) => (int)Math.Min(value, int.MaxValue);
+
+    private static Setting Limit(string name, Func<long> read, Action<int> write) =>
+        Setting.Number(name, read, value => write(Capped(value)), 0, long.MaxValue);
 
     private static void SetMaxStringBytes(ServerSettings server, StoreSettings store, int bytes)
     {
@@ -141,7 +191,8 @@ internal sealed class SettingsTable
         }
 
         var read = words.Chunk(4).Select(limit => (Class: OutputLimits.ClassOf(limit[0]), Limit: OutputLimitOf(limit))).ToArray();
-        return [.. read.Select(limit => (limit.Class ?? throw new SettingException("Invalid client class specified in buffer limit configuration."), limit.Limit))];
+        return [.. read.Select(limit =>
+            (limit.Class ?? throw new SettingException("Invalid client class specified in buffer limit configuration."), limit.Limit))];
     }
 
     private static OutputLimit OutputLimitOf(string[] words) =>
@@ -157,7 +208,9 @@ internal sealed class SettingsTable
         try
         {
             var mode = Convert.ToInt32(text, 8);
-            return mode is >= 0 and <= MaxMode ? (UnixFileMode)mode : throw new SettingException("argument must be between 0 and 777 inclusive");
+            return mode is >= 0 and <= MaxMode
+                ? (UnixFileMode)mode
+                : throw new SettingException("argument must be between 0 and 777 inclusive");
         }
         catch (Exception problem) when (problem is FormatException or OverflowException or ArgumentException)
         {
@@ -166,5 +219,6 @@ internal sealed class SettingsTable
     }
 
     private static IReadOnlyList<BindAddress> Addresses(IReadOnlyList<string> words) =>
-        [.. words.Select(word => BindAddress.Parse(word) ?? throw new SettingException($"'{word}' is neither an IP address nor the name of a host that this machine finds"))];
+        [.. words.Select(word => BindAddress.Parse(word)
+            ?? throw new SettingException($"'{word}' is neither an IP address nor the name of a host that this machine finds"))];
 }

@@ -1,6 +1,8 @@
 namespace RaftNode.Server.Configuration;
 
-/// <summary>The settings that say where and when the data is written to a file. Names, defaults and meanings are those of redis.conf.</summary>
+/// <summary>
+/// The settings that say where and when the data is written to a file. Names, defaults and meanings are those of redis.conf.
+/// </summary>
 internal sealed class SnapshotSettings
 {
     /// <summary>The folder of all files (<c>dir</c>).</summary>

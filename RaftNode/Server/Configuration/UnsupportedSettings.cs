@@ -32,7 +32,7 @@ internal static class UnsupportedSettings
         ("aof-rewrite-incremental-fsync", "files are synchronized as they are written"),
         ("aof_rewrite_cpulist", ProcessorsReason),
         ("array-", "there are no arrays"),
-        ("availability-zone", "clients are told of no zone"),
+        ("availability-zone", "the server reports no zone"),
         ("backup-sealed-ttl", BackupReason),
         ("backupdirname", BackupReason),
         ("bf-", ModulesReason),
@@ -87,7 +87,7 @@ internal static class UnsupportedSettings
         ("lua-replicate-commands", "logs always have the changes of a script, and never the script"),
         ("masterauth", ReplicationReason),
         ("masteruser", ReplicationReason),
-        ("max-new-", "all who wait are let in together"),
+        ("max-new-", "all waiting connections are accepted together"),
         ("maxmemory-", "only keys make room when memory is short: clients have limits of their own"),
         ("min-io-threads-", "one thread serves all clients"),
         ("min-replicas-max-lag", ReplicationReason),
@@ -135,19 +135,19 @@ internal static class UnsupportedSettings
         ("watchdog-period", "the runtime reports crashes"),
     ];
 
-    /// <summary>With the values that mean that it is not wanted, and what it would be to leave it out.</summary>
+    /// <summary>The settings that stop the start, with the values that turn them off and the harm of leaving them out.</summary>
     private static readonly (string Name, string[] Harmless, string Reason)[] Refused =
     [
-        ("aclfile", [""], "there are no ACL users, and without them everybody may do everything"),
-        ("cluster-enabled", ["no"], "there is no cluster, and clients would be told of none"),
+        ("aclfile", [""], "there are no ACL users, and without them every client may do everything"),
+        ("cluster-enabled", ["no"], "there is no cluster, and cluster clients would fail"),
         ("min-replicas-to-write", ["0"], "there is no replication, and every write would have to be refused"),
         ("min-slaves-to-write", ["0"], "there is no replication, and every write would have to be refused"),
         ("preload-file", [""], "data is loaded from dir alone: copy the file there as dump.rdb, or the log as appendonlydir"),
         ("replicaof", ["no one", ""], "there is no replication, and this would serve as a master of its own"),
         ("slaveof", ["no one", ""], "there is no replication, and this would serve as a master of its own"),
-        ("rdma-port", ["0"], "there is no RDMA, and clients would find nobody"),
-        ("tls-port", ["0"], "there is no TLS, and clients would find nobody"),
-        ("user", [], "there are no ACL users, and without them everybody may do everything"),
+        ("rdma-port", ["0"], "there is no RDMA, and clients could not connect"),
+        ("tls-port", ["0"], "there is no TLS, and clients could not connect"),
+        ("user", [], "there are no ACL users, and without them every client may do everything"),
     ];
 
     public static IEnumerable<string> RefusedNames => Refused.Select(setting => setting.Name);
@@ -167,7 +167,7 @@ internal static class UnsupportedSettings
     }
 
     /// <summary>Why a setting of Redis is left out, or null when Redis has no such setting.</summary>
-    /// <exception cref="SettingException">To leave it out would break what is expected of it.</exception>
+    /// <exception cref="SettingException">Leaving the setting out would break its promise.</exception>
     public static string? ReasonToIgnore(string name, IReadOnlyList<string> words)
     {
         var value = string.Join(' ', words);
@@ -178,7 +178,8 @@ internal static class UnsupportedSettings
 
     /// <summary>Why this server does without a setting of Redis, or null when Redis has no such setting.</summary>
     public static string? ReasonWithout(string name) =>
-        RefusedAs(name).Reason ?? Array.Find(Ignored, setting => name.StartsWith(setting.Prefix, StringComparison.OrdinalIgnoreCase)).Reason;
+        RefusedAs(name).Reason
+            ?? Array.Find(Ignored, setting => name.StartsWith(setting.Prefix, StringComparison.OrdinalIgnoreCase)).Reason;
 
     private static (string Name, string[] Harmless, string Reason) RefusedAs(string name) =>
         Array.Find(Refused, setting => setting.Name.Equals(name, StringComparison.OrdinalIgnoreCase));

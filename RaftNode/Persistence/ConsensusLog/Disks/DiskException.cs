@@ -1,6 +1,6 @@
 namespace RaftNode.Persistence.ConsensusLog.Disks;
 
-/// <summary>The disk did not do what it was asked to. The message says what, in the system's words.</summary>
+/// <summary>A disk operation failed. The message has the system's reason.</summary>
 internal sealed class DiskException : IOException
 {
     public DiskException(string message, bool isFull)
@@ -11,6 +11,6 @@ internal sealed class DiskException : IOException
     {
     }
 
-    /// <summary>Whether there was no room left: something that others can mend.</summary>
+    /// <summary>Whether the disk was full, which an operator can mend.</summary>
     public bool IsFull { get; }
 }

@@ -6,12 +6,12 @@ namespace RaftNode.Persistence.ConsensusLog.Disks;
 /// <summary>A folder of the system, which one process has at a time.</summary>
 internal sealed class FolderDisk : IDisk, IDisposable
 {
-    /// <summary>A file that is open while somebody has the folder. The system closes it for a process that was killed.</summary>
+    /// <summary>A file that the folder's owner keeps open. The system closes it when the process is killed.</summary>
     private const string LockName = "lock";
 
     /// <summary>
-    /// The time to wait for a folder that another process has: where containers are replaced, the new one starts before the former one has ended, and
-    /// twice the 30 s that it is given for that by default are enough.
+    /// The time to wait for a folder that another process has: where containers are replaced, the new one starts before the former one has
+    /// ended, and twice the 30 s that it is given for that by default are enough.
     /// </summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
@@ -30,7 +30,7 @@ internal sealed class FolderDisk : IDisk, IDisposable
     /// <summary>Takes a folder as soon as no other process has it.</summary>
     /// <param name="folder">The folder, which is made if it is not there.</param>
     /// <param name="patience">The longest time to wait.</param>
-    /// <param name="tell">Is told once that the folder is waited for, and why.</param>
+    /// <param name="tell">Called once, with the reason, when the wait begins.</param>
     /// <param name="flushFolder">Takes the place of <see cref="FolderSync.Flush"/> while the folder is made.</param>
     /// <exception cref="DiskException">It cannot be made, or another process still has it.</exception>
     public FolderDisk(string folder, TimeSpan patience, Action<string> tell, Action<string>? flushFolder = null)
@@ -99,7 +99,10 @@ internal sealed class FolderDisk : IDisk, IDisposable
         }
     }
 
-    [SuppressMessage("ApiDesign", "RS0030", Justification = "This is the condition with its deadline: the system does not tell when a lock is released.")]
+    [SuppressMessage(
+        "ApiDesign",
+        "RS0030",
+        Justification = "This is the condition with its deadline: the system does not tell when a lock is released.")]
     private FileStream Lock(TimeSpan patience, Action<string> tell)
     {
         for (var waited = TimeSpan.Zero; ; waited += PollInterval)

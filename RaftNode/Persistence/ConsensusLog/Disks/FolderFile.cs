@@ -22,7 +22,7 @@ internal sealed class FolderFile : IDiskFile
         var total = 0;
         try
         {
-            // The system may give less than there is, with nothing wrong.
+            // A short read is no error.
             while (total < bytes.Length && RandomAccess.Read(_handle, bytes[total..], offset + total) is var count and > 0)
             {
                 total += count;

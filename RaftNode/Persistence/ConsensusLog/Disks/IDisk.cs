@@ -11,15 +11,15 @@ internal interface IDisk
     /// <exception cref="DiskException">It is not, or cannot be read and written.</exception>
     IDiskFile Open(string name);
 
-    /// <summary>Makes a file anew, without what one of that name had.</summary>
+    /// <summary>Creates an empty file, in place of any of that name.</summary>
     IDiskFile Create(string name);
 
-    /// <summary>Gives a file another name, and takes the place of what had it: at once, whoever looks.</summary>
+    /// <summary>Renames a file, and atomically replaces any file of the new name.</summary>
     void Rename(string name, string to);
 
-    /// <summary>Removes a file, if it is there. Who has it open still reads it.</summary>
+    /// <summary>Removes a file, if it exists. Open handles can still read it.</summary>
     void Delete(string name);
 
-    /// <summary>Returns when all names are on the disk: without, a loss of power may undo what was made, renamed and removed.</summary>
+    /// <summary>Syncs the folder. Until then a power loss may undo creations, renames and removals.</summary>
     void SyncFolder();
 }

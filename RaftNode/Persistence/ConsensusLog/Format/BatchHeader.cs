@@ -3,7 +3,7 @@ using RaftNode.Raft.Log;
 
 namespace RaftNode.Persistence.ConsensusLog.Format;
 
-/// <summary>The beginning of what one sync brought to the disk. It has the shape of a record, so that a reader can pass over it.</summary>
+/// <summary>The header of the records of one sync. It has the shape of a record, so that a reader can skip it.</summary>
 /// <remarks>
 /// <code>
 /// checksum 4 | 16 as 4 | last term 8 | last index 8 | signature 8 | number 8 | body length 8
@@ -27,7 +27,8 @@ internal readonly record struct BatchHeader(long Number, long BodyLength, LogPos
     private const int BodyLengthOffset = 40;
 
     /// <summary>In place of a record's type and kind, and of the zeros behind them: nothing else has these bytes there.</summary>
-    private static ReadOnlySpan<byte> Signature => [(byte)RecordType.Batch, (byte)'-', (byte)'B', (byte)'A', (byte)'T', (byte)'C', (byte)'H', (byte)'\n'];
+    private static ReadOnlySpan<byte> Signature =>
+        [(byte)RecordType.Batch, (byte)'-', (byte)'B', (byte)'A', (byte)'T', (byte)'C', (byte)'H', (byte)'\n'];
 
     public void Write(Span<byte> bytes, uint seed)
     {
@@ -55,7 +56,9 @@ internal readonly record struct BatchHeader(long Number, long BodyLength, LogPos
         header = new BatchHeader(
             BinaryPrimitives.ReadInt64LittleEndian(bytes[NumberOffset..]),
             BinaryPrimitives.ReadInt64LittleEndian(bytes[BodyLengthOffset..]),
-            new LogPosition(BinaryPrimitives.ReadInt64LittleEndian(bytes[LastTermOffset..]), BinaryPrimitives.ReadInt64LittleEndian(bytes[LastIndexOffset..])));
+            new LogPosition(
+                BinaryPrimitives.ReadInt64LittleEndian(bytes[LastTermOffset..]),
+                BinaryPrimitives.ReadInt64LittleEndian(bytes[LastIndexOffset..])));
         return true;
     }
 }

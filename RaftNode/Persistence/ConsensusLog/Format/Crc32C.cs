@@ -3,10 +3,12 @@ using System.Numerics;
 
 namespace RaftNode.Persistence.ConsensusLog.Format;
 
-/// <summary>CRC-32C (Castagnoli), which processors compute: it finds every change of up to 32 bits in a row, and all but one of 4 billion others.</summary>
+/// <summary>
+/// CRC-32C (Castagnoli), which processors compute: it finds every change of up to 32 bits in a row, and all but one of 4 billion others.
+/// </summary>
 internal static class Crc32C
 {
-    /// <summary>The checksum of bytes after what another checksum stands for; 0 for nothing.</summary>
+    /// <summary>Continues a checksum over more bytes. The checksum of no bytes is 0.</summary>
     public static uint Append(uint checksum, ReadOnlySpan<byte> bytes)
     {
         var state = ~checksum;

@@ -26,7 +26,7 @@ internal enum RecordType : byte
 /// <param name="Type">The type of the record.</param>
 /// <param name="Position">Of the entry; or term 0, and the index from which on entries are void.</param>
 /// <param name="Kind">The kind of the entry.</param>
-/// <param name="PayloadLength">In bytes, without what fills it up.</param>
+/// <param name="PayloadLength">The length in bytes, without padding.</param>
 internal readonly record struct RecordHeader(RecordType Type, LogPosition Position, EntryKind Kind, int PayloadLength)
 {
     /// <summary>The length of the header, in bytes.</summary>
@@ -57,10 +57,11 @@ internal readonly record struct RecordHeader(RecordType Type, LogPosition Positi
         BinaryPrimitives.WriteUInt32LittleEndian(bytes, Checksum(bytes, seed, payload));
     }
 
-    /// <summary>Reads what says how long the record is, before it can be checked.</summary>
+    /// <summary>Reads a header unchecked, since the check needs the record's length.</summary>
     public static RecordHeader Read(ReadOnlySpan<byte> bytes) => new(
         (RecordType)bytes[TypeOffset],
-        new LogPosition(BinaryPrimitives.ReadInt64LittleEndian(bytes[TermOffset..]), BinaryPrimitives.ReadInt64LittleEndian(bytes[IndexOffset..])),
+        new LogPosition(
+            BinaryPrimitives.ReadInt64LittleEndian(bytes[TermOffset..]), BinaryPrimitives.ReadInt64LittleEndian(bytes[IndexOffset..])),
         (EntryKind)bytes[KindOffset],
         BinaryPrimitives.ReadInt32LittleEndian(bytes[PayloadLengthOffset..]));
 

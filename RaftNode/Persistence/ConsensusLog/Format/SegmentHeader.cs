@@ -8,14 +8,14 @@ namespace RaftNode.Persistence.ConsensusLog.Format;
 /// <code>
 /// magic 8 | version 4 | flags 4 | identity 24 | number 8 | first batch 8 | base term 8 | base index 8 | zeros 20 | checksum 4
 /// </code>
-/// The checksum covers all before it and starts from nothing, so that a header of another member is told from a damaged one.
+/// The checksum covers all before it and has no seed, which distinguishes another member's header from a damaged one.
 /// </remarks>
 /// <param name="Version">Of the format.</param>
 /// <param name="Identity">The identity of the log.</param>
 /// <param name="Number">Of the segment, as in its name.</param>
 /// <param name="FirstBatch">The number of its first batch: all before are on the disk.</param>
 /// <param name="Base">The position at which the log ended when the segment was begun.</param>
-/// <param name="IsReset">Whether the log begins anew here, at <paramref name="Base"/>: what older segments have does not count.</param>
+/// <param name="IsReset">Whether the log begins anew here, at <paramref name="Base"/>, so that older segments are void.</param>
 internal readonly record struct SegmentHeader(
     uint Version, LogIdentity Identity, ulong Number, long FirstBatch, LogPosition Base, bool IsReset)
 {
@@ -65,7 +65,9 @@ internal readonly record struct SegmentHeader(
             LogIdentity.Read(bytes[IdentityOffset..]),
             BinaryPrimitives.ReadUInt64LittleEndian(bytes[NumberOffset..]),
             BinaryPrimitives.ReadInt64LittleEndian(bytes[FirstBatchOffset..]),
-            new LogPosition(BinaryPrimitives.ReadInt64LittleEndian(bytes[BaseTermOffset..]), BinaryPrimitives.ReadInt64LittleEndian(bytes[BaseIndexOffset..])),
+            new LogPosition(
+                BinaryPrimitives.ReadInt64LittleEndian(bytes[BaseTermOffset..]),
+                BinaryPrimitives.ReadInt64LittleEndian(bytes[BaseIndexOffset..])),
             (BinaryPrimitives.ReadUInt32LittleEndian(bytes[FlagsOffset..]) & ResetFlag) != 0);
         return true;
     }

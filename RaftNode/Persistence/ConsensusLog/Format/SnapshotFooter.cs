@@ -7,8 +7,8 @@ namespace RaftNode.Persistence.ConsensusLog.Format;
 /// <code>
 /// data length 8 | content checksum 4 | checksum 4
 /// </code>
-/// The first checksum covers members and data, the second one what is before it. The first starts from the seed of the snapshot, whose number
-/// is its index, and the second goes on from the first.
+/// The first checksum covers members and data, and starts from the seed for the snapshot's index. The second continues from the first, and
+/// covers the bytes of the footer before it.
 /// </remarks>
 /// <param name="DataLength">The length of the data, in bytes.</param>
 /// <param name="ContentChecksum">Of members and data.</param>
@@ -39,6 +39,7 @@ internal readonly record struct SnapshotFooter(long DataLength, uint ContentChec
 
         footer = new SnapshotFooter(
             BinaryPrimitives.ReadInt64LittleEndian(bytes), BinaryPrimitives.ReadUInt32LittleEndian(bytes[ContentChecksumOffset..]));
-        return BinaryPrimitives.ReadUInt32LittleEndian(bytes[ChecksumOffset..]) == Crc32C.Append(footer.ContentChecksum, bytes[..ChecksumOffset]);
+        return BinaryPrimitives.ReadUInt32LittleEndian(bytes[ChecksumOffset..])
+            == Crc32C.Append(footer.ContentChecksum, bytes[..ChecksumOffset]);
     }
 }

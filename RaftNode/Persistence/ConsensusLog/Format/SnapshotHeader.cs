@@ -59,7 +59,8 @@ internal readonly record struct SnapshotHeader(uint Version, int MembersLength, 
             BinaryPrimitives.ReadUInt32LittleEndian(bytes[VersionOffset..]),
             BinaryPrimitives.ReadInt32LittleEndian(bytes[MembersLengthOffset..]),
             LogIdentity.Read(bytes[IdentityOffset..]),
-            new LogPosition(BinaryPrimitives.ReadInt64LittleEndian(bytes[TermOffset..]), BinaryPrimitives.ReadInt64LittleEndian(bytes[IndexOffset..])));
+            new LogPosition(
+                BinaryPrimitives.ReadInt64LittleEndian(bytes[TermOffset..]), BinaryPrimitives.ReadInt64LittleEndian(bytes[IndexOffset..])));
         return header.MembersLength >= 0;
     }
 }

@@ -7,8 +7,8 @@ using RaftNode.Raft.Log;
 namespace RaftNode.Persistence.ConsensusLog.Recovery;
 
 /// <summary>
-/// Tells a lost power from a damaged disk, when a log ends before its files do. A batch is begun when the one before it is on the disk: a later
-/// one that was begun, or a mark, shows that what is missing had been there, and may have been acknowledged.
+/// Distinguishes a power loss from disk damage when a log ends before its files do. A batch begins only when the previous one is on the
+/// disk. So a later batch, or a mark, proves that the missing part had been synced and may have been acknowledged.
 /// </summary>
 /// <param name="identity">The identity of the log.</param>
 /// <param name="lastBatch">The last that is intact.</param>
@@ -18,13 +18,13 @@ internal sealed class DamageSearch(LogIdentity identity, long lastBatch, int chu
     private long _durable;
     private LogPosition _reached;
 
-    /// <summary>Whether something is missing that was on the disk.</summary>
+    /// <summary>Whether synced data is missing.</summary>
     public bool IsDamaged => _durable > lastBatch;
 
     /// <summary>The last position that may have been acknowledged, if the log is damaged.</summary>
     public LogPosition MustReach => IsDamaged ? _reached : LogPosition.Origin;
 
-    /// <summary>Considers what was noted beside the log.</summary>
+    /// <summary>Considers the mark in the term file.</summary>
     public void Consider(DurableMark mark)
     {
         if (mark.Batch > lastBatch)

@@ -4,7 +4,7 @@ using RaftNode.Persistence.ConsensusLog.Segments;
 
 namespace RaftNode.Persistence.ConsensusLog.Recovery;
 
-/// <summary>Makes the files of a log what was found of it: so that nothing that does not count is ever taken for a part of it later.</summary>
+/// <summary>Trims the files of a log to the result of the scan, so that void data is never taken for a part of the log later.</summary>
 internal static class LogRepair
 {
     /// <summary>The most bytes that are read and written in one go.</summary>
@@ -18,13 +18,13 @@ internal static class LogRepair
             disk.Delete(SegmentName.Spare);
         }
 
-        // First, as this may be a log that begins anew, and what it replaces be among what goes.
+        // This comes first: the log may begin anew here, and the segments that it replaces may be among those removed.
         if (log.Segments is [.., var last])
         {
             Secure(disk, last, log.UnsureStart);
         }
 
-        // From the last one on, each for good: should the power go meanwhile, no gap is left that looks like another damage.
+        // Segments are removed durably from the last one on, so a power loss leaves no gap that looks like new damage.
         foreach (var number in log.Superfluous.OrderDescending())
         {
             disk.Delete(SegmentName.Of(number));
@@ -33,8 +33,8 @@ internal static class LogRepair
     }
 
     /// <summary>
-    /// Returns when the last segment is on the disk, and nothing behind its end: that may be of a batch that was lost, and would be taken for a
-    /// part of the one that is written there next.
+    /// Returns when the last segment is on the disk, and nothing behind its end: that may be of a batch that was lost, and would be taken
+    /// for a part of the one that is written there next.
     /// </summary>
     private static void Secure(IDisk disk, Segment last, long unsureStart)
     {
@@ -50,8 +50,8 @@ internal static class LogRepair
     }
 
     /// <summary>
-    /// A process that was killed, or ended as a sync failed, may have left this in the system's memory only. In the second case the system
-    /// takes it for written, and would say of any further sync that all is well.
+    /// After a kill or a failed sync these bytes may be in the page cache only. After a failed sync the system also takes them for written,
+    /// and any further sync would report success.
     /// </summary>
     private static void WriteAgain(IDiskFile file, long start, long end)
     {

@@ -37,12 +37,12 @@ internal sealed class LogScan : IDisposable
     public void Dispose() => _files.ForEach(file => file.File.Dispose());
 
     /// <summary>
-    /// Opens what may count: segments whose numbers follow each other, up to the highest. Below a gap there is only what a loss of power
-    /// brought back after it had been removed.
+    /// Opens the consecutive segments up to the highest. Those below a gap were removed, and a power loss has brought them back.
     /// </summary>
     private void Open(IDisk disk)
     {
-        var numbers = disk.List().Select(name => SegmentName.TryParse(name, out var number) ? number : 0).Where(number => number > 0).Order().ToList();
+        var numbers = disk.List().Select(name => SegmentName.TryParse(name, out var number) ? number : 0)
+            .Where(number => number > 0).Order().ToList();
         var first = numbers.Count - 1;
         while (first > 0 && numbers[first - 1] == numbers[first] - 1)
         {
@@ -75,7 +75,8 @@ internal sealed class LogScan : IDisposable
 
         if (header.Identity != _identity)
         {
-            throw new LogException($"The file {name} belongs to {header.Identity}, and this is {_identity}. Give each member a folder of its own.");
+            throw new LogException(
+                $"The file {name} belongs to {header.Identity}, and this is {_identity}. Give each member a folder of its own.");
         }
 
         return header.Number == number ? header : null;
@@ -119,7 +120,7 @@ internal sealed class LogScan : IDisposable
         return BatchHeader.TryRead(bytes[..count], _identity.Seed(header.Number), out var batch) && batch.Number == header.FirstBatch;
     }
 
-    /// <summary>Reads a segment, if it follows what was read: so nothing is missing at the end of the one before.</summary>
+    /// <summary>Reads a segment if it continues the previous one, which proves that one complete.</summary>
     private bool TryScan((ulong Number, IDiskFile File, SegmentHeader? Header) file, bool isFirst)
     {
         if (file.Header is not { } header || (!isFirst && (header.FirstBatch != _lastBatch + 1 || header.Base != _places.Last)))

@@ -21,7 +21,7 @@ internal sealed record ScannedLog
     /// <summary>The offset from which on the last segment may be only in the memory of the system, in bytes.</summary>
     public required long UnsureStart { get; init; }
 
-    /// <summary>Whether something is missing that was on the disk.</summary>
+    /// <summary>Whether synced data is missing.</summary>
     public required bool IsDamaged { get; init; }
 
     /// <summary>The last position that may have been acknowledged, if the log is damaged.</summary>

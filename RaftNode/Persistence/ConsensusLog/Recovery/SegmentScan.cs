@@ -30,7 +30,7 @@ internal sealed class SegmentScan(IDiskFile file, SegmentHeader header, EntryPla
     public long LowestCut { get; private set; } = long.MaxValue;
 
     /// <summary>Reads all batches.</summary>
-    /// <exception cref="LogException">What is intact contradicts itself.</exception>
+    /// <exception cref="LogException">The intact records contradict each other.</exception>
     public void Run()
     {
         while (TryReadBatch())
@@ -77,7 +77,7 @@ internal sealed class SegmentScan(IDiskFile file, SegmentHeader header, EntryPla
 
             if (record.Type == RecordType.Truncation && record.Position.Index <= places.Base.Index)
             {
-                // The segments are lost that had what this leaves.
+                // The entries that this truncation keeps were in segments that are lost.
                 return false;
             }
 

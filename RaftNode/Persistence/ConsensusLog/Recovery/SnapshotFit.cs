@@ -24,7 +24,8 @@ internal readonly record struct SnapshotFit(bool IsReset, HardState HardState, s
             : hasGap ? $"The log begins after {log.Places.Base}, and the latest snapshot that is intact ends at {snapshot}"
             : mustReach > last ? $"The log has been damaged before, and has not reached {mustReach} again"
             : null;
-        return new SnapshotFit(isReset, Next(hardState, last) with { MustReach = mustReach <= last ? LogPosition.Origin : mustReach }, damage);
+        return new SnapshotFit(
+            isReset, Next(hardState, last) with { MustReach = mustReach <= last ? LogPosition.Origin : mustReach }, damage);
     }
 
     /// <summary>A term that the log has was seen; no vote was given in it, as that would have been written before.</summary>
@@ -32,8 +33,8 @@ internal readonly record struct SnapshotFit(bool IsReset, HardState HardState, s
         hardState.Term >= last.Term ? hardState : hardState with { Term = last.Term, Vote = 0 };
 
     /// <summary>
-    /// Returns the position that a damaged log has to reach again, which is beyond its end. The lost part may have made entries void in favour of some of
-    /// an older term, so the log that is left does not count as having reached it.
+    /// Returns the position that a damaged log has to reach again, which is beyond its end. The lost part may have made entries void in
+    /// favour of some of an older term, so the log that is left does not count as having reached it.
     /// </summary>
     private static LogPosition Beyond(ScannedLog log) => Later(log.MustReach, log.Places.Last with { Index = log.Places.Last.Index + 1 });
 

@@ -2,7 +2,9 @@ using RaftNode.Raft.Log;
 
 namespace RaftNode.Persistence.ConsensusLog.Segments;
 
-/// <summary>The places on the disk of the entries that the log has: a place now and then, from which on entries follow each other.</summary>
+/// <summary>
+/// The places on the disk of the entries that the log has: a place now and then, from which on entries follow each other.
+/// </summary>
 /// <remarks>
 /// Any thread may ask while one changes it. There is a place for the first entry of a segment, of a term and after a truncation, so behind
 /// a place entries follow each other up to that of the next one, with nothing void between them.
@@ -16,7 +18,7 @@ internal sealed class EntryPlaces(int spacing)
     private LogPosition _last;
     private bool _isCut;
 
-    /// <summary>A place for as many bytes of a segment: who looks for an entry reads as much in one go.</summary>
+    /// <summary>The bytes of a segment between two places, which is the size of one read in a search.</summary>
     public int Spacing { get; } = spacing;
 
     /// <summary>The position before the first entry.</summary>
@@ -110,7 +112,7 @@ internal sealed class EntryPlaces(int spacing)
         }
     }
 
-    /// <summary>From where to look for an entry, and up to which one it is found from there.</summary>
+    /// <summary>Finds the place at which the search for an entry starts, and the last entry that can be found from there.</summary>
     public bool TryFind(long index, out EntryPlace place, out long last)
     {
         lock (_lock)
@@ -129,7 +131,7 @@ internal sealed class EntryPlaces(int spacing)
         }
     }
 
-    /// <summary>Which of the places is the first of an entry above an index.</summary>
+    /// <summary>The number of the first place whose entry is above an index.</summary>
     private int FirstAbove(long index)
     {
         var low = 0;

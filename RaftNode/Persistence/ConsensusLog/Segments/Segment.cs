@@ -8,6 +8,8 @@ namespace RaftNode.Persistence.ConsensusLog.Segments;
 /// <param name="Length">The number of bytes that count.</param>
 internal readonly record struct Segment(ulong Number, LogPosition Base, long Length)
 {
-    /// <summary>The lowest index from which on it says that entries are void. The log cannot begin at a base that is not below it.</summary>
+    /// <summary>
+    /// The lowest index from which on it says that entries are void. The log cannot begin at a base that is not below it.
+    /// </summary>
     public long LowestCut { get; init; } = long.MaxValue;
 }

@@ -3,7 +3,7 @@ using RaftNode.Persistence.ConsensusLog.Format;
 
 namespace RaftNode.Persistence.ConsensusLog.Segments;
 
-/// <summary>Goes over the bytes of a segment, in pieces of what the disk gives in one go.</summary>
+/// <summary>Reads the bytes of a segment in chunks.</summary>
 /// <param name="file">The segment.</param>
 /// <param name="offset">The position to begin at, in bytes.</param>
 /// <param name="chunkBytes">The number of bytes that are read in one go.</param>
@@ -57,7 +57,6 @@ internal sealed class SegmentCursor(IDiskFile file, long offset, int chunkBytes)
         return payload.Length == header.PayloadLength && RecordHeader.IsIntact(bytes, seed, payload);
     }
 
-    /// <summary>Passes over bytes.</summary>
     public void Skip(long count)
     {
         Offset += count;

@@ -5,7 +5,7 @@ using RaftNode.Raft.Membership;
 
 namespace RaftNode.Persistence.ConsensusLog.Snapshots;
 
-/// <summary>Reads a snapshot from its beginning to its end, to see whether it is what was written.</summary>
+/// <summary>Reads a whole snapshot to verify it.</summary>
 internal static class SnapshotCheck
 {
     /// <summary>The most bytes that are read in one go.</summary>
@@ -29,7 +29,8 @@ internal static class SnapshotCheck
 
         if (header.Identity != identity)
         {
-            throw new LogException($"The file {name} belongs to {header.Identity}, and this is {identity}. Give each member a folder of its own.");
+            throw new LogException(
+                $"The file {name} belongs to {header.Identity}, and this is {identity}. Give each member a folder of its own.");
         }
 
         var end = file.Length - SnapshotFooter.Length;

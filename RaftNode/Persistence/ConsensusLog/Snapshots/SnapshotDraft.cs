@@ -6,11 +6,13 @@ using RaftNode.Raft.Membership;
 
 namespace RaftNode.Persistence.ConsensusLog.Snapshots;
 
-/// <summary>A snapshot that is being written, beside those that count. Disposed of before <see cref="Commit"/> it leaves nothing behind.</summary>
+/// <summary>
+/// A snapshot that is being written, beside those that count. Disposed of before <see cref="Commit"/> it leaves nothing behind.
+/// </summary>
 /// <remarks>Any thread may use it, one at a time.</remarks>
 internal sealed class SnapshotDraft : ISnapshotTarget
 {
-    /// <summary>Pieces of snapshots are as long; this is for what comes in small ones.</summary>
+    /// <summary>The size of a snapshot's pieces. The buffer collects smaller writes.</summary>
     private const int BufferBytes = 64 * 1024;
 
     private readonly SnapshotStore _store;
@@ -59,7 +61,7 @@ internal sealed class SnapshotDraft : ISnapshotTarget
         _isInPlace = true;
     }
 
-    /// <summary>Removes what was written, unless it counts.</summary>
+    /// <summary>Removes the file, unless it was committed.</summary>
     public void Dispose()
     {
         _file.Dispose();

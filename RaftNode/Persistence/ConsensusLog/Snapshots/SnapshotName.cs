@@ -2,7 +2,9 @@ using RaftNode.Raft.Log;
 
 namespace RaftNode.Persistence.ConsensusLog.Snapshots;
 
-/// <summary>The names of snapshot files. They contain the position of the snapshot and, while it is not complete, where it comes from.</summary>
+/// <summary>
+/// The names of snapshot files. They contain the position of the snapshot and, while it is not complete, where it comes from.
+/// </summary>
 internal static class SnapshotName
 {
     public const string Prefix = "snapshot-";
@@ -16,5 +18,6 @@ internal static class SnapshotName
         name.StartsWith(Prefix, StringComparison.Ordinal) && !name.EndsWith(DraftSuffix, StringComparison.Ordinal);
 
     /// <summary>While it is written. One can be received while another one is taken.</summary>
-    public static string OfDraft(LogPosition position, bool isReceived) => $"{Of(position)}{(isReceived ? ".received" : ".taken")}{DraftSuffix}";
+    public static string OfDraft(LogPosition position, bool isReceived) =>
+        $"{Of(position)}{(isReceived ? ".received" : ".taken")}{DraftSuffix}";
 }

@@ -7,8 +7,7 @@ namespace RaftNode.Persistence.ConsensusLog.Snapshots;
 internal sealed class SnapshotOutput : Stream
 {
     /// <summary>
-    /// The number of bytes after which the data is brought to the disk: so a system that has lots of memory does not leave all of it to the end, when
-    /// the log, which waits for the same disk, would wait long.
+    /// The bytes between two syncs. A system with much memory would otherwise flush all at the end, and stall the log on the same disk.
     /// </summary>
     private const int SyncBytes = 4 * 1024 * 1024;
 
@@ -69,7 +68,7 @@ internal sealed class SnapshotOutput : Stream
 
     public override void Flush()
     {
-        // What was written is the system's already.
+        // This stream has no buffer.
     }
 
     public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();

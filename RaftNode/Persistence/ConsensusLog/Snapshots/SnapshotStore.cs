@@ -7,8 +7,8 @@ namespace RaftNode.Persistence.ConsensusLog.Snapshots;
 
 /// <summary>The snapshots of a member: the latest, and the one before it, should the latest decay.</summary>
 /// <remarks>
-/// A snapshot is written beside the others and gets its name once all of it is on the disk. The one before it is of use as long as the log has
-/// what follows it, so the log is best compacted up to <see cref="Previous"/>. Any thread may use it.
+/// A snapshot is written under a temporary name and renamed once it is on the disk. The previous one is useful while the log has the
+/// entries after it, so the log is best compacted up to <see cref="Previous"/>. Any thread may use the store.
 /// </remarks>
 internal sealed class SnapshotStore
 {
@@ -38,13 +38,14 @@ internal sealed class SnapshotStore
     /// <summary>The snapshots that were damaged when the store was opened, described for the operator; null when none was.</summary>
     public string? Damage { get; private set; }
 
-    /// <summary>Finds the snapshots that are intact, and removes what is not.</summary>
+    /// <summary>Finds the intact snapshots, and removes the others.</summary>
     /// <exception cref="LogException">One is another member's, or of a version that this program does not read.</exception>
     /// <exception cref="DiskException">The disk fails; another attempt may succeed.</exception>
     public static SnapshotStore Open(IDisk disk, LogIdentity identity)
     {
         var store = new SnapshotStore(disk, identity);
-        foreach (var name in disk.List().Where(name => name.StartsWith(SnapshotName.Prefix, StringComparison.Ordinal)).Order(StringComparer.Ordinal))
+        foreach (var name in disk.List().Where(name => name.StartsWith(SnapshotName.Prefix, StringComparison.Ordinal))
+            .Order(StringComparer.Ordinal))
         {
             store.Take(name);
         }

@@ -4,7 +4,7 @@ using RaftNode.Raft.Log;
 
 namespace RaftNode.Persistence.ConsensusLog.Terms;
 
-/// <summary>Keeps the hard state: term, vote, and what the member must reach; and what is known to be on the disk.</summary>
+/// <summary>Keeps the hard state (term, vote, and the position to reach) and the mark of the synced end of the log.</summary>
 /// <remarks>
 /// <para>
 /// A hard state is written to the one of two pages that has the older one, and synced; then to the other one too, without a wait. So at any
@@ -18,7 +18,6 @@ namespace RaftNode.Persistence.ConsensusLog.Terms;
 /// </remarks>
 internal sealed class TermFile : IDisposable
 {
-    /// <summary>The name of the file.</summary>
     public const string Name = "term";
 
     /// <summary>The largest sector that disks write as one.</summary>
@@ -58,7 +57,7 @@ internal sealed class TermFile : IDisposable
     }
 
     /// <summary>Reads what the file has.</summary>
-    /// <exception cref="LogException">It is not there, or what it had is lost: the member cannot know for whom it voted.</exception>
+    /// <exception cref="LogException">The file is missing or its content is lost, so the member does not know its vote.</exception>
     public static TermFile Open(IDisk disk, LogIdentity identity)
     {
         if (!disk.List().Contains(Name))
@@ -92,7 +91,7 @@ internal sealed class TermFile : IDisposable
         WriteMark(Mark);
     }
 
-    /// <summary>Notes what has come to the disk.</summary>
+    /// <summary>Records the synced end of the log.</summary>
     public void Note(DurableMark mark) => WriteMark(mark);
 
     /// <summary>Brings all pages to the same state, and returns when they are on the disk.</summary>
@@ -109,7 +108,7 @@ internal sealed class TermFile : IDisposable
     private int OtherPage => _page == HardStatePage ? HardStatePage + 1 : HardStatePage;
 
     private static LogException Lost(string what) => new(
-        $"The file {Name} {what}, so for whom this member voted and what it promised cannot be known. "
+        $"The file {Name} {what}, so this member's vote and promises are unknown. "
         + "Remove it from the cluster, remove its folder, and join as a new member.");
 
     private void Read()
@@ -130,11 +129,12 @@ internal sealed class TermFile : IDisposable
         Mark = new DurableMark(mark.Second, new LogPosition(mark.Third, mark.Fourth));
     }
 
-    private static TermPage? Newest(TermPage? one, TermPage? other) => other is null || one?.Generation >= other.Value.Generation ? one : other;
+    private static TermPage? Newest(TermPage? one, TermPage? other) =>
+        other is null || one?.Generation >= other.Value.Generation ? one : other;
 
     /// <summary>
-    /// Writes the hard state again after it was read; only then the other page may be written over. It may be in the system's memory alone, where a sync
-    /// that failed leaves what it could not write.
+    /// Rewrites the hard state after it was read, since a failed sync may have left it in the page cache only. Only then may the other page
+    /// be overwritten.
     /// </summary>
     private void Secure()
     {
@@ -156,7 +156,8 @@ internal sealed class TermFile : IDisposable
     private void WriteMark(DurableMark mark)
     {
         _markGeneration++;
-        WritePage(MarkPage + (int)(_markGeneration % 2), new TermPage(_markGeneration, _generation, mark.Batch, mark.Last.Term, mark.Last.Index));
+        WritePage(
+            MarkPage + (int)(_markGeneration % 2), new TermPage(_markGeneration, _generation, mark.Batch, mark.Last.Term, mark.Last.Index));
         Mark = mark;
     }
 

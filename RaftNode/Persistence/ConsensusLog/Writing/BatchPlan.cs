@@ -28,7 +28,7 @@ internal sealed class BatchPlan
     /// <summary>The last hard state that is to be written, or null.</summary>
     public HardState? HardState { get; private set; }
 
-    /// <summary>Begins a batch that follows what the log has.</summary>
+    /// <summary>Begins a batch at the end of the log.</summary>
     public void Begin(EntryPlaces places)
     {
         _records.Clear();
@@ -38,7 +38,9 @@ internal sealed class BatchPlan
     }
 
     /// <summary>Adds a write, but for its reset.</summary>
-    /// <exception cref="InvalidOperationException">It leaves a gap, cuts off what is committed or has an entry that is too long: a fault of this program.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The write leaves a gap, cuts off committed entries or has too long an entry. That is a defect of this program.
+    /// </exception>
     public void Add(LogWrite write, EntryPlaces places)
     {
         HardState = write.HardState ?? HardState;
@@ -58,7 +60,8 @@ internal sealed class BatchPlan
 
             if (entry.Payload.Length > LogFormat.MaxPayloadBytes)
             {
-                throw new InvalidOperationException($"Entry {entry.Position} has {entry.Payload.Length} bytes, and could not be read again.");
+                throw new InvalidOperationException(
+                    $"Entry {entry.Position} has {entry.Payload.Length} bytes, and could not be read again.");
             }
 
             Last = entry.Position;
@@ -83,6 +86,7 @@ internal sealed class BatchPlan
             }
         }
 
-        return places.PositionOf(index) ?? throw new InvalidOperationException($"The log begins after {places.Base} and cannot be cut at {index + 1}.");
+        return places.PositionOf(index)
+            ?? throw new InvalidOperationException($"The log begins after {places.Base} and cannot be cut at {index + 1}.");
     }
 }

@@ -7,10 +7,10 @@ using RaftNode.Raft.Log;
 
 namespace RaftNode.Persistence.ConsensusLog.Writing;
 
-/// <summary>The log on the disk: each method returns when what it does is there.</summary>
+/// <summary>The log on the disk. Each method returns when its change is durable.</summary>
 /// <remarks>
-/// One thread uses it, though any may read <see cref="Places"/> and <see cref="Statistics"/>. When the disk fails once, it is not used again:
-/// what is on the disk then can only be told by reading all of it, at the next start.
+/// One thread uses it, though any may read <see cref="Places"/> and <see cref="Statistics"/>. After a failure the disk is not used again:
+/// only the full scan at the next start can establish its content.
 /// </remarks>
 internal sealed class DurableLog : IDisposable
 {
@@ -39,7 +39,6 @@ internal sealed class DurableLog : IDisposable
     /// <summary>The hard state that is on the disk.</summary>
     public HardState HardState => _terms.HardState;
 
-    /// <summary>Its size and its syncs.</summary>
     public LogStatistics Statistics()
     {
         var (syncs, longest, total) = _meter.Statistics;
@@ -47,7 +46,7 @@ internal sealed class DurableLog : IDisposable
         return new LogStatistics(count, bytes, Places.Base, Places.Last, syncs, longest, total, Volatile.Read(ref _entries));
     }
 
-    /// <summary>Writes in their order: with one sync, but for what begins the log anew or changes the hard state.</summary>
+    /// <summary>Performs writes in order with one sync. A reset or a new hard state takes more.</summary>
     /// <exception cref="DiskException">Any part of them may be on the disk.</exception>
     public void Write(IReadOnlyList<LogWrite> writes)
     {
@@ -69,8 +68,8 @@ internal sealed class DurableLog : IDisposable
     }
 
     /// <summary>
-    /// Notes that the last write has come to the disk. Each write is proof of the one before it, so that this is needed only where none follows, and whoever
-    /// waits for the write is told first.
+    /// Records that the last write is on the disk. Each write proves the previous one, so a mark is needed only when none follows. The
+    /// write is reported first.
     /// </summary>
     /// <exception cref="DiskException">It cannot be written.</exception>
     public void Mark()
@@ -89,7 +88,7 @@ internal sealed class DurableLog : IDisposable
         var (count, position) = _segments.Below(index);
         if (count > 0)
         {
-            // So nobody looks for entries any more when they go.
+            // Readers stop finding the entries before their files go.
             Places.Compact(position);
             _segments.Delete(count);
         }
@@ -102,8 +101,8 @@ internal sealed class DurableLog : IDisposable
     }
 
     /// <summary>
-    /// An entry is never on the disk before its term, so the hard state comes first; but that something need not be reached any more counts
-    /// once the entries are there with which it was.
+    /// The hard state comes first, so that an entry is never on the disk before its term. The position to reach, though, is cleared only
+    /// after the entries that reach it are on the disk.
     /// </summary>
     private void WritePlan()
     {
@@ -134,7 +133,7 @@ internal sealed class DurableLog : IDisposable
         Append(new BatchHeader(_batch + 1, 0, position), []);
         Places.Reset(position);
 
-        // What is deleted was the proof that the log had come as far.
+        // The deleted segments were the proof that the log had come this far.
         Mark();
         _segments.DeleteAllButLast();
     }

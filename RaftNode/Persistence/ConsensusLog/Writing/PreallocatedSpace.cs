@@ -3,16 +3,17 @@ using RaftNode.Persistence.ConsensusLog.Disks;
 namespace RaftNode.Persistence.ConsensusLog.Writing;
 
 /// <summary>
-/// Keeps zeros behind the end of the last segment, for batches to be written over: a disk brings what lies where something was before much
-/// faster than what makes a file longer, for which the file system has to write where it is, too.
+/// Keeps zeros after the end of the last segment, for batches to overwrite. An overwrite syncs much faster than an append, which also
+/// changes the file system's metadata.
 /// </summary>
 /// <remarks>
-/// It is there to be fast and nothing else: a log without it is the same log, and a disk that has no room for it has none for it. What was
-/// prepared ends with the process. A start cuts it off, and with it whatever a loss of power left there.
+/// This is only an optimization, and a full disk goes without it. A start cuts the space off, with anything that a power loss left there.
 /// </remarks>
 internal sealed class PreallocatedSpace(LogLimits limits)
 {
-    /// <summary>A batch that is as long costs more to write twice, in bytes, than its sync gets faster: none is prepared after one.</summary>
+    /// <summary>
+    /// From this length on, in bytes, writing a batch twice costs more than the faster sync saves. No space is prepared after one.
+    /// </summary>
     private const int LongBatchBytes = 32 * 1024;
 
     private const int ChunkBytes = 64 * 1024;
@@ -31,7 +32,7 @@ internal sealed class PreallocatedSpace(LogLimits limits)
         _isFull = false;
     }
 
-    /// <summary>A batch was written and is not on the disk: when it went beyond what was prepared, more is prepared with it.</summary>
+    /// <summary>Prepares more space if a written, not yet synced batch went beyond the prepared part.</summary>
     /// <param name="used">The end of the batch in the segment, in bytes.</param>
     /// <param name="length">The length of the batch, in bytes.</param>
     public void Follow(long used, long length)
@@ -66,7 +67,7 @@ internal sealed class PreallocatedSpace(LogLimits limits)
         }
         catch (DiskException problem) when (problem.IsFull)
         {
-            // What room there is others need more. The next segment tries again.
+            // The remaining disk space is needed for data. The next segment tries again.
             _isFull = true;
             _file!.Cut(_end);
             return;

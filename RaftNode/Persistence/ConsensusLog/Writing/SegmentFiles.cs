@@ -105,8 +105,8 @@ internal sealed class SegmentFiles : IDisposable
     }
 
     /// <summary>
-    /// Counts the segments, from the first on, that are not needed for entries above an index, and tells the position at which the log begins without
-    /// them. Some stay that have the entry which a later truncation left as the last one.
+    /// Counts the segments, from the first on, that are not needed for entries above an index, and tells the position at which the log
+    /// begins without them. Some stay that have the entry which a later truncation left as the last one.
     /// </summary>
     public (int Count, LogPosition Base) Below(long index)
     {
@@ -124,8 +124,8 @@ internal sealed class SegmentFiles : IDisposable
     }
 
     /// <summary>
-    /// Removes segments, from the first on, and keeps the highest of them for later. It goes for good before the others: those that a loss of
-    /// power brings back have a gap behind them then, and are not taken for the beginning of the log.
+    /// Removes segments, from the first on, and keeps the highest of them for later. It goes for good before the others: those that a loss
+    /// of power brings back have a gap behind them then, and are not taken for the beginning of the log.
     /// </summary>
     public void Delete(int count)
     {

@@ -4,13 +4,13 @@ using RaftNode.Raft.Log;
 
 namespace RaftNode.Persistence.ConsensusLog.Writing;
 
-/// <summary>Collects what is to be written to a segment: small parts are one write, and long payloads are written from where they are.</summary>
+/// <summary>Buffers the output for a segment. Small parts become one write, and long payloads are written without a copy.</summary>
 internal sealed class SegmentOutput
 {
     /// <summary>The most bytes that are collected: more than this is worth a write of its own.</summary>
     private const int BufferBytes = 256 * 1024;
 
-    /// <summary>A payload that is as long is not copied, in bytes.</summary>
+    /// <summary>The length from which a payload is not copied, in bytes.</summary>
     private const int LongBytes = 64 * 1024;
 
     private readonly byte[] _buffer = new byte[BufferBytes];
@@ -48,7 +48,6 @@ internal sealed class SegmentOutput
         }
     }
 
-    /// <summary>Writes what was collected.</summary>
     public void Flush()
     {
         if (_count > 0)

@@ -4,22 +4,22 @@ using RaftNode.Persistence.ConsensusLog.Segments;
 
 namespace RaftNode.Persistence.ConsensusLog.Writing;
 
-/// <summary>
-/// Keeps a segment that is not needed any more, to be a new one: all of it is prepared then (<see cref="PreallocatedSpace"/>), for nothing.
-/// </summary>
+/// <summary>Keeps an obsolete segment for reuse, which gives <see cref="PreallocatedSpace"/> at no cost.</summary>
 /// <remarks>
 /// <para>
-/// What it had is never taken for what it has. Every checksum in a segment starts from its number, and one that starts from another number is
-/// another one, always (<see cref="LogIdentity.Seed"/>); its header says its number.
+/// Old content is never taken for new. The header has the segment's number, and every checksum is seeded with it, so another number always
+/// gives another checksum (<see cref="LogIdentity.Seed"/>).
 /// </para>
 /// <para>
-/// That holds as long as no segment gets a number twice with the same file, which only a start could do: it gives the numbers of segments
-/// again that do not count. So a start removes what is spare (<see cref="Recovery.LogRepair"/>), and segments that do not count are never kept.
+/// That holds as long as no file gets the same number twice. Only a start reuses numbers, those of void segments. So a start removes the
+/// spare file (<see cref="Recovery.LogRepair"/>), and void segments are never kept.
 /// </para>
 /// </remarks>
 internal sealed class SpareSegment(IDisk disk, LogLimits limits)
 {
-    /// <summary>Longer ones, by as many times a full segment, had a batch that was longer than a segment: the next one would waste the room.</summary>
+    /// <summary>
+    /// Longer ones, by as many times a full segment, had a batch that was longer than a segment: the next one would waste the room.
+    /// </summary>
     private const int MaxSegments = 2;
 
     private bool _isThere;
@@ -38,11 +38,15 @@ internal sealed class SpareSegment(IDisk disk, LogLimits limits)
         return disk.Open(name);
     }
 
-    /// <summary>Removes a segment, or keeps it. The folder is to be synced before another one is begun: else a loss of power gives it back as it is then.</summary>
+    /// <summary>
+    /// Removes a segment, or keeps it. The folder is to be synced before another one is begun: else a loss of power gives it back as it is
+    /// then.
+    /// </summary>
     public void Remove(Segment segment)
     {
         var name = SegmentName.Of(segment.Number);
-        if (_isThere || limits.PreparedBytes == 0 || segment.Length < limits.SegmentBytes || segment.Length >= limits.SegmentBytes * MaxSegments)
+        if (_isThere || limits.PreparedBytes == 0
+            || segment.Length < limits.SegmentBytes || segment.Length >= limits.SegmentBytes * MaxSegments)
         {
             disk.Delete(name);
             return;

@@ -31,13 +31,14 @@ internal ref struct Ziplist
     public Ziplist(ReadOnlySpan<byte> bytes)
     {
         _bytes = bytes;
-        IsDamaged = bytes.Length <= HeaderBytes || BinaryPrimitives.ReadUInt32LittleEndian(bytes) != (uint)bytes.Length || bytes[^1] != EndMark;
+        IsDamaged = bytes.Length <= HeaderBytes
+            || BinaryPrimitives.ReadUInt32LittleEndian(bytes) != (uint)bytes.Length
+            || bytes[^1] != EndMark;
     }
 
     /// <summary>Whether the walk has come to something that is no ziplist.</summary>
     public bool IsDamaged { get; private set; }
 
-    /// <summary>The element at which the walk is.</summary>
     public PackedElement Current { get; private set; }
 
     /// <summary>Goes to the next element; answers false at the end, and where the ziplist is damaged.</summary>

@@ -4,8 +4,8 @@ namespace RaftNode.Persistence.Rdb.Legacy;
 
 /// <summary>Walks through the small hashes of RDB files before Redis 2.6, which may be damaged.</summary>
 /// <remarks>
-/// <c>number of pairs, or fe (1), pairs, ff</c>. A pair is <c>length, field, length, unused bytes (1), value, what is unused</c>, a length one byte
-/// up to fd, or <c>fe</c> and four.
+/// <c>number of pairs, or fe (1), pairs, ff</c>. A pair is <c>length, field, length, unused bytes (1), value, what is unused</c>, a length
+/// one byte up to fd, or <c>fe</c> and four.
 /// </remarks>
 internal ref struct Zipmap
 {

@@ -8,7 +8,9 @@ namespace RaftNode.Persistence.Rdb.Types;
 /// <summary>Hashes.</summary>
 internal sealed class HashDescription : TableDescription<HashValue>
 {
-    /// <summary>Times are written relative to this one, which adds 1 to each, so that 0 is left for none. It need not be the earliest.</summary>
+    /// <summary>
+    /// Times are written relative to this one, which adds 1 to each, so that 0 is left for none. It need not be the earliest.
+    /// </summary>
     private const long TimeBase = 1;
 
     public override DataType Type => DataType.Hash;

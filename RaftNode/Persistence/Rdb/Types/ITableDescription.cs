@@ -6,7 +6,7 @@ namespace RaftNode.Persistence.Rdb.Types;
 /// <summary>A type with large values that are tables: they can be written element by element.</summary>
 internal interface ITableDescription
 {
-    /// <summary>Writes what comes before the elements. Answers whether each is written with the time at which it ends.</summary>
+    /// <summary>Writes the part before the elements. Returns whether each element is written with its expiry.</summary>
     bool BeginTable(RdbWriter writer, IStoredTable table);
 
     /// <summary>Writes the block of an element.</summary>

@@ -15,7 +15,8 @@ internal sealed class ListDescription : TypeDescription
 
     public override bool CanBeSorted => true;
 
-    public override IReadOnlyList<RdbType> FileTypes { get; } = [RdbType.List, RdbType.ListZiplist, RdbType.ListQuicklist, RdbType.ListQuicklist2];
+    public override IReadOnlyList<RdbType> FileTypes { get; } =
+        [RdbType.List, RdbType.ListZiplist, RdbType.ListQuicklist, RdbType.ListQuicklist2];
 
     public override RdbType FileTypeOf(Entry entry) => RdbType.ListQuicklist2;
 
@@ -129,7 +130,7 @@ internal sealed class ListDescription : TypeDescription
         return target.SetObject(DataType.List, DataEncoding.Quicklist, list);
     }
 
-    /// <summary>Files have nodes of nothing, from servers of old.</summary>
+    /// <summary>Old servers have written empty nodes.</summary>
     private static void Append(Quicklist list, Listpack node)
     {
         if (node.Count > 0)
@@ -142,7 +143,9 @@ internal sealed class ListDescription : TypeDescription
         }
     }
 
-    /// <summary>A node that is one large element. It is read first: should that fail there is nothing yet that would have to be freed.</summary>
+    /// <summary>
+    /// A node that is one large element. It is read first: should that fail there is nothing yet that would have to be freed.
+    /// </summary>
     private static Listpack ReadPlainNode(RdbReader reader)
     {
         var element = reader.ReadString();

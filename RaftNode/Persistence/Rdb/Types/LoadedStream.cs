@@ -51,7 +51,9 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
             var key = _reader.ReadString();
             var id = key.Length == StreamId.ByteCount ? StreamId.Read(key) : throw _reader.Problem("A node of a stream has no id");
             var listpack = source.ReadListpack();
-            var count = _stream.Nodes.Count == 0 || id > _stream.Nodes[_stream.Nodes.Count - 1].Id ? StreamNodeCheck.CountOf(id, listpack, ref last) : null;
+            var count = _stream.Nodes.Count == 0 || id > _stream.Nodes[_stream.Nodes.Count - 1].Id
+                ? StreamNodeCheck.CountOf(id, listpack, ref last)
+                : null;
             if (count is null)
             {
                 Listpack.Free(listpack.Block);
@@ -97,7 +99,9 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
     {
         var name = _reader.ReadString().ToArray();
         var last = ReadId();
-        var read = type == RdbType.Stream ? _stream.PositionOf(last) : unchecked((long)_reader.ReadLength()) is >= 0 and var count ? count : null;
+        var read = type == RdbType.Stream
+            ? _stream.PositionOf(last)
+            : unchecked((long)_reader.ReadLength()) is >= 0 and var count ? count : null;
         var group = new StreamGroup(name, last, read);
         if (!_stream.Groups.TryAdd(group))
         {
@@ -133,7 +137,7 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
 
         if (owned != group.Pending.Count)
         {
-            throw _reader.Problem("An entry of a stream is pending for nobody");
+            throw _reader.Problem("A pending entry of a stream has no consumer");
         }
     }
 
@@ -144,7 +148,7 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
         var consumer = group.TryAddConsumer(name, _reader.ReadInt64()) ?? throw _reader.Problem("A group of a stream has a consumer twice");
         if (type >= RdbType.Stream3)
         {
-            // When it was given entries last, which this server does not tell.
+            // The consumer's active time, which this server does not report.
             _reader.ReadInt64();
         }
 
@@ -187,5 +191,7 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
 
     private StreamId ReadId() => new(_reader.ReadLength(), _reader.ReadLength());
 
-    private long ReadCount() => _reader.ReadLength() is <= long.MaxValue and var count ? (long)count : throw _reader.Problem("A stream has more entries than there can be");
+    private long ReadCount() => _reader.ReadLength() is <= long.MaxValue and var count
+        ? (long)count
+        : throw _reader.Problem("A stream has more entries than there can be");
 }

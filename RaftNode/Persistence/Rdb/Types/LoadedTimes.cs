@@ -4,13 +4,13 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Persistence.Rdb.Types;
 
-/// <summary>Reads hashes whose fields may end by themselves. Redis writes them that way too when none does any more.</summary>
+/// <summary>Reads hashes whose fields may expire. Redis keeps that encoding after the last expiry is gone.</summary>
 internal sealed class LoadedTimes(RdbValueReader source)
 {
     /// <summary>Times are held as scores are, which are exact up to here. Valkey allows later ones, 285,000 years from now.</summary>
     public const long LastTime = 1L << 53;
 
-    /// <summary>Stands where a field does not end by itself.</summary>
+    /// <summary>Marks a field without an expiry.</summary>
     private const long NoTimeOfValkey = -1;
 
     private readonly RdbReader _reader = source.Reader;
@@ -18,7 +18,8 @@ internal sealed class LoadedTimes(RdbValueReader source)
     /// <summary>The types of files that are such hashes.</summary>
     public static IReadOnlyList<RdbType> FileTypes { get; } =
     [
-        RdbType.HashOfCandidate, RdbType.HashWithTimes, RdbType.HashListpackOfCandidate, RdbType.HashListpackWithTimes, RdbType.HashWithTimesOfValkey,
+        RdbType.HashOfCandidate, RdbType.HashWithTimes, RdbType.HashListpackOfCandidate,
+        RdbType.HashListpackWithTimes, RdbType.HashWithTimesOfValkey,
     ];
 
     /// <summary>Makes a hash that is to get fields.</summary>
@@ -46,10 +47,16 @@ internal sealed class LoadedTimes(RdbValueReader source)
         var hash = CreateHash(source, target);
         for (var left = _reader.ReadLength(); left > 0; left--)
         {
-            var time = type != RdbType.HashWithTimesOfValkey && _reader.ReadLength() is > 0 and var relative ? earliest + (long)relative : 0;
+            var time = type != RdbType.HashWithTimesOfValkey && _reader.ReadLength() is > 0 and var relative
+                ? earliest + (long)relative
+                : 0;
             var field = _reader.ReadString().ToArray();
             Add(source, hash, field, _reader.ReadString());
-            SetEnd(hash, target, field, type != RdbType.HashWithTimesOfValkey ? time : _reader.ReadInt64() is var read && read != NoTimeOfValkey ? read : 0);
+            SetEnd(
+                hash,
+                target,
+                field,
+                type != RdbType.HashWithTimesOfValkey ? time : _reader.ReadInt64() is var read && read != NoTimeOfValkey ? read : 0);
         }
 
         return hash.Entry;

@@ -14,7 +14,8 @@ internal readonly ref struct RdbTarget(Keyspace database, KeyPlace place, ReadOn
 
     public Entry SetBlock(DataType type, DataEncoding encoding, Address block) => Database.SetBlock(Place, Key, type, encoding, block);
 
-    public Entry SetObject(DataType type, DataEncoding encoding, IStoredValue value) => Database.SetObject(Place, Key, type, encoding, value);
+    public Entry SetObject(DataType type, DataEncoding encoding, IStoredValue value) =>
+        Database.SetObject(Place, Key, type, encoding, value);
 
     /// <summary>The same key, now that it holds something.</summary>
     public RdbTarget Again() => new(Database, Database.Locate(Key), Key);

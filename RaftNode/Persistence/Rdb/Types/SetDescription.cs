@@ -20,7 +20,8 @@ internal sealed class SetDescription : TableDescription<SetValue>
 
     public override RdbType FileTypeOf(Entry entry) => entry.IsObject ? RdbType.Set : RdbType.SetIntset;
 
-    public override void WriteElement(RdbWriter writer, IStoredTable table, Address block, bool hasTimes) => writer.WriteString(MemberTable.MemberOf(block));
+    public override void WriteElement(RdbWriter writer, IStoredTable table, Address block, bool hasTimes) =>
+        writer.WriteString(MemberTable.MemberOf(block));
 
     public override Entry Read(RdbType type, RdbValueReader source, in RdbTarget target) => type switch
     {
@@ -35,7 +36,8 @@ internal sealed class SetDescription : TableDescription<SetValue>
     public override void AddTo(ValueDigest digest, Entry entry, ObjectStore objects) =>
         new SetValue(entry, objects).ForEach((member, _) => digest.Add(member));
 
-    public override void ForEachSorted(Entry entry, ObjectStore objects, ElementAction action) => new SetValue(entry, objects).ForEach(action);
+    public override void ForEachSorted(Entry entry, ObjectStore objects, ElementAction action) =>
+        new SetValue(entry, objects).ForEach(action);
 
     protected override ReadOnlySpan<byte> BlockOf(Entry entry) => new Intset(entry.ValueBlock).Bytes;
 

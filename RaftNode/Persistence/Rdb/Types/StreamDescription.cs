@@ -29,7 +29,7 @@ internal sealed class StreamDescription : TypeDescription
         writer.WriteString(entries.Bytes);
     }
 
-    /// <summary>Writes what comes behind the nodes and before the groups.</summary>
+    /// <summary>Writes the part between the nodes and the groups.</summary>
     public static void WriteFacts(RdbWriter writer, StreamValue stream)
     {
         writer.WriteLength(stream.Length);
@@ -40,7 +40,7 @@ internal sealed class StreamDescription : TypeDescription
         writer.WriteLength(stream.Groups.All.Count);
     }
 
-    /// <summary>Writes what comes before the pending entries of a group. Behind these are the number of its consumers, and each of them.</summary>
+    /// <summary>Writes the part before a group's pending entries. The number of consumers and the consumers follow those.</summary>
     public static void WriteHead(RdbWriter writer, StreamGroup group)
     {
         writer.WriteString(group.Name);
@@ -57,7 +57,7 @@ internal sealed class StreamDescription : TypeDescription
         writer.WriteLength(unchecked((ulong)entry.Deliveries));
     }
 
-    /// <summary>Writes what comes before the ids that are pending for a consumer.</summary>
+    /// <summary>Writes the part before a consumer's pending ids.</summary>
     public static void WriteHead(RdbWriter writer, StreamConsumer consumer)
     {
         writer.WriteString(consumer.Name);

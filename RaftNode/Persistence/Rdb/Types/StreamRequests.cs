@@ -3,7 +3,7 @@ using RaftNode.Store.Streams;
 
 namespace RaftNode.Persistence.Rdb.Types;
 
-/// <summary>The requests that make a stream anew, with its groups. What is pending of entries that are gone is lost by that, as with Redis.</summary>
+/// <summary>The requests that recreate a stream with its groups. Pending ids of deleted entries are lost, as with Redis.</summary>
 internal static class StreamRequests
 {
     public static void Write(IRequestTarget requests, ReadOnlySpan<byte> key, StreamValue stream)
@@ -82,7 +82,8 @@ internal static class StreamRequests
         }
     }
 
-    private static void WriteClaim(IRequestTarget requests, ReadOnlySpan<byte> key, StreamGroup group, StreamConsumer consumer, PendingEntry entry)
+    private static void WriteClaim(
+        IRequestTarget requests, ReadOnlySpan<byte> key, StreamGroup group, StreamConsumer consumer, PendingEntry entry)
     {
         Write(requests, "XCLAIM"u8, key, 10);
         requests.Write(group.Name);

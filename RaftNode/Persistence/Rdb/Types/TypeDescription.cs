@@ -3,11 +3,15 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Persistence.Rdb.Types;
 
-/// <summary>All that is to be said of a type of data, for those who do not care which one it is. A type is a class of its own and a row of <see cref="TypeTable"/>.</summary>
-/// <remarks>How much memory a value takes, how it is copied and how it is given back is a matter of how it is held: the store knows that.</remarks>
+/// <summary>
+/// Describes a data type for code that treats all types alike. Each type has a subclass and a row in <see cref="TypeTable"/>.
+/// </summary>
+/// <remarks>Measuring, copying and freeing a value depend on its encoding, and belong to the store.</remarks>
 internal abstract class TypeDescription
 {
-    /// <summary>Redis's AOF_REWRITE_ITEMS_PER_CMD: a request is executed as a whole when a log is loaded, and should not take long.</summary>
+    /// <summary>
+    /// Redis's AOF_REWRITE_ITEMS_PER_CMD: a request is executed as a whole when a log is loaded, and should not take long.
+    /// </summary>
     protected const int MaxElementsOfRequest = 64;
 
     public abstract DataType Type { get; }
@@ -18,7 +22,7 @@ internal abstract class TypeDescription
     /// <summary>Whether clients can wait for a key that holds it.</summary>
     public virtual bool CanBeWaitedFor => false;
 
-    /// <summary>Whether a key may hold a value of nothing.</summary>
+    /// <summary>Whether a key may hold an empty value.</summary>
     public virtual bool MayBeEmpty => false;
 
     /// <summary>Whether SORT takes it.</summary>
@@ -38,7 +42,7 @@ internal abstract class TypeDescription
     public abstract void Write(RdbWriter writer, Entry entry, ObjectStore objects, Action written);
 
     /// <summary>Reads a value into a key that is not there yet.</summary>
-    /// <exception cref="RdbException">It is damaged or ends too early. Whatever is under the key is not to stay.</exception>
+    /// <exception cref="RdbException">The value is damaged or ends too early. The caller must remove the key.</exception>
     public abstract Entry Read(RdbType type, RdbValueReader source, in RdbTarget target);
 
     /// <summary>Writes requests that make the value anew.</summary>

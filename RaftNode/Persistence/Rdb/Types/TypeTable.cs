@@ -8,7 +8,8 @@ internal static class TypeTable
 {
     private static readonly TypeDescription[] All =
     [
-        new StringDescription(), new ListDescription(), new SetDescription(), new SortedSetDescription(), new HashDescription(), new StreamDescription(),
+        new StringDescription(), new ListDescription(), new SetDescription(),
+        new SortedSetDescription(), new HashDescription(), new StreamDescription(),
     ];
 
     private static readonly FrozenDictionary<DataType, TypeDescription> Types = All.ToFrozenDictionary(type => type.Type);

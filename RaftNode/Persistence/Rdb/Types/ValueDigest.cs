@@ -33,7 +33,9 @@ internal sealed class ValueDigest
         hash.CopyTo(_bytes);
     }
 
-    /// <summary>Adds two parts that belong together, and perhaps something about them; their place among the others does not matter.</summary>
+    /// <summary>
+    /// Adds two parts that belong together, and perhaps something about them; their place among the others does not matter.
+    /// </summary>
     public void AddPair(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value, ReadOnlySpan<byte> remark = default)
     {
         _pair ??= new ValueDigest();

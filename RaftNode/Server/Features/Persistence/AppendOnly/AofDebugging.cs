@@ -5,7 +5,7 @@ using RaftNode.Persistence.Aof;
 
 namespace RaftNode.Server.Features.Persistence.AppendOnly;
 
-/// <summary>DEBUG LOADAOF: whether what the log has is what the server has.</summary>
+/// <summary>DEBUG LOADAOF, which shows whether the log has the server's data.</summary>
 internal sealed class AofDebugging(AppendOnlyLog log, ILogger logger)
 {
     public IReadOnlyList<DebugSubcommand> Subcommands =>
@@ -20,7 +20,7 @@ internal sealed class AofDebugging(AppendOnlyLog log, ILogger logger)
     {
         if (context.IsInTransaction)
         {
-            // What the transaction has changed so far is not in the log yet.
+            // The transaction's changes so far are not in the log yet.
             context.Fail(Errors.NotInTransaction);
             return;
         }

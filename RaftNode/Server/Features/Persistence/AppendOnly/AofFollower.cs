@@ -3,11 +3,11 @@ using RaftNode.Persistence.Aof;
 
 namespace RaftNode.Server.Features.Persistence.AppendOnly;
 
-/// <summary>Appends what commands change to the log.</summary>
+/// <summary>Appends the changes of commands to the log.</summary>
 internal sealed class AofFollower(AofAppender appender) : IEffectFollower
 {
     /// <inheritdoc/>
-    /// <exception cref="AofException">It cannot be appended, and the data is not what the log says any more.</exception>
+    /// <exception cref="AofException">The append failed, so the data no longer matches the log.</exception>
     public void Take(Effects effects)
     {
         if (effects.IsOverflowed)

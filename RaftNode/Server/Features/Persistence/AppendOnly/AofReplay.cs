@@ -7,7 +7,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Persistence.AppendOnly;
 
-/// <summary>Loads the log: executes what it says, for nobody.</summary>
+/// <summary>Loads the log by executing its requests without a client.</summary>
 internal sealed class AofReplay(ServerParts server)
 {
     /// <summary>Loads all files that count into databases that are empty. An end within a request is cut off the last one.</summary>
@@ -23,7 +23,8 @@ internal sealed class AofReplay(ServerParts server)
             {
                 var start = server.Time.GetTimestamp();
                 Load(folder.PathOf(file), file.Name, isLast: file == files[^1]);
-                server.Log.AofLoaded(file.Kind == AofFileKind.Base ? "base" : "incr", file.Name, server.Time.GetElapsedTime(start).TotalSeconds);
+                server.Log.AofLoaded(
+                    file.Kind == AofFileKind.Base ? "base" : "incr", file.Name, server.Time.GetElapsedTime(start).TotalSeconds);
             }
         }
         finally
@@ -74,7 +75,10 @@ internal sealed class AofReplay(ServerParts server)
 
         try
         {
-            var loader = new RdbLoader(stream, server.Databases, server.State, server.Configuration.Store, server.Configuration.Rdb) { KeepsExpired = true };
+            var loader = new RdbLoader(stream, server.Databases, server.State, server.Configuration.Store, server.Configuration.Rdb)
+            {
+                KeepsExpired = true,
+            };
             loader.LoadAll();
             Report(name, loader.Adaptations);
             return loader.Position;

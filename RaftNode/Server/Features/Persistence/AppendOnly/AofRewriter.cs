@@ -19,7 +19,6 @@ internal sealed class AofRewriter(
     /// <summary>Whether a base is being written.</summary>
     public bool IsRunning { get; private set; }
 
-    /// <summary>The number of rewrites that were begun.</summary>
     public long Count { get; private set; }
 
     /// <summary>Whether the last one did not fail.</summary>
@@ -34,7 +33,7 @@ internal sealed class AofRewriter(
     /// <summary>Begins one. No other snapshot is being taken.</summary>
     /// <param name="folder">The folder of the log.</param>
     /// <param name="increment">The place at which the log goes on.</param>
-    /// <param name="ended">Is told how it ended.</param>
+    /// <param name="ended">Called with the outcome.</param>
     /// <returns>False, and all is as it was, when it cannot begin.</returns>
     public bool TryBegin(AofFolder folder, NextIncrement increment, Action<RewriteResult> ended)
     {
@@ -57,7 +56,7 @@ internal sealed class AofRewriter(
         return true;
     }
 
-    /// <summary>Forgets the files of before once they are gone: a crash in between leaves none that nobody knows.</summary>
+    /// <summary>Drops old files from the manifest only after their removal, so a crash leaves no orphans.</summary>
     public void ForgetRemoved(AofFolder folder)
     {
         if (Interlocked.Exchange(ref _removed, null) is { } removed)
@@ -116,7 +115,9 @@ internal sealed class AofRewriter(
         return RewriteResult.Done;
     }
 
-    /// <summary>The base counts. Where the disk may not know that yet nothing of before is forgotten, and the next try may have to wait.</summary>
+    /// <summary>
+    /// The base is in effect. While that may not be on the disk, the old files stay, and the next attempt may have to wait.
+    /// </summary>
     private void Adopted(AofFolder folder)
     {
         IsLastOk = true;

@@ -8,8 +8,20 @@ internal static class AofSettingRows
 {
     public static IEnumerable<Setting> Of(AofSettings settings) =>
     [
-        Setting.Text("appenddirname", () => settings.FolderName, value => settings.FolderName = Name(value, "appenddirname can't be a path, just a dirname")) with { IsFixed = true },
-        Setting.Text("appendfilename", () => settings.FileName, value => settings.FileName = Name(value, "appendfilename can't be a path, just a filename")) with { IsFixed = true },
+        Setting.Text(
+            "appenddirname",
+            () => settings.FolderName,
+            value => settings.FolderName = Name(value, "appenddirname can't be a path, just a dirname")) with
+        {
+            IsFixed = true,
+        },
+        Setting.Text(
+            "appendfilename",
+            () => settings.FileName,
+            value => settings.FileName = Name(value, "appendfilename can't be a path, just a filename")) with
+        {
+            IsFixed = true,
+        },
         Setting.Choice(
             "appendfsync",
             [("everysec", AofSync.EverySecond), ("always", AofSync.Always), ("no", AofSync.Never)],
@@ -20,7 +32,12 @@ internal static class AofSettingRows
         Setting.Flag("aof-timestamp-enabled", () => settings.HasTimestamps, value => settings.HasTimestamps = value),
         Setting.Flag("aof-use-rdb-preamble", () => settings.HasRdbBase, value => settings.HasRdbBase = value),
         Setting.Memory("auto-aof-rewrite-min-size", () => settings.RewriteMinBytes, value => settings.RewriteMinBytes = value),
-        Setting.Number("auto-aof-rewrite-percentage", () => settings.RewritePercentage, value => settings.RewritePercentage = (int)value, 0, int.MaxValue),
+        Setting.Number(
+            "auto-aof-rewrite-percentage",
+            () => settings.RewritePercentage,
+            value => settings.RewritePercentage = (int)value,
+            0,
+            int.MaxValue),
         Setting.Flag("no-appendfsync-on-rewrite", () => settings.HasNoSyncOnRewrite, value => settings.HasNoSyncOnRewrite = value),
     ];
 

@@ -11,7 +11,7 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Features.Persistence.AppendOnly;
 
-/// <summary>The append-only log of the server: loaded when it starts, told all that changes from then on, rewritten when it gets long.</summary>
+/// <summary>The server's append-only log. It is loaded at the start, receives all changes, and is rewritten when it gets long.</summary>
 internal sealed class AppendOnlyLog : IDisposable
 {
     private readonly FileWorker _worker = new();
@@ -78,7 +78,6 @@ internal sealed class AppendOnlyLog : IDisposable
     /// <summary>Whether the folder has a log, appended to or not.</summary>
     public bool IsThere => NewFolder().HasLog;
 
-    /// <summary>Whether a rewrite is under way.</summary>
     public bool IsRewriting => _rewriter.IsRunning;
 
     /// <summary>
@@ -110,7 +109,8 @@ internal sealed class AppendOnlyLog : IDisposable
 
     private long CurrentBytes => _closedBytes + _appender.Length;
 
-    private AofFolder Folder => _folder ?? throw new InvalidOperationException("The folder of the log was not opened: this is a defect of the server.");
+    private AofFolder Folder =>
+        _folder ?? throw new InvalidOperationException("The folder of the log was not opened: this is a defect of the server.");
 
     /// <summary>Loads the log, and appends to it from now on. One that is not there yet begins with the snapshot of before.</summary>
     /// <exception cref="AofException">It is damaged.</exception>
@@ -146,8 +146,8 @@ internal sealed class AppendOnlyLog : IDisposable
     }
 
     /// <summary>
-    /// Starts without a log. One that is there all the same has the data where there is no snapshot, and one is to be taken. Else nothing would ever take the place
-    /// of that log, and what is removed from now on would come back with each start.
+    /// Starts without a log. An existing log is loaded only if there is no snapshot and snapshots are on. Without snapshots nothing would
+    /// ever replace that log, and deleted keys would return with each start.
     /// </summary>
     /// <param name="hasSnapshot">Whether one was loaded.</param>
     /// <exception cref="AofException">The log is damaged.</exception>
@@ -165,7 +165,8 @@ internal sealed class AppendOnlyLog : IDisposable
             _changesAtStart = _store.Changes;
             if (_isUnread)
             {
-                _log.AofNotLoaded(_settings.FolderName, hasSnapshot ? $"{_snapshotSettings.FileName} is there" : "no snapshots are taken either");
+                _log.AofNotLoaded(
+                    _settings.FolderName, hasSnapshot ? $"{_snapshotSettings.FileName} is there" : "no snapshots are taken either");
             }
         }
         else
@@ -177,8 +178,8 @@ internal sealed class AppendOnlyLog : IDisposable
     }
 
     /// <summary>
-    /// All data is in a snapshot. A log that is not appended to is older from now on, and must not be loaded instead one day; but one that nobody has read may
-    /// have more than a snapshot with no change in it.
+    /// Notes that all data is in a snapshot. An inactive log is older from now on, and must never be loaded instead. A log that was not
+    /// loaded, though, may have more data than a snapshot without changes.
     /// </summary>
     public void SnapshotSaved()
     {
@@ -274,8 +275,8 @@ internal sealed class AppendOnlyLog : IDisposable
         return true;
     }
 
-    /// <summary>Writes what has changed in this round, before anybody is told that it has.</summary>
-    /// <exception cref="AofException">It cannot be written, and was promised to be.</exception>
+    /// <summary>Writes the changes of this round before their replies are sent.</summary>
+    /// <exception cref="AofException">The write failed, and the policy allows no failure.</exception>
     public void BeforeReplies()
     {
         _appender.Flush();
@@ -298,14 +299,14 @@ internal sealed class AppendOnlyLog : IDisposable
     }
 
     /// <summary>Writes all, brings it to the disk and ends.</summary>
-    /// <exception cref="AofException">It could not.</exception>
+    /// <exception cref="AofException">The write or the sync failed.</exception>
     public void Stop()
     {
         _propagation.Unfollow(_follower);
         _appender.Close();
     }
 
-    /// <summary>Does what <see cref="Stop"/> does, where the server does not end over it, or ends over something else.</summary>
+    /// <summary>Works as <see cref="Stop"/> does, for cases where its failure must not end the server or hide another error.</summary>
     public void TryStop()
     {
         try
@@ -371,7 +372,7 @@ internal sealed class AppendOnlyLog : IDisposable
         }
     }
 
-    /// <summary>Whether something may never have come to the disk, which only a rewrite brings there.</summary>
+    /// <summary>Whether data may never have reached the disk, which only a rewrite repairs.</summary>
     private bool HasLostSync => _appender.HasLostSync || (_state != State.Off && _folder?.Problem is not null);
 
     private bool HasGrown =>
@@ -397,7 +398,7 @@ internal sealed class AppendOnlyLog : IDisposable
     {
         if (_isUnread)
         {
-            // The log that is about to begin would remove it, and nobody has seen what it has.
+            // The new log would remove this one, whose data was never loaded.
             SetAside();
         }
 

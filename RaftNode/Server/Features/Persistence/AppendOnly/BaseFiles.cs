@@ -13,10 +13,9 @@ internal sealed class BaseFiles(ServerConfiguration configuration, DatabaseFile 
     /// <summary>The auxiliary fields of a base, such as version, time and memory.</summary>
     public IEnumerable<(string Name, string Value)> Facts => data.Facts(isAofBase: true);
 
-    /// <summary>The base that would come next.</summary>
     public AofFile Next(AofManifest manifest) => manifest.NextBase(_settings.FileName, _settings.HasRdbBase);
 
-    /// <summary>Opens the target of a snapshot that is to become a base; any thread may ask.</summary>
+    /// <summary>Opens the target of a snapshot that is to become a base. Any thread may call it.</summary>
     /// <exception cref="IOException">It cannot be written.</exception>
     public ISnapshotTarget Open(AofFolder folder, AofFile file)
     {
@@ -33,7 +32,8 @@ internal sealed class BaseFiles(ServerConfiguration configuration, DatabaseFile 
                 target.Stream.Write(AofTimestamp.LineOf(time.GetUtcNow().ToUnixTimeSeconds()));
             }
 
-            return new RequestBaseFile(target, folder.TemporaryPathOf(file), configuration.Server.Databases, configuration.Store, configuration.Rdb);
+            return new RequestBaseFile(
+                target, folder.TemporaryPathOf(file), configuration.Server.Databases, configuration.Store, configuration.Rdb);
         }
         catch (IOException)
         {

@@ -3,7 +3,9 @@ namespace RaftNode.Server.Features.Persistence.AppendOnly;
 /// <summary>Makes rewrites that begin by themselves rarer while they fail: each leaves another increment behind.</summary>
 internal sealed class RewriteLimit(TimeProvider time)
 {
-    /// <summary>The number of tries without a wait, as in Redis; then there is a minute, two, four and so on up to an hour between them.</summary>
+    /// <summary>
+    /// The number of tries without a wait, as in Redis; then there is a minute, two, four and so on up to an hour between them.
+    /// </summary>
     private const int FreeTries = 3;
 
     private static readonly TimeSpan FirstDelay = TimeSpan.FromMinutes(1);
@@ -33,6 +35,6 @@ internal sealed class RewriteLimit(TimeProvider time)
         _failedAt = time.GetTimestamp();
     }
 
-    /// <summary>Forgets the failures, since a rewrite has succeeded or somebody wants one now.</summary>
+    /// <summary>Clears the failures after a successful rewrite, or for a requested one.</summary>
     public void Reset() => Failures = 0;
 }

@@ -88,7 +88,7 @@ public sealed class TermFileTests
 
         var problem = Assert.Throws<LogException>(() => TermFile.Open(disk, LogWrites.Identity));
         Assert.Equal(
-            "The file term is damaged, and has only an older state, so for whom this member voted and what it promised cannot be known. "
+            "The file term is damaged, and has only an older state, so this member's vote and promises are unknown. "
             + "Remove it from the cluster, remove its folder, and join as a new member.",
             problem.Message);
     }
