@@ -41,7 +41,8 @@ internal static class TemporaryRoot
         try
         {
             // The lock's file goes last: Windows keeps the files of a node that still runs, and a sweep knows the rest by that file.
-            foreach (var node in Directory.GetDirectories(path))
+            // A link is removed without its target.
+            foreach (var node in new DirectoryInfo(path).LinkTarget is null ? Directory.GetDirectories(path) : [])
             {
                 Directory.Delete(node, recursive: true);
             }

@@ -71,10 +71,14 @@ internal static class PublishedFolder
     private static void RemoveByteOrderMark(string path)
     {
         var bytes = File.ReadAllBytes(path);
-        if (((Encoding[])[Encoding.UTF8, Encoding.Unicode, Encoding.BigEndianUnicode]).Any(one => bytes.AsSpan().StartsWith(one.Preamble)))
+        var text = File.ReadAllText(path);
+        Encoding[] encodings = [Encoding.UTF8, Encoding.Unicode, Encoding.BigEndianUnicode];
+
+        // A file in mixed encodings does not survive the round trip. Converting it would destroy characters of its secrets.
+        if (encodings.Any(one => bytes.AsSpan().SequenceEqual([.. one.Preamble, .. one.GetBytes(text)])))
         {
             var file = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
-            PrivateFiles.Write($"{file}.utf8", File.ReadAllText(file));
+            PrivateFiles.Write($"{file}.utf8", text);
             File.Move($"{file}.utf8", file, overwrite: true);
         }
     }

@@ -2,8 +2,8 @@ namespace RedisTopologies.Hosting.Publishing.Application;
 
 /// <summary>The value of a variable as it is known when an application is published: texts, and parts that are filled in later.</summary>
 /// <param name="Parts">
-/// Each a <see cref="string"/>, a <see cref="ParameterResource"/>, or for Azure a <see cref="UriPart"/> or another
-/// <see cref="IManifestExpressionProvider"/>.
+/// Each a <see cref="string"/>, a <see cref="ParameterResource"/>, or for Azure a <see cref="UriPart"/>,
+/// an <see cref="IngressDomain"/> or another <see cref="IManifestExpressionProvider"/>.
 /// </param>
 internal sealed record PublishedValue(IReadOnlyList<object> Parts)
 {
@@ -30,3 +30,6 @@ internal sealed record PublishedValue(IReadOnlyList<object> Parts)
 /// <summary>A part of a value that the target has to encode for a URL.</summary>
 /// <param name="Part">The part.</param>
 internal sealed record UriPart(object Part);
+
+/// <summary>The domain of public container apps, which Azure chooses when it creates their environment.</summary>
+internal sealed record IngressDomain;

@@ -8,8 +8,9 @@ namespace RedisTopologies.Hosting.Publishing.Application;
 /// <param name="log">The log, which also knows the target.</param>
 internal sealed partial class ValueReader(Func<IResource, string> imageOf, PublicationLog log)
 {
-    /// <summary>The port at which the ingress of a container app takes HTTP.</summary>
-    private const int IngressPort = 80;
+    /// <summary>The ports of a container app's ingress.</summary>
+    public const int HttpsPort = 443;
+    private const int HttpPort = 80;
 
     private bool IsForAzure => log.Target == PublishingTargets.ContainerApps;
 
@@ -22,8 +23,8 @@ internal sealed partial class ValueReader(Func<IResource, string> imageOf, Publi
         IResourceBuilder<IResource> builder => PartsOf(builder.Resource),
         ConnectionStringReference reference => PartsOf(reference.Resource.ConnectionStringExpression),
         IResourceWithConnectionString resource => PartsOf(resource.ConnectionStringExpression),
-        EndpointReference endpoint => [Write(endpoint, EndpointProperty.Url)],
-        EndpointReferenceExpression endpoint => [Write(endpoint.Endpoint, endpoint.Property)],
+        EndpointReference endpoint => PartsOf(endpoint, EndpointProperty.Url),
+        EndpointReferenceExpression endpoint => PartsOf(endpoint.Endpoint, endpoint.Property),
         HostUrl host => [host.Url],
         ContainerImageReference image when !IsForAzure => [imageOf(image.Resource)],
         ContainerPortReference port when PublishedEndpoint.AllOf(port.Resource) is [var first, ..] => PartsOf(first.Port),
@@ -68,22 +69,26 @@ internal sealed partial class ValueReader(Func<IResource, string> imageOf, Publi
         return string.Equals(value, choice.MatchValue, StringComparison.OrdinalIgnoreCase);
     }
 
-    private string Write(EndpointReference reference, EndpointProperty property)
+    private object[] PartsOf(EndpointReference reference, EndpointProperty property)
     {
-        var host = PublishedName.Of(reference.Resource.Name);
+        var name = PublishedName.Of(reference.Resource.Name);
         var endpoint = PublishedEndpoint.Of(reference);
         var hasIngress = IsForAzure && endpoint.IsHttp
             && PublishedEndpoint.MainOf(PublishedEndpoint.AllOf(reference.Resource))?.Port == endpoint.Port;
-        var (scheme, port) = hasIngress ? ("http", IngressPort) : (endpoint.Scheme, endpoint.Port);
+
+        // A public ingress redirects HTTP to HTTPS, also within the environment, and its certificate is for the full name only.
+        var isPublic = hasIngress && endpoint.PublicPort is not null;
+        object[] host = isPublic ? [$"{name}.", new IngressDomain()] : [name];
+        var (scheme, port) = isPublic ? ("https", HttpsPort) : hasIngress ? ("http", HttpPort) : (endpoint.Scheme, endpoint.Port);
         return property switch
         {
             EndpointProperty.Host or EndpointProperty.IPV4Host => host,
-            EndpointProperty.Port => $"{port}",
-            EndpointProperty.TargetPort => $"{endpoint.Port}",
-            EndpointProperty.Scheme => scheme,
-            EndpointProperty.HostAndPort => $"{host}:{port}",
-            EndpointProperty.TlsEnabled => $"{endpoint.Declared.TlsEnabled && scheme != "http"}",
-            EndpointProperty.Url => hasIngress ? $"http://{host}" : $"{scheme}://{host}:{port}",
+            EndpointProperty.Port => [$"{port}"],
+            EndpointProperty.TargetPort => [$"{endpoint.Port}"],
+            EndpointProperty.Scheme => [scheme],
+            EndpointProperty.HostAndPort => [.. host, $":{port}"],
+            EndpointProperty.TlsEnabled => [$"{isPublic || (endpoint.Declared.TlsEnabled && scheme != "http")}"],
+            EndpointProperty.Url => hasIngress ? [$"{scheme}://", .. host] : [$"{scheme}://{name}:{port}"],
             _ => throw new DistributedApplicationException(
                 $"{reference.Resource.Name}: this package does not publish the property {property} of endpoints. Write it as a text."),
         };

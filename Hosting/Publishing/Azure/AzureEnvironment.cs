@@ -10,6 +10,7 @@ internal sealed class AzureEnvironment() : Resource("redisenvironment")
 
     public const string Id = "{redisenvironment.outputs.AZURE_CONTAINER_APPS_ENVIRONMENT_ID}";
     public const string EnvironmentName = "{redisenvironment.outputs.AZURE_CONTAINER_APPS_ENVIRONMENT_NAME}";
+    public const string Domain = "{redisenvironment.outputs.AZURE_CONTAINER_APPS_ENVIRONMENT_DEFAULT_DOMAIN}";
     public const string StorageName = "{redisenvironment.outputs.STORAGE_NAME}";
     public const string Registry = "{redisenvironment.outputs.AZURE_CONTAINER_REGISTRY_ENDPOINT}";
     public const string RegistryIdentity = "{redisenvironment.outputs.AZURE_CONTAINER_REGISTRY_MANAGED_IDENTITY_ID}";

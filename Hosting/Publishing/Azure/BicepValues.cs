@@ -17,7 +17,8 @@ internal sealed class BicepValues(BicepParameters parameters)
     /// <summary>A value of an unknown kind, such as one from a key vault, counts as a secret.</summary>
     private static bool IsSecret(object part) => part is UriPart encoded
         ? IsSecret(encoded.Part)
-        : part is not (string or ParameterResource { Secret: false } or ManagedRedisValue { IsSecret: false } or ContainerImageReference);
+        : part is not (string or ParameterResource { Secret: false } or ManagedRedisValue { IsSecret: false }
+            or ContainerImageReference or IngressDomain);
 
     /// <summary>Texts that follow each other are escaped as one: a dollar sign may end one, and a brace begin the next.</summary>
     private string Interpolate(IEnumerable<object> parts)
@@ -31,6 +32,7 @@ internal sealed class BicepValues(BicepParameters parameters)
     private string Write(object part) => part switch
     {
         UriPart encoded => $"uriComponent({Write(encoded.Part)})",
+        IngressDomain => parameters.Of(AzureEnvironment.Domain),
         ManagedRedisValue { IsSecret: true } secret => Write(secret),
         _ => parameters.Of(((IManifestExpressionProvider)part).ValueExpression, IsSecret(part)),
     };

@@ -8,8 +8,6 @@ internal static class ProgramApp
     /// <summary>The number of replicas up to which Azure scales an app by default.</summary>
     private const int MostReplicas = 10;
 
-    private const int HttpsPort = 443;
-
     public static string Write(PublishedService service, BicepParameters parameters, PublicationLog log)
     {
         if (service.KeptVolumes.Any())
@@ -86,7 +84,8 @@ internal static class ProgramApp
             {
                 log.LeftOut(service.Name, $"Public access to the endpoint {name}", $"The one ingress serves {main.Declared.Name}.");
             }
-            else if (endpoint is { PublicPort: { } port, HasFixedPort: true } && port != (endpoint.IsHttp ? HttpsPort : endpoint.Port))
+            else if (endpoint is { PublicPort: { } port, HasFixedPort: true }
+                && port != (endpoint.IsHttp ? ValueReader.HttpsPort : endpoint.Port))
             {
                 log.LeftOut(
                     service.Name, $"Port {port} of the endpoint {name}", "The ingress has port 443 for HTTP, else the target port.");
@@ -117,7 +116,7 @@ internal static class ProgramApp
         var http = first.Declared.Transport == "http2" ? "http2" : "http";
         var isPublic = first.PublicPort is not null;
 
-        // Within the environment programs call each other by HTTP; callers from outside are sent on to HTTPS.
+        // An internal program is called by HTTP, a public one by HTTPS only.
         var transport = first.IsHttp
             ? $"transport: '{http}', allowInsecure: {(isPublic ? "false" : "true")}"
             : $"transport: 'tcp', exposedPort: {first.Port}";

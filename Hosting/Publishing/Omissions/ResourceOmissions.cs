@@ -9,7 +9,13 @@ internal static class ResourceOmissions
     {
         foreach (var resource in model.Resources)
         {
-            if (resource.IsExcludedFromPublish())
+            if (resource is RedisTopologyResource && resource.IsExcludedFromPublish() && !PublishingTargets.Azure.HasFlag(log.Target))
+            {
+                log.Warn(
+                    resource.Name,
+                    "The nodes are left out by ExcludeFromManifest. If they are deployed, remove that call to keep using their data.");
+            }
+            else if (resource.IsExcludedFromPublish())
             {
                 log.Inform(resource.Name, "The resource is left out by ExcludeFromManifest.");
             }

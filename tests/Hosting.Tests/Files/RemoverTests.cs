@@ -24,6 +24,19 @@ public sealed class RemoverTests
         Directory.Delete(kept.Path, recursive: true);
     }
 
+    [Fact]
+    public void A_link_is_removed_without_the_directories_of_its_target()
+    {
+        using var folder = new TemporaryDirectory();
+        var node = Directory.CreateDirectory(Path.Combine(folder.Path, "target", "node"));
+        var link = Directory.CreateSymbolicLink(Path.Combine(folder.Path, "link"), node.Parent!.FullName);
+
+        TemporaryRoot.Remove(link.FullName);
+
+        Assert.True(Directory.Exists(node.FullName));
+        Assert.False(Directory.Exists(link.FullName));
+    }
+
     private static TopologyDirectory NewDirectory(bool isKept)
     {
         var path = TemporaryRoot.NewPath() + " with a space";

@@ -57,6 +57,18 @@ public sealed class EditedFileTests : IDisposable
         Assert.Equal(expected != "utf-8", _logs.Entries.Any(line => line.Text.Contains("not in UTF-8", StringComparison.Ordinal)));
     }
 
+    [Fact]
+    public void A_file_in_mixed_encodings_keeps_its_bytes()
+    {
+        byte[] mixed = [.. Encoding.UTF8.Preamble, .. Encoding.Latin1.GetBytes("A=é\nB=1\n")];
+        File.WriteAllBytes(Settings, mixed);
+
+        Publish();
+
+        Assert.Equal(mixed, File.ReadAllBytes(Settings));
+        Assert.Contains(_logs.Entries, line => line.Text.Contains("not in UTF-8", StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData("Compose", "export A=hidden\nA=\n", "A stands on several lines")]
     [InlineData("Compose", "A=hidden$1\n", "A dollar sign in A")]

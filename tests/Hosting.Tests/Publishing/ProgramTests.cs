@@ -106,6 +106,20 @@ public sealed class ProgramTests
             expected => Assert.Contains(expected, application.Log, StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(false, "value: 'http://shop'")]
+    [InlineData(true, "value: 'https://shop.${redisenvironment_outputs_azure_container_apps_environment_default_domain}'")]
+    public async Task A_program_in_azure_is_called_at_an_address_that_its_ingress_does_not_redirect(bool isPublic, string expected)
+    {
+        var files = await PublishAsync("manifest", builder =>
+        {
+            var shop = builder.AddContainer("shop", "shop").WithEndpoint(targetPort: 8000, scheme: "http", isExternal: isPublic);
+            builder.AddContainer("caller", "caller").WithEnvironment("SHOP", shop.GetEndpoint("http"));
+        }, isOwn: true);
+
+        Assert.Contains(expected, files["caller.bicep"], StringComparison.OrdinalIgnoreCase);
+    }
+
     private static async Task<IReadOnlyDictionary<string, string>> PublishAsync(string target, Action<IDistributedApplicationBuilder> configure, bool isOwn = false)
     {
         using var application = new PublishedApp();

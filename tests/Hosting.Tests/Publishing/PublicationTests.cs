@@ -170,6 +170,7 @@ public sealed class PublicationTests
         var files = await application.PublishAsync("compose", builder =>
             builder.AddContainer("shop", "shop").WithReference(builder.AddRedisServer("cache").ExcludeFromManifest()));
 
+        Assert.Contains("remove that call to keep using their data", application.Log, StringComparison.Ordinal);
         Assert.DoesNotContain("cache-1", files["compose/docker-compose.yaml"], StringComparison.Ordinal);
         Assert.Contains("CACHE_CONNECTIONSTRING=", files["compose/.env"], StringComparison.Ordinal);
     }
