@@ -1,4 +1,4 @@
-using RedisTopologies.Hosting.Model;
+using RedisTopologies.Hosting.Dashboard;
 
 namespace RedisTopologies.Hosting.Commands;
 

@@ -1,4 +1,5 @@
 using RedisLib;
+using RedisTopologies.Hosting.Figures;
 using RedisTopologies.Hosting.Lifecycle;
 
 namespace RedisTopologies.Hosting.Commands;

@@ -1,5 +1,4 @@
 using System.Net;
-using RedisTopologies.Hosting.Model;
 
 namespace RedisTopologies.Hosting.Configuration;
 
@@ -10,6 +9,8 @@ namespace RedisTopologies.Hosting.Configuration;
 /// </remarks>
 internal sealed record NodeConfiguration
 {
+    public const string ContainerDataDirectory = "/data";
+
     public required NodeAddress Address { get; init; }
 
     /// <summary>The name at which the node is reached where its address changes with each start, or null.</summary>

@@ -1,6 +1,5 @@
 using RedisLib;
 using RedisLib.Connections;
-using RedisTopologies.Hosting.Commands;
 
 namespace RedisTopologies.Hosting.Figures;
 

@@ -1,15 +1,16 @@
 using System.Globalization;
 using RedisLib;
+using RedisTopologies.Hosting.Dashboard;
 
 namespace RedisTopologies.Hosting.Figures;
 
 /// <summary>The figures of all servers of a topology that answered, at one moment.</summary>
 internal sealed class TopologyFigures(IReadOnlyDictionary<RedisEndpoint, NodeFigures> nodes)
 {
-    public const string KeysProperty = Dashboard.NodeStatus.PropertyPrefix + "keys";
-    public const string MemoryProperty = Dashboard.NodeStatus.PropertyPrefix + "memory";
-    public const string OperationsProperty = Dashboard.NodeStatus.PropertyPrefix + "operations-per-second";
-    public const string LagProperty = Dashboard.NodeStatus.PropertyPrefix + "lag";
+    public const string KeysProperty = NodeStatus.PropertyPrefix + "keys";
+    public const string MemoryProperty = NodeStatus.PropertyPrefix + "memory";
+    public const string OperationsProperty = NodeStatus.PropertyPrefix + "operations-per-second";
+    public const string LagProperty = NodeStatus.PropertyPrefix + "lag";
 
     /// <summary>Below it a server does little more than answer this package and sentinels, which would move the figure all the time.</summary>
     private const int FewOperations = 20;

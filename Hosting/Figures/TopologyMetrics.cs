@@ -4,7 +4,6 @@ using OpenTelemetry;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 using RedisLib;
-using RedisTopologies.Hosting.Dashboard;
 
 namespace RedisTopologies.Hosting.Figures;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using RedisLib;
-using RedisTopologies.Hosting.Model;
+using RedisTopologies.Hosting.Configuration;
 
 namespace RedisTopologies.Hosting.Files;
 

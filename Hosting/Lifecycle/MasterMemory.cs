@@ -1,9 +1,8 @@
 using Microsoft.Extensions.Logging;
 using RedisLib;
 using RedisLib.Administration;
-using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Files;
-using RedisTopologies.Hosting.Model;
+using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.Lifecycle;
 

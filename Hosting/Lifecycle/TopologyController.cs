@@ -2,11 +2,10 @@ using Microsoft.Extensions.Logging;
 using RedisLib;
 using RedisLib.Administration;
 using RedisLib.Connections;
-using RedisTopologies.Hosting.Configuration;
 using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Figures;
 using RedisTopologies.Hosting.Files;
-using RedisTopologies.Hosting.Model;
+using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Lifecycle;

@@ -3,7 +3,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using RedisTopologies.Hosting.Commands;
-using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Lifecycle;
 using RedisTopologies.Hosting.Model;
 using RedisTopologies.Hosting.Publishing;

@@ -2,8 +2,9 @@ using System.Collections.Immutable;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Configuration;
+using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Files;
-using RedisTopologies.Hosting.Model;
+using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Publishing;
 using RedisTopologies.Hosting.Publishing.Azure;
 

@@ -2,6 +2,7 @@ using RedisLib;
 using RedisTopologies.Hosting.Configuration;
 using RedisTopologies.Hosting.Files;
 using RedisTopologies.Hosting.Model;
+using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Publishing;
 
 namespace Aspire.Hosting.ApplicationModel;
@@ -75,7 +76,7 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     {
         if (!_chosenPorts.TryGetValue(node, out var ports))
         {
-            ports = NodePorts.Free(Shape, index);
+            ports = Shape.TakeFreePortsAt(index);
             _chosenPorts.Add(node, ports);
         }
 

@@ -1,8 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
 using RedisTopologies.Hosting.Commands;
-using RedisTopologies.Hosting.Dashboard;
+using RedisTopologies.Hosting.Configuration;
 using RedisTopologies.Hosting.Files;
 using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Model;
@@ -18,9 +19,7 @@ namespace RedisTopologies.Hosting.Model;
 /// </remarks>
 internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, RedisTopologyResource topology)
 {
-    /// <summary>The directories of a container's configuration and of its data.</summary>
     public const string ContainerConfigurationDirectory = "/conf";
-    public const string ContainerDataDirectory = "/data";
 
     private PlacedNodes? _placed;
 
@@ -96,12 +95,12 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
         resource.WithContainerRuntimeArgs("--no-healthcheck");
         if (topology.Settings is { KeepsData: true, UseDataVolumes: false })
         {
-            resource.WithBindMount(plan.Directory.OfNode(node.Name), ContainerDataDirectory);
+            resource.WithBindMount(plan.Directory.OfNode(node.Name), NodeConfiguration.ContainerDataDirectory);
         }
         else
         {
             // A container that is started again is a new one: without a volume of its own it would come back empty.
-            resource.WithVolume(plan.VolumeOf(resource, topology.Settings.VolumeName), ContainerDataDirectory);
+            resource.WithVolume(plan.VolumeOf(resource, topology.Settings.VolumeName), NodeConfiguration.ContainerDataDirectory);
         }
 
         return node;

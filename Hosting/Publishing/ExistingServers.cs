@@ -1,6 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Publishing.Azure;
 
 namespace RedisTopologies.Hosting.Publishing;

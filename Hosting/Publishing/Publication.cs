@@ -1,5 +1,5 @@
 using RedisLib;
-using RedisTopologies.Hosting.Model;
+using RedisTopologies.Hosting.Configuration;
 using RedisTopologies.Hosting.Publishing.Azure;
 using RedisTopologies.Hosting.Publishing.Omissions;
 

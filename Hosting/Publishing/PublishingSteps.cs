@@ -1,6 +1,5 @@
 using Aspire.Hosting.Pipelines;
 using Microsoft.Extensions.DependencyInjection;
-using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Publishing.Azure;
 using RedisTopologies.Hosting.Publishing.Compose;
 using RedisTopologies.Hosting.Publishing.Kubernetes;

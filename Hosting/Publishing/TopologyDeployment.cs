@@ -1,5 +1,4 @@
 using RedisTopologies.Hosting.Configuration;
-using RedisTopologies.Hosting.Model;
 
 namespace RedisTopologies.Hosting.Publishing;
 
@@ -61,7 +60,7 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
             // The script of a node fills in what only the node knows.
             Address = new NodeAddress("$address", ports.Port, ports.BusPort ?? 0),
             Name = "$node",
-            Directory = TopologyNodes.ContainerDataDirectory,
+            Directory = NodeConfiguration.ContainerDataDirectory,
             IsContainer = true,
             Password = topology.PasswordParameter is null ? null : "$password",
             PeerSecret = topology.PeerSecret is null ? null : "$peer_secret",

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using RedisTopologies.Hosting.Dashboard;
 
 namespace RedisTopologies.Hosting.Runtime;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using RedisTopologies.Hosting.Dashboard;
+using RedisTopologies.Hosting;
 using RedisTopologies.Hosting.Runtime;
 using RedisTopologies.Hosting.Tools;
 

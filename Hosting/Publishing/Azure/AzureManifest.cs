@@ -1,7 +1,6 @@
 using Aspire.Hosting.Publishing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Publishing.Application;
 using RedisTopologies.Hosting.Publishing.Omissions;
 

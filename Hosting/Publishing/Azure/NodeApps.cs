@@ -1,3 +1,5 @@
+using RedisTopologies.Hosting.Configuration;
+
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
 /// <summary>Writes the container apps of a group of nodes: one for each, since replicas of one app have neither names nor folders of their own.</summary>
@@ -77,9 +79,9 @@ internal static class NodeApps
                       // A new share belongs to root.
                       name: 'owner'
                       image: 'mcr.microsoft.com/azurelinux/base/core:3.0'
-                      command: ['/bin/chown', '{{group.User}}:{{group.User}}', '{{Model.TopologyNodes.ContainerDataDirectory}}']
+                      command: ['/bin/chown', '{{group.User}}:{{group.User}}', '{{NodeConfiguration.ContainerDataDirectory}}']
                       resources: { cpu: json('0.25'), memory: '0.5Gi' }
-                      volumeMounts: [{ volumeName: 'data', mountPath: '{{Model.TopologyNodes.ContainerDataDirectory}}' }]
+                      volumeMounts: [{ volumeName: 'data', mountPath: '{{NodeConfiguration.ContainerDataDirectory}}' }]
                     }
                   ]
                   containers: [
@@ -92,7 +94,7 @@ internal static class NodeApps
             {{string.Concat(secrets.Select(secret => $"            {{ name: '{secret.Variable}', secretRef: '{SecretOf(secret.Variable)}' }}\n"))}}          ]
                       resources: { cpu: json('0.5'), memory: '1Gi' }
                       volumeMounts: [
-                        { volumeName: 'data', mountPath: '{{Model.TopologyNodes.ContainerDataDirectory}}' }
+                        { volumeName: 'data', mountPath: '{{NodeConfiguration.ContainerDataDirectory}}' }
                         { volumeName: 'topology', mountPath: '{{NodeGroup.ScriptDirectory}}' }
                       ]
                     }

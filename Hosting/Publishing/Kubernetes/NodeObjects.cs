@@ -1,3 +1,5 @@
+using RedisTopologies.Hosting.Configuration;
+
 namespace RedisTopologies.Hosting.Publishing.Kubernetes;
 
 /// <summary>The objects of a group of nodes: a StatefulSet, its names, and what keeps a drained cluster from taking two nodes at a time.</summary>
@@ -91,7 +93,7 @@ internal static class NodeObjects
             ("resources", Yaml.Map(("requests", Yaml.Map(("cpu", "100m"), ("memory", "256Mi"))))),
             ("securityContext", Yaml.Map(("allowPrivilegeEscalation", false), ("capabilities", Yaml.Map(("drop", (string[])["ALL"]))))),
             ("volumeMounts", (object[])[
-                Yaml.Map(("name", "data"), ("mountPath", Model.TopologyNodes.ContainerDataDirectory)),
+                Yaml.Map(("name", "data"), ("mountPath", NodeConfiguration.ContainerDataDirectory)),
                 Yaml.Map(("name", "topology"), ("mountPath", NodeGroup.ScriptDirectory)),
             ]))]),
         ("volumes", (object[])[Yaml.Map(("name", "topology"), ("configMap", Yaml.Map(("name", group.Name))))]));

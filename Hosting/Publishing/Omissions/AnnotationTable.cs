@@ -1,3 +1,4 @@
+using RedisTopologies.Hosting.Configuration;
 using Targets = RedisTopologies.Hosting.Publishing.PublishingTargets;
 
 namespace RedisTopologies.Hosting.Publishing.Omissions;

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
+using RedisTopologies.Hosting.Configuration;
 using RedisTopologies.Hosting.Files;
-using RedisTopologies.Hosting.Model;
 
 namespace RedisTopologies.Hosting.Topologies.Cluster;
 

@@ -3,6 +3,7 @@ using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Dashboard;
+using RedisTopologies.Hosting.Figures;
 using RedisTopologies.Hosting.Lifecycle;
 
 namespace RedisTopologies.Hosting.Topologies.Raft;

@@ -1,5 +1,6 @@
 using RedisLib;
 using RedisTopologies.Hosting.Commands;
+using RedisTopologies.Hosting.Figures;
 using RedisTopologies.Hosting.Lifecycle;
 
 namespace RedisTopologies.Hosting.Topologies.Raft;

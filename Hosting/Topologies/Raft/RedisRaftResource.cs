@@ -2,7 +2,8 @@ using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Configuration;
-using RedisTopologies.Hosting.Model;
+using RedisTopologies.Hosting.Dashboard;
+using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Publishing;
 using RedisTopologies.Hosting.Topologies.Raft;
 

@@ -1,7 +1,7 @@
 using RedisLib;
 using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Configuration;
-using RedisTopologies.Hosting.Model;
+using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Publishing;
 using RedisTopologies.Hosting.Publishing.Azure;
 

@@ -2,7 +2,7 @@ using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Configuration;
-using RedisTopologies.Hosting.Model;
+using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Publishing;
 using RedisTopologies.Hosting.Publishing.Azure;
 using RedisTopologies.Hosting.Topologies.Sentinel;

@@ -1,6 +1,6 @@
 using RedisLib;
 using RedisTopologies.Hosting.Configuration;
-using RedisTopologies.Hosting.Model;
+using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Publishing.Azure;
 
 namespace Aspire.Hosting.ApplicationModel;

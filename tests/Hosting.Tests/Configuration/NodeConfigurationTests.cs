@@ -1,5 +1,4 @@
 using RedisTopologies.Hosting.Configuration;
-using RedisTopologies.Hosting.Model;
 
 namespace Hosting.Tests.Configuration;
 

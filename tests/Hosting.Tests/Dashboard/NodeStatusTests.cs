@@ -3,6 +3,7 @@ using RedisLib;
 using RedisLib.Administration;
 using RedisLib.Slots;
 using RedisTopologies.Hosting.Dashboard;
+using RedisTopologies.Hosting.Lifecycle;
 
 namespace Hosting.Tests.Dashboard;
 

@@ -2,7 +2,6 @@ using System.Runtime.Versioning;
 using RedisLib;
 using RedisTopologies.Hosting.Configuration;
 using RedisTopologies.Hosting.Files;
-using RedisTopologies.Hosting.Model;
 
 namespace Hosting.Tests.Files;
 

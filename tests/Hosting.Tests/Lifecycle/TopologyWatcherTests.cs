@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using RedisLib;
 using RedisLib.Administration;
-using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Figures;
 using RedisTopologies.Hosting.Files;
 using RedisTopologies.Hosting.Lifecycle;

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using RedisTopologies.Hosting.Runtime;
 using TestServers;
 
 namespace Hosting.Tests.Publishing;

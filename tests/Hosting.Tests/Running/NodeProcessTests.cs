@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using RedisTopologies.Hosting.Commands;
+using RedisTopologies.Hosting.Figures;
 using TestServers;
 
 namespace Hosting.Tests.Running;

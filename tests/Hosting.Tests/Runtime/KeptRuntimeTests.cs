@@ -1,6 +1,6 @@
 using RedisLib;
+using RedisTopologies.Hosting.Configuration;
 using RedisTopologies.Hosting.Files;
-using RedisTopologies.Hosting.Model;
 
 namespace Hosting.Tests.Runtime;
 

@@ -1,5 +1,6 @@
 using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Dashboard;
+using RedisTopologies.Hosting.Figures;
 using RedisTopologies.Hosting.Files;
 using RedisTopologies.Hosting.Topologies.Raft;
 

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Dashboard;
+using RedisTopologies.Hosting.Figures;
 using RedisTopologies.Hosting.Topologies.Raft;
 using static Hosting.Tests.Topologies.Raft.RaftRuns;
 

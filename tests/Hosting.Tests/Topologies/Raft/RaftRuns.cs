@@ -1,4 +1,4 @@
-using RedisTopologies.Hosting.Commands;
+using RedisTopologies.Hosting.Figures;
 
 namespace Hosting.Tests.Topologies.Raft;
 

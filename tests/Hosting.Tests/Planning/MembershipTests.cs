@@ -1,8 +1,9 @@
 using RedisLib;
+using RedisTopologies.Hosting.Configuration;
 using RedisTopologies.Hosting.Files;
-using RedisTopologies.Hosting.Model;
+using RedisTopologies.Hosting.Planning;
 
-namespace Hosting.Tests.Model;
+namespace Hosting.Tests.Planning;
 
 public sealed class MembershipTests
 {

@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
-using RedisTopologies.Hosting.Dashboard;
-using RedisTopologies.Hosting.Model;
+using RedisTopologies.Hosting.Configuration;
+using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Runtime;
 
-namespace RedisTopologies.Hosting.Configuration;
+namespace RedisTopologies.Hosting.Lifecycle;
 
 /// <summary>Gives each node its configuration, before every start of the node.</summary>
 internal sealed class NodePreparation(RedisTopologyResource topology, TopologyPlan plan, ILogger logger, TimeProvider time)
@@ -41,7 +41,7 @@ internal sealed class NodePreparation(RedisTopologyResource topology, TopologyPl
         var configuration = new NodeConfiguration
         {
             Address = AddressOf(node),
-            Directory = plan.Decision.IsContainer ? TopologyNodes.ContainerDataDirectory : plan.Directory.OfNode(node.Name),
+            Directory = plan.Decision.IsContainer ? NodeConfiguration.ContainerDataDirectory : plan.Directory.OfNode(node.Name),
             IsContainer = plan.Decision.IsContainer,
             Password = await PasswordAsync(cancellationToken).ConfigureAwait(false),
             PeerSecret = topology.PeerSecret is { } secret ? await secret.GetValueAsync(cancellationToken).ConfigureAwait(false) : null,

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using RedisTopologies.Hosting.Files;
 
-namespace RedisTopologies.Hosting.Model;
+namespace RedisTopologies.Hosting.Planning;
 
 /// <summary>
 /// Which of its nodes a topology consists of: all of them, but in a Raft group, whose spare nodes wait until they are added and whose members can be

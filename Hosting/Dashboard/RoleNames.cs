@@ -1,4 +1,4 @@
-namespace RedisTopologies.Hosting.Model;
+namespace RedisTopologies.Hosting.Dashboard;
 
 /// <summary>The words of a topology for who takes the writes and who copies them.</summary>
 /// <param name="Master">Such as <c>master</c>.</param>

@@ -1,6 +1,6 @@
 using RedisLib;
 
-namespace RedisTopologies.Hosting.Model;
+namespace RedisTopologies.Hosting.Configuration;
 
 /// <summary>The connection string and properties of a topology, as expressions that Aspire resolves for each application's network.</summary>
 internal static class ConnectionExpressions

@@ -5,7 +5,7 @@ using RedisTopologies.Hosting.Configuration;
 using RedisTopologies.Hosting.Files;
 using RedisTopologies.Hosting.Runtime;
 
-namespace RedisTopologies.Hosting.Model;
+namespace RedisTopologies.Hosting.Planning;
 
 /// <summary>The decisions about the nodes of a topology, made when they are put into the model.</summary>
 internal sealed class TopologyPlan
@@ -125,7 +125,7 @@ internal sealed class TopologyPlan
         if (topology.Settings.FirstPort is { } first)
         {
             return lost.Count == 0
-                ? names.Index().ToDictionary(node => node.Item, node => NodePorts.Fixed(topology.Shape, first, node.Index), StringComparer.Ordinal)
+                ? names.Index().ToDictionary(node => node.Item, node => topology.Shape.FixedPortsAt(first, node.Index), StringComparer.Ordinal)
                 : throw new DistributedApplicationException(
                     $"{string.Join(" and ", lost.Keys)} of the kept {ModeNames.Of(topology.Mode)} {topology.Name} lost its files ({lost.Values.First()}). Empty and at its fixed "
                     + "port it would be copied by its replicas: restore the files; or leave out FirstPort, so that it gets another port, the others keep theirs and a "

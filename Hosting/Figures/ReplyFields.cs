@@ -1,7 +1,7 @@
 using RedisLib;
 using RedisLib.Resp;
 
-namespace RedisTopologies.Hosting.Commands;
+namespace RedisTopologies.Hosting.Figures;
 
 /// <summary>Replies that are fields with values, by the names of the fields.</summary>
 internal static class ReplyFields

@@ -2,10 +2,10 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using RedisLib;
 using RedisLib.Administration;
+using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Figures;
-using RedisTopologies.Hosting.Lifecycle;
 
-namespace RedisTopologies.Hosting.Dashboard;
+namespace RedisTopologies.Hosting.Lifecycle;
 
 /// <summary>Shows a topology and its nodes in the dashboard. It publishes only what has changed, since each update travels to every viewer.</summary>
 internal sealed class TopologyPublisher(RedisTopologyResource topology, ResourceNotificationService notifications, TimeProvider time)

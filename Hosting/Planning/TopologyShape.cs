@@ -1,4 +1,7 @@
-namespace RedisTopologies.Hosting.Model;
+using RedisTopologies.Hosting.Configuration;
+using RedisTopologies.Hosting.Runtime;
+
+namespace RedisTopologies.Hosting.Planning;
 
 /// <summary>The number of nodes of each kind in a topology.</summary>
 /// <param name="DataNodes">Servers that hold data.</param>
@@ -30,4 +33,14 @@ internal sealed record TopologyShape(int DataNodes, int Sentinels, int Masters, 
         .. Enumerable.Range(1, DataNodes).Select(number => $"{topology}-{number}"),
         .. Enumerable.Range(1, Sentinels).Select(number => $"{topology}-sentinel-{number}"),
     ];
+
+    /// <summary>Client ports follow each other from the first one on, and then the bus ports do.</summary>
+    public NodePorts FixedPortsAt(int firstPort, int index) =>
+        new(firstPort + index, HasBusAt(index) ? firstPort + Nodes + index : null);
+
+    public NodePorts TakeFreePortsAt(int index)
+    {
+        var ports = FreePorts.Take(HasBusAt(index) ? 2 : 1);
+        return new(ports[0], ports.Count > 1 ? ports[1] : null);
+    }
 }

@@ -1,4 +1,4 @@
-namespace RedisTopologies.Hosting.Model;
+namespace RedisTopologies.Hosting.Configuration;
 
 /// <summary>The address at which a node is reached: by clients on the host, by clients in containers, and by the other nodes.</summary>
 /// <param name="Host">The IP address that the node announces.</param>

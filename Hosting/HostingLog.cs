@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace RedisTopologies.Hosting.Dashboard;
+namespace RedisTopologies.Hosting;
 
 /// <summary>Lines of the hosting package in the AppHost's log and in the console log of a topology.</summary>
 internal static partial class HostingLog

@@ -1,9 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RedisLib.Administration;
-using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Dashboard;
 
-namespace RedisTopologies.Hosting.Dashboard;
+namespace RedisTopologies.Hosting.Lifecycle;
 
 /// <summary>
 /// The health of a topology and of its nodes, as the watcher last saw them. The checks ask no server themselves: the
