@@ -4,12 +4,12 @@ using Microsoft.Extensions.Hosting;
 
 namespace AppHost;
 
-/// <summary>
-/// Tells whoever watches the terminal, or waits for the line, where the API is, when everything is healthy, and when the
-/// end has begun.
-/// </summary>
+/// <summary>Prints the address of the API, the moment when everything is healthy, and the start of the shutdown.</summary>
 internal sealed class Announcements(
-    DistributedApplicationModel model, ResourceNotificationService notifications, ResourceLoggerService logs, IHostApplicationLifetime lifetime) : BackgroundService
+    DistributedApplicationModel model,
+    ResourceNotificationService notifications,
+    ResourceLoggerService logs,
+    IHostApplicationLifetime lifetime) : BackgroundService
 {
     /// <summary>The time in which the console log of a program that has ended arrives here.</summary>
     private static readonly TimeSpan LogPatience = TimeSpan.FromSeconds(2);
@@ -46,7 +46,7 @@ internal sealed class Announcements(
         Terminal.Say($"Ready: {string.Join(", ", topologies)} ({elapsed.TotalSeconds:0.0} s from start)");
     }
 
-    /// <summary>A program that cannot start is never healthy, and why it cannot stands in its console log, which only the dashboard shows.</summary>
+    /// <summary>A program that cannot start is never healthy. The reason is in its console log, which only the dashboard shows.</summary>
     private async Task TellOfEndAsync(ProjectResource project, CancellationToken cancellationToken)
     {
         await notifications.WaitForResourceAsync(project.Name, KnownResourceStates.TerminalStates, cancellationToken);
@@ -69,16 +69,19 @@ internal sealed class Announcements(
         }
         catch (OperationCanceledException)
         {
-            // What has come by now is all there is.
+            // No further lines will come.
         }
 
         // A console log begins each line with its time.
-        return last?.Split(' ', 2) is [var time, var text] && DateTimeOffset.TryParse(time, CultureInfo.InvariantCulture, out _) ? text : last;
+        return last?.Split(' ', 2) is [var time, var text] && DateTimeOffset.TryParse(time, CultureInfo.InvariantCulture, out _)
+            ? text
+            : last;
     }
 
     private static DateTimeOffset Start()
     {
-        if (long.TryParse(Environment.GetEnvironmentVariable(StartVariable), NumberStyles.None, CultureInfo.InvariantCulture, out var milliseconds))
+        if (long.TryParse(
+            Environment.GetEnvironmentVariable(StartVariable), NumberStyles.None, CultureInfo.InvariantCulture, out var milliseconds))
         {
             return DateTimeOffset.FromUnixTimeMilliseconds(milliseconds);
         }

@@ -4,10 +4,12 @@ using Microsoft.Extensions.Hosting;
 
 namespace AppHost;
 
-/// <summary>A terminal that is closed, or a connection that is lost: a host ends in order for other signals only, and this one would kill it.</summary>
+/// <summary>
+/// Handles a closed terminal or a lost connection. A host shuts down in order for other signals only, and SIGHUP would kill it.
+/// </summary>
 internal static class HangUp
 {
-    /// <summary>Ends the application in order until the answer is disposed of.</summary>
+    /// <summary>Ends the application in order on SIGHUP, until the result is disposed of.</summary>
     public static IDisposable Ends(DistributedApplication application)
     {
         var lifetime = application.Services.GetRequiredService<IHostApplicationLifetime>();

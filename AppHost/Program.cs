@@ -42,10 +42,11 @@ try
     builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = Settings.ShutdownTimeout);
     builder.Services.AddHostedService<Announcements>();
 
-    // Whoever ends it before all have started knows why they have not.
+    // A start that the user interrupts needs no explanation.
     IHostApplicationLifetime? lifetime = null;
     builder.Services.AddLogging(logging => logging.AddFilter(
-        "Microsoft.Extensions.Hosting.Internal.Host", level => level >= LogLevel.Information && lifetime?.ApplicationStopping.IsCancellationRequested != true));
+        "Microsoft.Extensions.Hosting.Internal.Host",
+        level => level >= LogLevel.Information && lifetime?.ApplicationStopping.IsCancellationRequested != true));
     await using var application = builder.Build();
     using var hangUp = HangUp.Ends(application);
     lifetime = application.Services.GetRequiredService<IHostApplicationLifetime>();

@@ -7,14 +7,16 @@ namespace AppHost;
 /// <summary>The settings of this application that are not those of a topology.</summary>
 internal static class Settings
 {
-    /// <summary>Twice what the orchestrator gives a program that ignores its signal. An orchestrator that was killed is waited for that long.</summary>
+    /// <summary>
+    /// Twice what the orchestrator gives a program that ignores its signal. An orchestrator that was killed is waited for that long.
+    /// </summary>
     public static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(20);
 
     private const int DefaultApiPort = 5180;
     private const int HighestPort = 65_535;
 
     /// <summary>Returns the port at which the API listens.</summary>
-    /// <exception cref="DistributedApplicationException">The setting is not a port, or somebody else has the port.</exception>
+    /// <exception cref="DistributedApplicationException">The setting is not a port, or the port is in use.</exception>
     public static int ApiPort(IDistributedApplicationBuilder builder)
     {
         var text = builder.Configuration[nameof(ApiPort)];
@@ -22,7 +24,8 @@ internal static class Settings
         if (!string.IsNullOrEmpty(text)
             && !(int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out port) && port is > 0 and <= HighestPort))
         {
-            throw new DistributedApplicationException($"{nameof(ApiPort)}: '{text}' is not a port; write a number from 1 to {HighestPort}.");
+            throw new DistributedApplicationException(
+                $"{nameof(ApiPort)}: '{text}' is not a port; write a number from 1 to {HighestPort}.");
         }
 
         return builder.ExecutionContext.IsRunMode && IsInUse(port)
@@ -37,16 +40,20 @@ internal static class Settings
     {
         var text = builder.Configuration["RaftNode"];
         return !string.IsNullOrEmpty(text)
-            && (bool.TryParse(text, out var runs) ? runs : throw new DistributedApplicationException($"RaftNode: '{text}' is not a choice; write true or false."));
+            && (bool.TryParse(text, out var runs)
+                ? runs
+                : throw new DistributedApplicationException($"RaftNode: '{text}' is not a choice; write true or false."));
     }
 
     /// <summary>Refuses settings for a topology that this application does not have, such as one whose name is mistyped.</summary>
-    /// <exception cref="DistributedApplicationException">There are some.</exception>
+    /// <exception cref="DistributedApplicationException">Such settings exist.</exception>
     public static void RefuseUnknownTopologies(IConfigurationSection topologies, params string[] names)
     {
-        if (topologies.GetChildren().FirstOrDefault(section => !names.Append("Defaults").Contains(section.Key, StringComparer.OrdinalIgnoreCase)) is { } unknown)
+        if (topologies.GetChildren()
+            .FirstOrDefault(section => !names.Append("Defaults").Contains(section.Key, StringComparer.OrdinalIgnoreCase)) is { } unknown)
         {
-            throw new DistributedApplicationException($"{unknown.Path}: there is no such topology: write one of {string.Join(", ", names)}, or Defaults for all.");
+            throw new DistributedApplicationException(
+                $"{unknown.Path}: there is no such topology: write one of {string.Join(", ", names)}, or Defaults for all.");
         }
     }
 

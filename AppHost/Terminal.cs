@@ -1,6 +1,6 @@
 namespace AppHost;
 
-/// <summary>Writes to the person who started the application. One who has closed the terminal meanwhile is told nothing.</summary>
+/// <summary>Writes to the user's terminal, unless that has been closed.</summary>
 internal static class Terminal
 {
     public static void Say(string line) => Write(Console.Out, line);

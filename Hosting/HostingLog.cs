@@ -35,7 +35,8 @@ internal static partial class HostingLog
     [LoggerMessage(9, LogLevel.Information, "{Topology}: healthy.")]
     public static partial void Healthy(ILogger logger, string topology);
 
-    [LoggerMessage(10, LogLevel.Warning, "{Topology}: what the next run must know can not be written to {Path}, and is tried again: {Reason}")]
+    [LoggerMessage(
+        10, LogLevel.Warning, "{Topology}: what the next run must know can not be written to {Path}, and is tried again: {Reason}")]
     public static partial void NotKept(ILogger logger, string topology, string path, string reason);
 
     [LoggerMessage(11, LogLevel.Warning, "{Topology}: could not be looked at, and is tried again: {Reason}")]
@@ -53,6 +54,10 @@ internal static partial class HostingLog
     [LoggerMessage(15, LogLevel.Information, "Published to {Folder}")]
     public static partial void Published(ILogger logger, string folder);
 
-    [LoggerMessage(16, LogLevel.Information, "{Topology}: no servers are published, and the application uses existing ones, because {Reason}. PublishAsContainer() publishes new, empty ones.")]
+    [LoggerMessage(
+        16,
+        LogLevel.Information,
+        "{Topology}: no servers are published, and the application uses existing ones, because {Reason}. "
+        + "PublishAsContainer() publishes new, empty ones.")]
     public static partial void ExistingServersKept(ILogger logger, string topology, string reason);
 }

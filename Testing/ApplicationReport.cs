@@ -2,7 +2,7 @@ using System.Text;
 
 namespace RedisTopologies.Testing;
 
-/// <summary>The state of an application as text: a line for each resource, and then what they said last.</summary>
+/// <summary>The state of an application as text: a line for each resource, and then their latest log lines.</summary>
 internal static class ApplicationReport
 {
     public static string Write(DistributedApplicationModel model, ResourceNotificationService notifications, RecentLines lines)

@@ -1,6 +1,6 @@
 namespace RedisTopologies.Testing;
 
-/// <summary>The properties by which the hosting package tells programs how a node is.</summary>
+/// <summary>The properties in which the hosting package publishes the state of a node.</summary>
 internal static class NodeProperties
 {
     public const string Prefix = "redis.";

@@ -14,7 +14,7 @@ public sealed record Outage(int Succeeded, int Failed, TimeSpan LongestGap, IRea
     /// <summary>Servers close connections once more when they learn of a new master, a moment after it has taken over.</summary>
     private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(1);
 
-    /// <summary>Users who press a button again are slower, and a loop without a pause would take the processor from the servers.</summary>
+    /// <summary>A user's retries are slower, and a loop without a pause would take the processor from the servers.</summary>
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(10);
 
     /// <summary>Clients give up on a connection after some seconds, and try again after some more.</summary>
@@ -36,12 +36,14 @@ public sealed record Outage(int Succeeded, int Failed, TimeSpan LongestGap, IRea
 
     /// <summary>Does something over and over while something else breaks, and until it succeeds after that.</summary>
     /// <param name="fault">Breaks something and returns when that is over, such as <see cref="TestTopology.KillMasterAsync()"/>.</param>
-    /// <param name="call">The call. It has failed when it throws. Nothing is broken or counted before it has succeeded once, since a program that has just started makes its
-    /// connections then.</param>
+    /// <param name="call">
+    /// The call. It has failed when it throws. Nothing is broken or counted before it has succeeded once, since a program that has just
+    /// started makes its connections then.
+    /// </param>
     /// <exception cref="TimeoutException">The calls do not succeed any more; the message has their errors.</exception>
     public static Task<Outage> MeasureAsync(Func<Task> fault, Func<Task> call) => MeasureAsync(fault, call, Patience);
 
-    /// <summary>The same with a patience of the caller's.</summary>
+    /// <summary>The same with the caller's timeout.</summary>
     internal static async Task<Outage> MeasureAsync(Func<Task> fault, Func<Task> call, TimeSpan patience)
     {
         ArgumentNullException.ThrowIfNull(fault);
@@ -75,7 +77,9 @@ public sealed record Outage(int Succeeded, int Failed, TimeSpan LongestGap, IRea
 
                 if (isLast && TimeProvider.System.GetElapsedTime(last) > patience)
                 {
-                    throw new TimeoutException($"No call has succeeded for {patience.TotalSeconds} s, although the fault is over: {string.Join("; ", errors)}", failure);
+                    throw new TimeoutException(
+                        $"No call has succeeded for {patience.TotalSeconds} s, although the fault is over: {string.Join("; ", errors)}",
+                        failure);
                 }
 
                 await Task.Delay(RetryInterval).ConfigureAwait(false);
@@ -89,7 +93,8 @@ public sealed record Outage(int Succeeded, int Failed, TimeSpan LongestGap, IRea
     /// <summary>Such as <c>1204 calls succeeded and 3 failed, 1.38 s without a success: ...</c></summary>
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,
-        $"{Succeeded} calls succeeded and {Failed} failed, {LongestGap.TotalSeconds:0.00} s without a success: {string.Join("; ", Errors.DefaultIfEmpty("no error"))}");
+        $"{Succeeded} calls succeeded and {Failed} failed, {LongestGap.TotalSeconds:0.00} s without a success: "
+        + $"{string.Join("; ", Errors.DefaultIfEmpty("no error"))}");
 
     private static async Task SucceedOnceAsync(Func<Task> call, TimeSpan patience)
     {
@@ -104,7 +109,8 @@ public sealed record Outage(int Succeeded, int Failed, TimeSpan LongestGap, IRea
             {
                 if (TimeProvider.System.GetElapsedTime(start) > patience)
                 {
-                    throw new TimeoutException($"No call has succeeded for {patience.TotalSeconds} s, although nothing is broken yet: {failure.Message}", failure);
+                    throw new TimeoutException(
+                        $"No call has succeeded for {patience.TotalSeconds} s, although nothing is broken yet: {failure.Message}", failure);
                 }
             }
         }

@@ -2,7 +2,9 @@ using System.Security.Authentication;
 
 namespace RedisTopologies.Testing;
 
-/// <summary>Waits until what an application starts can be used. A program without a health check counts as healthy some seconds before it listens.</summary>
+/// <summary>
+/// Waits until what an application starts can be used. A program without a health check counts as healthy some seconds before it listens.
+/// </summary>
 internal static class ProgramReadiness
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
@@ -10,19 +12,25 @@ internal static class ProgramReadiness
     /// <summary>A program that takes connections and is still busy with its start is asked again.</summary>
     private static readonly TimeSpan AnswerPatience = TimeSpan.FromSeconds(5);
 
-    /// <summary>A task for each resource that starts by itself, which is done when that is ready. Spare nodes and what Aspire hides wait for a command.</summary>
-    public static IReadOnlyList<Task> WaitForAll(DistributedApplicationModel model, ResourceNotificationService notifications, CancellationToken cancellationToken) =>
+    /// <summary>
+    /// A task for each resource that starts by itself, which is done when that is ready. Spare nodes and what Aspire hides wait for a
+    /// command.
+    /// </summary>
+    public static IReadOnlyList<Task> WaitForAll(
+        DistributedApplicationModel model, ResourceNotificationService notifications, CancellationToken cancellationToken) =>
     [
         .. model.Resources.OfType<IResourceWithWaitSupport>()
             .Where(resource => !resource.HasAnnotationOfType<ExplicitStartupAnnotation>())
             .Select(resource => WaitForAsync(resource, notifications, cancellationToken)),
     ];
 
-    private static async Task WaitForAsync(IResource resource, ResourceNotificationService notifications, CancellationToken cancellationToken)
+    private static async Task WaitForAsync(
+        IResource resource, ResourceNotificationService notifications, CancellationToken cancellationToken)
     {
         try
         {
-            await notifications.WaitForResourceHealthyAsync(resource.Name, WaitBehavior.StopOnResourceUnavailable, cancellationToken).ConfigureAwait(false);
+            await notifications.WaitForResourceHealthyAsync(resource.Name, WaitBehavior.StopOnResourceUnavailable, cancellationToken)
+                .ConfigureAwait(false);
         }
         catch (DistributedApplicationException) when (HasDoneItsWork(resource, notifications))
         {
@@ -49,7 +57,9 @@ internal static class ProgramReadiness
     private static bool HasDoneItsWork(IResource resource, ResourceNotificationService notifications) =>
         notifications.TryGetCurrentState(resource.Name, out var state) && state.Snapshot.ExitCode == 0;
 
-    /// <summary>Whatever the answer is, somebody has given it. A connection alone says nothing, since Aspire's proxy takes it before the program listens.</summary>
+    /// <summary>
+    /// Any response shows that the program listens. A connection alone does not, since Aspire's proxy accepts it earlier.
+    /// </summary>
     private static async Task WaitUntilAnsweredAsync(Uri address, CancellationToken cancellationToken)
     {
         using var client = new HttpClient { Timeout = AnswerPatience };
@@ -69,7 +79,7 @@ internal static class ProgramReadiness
         }
         catch (HttpRequestException refusal)
         {
-            // A certificate that this machine does not trust has come from somebody who listens.
+            // An untrusted certificate also shows that the program listens.
             return refusal.InnerException is AuthenticationException;
         }
         catch (TaskCanceledException) when (!cancellationToken.IsCancellationRequested)

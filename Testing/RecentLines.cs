@@ -7,8 +7,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace RedisTopologies.Testing;
 
 /// <summary>
-/// The last lines of each resource, also those from before its last start. Aspire's builder for tests hands the console logs of all resources to the
-/// application's own log, from which this keeps them.
+/// The last lines of each resource, also those from before its last start. Aspire's builder for tests hands the console logs of all
+/// resources to the application's own log, from which this keeps them.
 /// </summary>
 internal sealed partial class RecentLines : ILoggerProvider
 {
@@ -18,7 +18,7 @@ internal sealed partial class RecentLines : ILoggerProvider
     /// <summary>Between the name of the application and that of the resource.</summary>
     private const string ResourceMark = ".Resources.";
 
-    /// <summary>The category of who starts and stops the resources.</summary>
+    /// <summary>The log category of the orchestrator.</summary>
     private const string OrchestratorCategory = "Aspire.Hosting.Dcp";
 
     private readonly ConcurrentDictionary<string, ConcurrentQueue<Line>> _lines = new(StringComparer.Ordinal);
@@ -33,12 +33,14 @@ internal sealed partial class RecentLines : ILoggerProvider
             return new Keeper(this, categoryName[(mark + ResourceMark.Length)..], LogLevel.Information);
         }
 
-        return categoryName.StartsWith(OrchestratorCategory, StringComparison.Ordinal) ? new Keeper(this, "orchestrator", LogLevel.Warning) : NullLogger.Instance;
+        return categoryName.StartsWith(OrchestratorCategory, StringComparison.Ordinal)
+            ? new Keeper(this, "orchestrator", LogLevel.Warning)
+            : NullLogger.Instance;
     }
 
     public void Dispose()
     {
-        // A test that has ended its application may still ask what was said.
+        // A test may read the lines after its application has ended.
     }
 
     private void Keep(string resource, string text)
@@ -52,12 +54,15 @@ internal sealed partial class RecentLines : ILoggerProvider
     }
 
     /// <summary>A line of a log.</summary>
-    /// <param name="Time">The time at which it was said.</param>
-    /// <param name="Resource">The resource that said it.</param>
+    /// <param name="Time">The time at which it was logged.</param>
+    /// <param name="Resource">The resource that logged it.</param>
     /// <param name="Text">The line.</param>
     internal sealed partial record Line(DateTimeOffset Time, string Resource, string Text)
     {
-        /// <summary>Reads a line of a console log, such as <c>12: 2026-12-21T09:30:00.1230000Z Ready to accept connections</c>; any other has come now.</summary>
+        /// <summary>
+        /// Reads a line of a console log, such as <c>12: 2026-12-21T09:30:00.1230000Z Ready to accept connections</c>; any other has come
+        /// now.
+        /// </summary>
         public static Line Read(string resource, string text) =>
             text.Split(' ', 3) is [_, var time, var said] && DateTimeOffset.TryParse(time, CultureInfo.InvariantCulture, out var when)
                 ? new Line(when, resource, Colour().Replace(said, string.Empty))
@@ -75,11 +80,13 @@ internal sealed partial class RecentLines : ILoggerProvider
 
         public bool IsEnabled(LogLevel logLevel) => logLevel >= lowest;
 
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
             if (IsEnabled(logLevel))
             {
-                lines.Keep(resource, exception is null ? formatter(state, exception) : $"{formatter(state, exception)} {exception.Message}");
+                lines.Keep(
+                    resource, exception is null ? formatter(state, exception) : $"{formatter(state, exception)} {exception.Message}");
             }
         }
     }

@@ -6,10 +6,12 @@ using Microsoft.Extensions.Logging;
 namespace RedisTopologies.Testing;
 
 /// <summary>
-/// An application that runs for a test: Redis topologies, and the programs that use them. It has no dashboard, and everything of it ends when
-/// this is disposed.
+/// An application that runs for a test: Redis topologies, and the programs that use them. It has no dashboard, and everything of it ends
+/// when this is disposed.
 /// </summary>
-/// <remarks>The test's project needs <c>&lt;Sdk Name="Aspire.AppHost.Sdk" Version="..." /&gt;</c>, which brings Aspire's orchestrator.</remarks>
+/// <remarks>
+/// The test's project needs <c>&lt;Sdk Name="Aspire.AppHost.Sdk" Version="..." /&gt;</c>, which brings Aspire's orchestrator.
+/// </remarks>
 public sealed class TestApplication : IAsyncDisposable
 {
     /// <summary>A topology forms within ten seconds on a busy machine. The rest is for images that have to be pulled.</summary>
@@ -37,8 +39,8 @@ public sealed class TestApplication : IAsyncDisposable
     public DistributedApplication Application { get; }
 
     /// <summary>
-    /// The state of every topology, node and program, and what each said last. The exceptions of this package have it in their text; a test that
-    /// fails for another reason finds it in the output that was given at the start.
+    /// The state of every topology, node and program, and what each said last. The exceptions of this package have it in their text; a test
+    /// that fails for another reason finds it in the output that was given at the start.
     /// </summary>
     public string Report => ApplicationReport.Write(Model, Notifications, _lines);
 
@@ -49,20 +51,30 @@ public sealed class TestApplication : IAsyncDisposable
     /// <summary>Starts an application that the test describes, and returns when all of it is healthy and listens.</summary>
     /// <param name="add">Adds topologies and programs, as an AppHost does.</param>
     /// <param name="output">
-    /// Takes the <see cref="Report"/> at the end, such as <c>output.WriteLine</c> of xunit's <c>ITestOutputHelper</c>, which shows it when the test
-    /// fails.
+    /// Takes the <see cref="Report"/> at the end, such as <c>output.WriteLine</c> of xunit's <c>ITestOutputHelper</c>, which shows it when
+    /// the test fails.
     /// </param>
     /// <exception cref="DistributedApplicationException">Something did not start; the message has the <see cref="Report"/>.</exception>
-    /// <exception cref="TimeoutException">Something is not healthy within three minutes; the message has the <see cref="Report"/>.</exception>
-    [SuppressMessage("ApiDesign", "RS0026:Do not add multiple overloads with optional parameters", Justification = "The first parameter tells them apart.")]
+    /// <exception cref="TimeoutException">
+    /// Something is not healthy within three minutes; the message has the <see cref="Report"/>.
+    /// </exception>
+    [SuppressMessage(
+        "ApiDesign",
+        "RS0026:Do not add multiple overloads with optional parameters",
+        Justification = "The first parameter tells them apart.")]
     public static Task<TestApplication> StartAsync(Action<IDistributedApplicationBuilder> add, Action<string>? output = null) =>
         StartAsync(Describe(add), output);
 
     /// <summary>Starts an AppHost that there is already, and returns when all of it is healthy and listens.</summary>
-    /// <param name="builder">The builder that <c>DistributedApplicationTestingBuilder.CreateAsync&lt;Projects.AppHost&gt;()</c> returns.</param>
+    /// <param name="builder">
+    /// The builder that <c>DistributedApplicationTestingBuilder.CreateAsync&lt;Projects.AppHost&gt;()</c> returns.
+    /// </param>
     /// <param name="output">Takes the <see cref="Report"/> at the end.</param>
     /// <inheritdoc cref="StartAsync(Action{IDistributedApplicationBuilder}, Action{string})" path="/exception"/>
-    [SuppressMessage("ApiDesign", "RS0026:Do not add multiple overloads with optional parameters", Justification = "The first parameter tells them apart.")]
+    [SuppressMessage(
+        "ApiDesign",
+        "RS0026:Do not add multiple overloads with optional parameters",
+        Justification = "The first parameter tells them apart.")]
     public static async Task<TestApplication> StartAsync(IDistributedApplicationTestingBuilder builder, Action<string>? output = null)
     {
         var application = await BuildAsync(builder, output).ConfigureAwait(false);
@@ -93,7 +105,7 @@ public sealed class TestApplication : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(add);
         var builder = DistributedApplicationTestingBuilder.Create();
 
-        // What matters of the logs is in the report. Without this the console of the test's process gets all of them.
+        // The report has the relevant logs. Without this the console of the test's process gets all of them.
         builder.Services.AddLogging(logging => logging.ClearProviders());
         add(builder);
         return builder;
@@ -112,15 +124,18 @@ public sealed class TestApplication : IAsyncDisposable
     /// <summary>A topology of the application, to be broken and watched.</summary>
     /// <exception cref="ArgumentException">There is none of that name.</exception>
     public TestTopology Topology(string name) => _topologies.FirstOrDefault(topology => topology.Name == name)
-        ?? throw new ArgumentException($"The application has no Redis topology '{name}'. It has: {string.Join(", ", _topologies.Select(topology => topology.Name))}.", nameof(name));
+        ?? throw new ArgumentException(
+            $"The application has no Redis topology '{name}'. It has: {string.Join(", ", _topologies.Select(topology => topology.Name))}.",
+            nameof(name));
 
     /// <summary>
-    /// A client of a program that sends each request once. Aspire's own client for tests sends again what failed, POSTs too: that hides an outage, and
-    /// can order twice.
+    /// A client of a program that sends each request once. Aspire's own client for tests sends again what failed, POSTs too: that hides an
+    /// outage, and can order twice.
     /// </summary>
     /// <param name="resource">The program's name.</param>
     /// <param name="endpoint">The name of its endpoint; null for the one of HTTPS or HTTP.</param>
-    public HttpClient CreateHttpClient(string resource, string? endpoint = null) => new() { BaseAddress = Application.GetEndpoint(resource, endpoint) };
+    public HttpClient CreateHttpClient(string resource, string? endpoint = null) =>
+        new() { BaseAddress = Application.GetEndpoint(resource, endpoint) };
 
     /// <summary>Hands out the report, and ends everything that was started. A second call does nothing.</summary>
     public async ValueTask DisposeAsync()
@@ -134,8 +149,8 @@ public sealed class TestApplication : IAsyncDisposable
         await StopAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Waits until something is so, which is looked at whenever a resource changes.</summary>
-    /// <exception cref="TimeoutException">It was not so in time; the message has the <see cref="Report"/>.</exception>
+    /// <summary>Waits for a condition, which is checked whenever a resource changes.</summary>
+    /// <exception cref="TimeoutException">The condition did not hold in time; the message has the <see cref="Report"/>.</exception>
     internal async Task WaitUntilAsync(string what, Func<bool> isSo, TimeSpan? within = null)
     {
         var time = within ?? ChangePatience;
@@ -152,14 +167,15 @@ public sealed class TestApplication : IAsyncDisposable
         }
         catch (OperationCanceledException) when (patience.IsCancellationRequested)
         {
-            // The report says how it is instead.
+            // The report has the actual state.
         }
 
         throw new TimeoutException($"It did not come to this within {time.TotalSeconds} s: {what}\n{Report}");
     }
 
     /// <summary>Whether a resource has a command of that name.</summary>
-    internal static bool HasCommand(IResource resource, string command) => resource.Annotations.OfType<ResourceCommandAnnotation>().Any(one => one.Name == command);
+    internal static bool HasCommand(IResource resource, string command) =>
+        resource.Annotations.OfType<ResourceCommandAnnotation>().Any(one => one.Name == command);
 
     /// <summary>Runs a command of a resource, as the dashboard does.</summary>
     /// <exception cref="InvalidOperationException">It was refused or failed; the message has the <see cref="Report"/>.</exception>
@@ -181,13 +197,16 @@ public sealed class TestApplication : IAsyncDisposable
         try
         {
             await Application.StartAsync(patience.Token).ConfigureAwait(false);
-            await foreach (var ready in Task.WhenEach(ProgramReadiness.WaitForAll(Model, Notifications, patience.Token)).ConfigureAwait(false))
+            await foreach (var ready in Task.WhenEach(ProgramReadiness.WaitForAll(Model, Notifications, patience.Token))
+                .ConfigureAwait(false))
             {
                 await ready.ConfigureAwait(false);
             }
 
             _topologies = await Task.WhenAll(Model.Resources.OfType<RedisTopologyResource>().Select(async topology =>
-                new TestTopology(this, topology, (await topology.ConnectionStringExpression.GetValueAsync(patience.Token).ConfigureAwait(false))!))).ConfigureAwait(false);
+                new TestTopology(
+                    this, topology, (await topology.ConnectionStringExpression.GetValueAsync(patience.Token).ConfigureAwait(false))!)))
+                .ConfigureAwait(false);
         }
         catch (OperationCanceledException late) when (patience.IsCancellationRequested)
         {
@@ -199,7 +218,7 @@ public sealed class TestApplication : IAsyncDisposable
         }
         finally
         {
-            // Who still waits has nobody to tell.
+            // The remaining waits have no caller any more.
             await patience.CancelAsync().ConfigureAwait(false);
         }
     }

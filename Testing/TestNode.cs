@@ -5,7 +5,7 @@ using RedisLib.Slots;
 
 namespace RedisTopologies.Testing;
 
-/// <summary>One server of a topology. What breaks it or brings it back returns when the topology has seen that.</summary>
+/// <summary>One server of a topology. A method that breaks or restores it returns when the topology has seen the change.</summary>
 public sealed class TestNode
 {
     private readonly TestApplication _application;
@@ -25,8 +25,9 @@ public sealed class TestNode
     public string Name => Resource.Name;
 
     /// <summary>
-    /// <c>master</c>, <c>replica</c> or <c>sentinel</c>; in a Raft group <c>leader</c>, <c>follower</c>, <c>learner</c> or <c>candidate</c>. Of a node that
-    /// has no part in the topology now <c>not answering</c>, <c>paused</c> or <c>partitioned</c>; null of a spare one.
+    /// <c>master</c>, <c>replica</c> or <c>sentinel</c>; in a Raft group <c>leader</c>, <c>follower</c>, <c>learner</c> or
+    /// <c>candidate</c>. Of a node that has no part in the topology now <c>not answering</c>, <c>paused</c> or <c>partitioned</c>; null of
+    /// a spare one.
     /// </summary>
     public string? Role => Property(NodeProperties.Role);
 
@@ -61,7 +62,8 @@ public sealed class TestNode
     public Task CutOffAsync() => TestApplication.HasCommand(Resource, "partition")
         ? BreakAsync("partition", () => IsPartitioned)
         : throw new NotSupportedException(
-            $"{Name} can not be cut off from the other nodes alone, which only the nodes of a Raft group can: {nameof(PauseAsync)} makes it unreachable for everybody.");
+            $"{Name} can not be cut off from the other nodes alone, which only the nodes of a Raft group can: "
+            + $"{nameof(PauseAsync)} makes it unreachable for everybody.");
 
     /// <summary>Brings the node back, whatever was done to it: starts it, lets it go on, or connects it to the others again.</summary>
     public async Task RecoverAsync()
@@ -86,7 +88,8 @@ public sealed class TestNode
 
     /// <summary>Sends a command to this server alone, such as <c>GET</c> to see whether a replica has a key.</summary>
     /// <exception cref="RedisException">The server does not answer, or answers with an error.</exception>
-    public Task<RespValue> AskAsync(string command, params RedisArgument[] arguments) => AskAsync(Resource, RedisCommand.Create(command, arguments), CancellationToken.None);
+    public Task<RespValue> AskAsync(string command, params RedisArgument[] arguments) =>
+        AskAsync(Resource, RedisCommand.Create(command, arguments), CancellationToken.None);
 
     /// <inheritdoc cref="AskAsync(string, RedisArgument[])"/>
     internal static async Task<RespValue> AskAsync(IRedisNodeResource node, RedisCommand command, CancellationToken cancellationToken)
@@ -95,7 +98,9 @@ public sealed class TestNode
         var connection = new NodeConnection(new NodeConnectionOptions
         {
             Endpoint = new RedisEndpoint(endpoint.Host, endpoint.Port),
-            Password = node.Topology.PasswordParameter is { } password ? await password.GetValueAsync(cancellationToken).ConfigureAwait(false) : null,
+            Password = node.Topology.PasswordParameter is { } password
+                ? await password.GetValueAsync(cancellationToken).ConfigureAwait(false)
+                : null,
         });
         await using (connection.ConfigureAwait(false))
         {
@@ -116,11 +121,15 @@ public sealed class TestNode
         .Select(range => range.Split('-').Select(int.Parse).ToArray())
         .Select(ends => new SlotRange(ends[0], ends[^1]));
 
-    /// <summary>Runs a command that breaks the node, and returns when the topology has seen it: in the role of the node, and so in the health of the topology.</summary>
+    /// <summary>
+    /// Runs a command that breaks the node, and returns when the topology has seen it: in the role of the node, and so in the health of the
+    /// topology.
+    /// </summary>
     private async Task BreakAsync(string command, Func<bool> isBroken)
     {
         await _application.ExecuteAsync(Resource, command).ConfigureAwait(false);
-        await _application.WaitUntilAsync($"{_topology.Name} has seen that {Name} is gone", () => isBroken() && !HasRole && !_topology.IsHealthy).ConfigureAwait(false);
+        await _application.WaitUntilAsync(
+            $"{_topology.Name} has seen that {Name} is gone", () => isBroken() && !HasRole && !_topology.IsHealthy).ConfigureAwait(false);
     }
 
     private string? Property(string name) => State?.Properties.FirstOrDefault(property => property.Name == name)?.Value as string;

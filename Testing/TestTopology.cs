@@ -33,7 +33,7 @@ public sealed class TestTopology
     /// <summary>The servers that hold data, then the sentinels, each in the order of their names.</summary>
     public IReadOnlyList<TestNode> Nodes { get; }
 
-    /// <summary>The nodes that take writes now: several in a cluster, elsewhere one, and none while nobody has taken over.</summary>
+    /// <summary>The nodes that take writes now: several in a cluster, elsewhere one, and none until a lost master is replaced.</summary>
     public IReadOnlyList<TestNode> Masters => [.. Nodes.Where(node => node.IsMaster)];
 
     /// <summary>Whether every node is up and in its role.</summary>
@@ -52,12 +52,13 @@ public sealed class TestTopology
     public async Task<TestNode> MasterAsync(string key = "")
     {
         TestNode? master = null;
-        await _application.WaitUntilAsync($"{Name} has a master", () => (master = Masters.FirstOrDefault(node => node.Serves(key))) is not null).ConfigureAwait(false);
+        await _application.WaitUntilAsync(
+            $"{Name} has a master", () => (master = Masters.FirstOrDefault(node => node.Serves(key))) is not null).ConfigureAwait(false);
         return master!;
     }
 
     /// <summary>Kills the master, and returns when another node has taken over.</summary>
-    /// <exception cref="NotSupportedException">Nobody takes over in such a topology by itself.</exception>
+    /// <exception cref="NotSupportedException">The topology has no automatic failover.</exception>
     public Task KillMasterAsync() => KillMasterAsync(key: "");
 
     /// <summary>Kills the master of a key, and returns when another node has taken over.</summary>
@@ -76,13 +77,14 @@ public sealed class TestTopology
     /// <exception cref="NotSupportedException">The topology has a single server.</exception>
     public Task FailOverAsync() => Array.Find(FailoverCommands, command => TestApplication.HasCommand(Resource, command)) is { } command
         ? _application.ExecuteAsync(Resource, command)
-        : throw new NotSupportedException($"{Name} has nobody who could take over: add a topology with replicas.");
+        : throw new NotSupportedException($"{Name} has no node that could take over: add a topology with replicas.");
 
     /// <summary>Brings all nodes back, whatever was done to them, and returns when the topology is healthy.</summary>
     public async Task RecoverAsync()
     {
         // Sentinels come last: they take a master that is not up within a second for lost.
-        foreach (var nodes in Nodes.Where(node => node.Role is not null).ToLookup(node => node.Resource.IsSentinel).OrderBy(nodes => nodes.Key))
+        foreach (var nodes in Nodes.Where(node => node.Role is not null).ToLookup(node => node.Resource.IsSentinel)
+            .OrderBy(nodes => nodes.Key))
         {
             await Task.WhenAll(nodes.Select(node => node.RecoverAsync())).ConfigureAwait(false);
         }
@@ -91,7 +93,9 @@ public sealed class TestTopology
     }
 
     /// <summary>Waits until every node is up and in its role.</summary>
-    /// <exception cref="TimeoutException">That took longer than a minute; the message has the <see cref="TestApplication.Report"/>.</exception>
+    /// <exception cref="TimeoutException">
+    /// That took longer than a minute; the message has the <see cref="TestApplication.Report"/>.
+    /// </exception>
     public Task WaitUntilHealthyAsync() => WaitUntilAsync(topology => topology.IsHealthy);
 
     /// <summary>Waits until a condition holds, such as <c>cache =&gt; cache.Node("cache-1").Role == "replica"</c>.</summary>
@@ -99,7 +103,8 @@ public sealed class TestTopology
     /// <param name="within">The time in which it has to hold; a minute unless set.</param>
     /// <param name="text">The compiler's copy of the condition, for the message.</param>
     /// <exception cref="TimeoutException">It did not hold in time; the message has the <see cref="TestApplication.Report"/>.</exception>
-    public Task WaitUntilAsync(Func<TestTopology, bool> condition, TimeSpan? within = null, [CallerArgumentExpression(nameof(condition))] string text = "")
+    public Task WaitUntilAsync(
+        Func<TestTopology, bool> condition, TimeSpan? within = null, [CallerArgumentExpression(nameof(condition))] string text = "")
     {
         ArgumentNullException.ThrowIfNull(condition);
         return _application.WaitUntilAsync($"{Name}: {text}", () => condition(this), within);
@@ -107,11 +112,12 @@ public sealed class TestTopology
 
     private async Task LoseMasterAsync(string key, Func<TestNode, Task> lose)
     {
-        // A test that promoted a replica in the operator's place would show an outage that nobody ends in production.
+        // A test that promoted a replica in the operator's place would end an outage that lasts in production.
         if (Resource.Mode == RedisMode.MasterReplica)
         {
             throw new NotSupportedException(
-                $"Nobody takes over in {Name} by itself when its master is gone. Kill or pause the master ({nameof(MasterAsync)}), and promote a replica as an operator would ({nameof(FailOverAsync)}).");
+                $"No node takes over in {Name} by itself when its master is gone. Kill or pause the master ({nameof(MasterAsync)}), "
+                + $"and promote a replica as an operator would ({nameof(FailOverAsync)}).");
         }
 
         await lose(await MasterAsync(key).ConfigureAwait(false)).ConfigureAwait(false);

@@ -7,7 +7,9 @@ namespace RedisTopologies.Hosting.Commands;
 /// <param name="DisplayName">Such as <c>Fail over</c>; on a node <c>to this node</c> follows.</param>
 /// <param name="Completion">The state of the nodes when the command returns, after "waits until every node".</param>
 /// <param name="Promise">The consequence for writes that were acknowledged.</param>
-/// <param name="NeedsMaster">Whether it is offered only while the topology serves: otherwise it is what brings back one without a master.</param>
+/// <param name="NeedsMaster">
+/// Whether it is offered only while the topology serves: otherwise it is what brings back one without a master.
+/// </param>
 internal sealed record FailoverCommand(string Name, string DisplayName, string Completion, string Promise, bool NeedsMaster = true)
 {
     public static FailoverCommand OfRedis { get; } = new(
@@ -20,7 +22,9 @@ internal sealed record FailoverCommand(string Name, string DisplayName, string C
 
     public string DisplayNameOnNode => $"{DisplayName} to this node";
 
-    public string Description(RoleNames roles) => $"Makes a {roles.Replica} the {roles.Master} and waits until every node {Completion}. {Promise}";
+    public string Description(RoleNames roles) =>
+        $"Makes a {roles.Replica} the {roles.Master} and waits until every node {Completion}. {Promise}";
 
-    public string DescriptionOnNode(RoleNames roles) => $"Makes this {roles.Replica} the {roles.Master} and waits until every node {Completion}. {Promise}";
+    public string DescriptionOnNode(RoleNames roles) =>
+        $"Makes this {roles.Replica} the {roles.Master} and waits until every node {Completion}. {Promise}";
 }

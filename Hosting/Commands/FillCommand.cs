@@ -25,7 +25,11 @@ internal static class FillCommand
         try
         {
             var connectionString = await topology.ConnectionStringExpression.GetValueAsync(context.CancellationToken).ConfigureAwait(false);
-            var options = RedisConnectionString.Parse(topology.Mode, connectionString ?? string.Empty) with { Name = topology.Name, OperationTimeout = WriteTimeout };
+            var options = RedisConnectionString.Parse(topology.Mode, connectionString ?? string.Empty) with
+            {
+                Name = topology.Name,
+                OperationTimeout = WriteTimeout,
+            };
             var connection = RedisConnection.Create(options, context.Services.GetService<ILoggerFactory>());
             await using (connection.ConfigureAwait(false))
             {
@@ -34,7 +38,10 @@ internal static class FillCommand
                     ? await cluster.FillAsync(Count, context.CancellationToken).ConfigureAwait(false)
                     : await FillAsync(connection, context.CancellationToken).ConfigureAwait(false);
                 return CommandResults.Success(
-                    $"{result.Count:N0} keys written", Table(result, controller, Stopwatch.GetElapsedTime(start)), CommandResultFormat.Markdown, displayImmediately: true);
+                    $"{result.Count:N0} keys written",
+                    Table(result, controller, Stopwatch.GetElapsedTime(start)),
+                    CommandResultFormat.Markdown,
+                    displayImmediately: true);
             }
         }
         catch (RedisException refusal)

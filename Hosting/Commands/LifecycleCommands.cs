@@ -10,14 +10,18 @@ internal static class LifecycleCommands
     /// <summary>A topology forms in a few seconds; a minute leaves room for the loading of kept data.</summary>
     private static readonly TimeSpan HealthyPatience = TimeSpan.FromMinutes(1);
 
-    /// <summary>A container engine kills after ten seconds what does not end; the rest is for an engine that is busy.</summary>
-    internal static readonly NodeStep Stop = new(KnownResourceCommands.StopCommand, Runs, KnownResourceStates.TerminalStates, TimeSpan.FromSeconds(30));
+    /// <summary>A container engine kills a container after ten seconds; the rest is for a busy engine.</summary>
+    internal static readonly NodeStep Stop = new(
+        KnownResourceCommands.StopCommand, Runs, KnownResourceStates.TerminalStates, TimeSpan.FromSeconds(30));
 
     /// <summary>A container may have to wait for its image to be pulled.</summary>
     internal static readonly NodeStep Start = new(
-        KnownResourceCommands.StartCommand, state => !Runs(state), [KnownResourceStates.Running, .. KnownResourceStates.TerminalStates], TimeSpan.FromMinutes(5));
+        KnownResourceCommands.StartCommand,
+        state => !Runs(state),
+        [KnownResourceStates.Running, .. KnownResourceStates.TerminalStates],
+        TimeSpan.FromMinutes(5));
 
-    /// <summary>Stops the masters last, so that nobody is left to take over from one that stops: after a restart the roles are as before.</summary>
+    /// <summary>Stops the masters last, so that no replica takes over: after a restart the roles are as before.</summary>
     public static async Task<ExecuteCommandResult> StopAllAsync(ExecuteCommandContext context, RedisTopologyResource topology)
     {
         var controller = context.Services.GetRequiredKeyedService<TopologyController>(topology.Name);
@@ -38,7 +42,8 @@ internal static class LifecycleCommands
         }
 
         var controller = context.Services.GetRequiredKeyedService<TopologyController>(topology.Name);
-        return await controller.IsReachedAsync(now => now.Health == TopologyHealth.Healthy, HealthyPatience, context.CancellationToken).ConfigureAwait(false)
+        return await controller.IsReachedAsync(now => now.Health == TopologyHealth.Healthy, HealthyPatience, context.CancellationToken)
+            .ConfigureAwait(false)
             ? CommandResults.Success($"All nodes of {topology.Name} run and the topology is healthy")
             : CommandResults.Failure(
                 $"The nodes of {topology.Name} were started, but it was not healthy within {HealthyPatience.TotalSeconds} s. "
@@ -51,8 +56,11 @@ internal static class LifecycleCommands
         return stopped.Success ? await StartAllAsync(context, topology).ConfigureAwait(false) : stopped;
     }
 
-    /// <summary>Runs a command on each node in whose state it applies, and returns when these have come out of it; null is success.</summary>
-    internal static async Task<ExecuteCommandResult?> OnEachAsync(ExecuteCommandContext context, IEnumerable<IRedisNodeResource> nodes, NodeStep step)
+    /// <summary>
+    /// Runs a command on each node in whose state it applies, and returns when these have come out of it; null is success.
+    /// </summary>
+    internal static async Task<ExecuteCommandResult?> OnEachAsync(
+        ExecuteCommandContext context, IEnumerable<IRedisNodeResource> nodes, NodeStep step)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
         patience.CancelAfter(step.Patience);
@@ -79,7 +87,7 @@ internal static class LifecycleCommands
                 await notifications.WaitForResourceAsync(node.Name, step.Outcomes, patience).ConfigureAwait(false);
             }
 
-            // Of a cancellation inside the command nothing but this is left, not even of whose command it was.
+            // A cancellation inside the command leaves only this flag, which does not identify the command.
             context.CancellationToken.ThrowIfCancellationRequested();
             return result.Canceled ? NoEffect(node, step) : CommandFailures.Explain(result, step.Command, node);
         }
@@ -92,9 +100,10 @@ internal static class LifecycleCommands
     private static ExecuteCommandResult NoEffect(IRedisNodeResource node, NodeStep step) => CommandResults.Failure(
         $"The command {step.Command} had no effect on {node.Name} within {step.Patience.TotalSeconds} s: its console log may say why.");
 
-    private static bool Runs(string? state) => state is not null && !KnownResourceStates.TerminalStates.Contains(state) && state != KnownResourceStates.NotStarted;
+    private static bool Runs(string? state) =>
+        state is not null && !KnownResourceStates.TerminalStates.Contains(state) && state != KnownResourceStates.NotStarted;
 
-    /// <summary>A command that each node gets in whose state it applies.</summary>
+    /// <summary>A command for all nodes that are in a matching state.</summary>
     /// <param name="Command">The name of Aspire's command.</param>
     /// <param name="Applies">Whether a node in a state gets it. One that does not is not waited for: nothing moves it.</param>
     /// <param name="Outcomes">The states of which one ends the wait.</param>

@@ -33,7 +33,7 @@ internal static class NodeCommands
         node.AddCommand(Pause, "Pause", context => PauseAsync(context, node.Resource), new CommandOptions
         {
             Description = "Freezes the server: connections stay open and nothing answers, as when a machine hangs.",
-            ConfirmationMessage = $"Pause {node.Resource.Name}? It answers nobody until it is resumed.",
+            ConfirmationMessage = $"Pause {node.Resource.Name}? It does not answer until it is resumed.",
             IconName = "Pause",
             UpdateState = context => IsPaused(context.ResourceSnapshot) ? ResourceCommandState.Hidden : WhenRunning(context),
         });
@@ -52,7 +52,9 @@ internal static class NodeCommands
         {
             Description = command.DescriptionOnNode(roles),
             IconName = "ArrowSwap",
-            UpdateState = context => Property(context.ResourceSnapshot, NodeStatus.RoleProperty) == roles.Replica ? WhenRunning(context) : ResourceCommandState.Disabled,
+            UpdateState = context => Property(context.ResourceSnapshot, NodeStatus.RoleProperty) == roles.Replica
+                ? WhenRunning(context)
+                : ResourceCommandState.Disabled,
         });
     }
 

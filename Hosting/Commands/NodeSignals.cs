@@ -21,15 +21,16 @@ internal static class NodeSignals
     /// <summary>A container engine takes a moment.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
 
-    /// <summary>Sends the signal and answers null, or what prevented it.</summary>
+    /// <summary>Sends the signal. Returns null, or the reason of a failure.</summary>
     public static async Task<string?> SendAsync(ExecuteCommandContext context, IRedisNodeResource node, NodeSignal signal)
     {
-        // These are the names under which Aspire itself tells where a resource runs.
+        // Aspire publishes the process or container of a resource under these names.
         var notifications = context.Services.GetRequiredService<ResourceNotificationService>();
         var current = await notifications.WaitForResourceAsync(node.Name, _ => true, context.CancellationToken).ConfigureAwait(false);
         var properties = current.Snapshot.Properties;
         var where = properties.FirstOrDefault(property => property.Name is "executable.pid" or "container.id")?.Value;
-        if (!NodeStates.IsRunning(current.Snapshot.State?.Text) || Convert.ToString(where, CultureInfo.InvariantCulture) is not { Length: > 0 } id)
+        if (!NodeStates.IsRunning(current.Snapshot.State?.Text)
+            || Convert.ToString(where, CultureInfo.InvariantCulture) is not { Length: > 0 } id)
         {
             return $"{node.Name} is not running: start it first.";
         }

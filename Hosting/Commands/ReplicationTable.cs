@@ -15,7 +15,8 @@ internal sealed class ReplicationTable() : NodeTable("show-replication", "Show r
 
     public override RedisCommand QuestionTo(RedisTopologyResource topology) => RedisCommand.Create("INFO", "replication");
 
-    public override string Write(IReadOnlyList<NodeAnswer> answers, Func<string, RedisEndpoint> endpointOf, Func<RedisEndpoint, string> nameOf) =>
+    public override string Write(
+        IReadOnlyList<NodeAnswer> answers, Func<string, RedisEndpoint> endpointOf, Func<RedisEndpoint, string> nameOf) =>
         WriteRows(Columns, answers, reply => Row(ReplyFields.OfInfo(reply), nameOf));
 
     internal static string[] Row(IReadOnlyDictionary<string, string> info, Func<RedisEndpoint, string> nameOf)

@@ -32,17 +32,22 @@ internal static class TopologyCommands
             IconName = "DatabaseArrowUp",
             UpdateState = WhenServing,
         });
-        topology.AddCommand(topology.Resource.NodeTable.Name, topology.Resource.NodeTable.DisplayName, context => ShowCommand.ExecuteAsync(context, topology.Resource), new CommandOptions
-        {
-            Description = "Asks every node and shows what it says.",
-            IconName = "TextBulletListSquare",
-            UpdateState = WhenRunning,
-        });
+        topology.AddCommand(
+            topology.Resource.NodeTable.Name,
+            topology.Resource.NodeTable.DisplayName,
+            context => ShowCommand.ExecuteAsync(context, topology.Resource),
+            new CommandOptions
+            {
+                Description = "Asks every node and shows what it says.",
+                IconName = "TextBulletListSquare",
+                UpdateState = WhenRunning,
+            });
         AddLifecycle(topology);
     }
 
-    /// <summary>Fails over, to one node or to the mode's own choice, and tells who was and who is the master.</summary>
-    public static async Task<ExecuteCommandResult> FailOverAsync(ExecuteCommandContext context, RedisTopologyResource topology, string? node)
+    /// <summary>Fails over, to one node or to the mode's own choice, and reports the old and the new master.</summary>
+    public static async Task<ExecuteCommandResult> FailOverAsync(
+        ExecuteCommandContext context, RedisTopologyResource topology, string? node)
     {
         var controller = context.Services.GetRequiredKeyedService<TopologyController>(topology.Name);
         var start = Stopwatch.GetTimestamp();
@@ -52,7 +57,9 @@ internal static class TopologyCommands
             var seconds = Stopwatch.GetElapsedTime(start).TotalSeconds;
             var (before, now) = (controller.NameOf(result.OldMaster), controller.NameOf(result.NewMaster));
             var word = topology.RoleNames.Master;
-            var loss = result.MayHaveLostWrites ? $"What {before} acknowledged before it ended and had not sent to {now} is lost" : "No write is lost";
+            var loss = result.MayHaveLostWrites
+                ? $"What {before} acknowledged before it ended and had not sent to {now} is lost"
+                : "No write is lost";
             return CommandResults.Success($"{now} is {word} now. {loss}.", $"""
                 | | node | address |
                 | --- | --- | --- |
@@ -71,42 +78,50 @@ internal static class TopologyCommands
     private static void AddFailOver(IResourceBuilder<RedisTopologyResource> topology)
     {
         var command = topology.Resource.Failover;
-        topology.AddCommand(command.Name, command.DisplayName, context => FailOverAsync(context, topology.Resource, node: null), new CommandOptions
-        {
-            Description = command.Description(topology.Resource.RoleNames),
-            IconName = "ArrowSwap",
-            IsHighlighted = true,
-            UpdateState = command.NeedsMaster ? WhenServing : WhenRunning,
-        });
+        topology.AddCommand(
+            command.Name, command.DisplayName, context => FailOverAsync(context, topology.Resource, node: null), new CommandOptions
+            {
+                Description = command.Description(topology.Resource.RoleNames),
+                IconName = "ArrowSwap",
+                IsHighlighted = true,
+                UpdateState = command.NeedsMaster ? WhenServing : WhenRunning,
+            });
     }
 
     private static void AddLifecycle(IResourceBuilder<RedisTopologyResource> topology)
     {
-        topology.AddCommand(StopAll, "Stop all nodes", context => LifecycleCommands.StopAllAsync(context, topology.Resource), new CommandOptions
-        {
-            Description = "Stops every node of the topology.",
-            ConfirmationMessage = $"Stop every node of {topology.Resource.Name}? Nothing is served until they are started again.",
-            IconName = "Stop",
-            UpdateState = WhenRunning,
-        });
-        topology.AddCommand(StartAll, "Start all nodes", context => LifecycleCommands.StartAllAsync(context, topology.Resource), new CommandOptions
-        {
-            Description = "Starts the nodes that are not running and waits until the topology is healthy.",
-            IconName = "Play",
-            UpdateState = context => context.ResourceSnapshot.HealthStatus == HealthStatus.Healthy ? ResourceCommandState.Disabled : ResourceCommandState.Enabled,
-        });
-        topology.AddCommand(RestartAll, "Restart all nodes", context => LifecycleCommands.RestartAllAsync(context, topology.Resource), new CommandOptions
-        {
-            Description = "Stops every node, starts them again, and waits until the topology is healthy.",
-            ConfirmationMessage = $"Restart every node of {topology.Resource.Name}? Nothing is served meanwhile.",
-            IconName = "ArrowCounterclockwise",
-            UpdateState = WhenRunning,
-        });
+        topology.AddCommand(
+            StopAll, "Stop all nodes", context => LifecycleCommands.StopAllAsync(context, topology.Resource), new CommandOptions
+            {
+                Description = "Stops every node of the topology.",
+                ConfirmationMessage = $"Stop every node of {topology.Resource.Name}? Nothing is served until they are started again.",
+                IconName = "Stop",
+                UpdateState = WhenRunning,
+            });
+        topology.AddCommand(
+            StartAll, "Start all nodes", context => LifecycleCommands.StartAllAsync(context, topology.Resource), new CommandOptions
+            {
+                Description = "Starts the nodes that are not running and waits until the topology is healthy.",
+                IconName = "Play",
+                UpdateState = context => context.ResourceSnapshot.HealthStatus == HealthStatus.Healthy
+                    ? ResourceCommandState.Disabled
+                    : ResourceCommandState.Enabled,
+            });
+        topology.AddCommand(
+            RestartAll, "Restart all nodes", context => LifecycleCommands.RestartAllAsync(context, topology.Resource), new CommandOptions
+            {
+                Description = "Stops every node, starts them again, and waits until the topology is healthy.",
+                ConfirmationMessage = $"Restart every node of {topology.Resource.Name}? Nothing is served meanwhile.",
+                IconName = "ArrowCounterclockwise",
+                UpdateState = WhenRunning,
+            });
     }
 
     internal static ResourceCommandState WhenRunning(UpdateCommandStateContext context) =>
         NodeStates.IsRunning(context.ResourceSnapshot.State?.Text) ? ResourceCommandState.Enabled : ResourceCommandState.Disabled;
 
     internal static ResourceCommandState WhenServing(UpdateCommandStateContext context) =>
-        context.ResourceSnapshot.HealthStatus is HealthStatus.Healthy or HealthStatus.Degraded ? ResourceCommandState.Enabled : ResourceCommandState.Disabled;
+        context.ResourceSnapshot.HealthStatus is HealthStatus.Healthy or HealthStatus.Degraded
+            ? ResourceCommandState.Enabled
+            : ResourceCommandState.Disabled;
 }

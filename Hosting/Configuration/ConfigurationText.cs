@@ -24,6 +24,8 @@ internal sealed class ConfigurationText(string remark)
     private static string Quote(string value)
     {
         var isPlain = value.Length > 0 && value.All(character => char.IsAsciiLetterOrDigit(character) || "/._-:+@".Contains(character));
-        return isPlain ? value : $"\"{value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
+        return isPlain
+            ? value
+            : $"\"{value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
     }
 }

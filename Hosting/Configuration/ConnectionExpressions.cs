@@ -2,7 +2,9 @@ using RedisLib;
 
 namespace RedisTopologies.Hosting.Configuration;
 
-/// <summary>The connection string and properties of a topology, as expressions that Aspire resolves for each application's network.</summary>
+/// <summary>
+/// The connection string and properties of a topology, as expressions that Aspire resolves for each application's network.
+/// </summary>
 internal static class ConnectionExpressions
 {
     public static ReferenceExpression ConnectionString(RedisTopologyResource topology)
@@ -83,5 +85,5 @@ internal static class ConnectionExpressions
     }
 }
 
-/// <summary>Returns the address of a server that a client is told about: the expression of its host, its port, or both.</summary>
+/// <summary>Returns the address of a seed server: the expression of its host, its port, or both.</summary>
 internal delegate object SeedAddress(EndpointProperty property);

@@ -4,8 +4,8 @@ namespace RedisTopologies.Hosting.Configuration;
 
 /// <summary>The facts that a node's configuration file is made of, and the lines that servers of several topologies share.</summary>
 /// <remarks>
-/// All that a node is told stands in this file and nothing in its arguments or its environment, because the file can be
-/// made readable for its owner alone, and because a process and a container then start alike.
+/// All settings are in this file, and none in arguments or the environment. A file can be private to its owner, and a process and a
+/// container then start alike.
 /// </remarks>
 internal sealed record NodeConfiguration
 {
@@ -27,7 +27,9 @@ internal sealed record NodeConfiguration
     /// <summary>The secret that the nodes prove to know to each other, or null.</summary>
     public string? PeerSecret { get; init; }
 
-    /// <summary>The number of times that the node has left its topology. Its data as a former member is of no use to the one that it becomes.</summary>
+    /// <summary>
+    /// The number of times that the node has left its topology. Its data as a former member is of no use to the one that it becomes.
+    /// </summary>
     public int Departures { get; init; }
 
     /// <summary>The master that a replica starts with, or null.</summary>
@@ -42,7 +44,6 @@ internal sealed record NodeConfiguration
     /// <summary>Further lines of the user for servers that hold data.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Extra { get; init; } = [];
 
-    /// <summary>The host that the node tells others.</summary>
     public string AnnouncedHost => Name ?? Address.Host;
 
     /// <summary>Whether the node is reached from this machine only.</summary>
@@ -52,7 +53,8 @@ internal sealed record NodeConfiguration
     /// <param name="addLines">Adds the lines of the topology; those of the user come after them, so that they win.</param>
     public string Server(Action<ConfigurationText> addLines)
     {
-        var text = Begin(Name is null ? "Written by the AppHost at every start of the node." : "Written at every start of the node.").AddText("requirepass", Password);
+        var text = Begin(Name is null ? "Written by the AppHost at every start of the node." : "Written at every start of the node.")
+            .AddText("requirepass", Password);
         addLines(text);
         text.AddText("shutdown-on-sigterm", EndsUnsaved ? "force" : null);
         foreach (var (key, value) in Extra)
@@ -67,16 +69,18 @@ internal sealed record NodeConfiguration
     public ConfigurationText Begin(string remark) => new ConfigurationText(remark)
         .Add("port", Address.Port)
         .Add("bind", IsContainer ? "* -::*" : Address.Host is "127.0.0.1" or "::1" ? "127.0.0.1 -::1" : $"127.0.0.1 {Address.Host}")
-        // The addresses above decide who may come; the default would also refuse the other containers.
+        // The bind addresses limit access; protected mode would also refuse the other containers.
         .Add("protected-mode", "no")
         .AddText("dir", Directory);
 
-    /// <summary>Adds persistence: without a file to come back from, a master that is restarted quickly returns empty and its replicas copy that.</summary>
+    /// <summary>
+    /// Adds persistence: without a file to come back from, a master that is restarted quickly returns empty and its replicas copy that.
+    /// </summary>
     public ConfigurationText AddPersistence(ConfigurationText text) => text
         .Add("save", Snapshots is { } snapshots ? $"{(long)snapshots.Time.TotalSeconds} {snapshots.Changes}" : "\"\"")
         .Add("appendonly", "yes");
 
-    /// <summary>Adds persistence and what every server needs that replicates or is replicated.</summary>
+    /// <summary>Adds persistence and the settings of replication.</summary>
     public ConfigurationText AddReplication(ConfigurationText text) => AddPersistence(text)
         .AddText("masterauth", Password)
         .Add("replica-serve-stale-data", "yes")

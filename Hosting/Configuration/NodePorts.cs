@@ -9,7 +9,6 @@ internal sealed record NodePorts(int Port, int? BusPort)
 {
     private const int Highest = 65_535;
 
-    /// <summary>The ports, one or two.</summary>
     [JsonIgnore]
     public IReadOnlyList<int> All => BusPort is { } bus ? [Port, bus] : [Port];
 

@@ -22,7 +22,7 @@ public static class RedisTopologySettingsExtensions
         return builder;
     }
 
-    /// <summary>Sets as what the nodes run: containers, processes, or what this machine offers.</summary>
+    /// <summary>Sets whether the nodes run as containers, as processes, or as this machine allows.</summary>
     public static IResourceBuilder<T> WithRuntime<T>(this IResourceBuilder<T> builder, RedisRuntime runtime)
         where T : RedisTopologyResource => Change(builder, settings => settings.Runtime = runtime);
 
@@ -48,7 +48,10 @@ public static class RedisTopologySettingsExtensions
             settings.Executable = TopologySettings.ValkeyExecutable;
         });
 
-    /// <summary>Sets the server's executable: a name on the PATH, or for process nodes the path of a program or of an assembly, which <c>dotnet</c> runs.</summary>
+    /// <summary>
+    /// Sets the server's executable: a name on the PATH, or for process nodes the path of a program or of an assembly, which <c>dotnet</c>
+    /// runs.
+    /// </summary>
     public static IResourceBuilder<T> WithExecutable<T>(this IResourceBuilder<T> builder, string executable)
         where T : RedisTopologyResource
     {
@@ -83,7 +86,9 @@ public static class RedisTopologySettingsExtensions
     public static IResourceBuilder<T> WithAnnounceAddress<T>(this IResourceBuilder<T> builder, string address)
         where T : RedisTopologyResource
     {
-        var parsed = IPAddress.TryParse(address, out var ip) ? ip : throw new ArgumentException($"'{address}' is not an IP address.", nameof(address));
+        var parsed = IPAddress.TryParse(address, out var ip)
+            ? ip
+            : throw new ArgumentException($"'{address}' is not an IP address.", nameof(address));
         return Change(builder, settings => settings.AnnounceAddress = parsed);
     }
 
@@ -102,13 +107,16 @@ public static class RedisTopologySettingsExtensions
     }
 
     /// <summary>
-    /// Has the nodes save snapshots of their data, beside the append-only file that they have in any case. Keep the files over restarts of the
-    /// AppHost with <see cref="WithDataVolume{T}(IResourceBuilder{T})"/> or <see cref="WithDataBindMount"/>.
+    /// Has the nodes save snapshots of their data, beside the append-only file that they have in any case. Keep the files over restarts of
+    /// the AppHost with <see cref="WithDataVolume{T}(IResourceBuilder{T})"/> or <see cref="WithDataBindMount"/>.
     /// </summary>
-    /// <param name="builder">The topology. A Raft group refuses it: its nodes keep every write in their log and save snapshots by themselves.</param>
+    /// <param name="builder">
+    /// The topology. A Raft group refuses it: its nodes keep every write in their log and save snapshots by themselves.
+    /// </param>
     /// <param name="interval">The time between two snapshots; a minute unless set.</param>
     /// <param name="keysChangedThreshold">The changes without which none is saved.</param>
-    public static IResourceBuilder<T> WithPersistence<T>(this IResourceBuilder<T> builder, TimeSpan? interval = null, long keysChangedThreshold = 1)
+    public static IResourceBuilder<T> WithPersistence<T>(
+        this IResourceBuilder<T> builder, TimeSpan? interval = null, long keysChangedThreshold = 1)
         where T : RedisTopologyResource
     {
         var saving = new SnapshotInterval(interval ?? SnapshotInterval.Default, keysChangedThreshold);
@@ -117,7 +125,7 @@ public static class RedisTopologySettingsExtensions
         return Change(builder, settings => settings.Snapshots = saving);
     }
 
-    /// <summary>Sets how quickly nodes are taken for lost. What is null stays as it is.</summary>
+    /// <summary>Sets how quickly nodes are taken for lost. A null argument leaves its setting unchanged.</summary>
     /// <param name="builder">The topology.</param>
     /// <param name="downAfter">Sentinel: how long a node stays silent before a sentinel takes it for down; 1 s unless set.</param>
     /// <param name="failoverTimeout">Sentinel: how long a failover may take before another is tried; 5 s unless set.</param>
@@ -187,8 +195,8 @@ public static class RedisTopologySettingsExtensions
     }
 
     /// <summary>
-    /// Reads the settings of the topology from the AppHost's configuration. A section <c>Defaults</c> beside the topology's own
-    /// holds for what that one does not say.
+    /// Reads the settings of the topology from the AppHost's configuration. A section <c>Defaults</c> beside the topology's own supplies
+    /// the missing values.
     /// </summary>
     /// <param name="builder">The topology.</param>
     /// <param name="section">The topology's section, such as <c>Topologies:sentinel</c>.</param>
@@ -199,7 +207,8 @@ public static class RedisTopologySettingsExtensions
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(section);
         var application = builder.ApplicationBuilder;
-        var defaults = ConfigurationPath.Combine(ConfigurationPath.GetParentPath(section.Path) ?? section.Path, SettingsReader.DefaultsSection);
+        var defaults = ConfigurationPath.Combine(
+            ConfigurationPath.GetParentPath(section.Path) ?? section.Path, SettingsReader.DefaultsSection);
         var reader = new SettingsReader(section, application.Configuration.GetSection(defaults), application.AppHostDirectory);
         if (reader.WantsDataVolume())
         {
@@ -223,7 +232,8 @@ public static class RedisTopologySettingsExtensions
         if (isReadOnly)
         {
             throw new DistributedApplicationException(
-                $"{builder.Resource.Name}: {method} can not be read-only, since the nodes of a topology keep their roles and their data there. Leave isReadOnly out.");
+                $"{builder.Resource.Name}: {method} can not be read-only, since the nodes of a topology keep their roles and their data "
+                + "there. Leave isReadOnly out.");
         }
     }
 

@@ -11,7 +11,7 @@ namespace RedisTopologies.Hosting.Configuration;
 /// a setting that works.
 /// </remarks>
 /// <param name="section">The section of the topology.</param>
-/// <param name="defaults">The section whose values hold where that one says nothing.</param>
+/// <param name="defaults">The section with the defaults.</param>
 /// <param name="appHostDirectory">The directory at which relative paths start.</param>
 internal sealed class SettingsReader(IConfigurationSection section, IConfiguration defaults, string appHostDirectory)
 {
@@ -32,7 +32,7 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
         "DataVolume", "Configuration", "DownAfterMilliseconds", "FailoverTimeoutMilliseconds", "ClusterNodeTimeoutMilliseconds",
     ];
 
-    /// <summary>Puts what the configuration says into <paramref name="settings"/>; what it does not say stays.</summary>
+    /// <summary>Copies the configured values into <paramref name="settings"/>, and leaves the others unchanged.</summary>
     /// <param name="settings">The settings to change.</param>
     /// <param name="topology">The name of the topology.</param>
     /// <param name="nodePorts">The number of ports that the topology needs from <c>FirstPort</c> on.</param>
@@ -40,11 +40,13 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
     public void ReadInto(TopologySettings settings, string topology, int nodePorts)
     {
         RefuseUnknownKeys();
-        // What runs by default is a server of redis's: it must not take the place of a server of another kind, of which no image is known.
+        // The defaults are meant for Redis. They must not replace another kind of server, which has no known image.
         (settings.Image is null ? WithoutDefaults() : this).ReadServerInto(settings);
         if (defaults.GetSection(nameof(TopologySettings.FirstPort)) is { } shared && shared.Exists())
         {
-            throw Wrong(shared.Path, $"two topologies can not have the same ports; set {section.Path}:{nameof(TopologySettings.FirstPort)} for each");
+            throw Wrong(
+                shared.Path,
+                $"two topologies can not have the same ports; set {section.Path}:{nameof(TopologySettings.FirstPort)} for each");
         }
 
         settings.FirstPort = Number(nameof(TopologySettings.FirstPort), 1, HighestFirstPort(nodePorts)) ?? settings.FirstPort;
@@ -54,7 +56,7 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
         settings.ClusterNodeTimeout = Milliseconds("ClusterNodeTimeoutMilliseconds") ?? settings.ClusterNodeTimeout;
         if (Text(nameof(TopologySettings.DataDirectory)) is { } directory)
         {
-            // What holds for all topologies is where their directories are: each has one for itself.
+            // The default names the parent directory: each topology has its own below it.
             var path = System.IO.Path.GetFullPath(directory, appHostDirectory);
             settings.DataDirectory = IsOwn(nameof(TopologySettings.DataDirectory)) ? path : System.IO.Path.Combine(path, topology);
         }
@@ -67,11 +69,10 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
         }
     }
 
-    /// <summary>Whether the data is to be kept in volumes.</summary>
     public bool WantsDataVolume() => Text("DataVolume") is { } text
         && (bool.TryParse(text, out var value) ? value : throw Wrong(Path("DataVolume"), $"'{text}' is neither true nor false"));
 
-    /// <summary>The password: null when nothing is said about it, empty for no password.</summary>
+    /// <summary>The password: null when it is not configured, empty for no password.</summary>
     public string? Password() => Find(PasswordKey)?.Value?.TrimEnd('\r', '\n');
 
     private SettingsReader WithoutDefaults() => new(section, new ConfigurationBuilder().Build(), appHostDirectory);

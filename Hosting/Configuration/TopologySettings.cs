@@ -10,25 +10,35 @@ internal sealed class TopologySettings
 
     public RedisRuntime Runtime { get; set; } = RedisRuntime.Auto;
 
-    /// <summary>The image and version of Aspire's own AddRedis; the engine knows the registry. Null for a server that no image is known of.</summary>
+    /// <summary>
+    /// The image and version of Aspire's own AddRedis; the engine knows the registry. Null for a server that no image is known of.
+    /// </summary>
     public ContainerImage? Image { get; set; } = new("redis", "8.6");
 
-    /// <summary>The server's executable: on this machine a name on the PATH, a path, or that of an assembly; in an image its file name.</summary>
+    /// <summary>
+    /// The server's executable: on this machine a name on the PATH, a path, or that of an assembly; in an image its file name.
+    /// </summary>
     public string Executable { get; set; } = RedisExecutable;
 
     /// <summary>The advice for a machine that has no such executable, or null for that about Redis.</summary>
     public string? Installation { get; set; }
 
-    /// <summary>The server's executable in an image that does not have it on its PATH, or null for the file name of <see cref="Executable"/>.</summary>
+    /// <summary>
+    /// The server's executable in an image that does not have it on its PATH, or null for the file name of <see cref="Executable"/>.
+    /// </summary>
     public string? ContainerExecutable { get; set; }
 
     /// <summary>The server's executable inside the image.</summary>
     public string CommandInContainer => ContainerExecutable ?? Path.GetFileName(Executable);
 
-    /// <summary>The image of published nodes: that of containers, else one that has the name of the program and that its operator builds.</summary>
+    /// <summary>
+    /// The image of published nodes: that of containers, else one that has the name of the program and that its operator builds.
+    /// </summary>
     public ContainerImage PublishedImage => Image ?? new(Path.GetFileName(CommandInContainer).ToLowerInvariant(), "latest");
 
-    /// <summary>The user of a server whose image does not start as root, or null. Its configuration must be readable for that user.</summary>
+    /// <summary>
+    /// The user of a server whose image does not start as root, or null. Its configuration must be readable for that user.
+    /// </summary>
     public int? ContainerUser { get; set; }
 
     /// <summary>The port of the first node; the others follow it. Null for free ports.</summary>
@@ -52,7 +62,9 @@ internal sealed class TopologySettings
     /// <summary>Further lines of redis.conf for the servers that hold data.</summary>
     public List<KeyValuePair<string, string>> Configuration { get; } = [];
 
-    /// <summary>The time that a node stays silent before a sentinel takes it for down: short, since on one machine silence means death.</summary>
+    /// <summary>
+    /// The time that a node stays silent before a sentinel takes it for down: short, since on one machine silence means death.
+    /// </summary>
     public TimeSpan DownAfter { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>The time that a failover of the sentinels may take before another is tried.</summary>

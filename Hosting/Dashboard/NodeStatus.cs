@@ -20,12 +20,15 @@ internal static partial class NodeStatus
     public const string LastFailoverProperty = PropertyPrefix + "last-failover";
 
     /// <summary>The properties that an operator looks for first, in that order; the others follow by name.</summary>
-    private static readonly ImmutableArray<string> First = [TopologyProperty, RoleProperty, ProblemProperty, PausedProperty, PartitionedProperty, LastFailoverProperty];
+    private static readonly ImmutableArray<string> First =
+        [TopologyProperty, RoleProperty, ProblemProperty, PausedProperty, PartitionedProperty, LastFailoverProperty];
 
     /// <summary>The word in place of the role of a node that does not answer.</summary>
     public const string SilentRole = "not answering";
 
-    /// <summary>The word in place of the role of a node that was cut off from its peers: without them it has none that means anything.</summary>
+    /// <summary>
+    /// The word in place of the role of a node that was cut off from its peers: without them it has none that means anything.
+    /// </summary>
     public const string PartitionedRole = "partitioned";
 
     /// <summary>The word in place of the role of a node that the topology does not consist of.</summary>
@@ -33,7 +36,10 @@ internal static partial class NodeStatus
 
     public const string PausedRole = "paused";
 
-    /// <summary>A property of a row as the dashboard shows it without being asked for more, such as <c>Last failover</c> for <c>redis.last-failover</c>.</summary>
+    /// <summary>
+    /// A property of a row as the dashboard shows it without being asked for more, such as <c>Last failover</c> for
+    /// <c>redis.last-failover</c>.
+    /// </summary>
     public static ResourcePropertySnapshot Property(string name, string value)
     {
         var words = name[PropertyPrefix.Length..].Replace('-', ' ');
@@ -49,7 +55,10 @@ internal static partial class NodeStatus
     public static IReadOnlyDictionary<string, string> Properties(
         RedisTopologyResource topology, NodeDescription node, NodeHindrance hindrance, IReadOnlyDictionary<RedisEndpoint, string> names)
     {
-        var properties = new SortedDictionary<string, string>(StringComparer.Ordinal) { [RoleProperty] = RoleText(topology, node, hindrance) };
+        var properties = new SortedDictionary<string, string>(StringComparer.Ordinal)
+        {
+            [RoleProperty] = RoleText(topology, node, hindrance),
+        };
         if (node.MasterEndpoint is { } master && node.Role != NodeRole.Master)
         {
             properties[PropertyPrefix + topology.RoleNames.Master] = Name(master, names);
@@ -73,14 +82,16 @@ internal static partial class NodeStatus
         $"{RoleText(topology, node, hindrance)} {node.Endpoint}";
 
     /// <summary>Returns a line such as <c>3 of 3 up, master sentinel-2</c>.</summary>
-    public static string Summary(RedisTopologyResource topology, TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names)
+    public static string Summary(
+        RedisTopologyResource topology, TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names)
     {
         var up = description.Nodes.Count(node => node.Role != NodeRole.Unknown);
         return $"{up} of {description.Nodes.Count} up, {Masters(topology, description, names)}{topology.SummaryOf(description)}";
     }
 
     /// <summary>The nodes that take the writes, such as <c>master sentinel-2</c>.</summary>
-    public static string Masters(RedisTopologyResource topology, TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names) =>
+    public static string Masters(
+        RedisTopologyResource topology, TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names) =>
         description.Masters.Select(master => Name(master, names)).ToArray() switch
         {
             [] => $"no {topology.RoleNames.Master}",
@@ -88,22 +99,25 @@ internal static partial class NodeStatus
             var several => $"{topology.RoleNames.Master}s {string.Join(", ", several)}",
         };
 
-    /// <summary>The nodes that do not answer.</summary>
     public static IReadOnlySet<RedisEndpoint> SilentNodes(TopologyDescription description) =>
         description.Nodes.Where(node => node.Role == NodeRole.Unknown).Select(node => node.Endpoint).ToHashSet();
 
-    /// <summary>The role, or why a node has none that anybody knows.</summary>
+    /// <summary>The role, or the reason why it is unknown.</summary>
     public static string RoleText(RedisTopologyResource topology, NodeDescription node, NodeHindrance hindrance = default) =>
         node.Role == NodeRole.Unknown ? (hindrance.IsPaused ? PausedRole : SilentRole)
         : hindrance.IsPartitioned ? PartitionedRole
         : topology.RoleOf(node);
 
     /// <summary>The description with nodes called by their names where it calls them by their addresses.</summary>
-    public static TopologyDescription WithNames(TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names) => description with
-    {
-        Problems = [.. description.Problems.Select(problem => WithNames(problem, names))],
-        Nodes = [.. description.Nodes.Select(node => node with { Problem = node.Problem is { } problem ? WithNames(problem, names) : null })],
-    };
+    public static TopologyDescription WithNames(TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names) =>
+        description with
+        {
+            Problems = [.. description.Problems.Select(problem => WithNames(problem, names))],
+            Nodes =
+            [
+                .. description.Nodes.Select(node => node with { Problem = node.Problem is { } problem ? WithNames(problem, names) : null }),
+            ],
+        };
 
     /// <inheritdoc cref="WithNames(TopologyDescription, IReadOnlyDictionary{RedisEndpoint, string})"/>
     public static string WithNames(string text, IReadOnlyDictionary<RedisEndpoint, string> names) => Address().Replace(
@@ -112,6 +126,7 @@ internal static partial class NodeStatus
     public static string Name(RedisEndpoint endpoint, IReadOnlyDictionary<RedisEndpoint, string> names) =>
         names.GetValueOrDefault(endpoint) ?? endpoint.ToString();
 
-    [GeneratedRegex(@"\b\d{1,3}(\.\d{1,3}){3}:\d{1,5}\b", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        @"\b\d{1,3}(\.\d{1,3}){3}:\d{1,5}\b", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
     private static partial Regex Address();
 }

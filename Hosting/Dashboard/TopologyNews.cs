@@ -12,8 +12,8 @@ internal enum TopologyEvent
 }
 
 /// <summary>
-/// Decides which of the watcher's observations are worth a line of the log: a node that is lost is told at once and once.
-/// Its consequences, and moves of servers that fail over or come back, are told only when they stay.
+/// Decides which of the watcher's observations are logged. A lost node is logged at once, and only once. Its consequences, and role changes
+/// of servers that fail over or come back, are logged only when they last.
 /// </summary>
 internal sealed class TopologyNews
 {
@@ -24,7 +24,7 @@ internal sealed class TopologyNews
     private Situation _seen = Situation.Fine;
     private int _times;
 
-    /// <summary>Takes the next observation and answers what to tell of it.</summary>
+    /// <summary>Takes the next observation and returns the event to log.</summary>
     public TopologyEvent Of(TopologyDescription description)
     {
         var now = new Situation(description.Health, NodeStatus.SilentNodes(description));

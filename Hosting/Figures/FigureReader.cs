@@ -7,7 +7,8 @@ namespace RedisTopologies.Hosting.Figures;
 /// <param name="topology">The topology.</param>
 /// <param name="connect">Makes the connection to a node by its name.</param>
 /// <param name="time">The clock.</param>
-internal sealed class FigureReader(RedisTopologyResource topology, Func<string, CancellationToken, Task<NodeConnection>> connect, TimeProvider time) : IAsyncDisposable
+internal sealed class FigureReader(
+    RedisTopologyResource topology, Func<string, CancellationToken, Task<NodeConnection>> connect, TimeProvider time) : IAsyncDisposable
 {
     /// <summary>Often enough to watch a load come and go; a server spends some 50 microseconds on an answer.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
@@ -75,7 +76,8 @@ internal sealed class FigureReader(RedisTopologyResource topology, Func<string, 
     }
 
     /// <summary>The figures of one server, or null while it does not answer.</summary>
-    private static async Task<KeyValuePair<RedisEndpoint, NodeFigures>?> AskAsync(NodeConnection connection, CancellationToken cancellationToken)
+    private static async Task<KeyValuePair<RedisEndpoint, NodeFigures>?> AskAsync(
+        NodeConnection connection, CancellationToken cancellationToken)
     {
         try
         {

@@ -23,11 +23,13 @@ internal sealed record NodeFigures(long Keys, long Memory, long Operations, long
             Number(info, "used_memory"),
             Number(info, "instantaneous_ops_per_sec"),
             Number(info, isReplica ? "slave_repl_offset" : "master_repl_offset"),
-            isReplica && RedisEndpoint.TryParse($"{info.GetValueOrDefault("master_host")}:{info.GetValueOrDefault("master_port")}", out var master) ? master : null);
+            isReplica && RedisEndpoint.TryParse(
+                $"{info.GetValueOrDefault("master_host")}:{info.GetValueOrDefault("master_port")}", out var master) ? master : null);
     }
 
     /// <summary>Reads <c>keys=12,expires=0,avg_ttl=0</c>.</summary>
-    private static long KeysOf(string database) => long.TryParse(database.Split('=', ',').ElementAtOrDefault(1), CultureInfo.InvariantCulture, out var keys) ? keys : 0;
+    private static long KeysOf(string database) =>
+        long.TryParse(database.Split('=', ',').ElementAtOrDefault(1), CultureInfo.InvariantCulture, out var keys) ? keys : 0;
 
     private static long Number(IReadOnlyDictionary<string, string> info, string field) =>
         long.TryParse(info.GetValueOrDefault(field), CultureInfo.InvariantCulture, out var number) ? number : 0;

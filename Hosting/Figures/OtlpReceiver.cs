@@ -5,7 +5,7 @@ using OpenTelemetry.Exporter;
 
 namespace RedisTopologies.Hosting.Figures;
 
-/// <summary>The place where the dashboard receives telemetry, as Aspire tells it to any program that it starts.</summary>
+/// <summary>The dashboard's telemetry endpoint, as Aspire passes it to every program.</summary>
 internal sealed class OtlpReceiver
 {
     /// <summary>The name that Aspire gives the dashboard in the application model.</summary>
@@ -18,7 +18,7 @@ internal sealed class OtlpReceiver
 
     private OtlpReceiver(IReadOnlyDictionary<string, string?> variables) => _variables = variables;
 
-    /// <summary>Finds the dashboard, or answers null where the application has none.</summary>
+    /// <summary>Finds the dashboard, or returns null where the application has none.</summary>
     public static async Task<OtlpReceiver?> FindAsync(IServiceProvider services, CancellationToken cancellationToken)
     {
         if (services.GetRequiredService<DistributedApplicationModel>().Resources.All(resource => resource.Name != Dashboard))
@@ -27,7 +27,8 @@ internal sealed class OtlpReceiver
         }
 
         var program = new ExecutableResource("telemetry", command: "none", workingDirectory: ".");
-        OtlpConfigurationExtensions.AddOtlpEnvironment(program, services.GetRequiredService<IConfiguration>(), services.GetRequiredService<IHostEnvironment>());
+        OtlpConfigurationExtensions.AddOtlpEnvironment(
+            program, services.GetRequiredService<IConfiguration>(), services.GetRequiredService<IHostEnvironment>());
         var context = new EnvironmentCallbackContext(
             services.GetRequiredService<DistributedApplicationExecutionContext>(), program, cancellationToken: cancellationToken);
         foreach (var annotation in program.Annotations.OfType<EnvironmentCallbackAnnotation>())
@@ -38,13 +39,14 @@ internal sealed class OtlpReceiver
         var variables = new Dictionary<string, string?>(StringComparer.Ordinal);
         foreach (var (name, value) in context.EnvironmentVariables)
         {
-            variables[name] = value is IValueProvider provider ? await provider.GetValueAsync(cancellationToken).ConfigureAwait(false) : value.ToString();
+            variables[name] = value is IValueProvider provider
+                ? await provider.GetValueAsync(cancellationToken).ConfigureAwait(false)
+                : value.ToString();
         }
 
         return variables.ContainsKey("OTEL_EXPORTER_OTLP_ENDPOINT") ? new OtlpReceiver(variables) : null;
     }
 
-    /// <summary>Tells an exporter where to send.</summary>
     public void Configure(OtlpExporterOptions exporter)
     {
         var isHttp = _variables.GetValueOrDefault("OTEL_EXPORTER_OTLP_PROTOCOL") == "http/protobuf";

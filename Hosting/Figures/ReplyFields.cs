@@ -18,7 +18,8 @@ internal static class ReplyFields
         reply.AsMap().ToDictionary(field => field.Key, field => field.Value.AsString(), StringComparer.Ordinal);
 
     /// <summary>The name of the node whose host and port two fields hold.</summary>
-    public static string NodeAt(this IReadOnlyDictionary<string, string> fields, string host, string port, Func<RedisEndpoint, string> nameOf)
+    public static string NodeAt(
+        this IReadOnlyDictionary<string, string> fields, string host, string port, Func<RedisEndpoint, string> nameOf)
     {
         var address = $"{fields.GetValueOrDefault(host)}:{fields.GetValueOrDefault(port)}";
         return RedisEndpoint.TryParse(address, out var endpoint) ? nameOf(endpoint) : address;

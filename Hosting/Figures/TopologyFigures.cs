@@ -12,7 +12,9 @@ internal sealed class TopologyFigures(IReadOnlyDictionary<RedisEndpoint, NodeFig
     public const string OperationsProperty = NodeStatus.PropertyPrefix + "operations-per-second";
     public const string LagProperty = NodeStatus.PropertyPrefix + "lag";
 
-    /// <summary>Below it a server does little more than answer this package and sentinels, which would move the figure all the time.</summary>
+    /// <summary>
+    /// Below it a server does little more than answer this package and sentinels, which would move the figure all the time.
+    /// </summary>
     private const int FewOperations = 20;
 
     private static readonly string[] Units = ["B", "kB", "MB", "GB", "TB"];
@@ -22,7 +24,10 @@ internal sealed class TopologyFigures(IReadOnlyDictionary<RedisEndpoint, NodeFig
 
     public IReadOnlyDictionary<RedisEndpoint, NodeFigures> Nodes { get; } = nodes;
 
-    /// <summary>Returns the bytes of its master's writes that a replica lacks, in a Raft group the entries; null for a master and while the master does not answer.</summary>
+    /// <summary>
+    /// Returns the bytes of its master's writes that a replica lacks, in a Raft group the entries; null for a master and while the master
+    /// does not answer.
+    /// </summary>
     public long? LagOf(RedisEndpoint node) =>
         Nodes.GetValueOrDefault(node) is { Master: { } endpoint } replica && Nodes.GetValueOrDefault(endpoint) is { } master
             ? Math.Max(0, master.Offset - replica.Offset)
@@ -40,13 +45,15 @@ internal sealed class TopologyFigures(IReadOnlyDictionary<RedisEndpoint, NodeFig
         return properties;
     }
 
-    /// <summary>The properties of the topology: the keys of its masters, and what all its nodes take and do.</summary>
+    /// <summary>The properties of the topology: the keys of its masters, and the memory and operations of all nodes.</summary>
     public IReadOnlyDictionary<string, string> PropertiesOf(IReadOnlyList<RedisEndpoint> masters) => Nodes.Count == 0
         ? []
         : Properties(
-            masters.Sum(master => Nodes.GetValueOrDefault(master)?.Keys ?? 0), Nodes.Values.Sum(node => node.Memory), Nodes.Values.Where(node => node.Operations >= FewOperations).Sum(node => node.Operations));
+            masters.Sum(master => Nodes.GetValueOrDefault(master)?.Keys ?? 0),
+            Nodes.Values.Sum(node => node.Memory),
+            Nodes.Values.Where(node => node.Operations >= FewOperations).Sum(node => node.Operations));
 
-    /// <summary>A size with two digits that count, such as <c>1.2 MB</c>.</summary>
+    /// <summary>A size with two significant digits, such as <c>1.2 MB</c>.</summary>
     internal static string Bytes(long bytes)
     {
         var (size, unit) = ((double)bytes, 0);
@@ -55,10 +62,11 @@ internal sealed class TopologyFigures(IReadOnlyDictionary<RedisEndpoint, NodeFig
             size /= 1000;
         }
 
-        return string.Create(CultureInfo.InvariantCulture, $"{(size < 10 && unit > 0 ? Math.Round(size, 1) : Math.Round(size)):0.#} {Units[unit]}");
+        return string.Create(
+            CultureInfo.InvariantCulture, $"{(size < 10 && unit > 0 ? Math.Round(size, 1) : Math.Round(size)):0.#} {Units[unit]}");
     }
 
-    /// <summary>A number of operations with two digits that count, such as <c>12,000</c>.</summary>
+    /// <summary>A number of operations with two significant digits, such as <c>12,000</c>.</summary>
     internal static string Operations(long operations)
     {
         if (operations < FewOperations)

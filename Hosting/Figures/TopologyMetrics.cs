@@ -24,7 +24,8 @@ internal sealed class TopologyMetrics : IDisposable
     /// <param name="receiver">The receiver of the figures.</param>
     /// <param name="figures">The figures of this moment.</param>
     /// <param name="nameOf">The name of a node.</param>
-    private TopologyMetrics(RedisTopologyResource topology, OtlpReceiver receiver, Func<TopologyFigures> figures, Func<RedisEndpoint, string> nameOf)
+    private TopologyMetrics(
+        RedisTopologyResource topology, OtlpReceiver receiver, Func<TopologyFigures> figures, Func<RedisEndpoint, string> nameOf)
     {
         _meter = new Meter($"RedisTopologies.Hosting.{topology.Name}");
         Add("redis.keys", "{key}", "Keys in all databases of a server.", (all, node) => all.Nodes[node].Keys);
@@ -41,27 +42,37 @@ internal sealed class TopologyMetrics : IDisposable
             })
             .Build();
 
-        void Add(string name, string unit, string description, Func<TopologyFigures, RedisEndpoint, long?> figureOf) => _meter.CreateObservableGauge(
-            name,
-            () =>
-            {
-                var all = figures();
-                return all.Nodes.Keys
-                    .Select(node => (Name: nameOf(node), Figure: figureOf(all, node)))
-                    .Where(node => node.Figure is not null)
-                    .Select(node => new Measurement<long>(node.Figure!.Value, new KeyValuePair<string, object?>("redis.node", node.Name)));
-            },
-            unit,
-            description);
+        void Add(string name, string unit, string description, Func<TopologyFigures, RedisEndpoint, long?> figureOf) =>
+            _meter.CreateObservableGauge(
+                name,
+                () =>
+                {
+                    var all = figures();
+                    return all.Nodes.Keys
+                        .Select(node => (Name: nameOf(node), Figure: figureOf(all, node)))
+                        .Where(node => node.Figure is not null)
+                        .Select(node =>
+                            new Measurement<long>(node.Figure!.Value, new KeyValuePair<string, object?>("redis.node", node.Name)));
+                },
+                unit,
+                description);
     }
 
-    /// <summary>Sends until it is cancelled, where the application has a dashboard. A topology works without that, so a failure is told and is no more than that.</summary>
+    /// <summary>
+    /// Sends until it is cancelled, where the application has a dashboard. A topology works without metrics, so a failure is only logged.
+    /// </summary>
     public static async Task SendAsync(
-        RedisTopologyResource topology, IServiceProvider services, Func<TopologyFigures> figures, Func<RedisEndpoint, string> nameOf, ILogger logger, CancellationToken cancellationToken)
+        RedisTopologyResource topology,
+        IServiceProvider services,
+        Func<TopologyFigures> figures,
+        Func<RedisEndpoint, string> nameOf,
+        ILogger logger,
+        CancellationToken cancellationToken)
     {
         try
         {
-            if (await OtlpReceiver.FindAsync(services, cancellationToken).WaitAsync(DashboardPatience, cancellationToken).ConfigureAwait(false) is { } receiver)
+            if (await OtlpReceiver.FindAsync(services, cancellationToken).WaitAsync(DashboardPatience, cancellationToken)
+                .ConfigureAwait(false) is { } receiver)
             {
                 using var metrics = new TopologyMetrics(topology, receiver, figures, nameOf);
                 await Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false);

@@ -10,13 +10,20 @@ namespace RedisTopologies.Hosting.Files;
 /// <param name="Mode">Its mode: the servers of one can not read the data of another.</param>
 /// <param name="Runtime">The runtime of its nodes; the data of containers may be in volumes and then nowhere else.</param>
 /// <param name="Ports">The ports by node. Nodes know each other by address, so they keep theirs.</param>
-/// <param name="Master">The name of the node that was the master last, or null in Cluster and Raft, whose nodes remember by themselves.</param>
+/// <param name="Master">
+/// The name of the node that was the master last, or null in Cluster and Raft, whose nodes remember by themselves.
+/// </param>
 /// <param name="InSync">
 /// The nodes that have had the master's data and took no writes of their own since. A server that comes back from its append-only file has
 /// forgotten of which replication history that is a part, so nothing but this tells a copy from data of its own.
 /// </param>
 internal sealed record KeptState(
-    string Topology, RedisMode Mode, RedisRuntime Runtime, IReadOnlyDictionary<string, NodePorts> Ports, string? Master, IReadOnlyList<string> InSync)
+    string Topology,
+    RedisMode Mode,
+    RedisRuntime Runtime,
+    IReadOnlyDictionary<string, NodePorts> Ports,
+    string? Master,
+    IReadOnlyList<string> InSync)
 {
     private static readonly JsonSerializerOptions Json = new()
     {
@@ -26,10 +33,12 @@ internal sealed record KeptState(
         Converters = { new JsonStringEnumConverter(namingPolicy: null, allowIntegerValues: false) },
     };
 
-    /// <summary>The nodes in sync that had not fallen behind when the master was last seen: the ones to go on from. Empty where nobody knows.</summary>
+    /// <summary>
+    /// The nodes in sync that had not fallen behind when the master was last seen: the ones to go on from. Empty when unknown.
+    /// </summary>
     public IReadOnlyList<string> Current { get; init; } = [];
 
-    /// <summary>The nodes that the topology consisted of. Empty where nobody knows.</summary>
+    /// <summary>The nodes that the topology consisted of. Empty when unknown.</summary>
     public IReadOnlyList<string> Members { get; init; } = [];
 
     /// <summary>The number of times that each node has left the topology, for those that ever did.</summary>
@@ -41,7 +50,7 @@ internal sealed record KeptState(
     public string ToJson() => JsonSerializer.Serialize(this, Json);
 
     /// <summary>Reads what <see cref="ToJson"/> wrote.</summary>
-    /// <exception cref="JsonException">It did not write that.</exception>
+    /// <exception cref="JsonException">The text has another form.</exception>
     public static KeptState Parse(string text)
     {
         var state = JsonSerializer.Deserialize<KeptState>(text, Json) ?? throw new JsonException("it is empty");

@@ -2,13 +2,11 @@ using System.Text;
 
 namespace RedisTopologies.Hosting.Files;
 
-/// <summary>Files and directories that nobody but the user who runs the AppHost reads or writes: there are passwords in some.</summary>
+/// <summary>Files and directories that only the AppHost's user reads or writes, since some hold passwords.</summary>
 internal static class PrivateFiles
 {
-    /// <summary>Read, written and entered by its owner.</summary>
     public const UnixFileMode DirectoryMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    /// <summary>Read and written by its owner.</summary>
     public const UnixFileMode FileMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     /// <summary>Makes a directory where there is none. One that is there keeps its mode: it is its user's.</summary>
@@ -35,7 +33,7 @@ internal static class PrivateFiles
         file.Flush(flushToDisk: true);
     }
 
-    /// <summary>Returns the options for a file that nobody else opens meanwhile.</summary>
+    /// <summary>Returns the options for exclusive access to a file.</summary>
     public static FileStreamOptions Options(FileMode mode, FileAccess access)
     {
         var options = new FileStreamOptions { Mode = mode, Access = access, Share = FileShare.None };

@@ -5,9 +5,8 @@ using System.Diagnostics;
 namespace RedisTopologies.Hosting.Files;
 
 /// <summary>
-/// Removes the directories and volumes of temporary data when this process ends, however it ends. What cleans up inside a
-/// process does not run when the process is killed, so a small shell waits for the end of its input, which is the end of
-/// this process.
+/// Removes the directories and volumes of temporary data when this process ends, however it ends. Cleanup code does not run in a killed
+/// process, so a small shell waits for the end of its input, which is the end of this process.
 /// </summary>
 /// <remarks>Windows has no such shell: there data goes when this process ends in order, or with the next AppHost's start.</remarks>
 /// <param name="hasShell">Whether the system has the shell.</param>
@@ -42,7 +41,6 @@ internal sealed class Remover(bool hasShell = true) : IDisposable
     private readonly ConcurrentDictionary<TopologyDirectory, Action<string>?> _ownRemovals = new();
     private Process? _shell;
 
-    /// <summary>The one of this process.</summary>
     public static Remover Shared { get; } = OfThisProcess();
 
     /// <summary>Has a directory removed unless it is kept.</summary>

@@ -12,19 +12,19 @@ internal static class TemporaryRoot
     private const string Prefix = "redis-topologies-";
 
     /// <summary>
-    /// A directory that no other AppHost, and no other application in this process, uses. The process id in it is for people
-    /// who look. It is not created here.
+    /// A path that no other AppHost, and no other application in this process, uses. The process id in it helps with debugging. The
+    /// directory is not created here.
     /// </summary>
     public static string NewPath() =>
         Path.Combine(Path.GetTempPath(), $"{Prefix}{Environment.ProcessId}-{Path.GetRandomFileName().Split('.')[0]}");
 
-    /// <summary>Removes what AppHosts that were killed have left: the directories whose lock can be had.</summary>
+    /// <summary>Removes the directories of killed AppHosts: those whose lock is free.</summary>
     /// <param name="removeVolumes">Removes the volumes that a directory has notes of.</param>
     public static void SweepAbandoned(Action<string>? removeVolumes = null)
     {
         foreach (var path in Directory.EnumerateDirectories(Path.GetTempPath(), Prefix + "*"))
         {
-            // One without the lock's file is being made at this moment, or is somebody else's; one with kept state is its user's.
+            // A directory without the lock's file is being made, or is another program's; one with kept state is the user's.
             if (!File.Exists(Path.Combine(path, TopologyDirectory.StateFile))
                 && LockFile.TryHold(Path.Combine(path, TopologyDirectory.TemporaryLockName), FileMode.Open) is { } held)
             {

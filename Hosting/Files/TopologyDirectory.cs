@@ -15,10 +15,12 @@ internal sealed class TopologyDirectory(string root, string topology, bool isKep
     public const string ConfigurationFile = "redis.conf";
     public const string StateFile = "topology.json";
 
-    /// <summary>The file whose lock is held while a temporary directory is used; who finds it free removes the directory.</summary>
+    /// <summary>
+    /// The file that is locked while a temporary directory is in use. A sweep removes the directory when the lock is free.
+    /// </summary>
     public const string TemporaryLockName = "lock";
 
-    /// <summary>The same of a kept one, which nobody removes, wherever its user has put it.</summary>
+    /// <summary>The lock of a kept directory, which is never removed, wherever the user has put it.</summary>
     public const string KeptLockName = "kept.lock";
 
     private readonly Lock _gate = new();
@@ -38,7 +40,7 @@ internal sealed class TopologyDirectory(string root, string topology, bool isKep
     /// Makes the directory and holds it until this is disposed of or the process ends. Two AppHosts on one directory would run
     /// two servers on one append-only file.
     /// </summary>
-    /// <exception cref="DistributedApplicationException">Somebody else holds it, or it can not be written.</exception>
+    /// <exception cref="DistributedApplicationException">The directory is in use, or can not be written.</exception>
     public void Hold()
     {
         lock (_gate)
@@ -52,8 +54,10 @@ internal sealed class TopologyDirectory(string root, string topology, bool isKep
             try
             {
                 PrivateFiles.CreateDirectory(Path);
-                _held = LockFile.TryHold(System.IO.Path.Combine(Path, name), FileMode.OpenOrCreate) ?? throw new DistributedApplicationException(
-                    $"Another AppHost or topology that runs now uses {Path}, or its file '{name}' can not be written: end the other one, or give {topology} a directory of its own (DataDirectory).");
+                _held = LockFile.TryHold(System.IO.Path.Combine(Path, name), FileMode.OpenOrCreate)
+                    ?? throw new DistributedApplicationException(
+                        $"Another AppHost or topology that runs now uses {Path}, or its file '{name}' can not be written: "
+                        + $"end the other one, or give {topology} a directory of its own (DataDirectory).");
                 KeepOutOfGit();
             }
             catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
@@ -64,7 +68,7 @@ internal sealed class TopologyDirectory(string root, string topology, bool isKep
         }
     }
 
-    /// <summary>Writes a node's configuration so that nobody but the user can read it.</summary>
+    /// <summary>Writes a node's configuration, readable for the user alone.</summary>
     public async Task WriteConfigurationAsync(string node, string text, CancellationToken cancellationToken)
     {
         PrivateFiles.CreateDirectory(OfNode(node));
@@ -79,7 +83,7 @@ internal sealed class TopologyDirectory(string root, string topology, bool isKep
 
     /// <summary>The state that the last run left, or null in a new or a temporary directory.</summary>
     /// <param name="mode">The mode of the topology that is to use the directory.</param>
-    /// <exception cref="DistributedApplicationException">The file can not be read as what it should be, or another topology's data is here.</exception>
+    /// <exception cref="DistributedApplicationException">The file is invalid, or another topology's data is here.</exception>
     public KeptState? ReadState(RedisMode mode)
     {
         var path = System.IO.Path.Combine(Path, StateFile);
@@ -92,13 +96,15 @@ internal sealed class TopologyDirectory(string root, string topology, bool isKep
         {
             var state = KeptState.Parse(File.ReadAllText(path));
             return state.Topology == topology && state.Mode == mode ? state : throw new DistributedApplicationException(
-                $"{Path} has the data of '{state.Topology}' ({state.Mode}): give {topology} ({mode}) a directory of its own (DataDirectory).");
+                $"{Path} has the data of '{state.Topology}' ({state.Mode}): "
+                + $"give {topology} ({mode}) a directory of its own (DataDirectory).");
         }
         catch (JsonException damage)
         {
-            // Deleting it wipes nothing, but then nobody knows any more which nodes hold copies of the same data.
+            // Deleting it wipes no data, but loses the record of which nodes hold copies of the same data.
             throw new DistributedApplicationException(
-                $"{path} is damaged ({damage.Message}): restore it. Without it no data is lost, but the nodes get new ports, and REPLICAOF must tell all data nodes but one which to copy.",
+                $"{path} is damaged ({damage.Message}): restore it. Without it no data is lost, but the nodes get new ports, "
+                + "and REPLICAOF must tell all data nodes but one which to copy.",
                 damage);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
@@ -107,7 +113,9 @@ internal sealed class TopologyDirectory(string root, string topology, bool isKep
         }
     }
 
-    /// <summary>Keeps the state for the next run, where it is new; in one step, so that a crash leaves the old state or the new one.</summary>
+    /// <summary>
+    /// Keeps the state for the next run, where it is new; in one step, so that a crash leaves the old state or the new one.
+    /// </summary>
     /// <exception cref="IOException">It can not be written.</exception>
     /// <exception cref="UnauthorizedAccessException">It must not be written.</exception>
     public void WriteState(KeptState state)

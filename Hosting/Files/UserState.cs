@@ -5,7 +5,9 @@ internal static class UserState
 {
     private const string Name = "redis-topologies";
 
-    /// <summary>The first of the usual places that can be written: it goes with the session, stays with the user, or is a temporary one.</summary>
+    /// <summary>
+    /// The first of the usual places that can be written: it goes with the session, stays with the user, or is a temporary one.
+    /// </summary>
     public static string Find(string purpose) => Find(purpose,
     [
         Environment.GetEnvironmentVariable("XDG_RUNTIME_DIR"),

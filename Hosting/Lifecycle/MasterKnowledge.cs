@@ -4,22 +4,29 @@ using RedisLib.Administration;
 
 namespace RedisTopologies.Hosting.Lifecycle;
 
-/// <summary>The master of a topology, and the relation of the others to it, as far as they were seen. A value: each look makes a new one.</summary>
+/// <summary>
+/// The master of a topology, and the relation of the others to it, as far as they were seen. A value: each look makes a new one.
+/// </summary>
 internal sealed record MasterKnowledge
 {
     /// <summary>
-    /// The time that a node may be away from a master that answers and still count as one that has its data: more than lies between
-    /// the ends of nodes that are ended together, and what it can miss in that time is little.
+    /// The time that a node may be away from a live master and still count as having its data. It exceeds the gap between nodes that are
+    /// stopped together, and is short enough to miss few writes.
     /// </summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     /// <summary>The name of the last node that was the only master, or null before one was seen.</summary>
     public string? Master { get; init; }
 
-    /// <summary>The nodes that have had the master's data and have taken no writes of their own since: what they hold is a part of the topology's data, old or new.</summary>
+    /// <summary>
+    /// The nodes that have had the master's data and have taken no writes of their own since: what they hold is a part of the topology's
+    /// data, old or new.
+    /// </summary>
     public ImmutableHashSet<string> InSync { get; init; } = [];
 
-    /// <summary>The nodes in sync that have all of the data but for moments. Who fell behind is superseded by these, and must not supersede them.</summary>
+    /// <summary>
+    /// The nodes in sync that lack only the latest writes. They supersede a node that fell behind, and never the reverse.
+    /// </summary>
     public ImmutableHashSet<string> Current { get; init; } = [];
 
     /// <summary>The nodes that were masters beside the master when they answered last: what they hold may be nowhere else.</summary>
@@ -29,9 +36,9 @@ internal sealed record MasterKnowledge
     private ImmutableDictionary<string, TimeSpan> Behind { get; init; } = ImmutableDictionary<string, TimeSpan>.Empty;
 
     /// <summary>The knowledge after a look.</summary>
-    /// <param name="seen">The topology as it was seen. One that names no master or several says nothing about who has the master's data.</param>
+    /// <param name="seen">The observed topology. With no master or several it does not show which nodes have the master's data.</param>
     /// <param name="names">The names of the nodes.</param>
-    /// <param name="now">When, on any clock that always goes on.</param>
+    /// <param name="now">The time, on any monotonic clock.</param>
     public MasterKnowledge After(TopologyDescription seen, IReadOnlyDictionary<RedisEndpoint, string> names, TimeSpan now)
     {
         if (seen.Masters is not [var only] || !names.TryGetValue(only, out var master))
@@ -39,7 +46,8 @@ internal sealed record MasterKnowledge
             return this with { Behind = Behind.Clear() };
         }
 
-        var nodes = seen.Nodes.Where(node => names.ContainsKey(node.Endpoint)).ToLookup(node => StandingOf(node, only), node => names[node.Endpoint]);
+        var nodes = seen.Nodes.Where(node => names.ContainsKey(node.Endpoint))
+            .ToLookup(node => StandingOf(node, only), node => names[node.Endpoint]);
         var behind = nodes[Standing.Behind].ToImmutableDictionary(name => name, name => Behind.GetValueOrDefault(name, now));
         var stillCurrent = behind.Where(node => now - node.Value < Patience).Select(node => node.Key);
         return new MasterKnowledge

@@ -17,7 +17,10 @@ internal sealed class MasterMemory(RedisTopologyResource topology, TopologyPlan 
     private int? _containerFormat = plan.Kept?.ContainerFormat;
     private bool _isTold;
 
-    /// <summary>The name of the last master known: as it was seen, else as the data of a former run names it, else the first node. Null where the nodes remember by themselves.</summary>
+    /// <summary>
+    /// The name of the last master known: as it was seen, else as the data of a former run names it, else the first node. Null where the
+    /// nodes remember by themselves.
+    /// </summary>
     public string? Master
     {
         get
@@ -33,15 +36,17 @@ internal sealed class MasterMemory(RedisTopologyResource topology, TopologyPlan 
     }
 
     /// <summary>
-    /// The name of the node that one that starts copies from the first moment on, since whoever copies drops what it has. Null where
-    /// the nodes remember by themselves; with kept data until the topology is formed, as the master of the last run may have lost its own; and without
-    /// sentinels for a node that was a master beside the master: what it took is for the formation to judge, which refuses to drop
-    /// it. Sentinels do not: they make any master beside theirs a replica, which it therefore is from the first moment on.
+    /// The node that a starting node replicates at once, which drops the starting node's data. Null in three cases. The nodes remember
+    /// their roles themselves. Or kept data is not formed yet, since the last master may have lost its own. Or the node was a second master
+    /// without sentinels: the formation judges its writes, and refuses to drop them. Sentinels demote any second master, so with them it
+    /// starts as a replica.
     /// </summary>
     public string? MasterToCopy(string node) =>
-        (plan.Directory.IsKept && _known.Master is null) || (!topology.DemotesSecondMaster && _known.OnTheirOwn.Contains(node)) ? null : Master;
+        (plan.Directory.IsKept && _known.Master is null) || (!topology.DemotesSecondMaster && _known.OnTheirOwn.Contains(node))
+            ? null
+            : Master;
 
-    /// <summary>Takes note of what a look has shown. One at a time does, the newest look last; others may ask meanwhile.</summary>
+    /// <summary>Records an observation. Calls come one at a time, the newest last; other threads may read meanwhile.</summary>
     public void Learn(TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names)
     {
         // The nodes run by now: an image that never started has written nothing.
@@ -56,7 +61,7 @@ internal sealed class MasterMemory(RedisTopologyResource topology, TopologyPlan 
         }
     }
 
-    /// <summary>Writes down for the next run what it must know, where the data is kept. What prevents that is told, and tried again with the next call.</summary>
+    /// <summary>Saves the state for the next run, where the data is kept. A failure is logged, and the next call tries again.</summary>
     public void Keep()
     {
         if (!plan.Directory.IsKept)
@@ -92,6 +97,6 @@ internal sealed class MasterMemory(RedisTopologyResource topology, TopologyPlan 
         }
     }
 
-    /// <summary>In an order of their own, so that the file changes only when what it says does.</summary>
+    /// <summary>Sorted, so that the file changes only with its content.</summary>
     private static IReadOnlyList<string> Sorted(IEnumerable<string> names) => [.. names.Order(StringComparer.Ordinal)];
 }

@@ -19,13 +19,13 @@ internal sealed class NodePreparation(RedisTopologyResource topology, TopologyPl
     /// <summary>Writes the files of a process node.</summary>
     /// <param name="node">The node that is about to start.</param>
     /// <param name="master">The name of the master that it is to copy at once, or null.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <exception cref="DistributedApplicationException">Somebody else holds one of the node's ports.</exception>
+    /// <param name="cancellationToken">Cancels the wait for the ports.</param>
+    /// <exception cref="DistributedApplicationException">Another process holds one of the node's ports.</exception>
     public async Task PrepareProcessAsync(IRedisNodeResource node, string? master, CancellationToken cancellationToken)
     {
         await WaitForPortsAsync(node, cancellationToken).ConfigureAwait(false);
 
-        // A sentinel keeps what it knows of its peers in its file. From a former run that is stale; from this one it is not.
+        // A sentinel records its peers in its file. The record of a former run is stale; that of this run is valid.
         var keepsFile = node.IsSentinel && !_startedSentinels.TryAdd(node.Name, value: true);
         if (!keepsFile || !File.Exists(plan.Directory.ConfigurationOf(node.Name)))
         {
@@ -56,11 +56,15 @@ internal sealed class NodePreparation(RedisTopologyResource topology, TopologyPl
         return topology.ConfigurationOf(node, configuration);
     }
 
-    /// <summary>Returns the address of a node: by the ports in the model, which stand there before the orchestrator allocates any endpoint.</summary>
+    /// <summary>
+    /// Returns the address of a node: by the ports in the model, which stand there before the orchestrator allocates any endpoint.
+    /// </summary>
     public NodeAddress AddressOf(IRedisNodeResource node)
     {
-        var ports = node.Annotations.OfType<EndpointAnnotation>().ToDictionary(endpoint => endpoint.Name, endpoint => endpoint.Port ?? 0, StringComparer.Ordinal);
-        return new NodeAddress(plan.AnnounceAddress.ToString(), ports[RedisTopologyResource.EndpointName], ports.GetValueOrDefault(topology.BusEndpointName));
+        var ports = node.Annotations.OfType<EndpointAnnotation>()
+            .ToDictionary(endpoint => endpoint.Name, endpoint => endpoint.Port ?? 0, StringComparer.Ordinal);
+        return new NodeAddress(
+            plan.AnnounceAddress.ToString(), ports[RedisTopologyResource.EndpointName], ports.GetValueOrDefault(topology.BusEndpointName));
     }
 
     public async Task<string?> PasswordAsync(CancellationToken cancellationToken)
@@ -76,8 +80,8 @@ internal sealed class NodePreparation(RedisTopologyResource topology, TopologyPl
             : password;
     }
 
-    /// <summary>Returns when nobody listens on the node's ports.</summary>
-    /// <exception cref="DistributedApplicationException">Somebody else holds one of them and goes on holding it.</exception>
+    /// <summary>Waits until the node's ports are free.</summary>
+    /// <exception cref="DistributedApplicationException">Another process keeps one of them.</exception>
     public async Task WaitForPortsAsync(IRedisNodeResource node, CancellationToken cancellationToken)
     {
         var address = AddressOf(node);
@@ -88,8 +92,8 @@ internal sealed class NodePreparation(RedisTopologyResource topology, TopologyPl
             {
                 if (time.GetElapsedTime(start) > PortPatience)
                 {
-                    // Aspire tells the exception in the node's own console log only.
-                    var problem = $"{node.Name} can not listen on port {port}: somebody else does. End that program, or choose other ports.";
+                    // Aspire logs the exception in the node's own console log only.
+                    var problem = $"{node.Name} can not listen on port {port}: another program does. End it, or choose other ports.";
                     HostingLog.NodeNotStarted(logger, topology.Name, problem);
                     throw new DistributedApplicationException(problem);
                 }

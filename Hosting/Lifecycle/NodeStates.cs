@@ -15,11 +15,14 @@ internal static class NodeStates
     public static bool IsRunning(string? state) => state is Checking || state == KnownResourceStates.Running;
 
     /// <summary>
-    /// Returns when every node runs. A node that ended instead is told through <paramref name="failed"/>, once an end, and
-    /// the wait goes on: its user may start it again.
+    /// Returns when every node runs. Each end of a node is reported once through <paramref name="failed"/>, and the wait goes on: the user
+    /// may start it again.
     /// </summary>
     public static async Task WaitUntilAllRunAsync(
-        ResourceNotificationService notifications, RedisTopologyResource topology, Func<string, Task> failed, CancellationToken cancellationToken)
+        ResourceNotificationService notifications,
+        RedisTopologyResource topology,
+        Func<string, Task> failed,
+        CancellationToken cancellationToken)
     {
         var states = topology.Members.ToDictionary(node => node.Name, _ => string.Empty, StringComparer.Ordinal);
         await foreach (var update in notifications.WatchAsync(cancellationToken).ConfigureAwait(false))
@@ -43,7 +46,7 @@ internal static class NodeStates
         }
     }
 
-    /// <summary>Waits for the end of a node and answers why the topology can not be formed without it.</summary>
+    /// <summary>Waits for the end of a node and returns why the topology can not be formed without it.</summary>
     public static async Task<string> WaitUntilOneEndsAsync(
         ResourceNotificationService notifications, RedisTopologyResource topology, CancellationToken cancellationToken)
     {
@@ -59,9 +62,14 @@ internal static class NodeStates
         throw new OperationCanceledException(cancellationToken);
     }
 
-    /// <summary>Whether nothing of a topology runs any more: no node answers, and the orchestrator says of each that it has ended.</summary>
+    /// <summary>
+    /// Whether nothing of a topology runs any more: no node answers, and the orchestrator says of each that it has ended.
+    /// </summary>
     public static async Task<bool> HaveAllEndedAsync(
-        ResourceNotificationService notifications, RedisTopologyResource topology, TopologyDescription seen, CancellationToken cancellationToken)
+        ResourceNotificationService notifications,
+        RedisTopologyResource topology,
+        TopologyDescription seen,
+        CancellationToken cancellationToken)
     {
         if (seen.Nodes.Any(node => node.Role != NodeRole.Unknown))
         {
@@ -92,6 +100,9 @@ internal static class NodeStates
         return $"{node} {how}{code}: its console log says why.";
     }
 
-    /// <summary>Whether a node does not run. Aspire does not count a container whose runtime is gone as ended, but nothing serves there.</summary>
-    private static bool HasEnded(string? state) => state == KnownResourceStates.RuntimeUnhealthy || KnownResourceStates.TerminalStates.Contains(state);
+    /// <summary>
+    /// Whether a node does not run. Aspire does not count a container whose runtime is gone as ended, but nothing serves there.
+    /// </summary>
+    private static bool HasEnded(string? state) =>
+        state == KnownResourceStates.RuntimeUnhealthy || KnownResourceStates.TerminalStates.Contains(state);
 }

@@ -4,8 +4,8 @@ namespace RedisTopologies.Hosting.Lifecycle;
 
 /// <summary>Decides when a topology that is not healthy is to be formed again.</summary>
 /// <remarks>
-/// A repair is for nodes that are all up and still do not come together, such as a container that was made anew without its
-/// data. While a node is down the servers' own failover is at work, which nobody is to disturb.
+/// A repair is for nodes that are all up and still do not come together, such as a container that was made anew without its data. While a
+/// node is down the servers' own failover is at work, and must not be disturbed.
 /// </remarks>
 internal sealed class RepairSchedule(RedisTopologyResource topology, TimeProvider time)
 {
@@ -18,7 +18,7 @@ internal sealed class RepairSchedule(RedisTopologyResource topology, TimeProvide
     private long _allUpSince;
     private bool _isWaiting;
 
-    /// <summary>Whether to repair now, given what was just seen. Asked once a watch interval.</summary>
+    /// <summary>Whether to repair now, given the latest observation. Called once per watch interval.</summary>
     public bool IsDue(TopologyDescription description)
     {
         if (description.Health == TopologyHealth.Healthy || !topology.NeedsRepair(description))

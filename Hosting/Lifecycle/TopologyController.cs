@@ -16,7 +16,7 @@ namespace RedisTopologies.Hosting.Lifecycle;
 /// </summary>
 internal sealed class TopologyController : IAsyncDisposable
 {
-    /// <summary>The interval at which it is looked whether the watcher has seen what is waited for.</summary>
+    /// <summary>The interval at which a wait checks the watcher's latest observation.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The time that a server may take to answer with its figures: less than the time between two looks.</summary>
@@ -59,7 +59,8 @@ internal sealed class TopologyController : IAsyncDisposable
     public NodeDescription? DescriptionOf(string node) =>
         Description is { } description && _publisher.EndpointOf(node) is { } endpoint
             ? description.Nodes.FirstOrDefault(one => one.Endpoint == endpoint)
-                ?? new NodeDescription(endpoint, NodeRole.Unknown, MasterEndpoint: null, Slots: [], "The rest of the topology does not know the node.")
+                ?? new NodeDescription(
+                    endpoint, NodeRole.Unknown, MasterEndpoint: null, Slots: [], "The rest of the topology does not know the node.")
             : null;
 
     /// <summary>Begins the topology's life; it ends when the application stops or this is disposed.</summary>
@@ -122,12 +123,14 @@ internal sealed class TopologyController : IAsyncDisposable
     /// <exception cref="RedisException">The group can not do without it, or did not agree.</exception>
     public Task RemoveMemberAsync(string node, CancellationToken cancellationToken) => Formed.RemoveMemberAsync(node, cancellationToken);
 
-    /// <summary>Waits until the watcher sees the topology as is wanted, and answers whether that was in time.</summary>
+    /// <summary>Waits until the watcher sees the wanted state. Returns false on a timeout.</summary>
     public async Task<bool> IsReachedAsync(Func<TopologyDescription, bool> isWanted, TimeSpan patience, CancellationToken cancellationToken)
     {
-        // What was seen before the caller's change says nothing about the time after it.
+        // An observation from before the caller's change does not count.
         var before = Description;
-        for (var start = _time.GetTimestamp(); _time.GetElapsedTime(start) < patience; await Task.Delay(PollInterval, _time, cancellationToken).ConfigureAwait(false))
+        for (var start = _time.GetTimestamp();
+            _time.GetElapsedTime(start) < patience;
+            await Task.Delay(PollInterval, _time, cancellationToken).ConfigureAwait(false))
         {
             if (Description is { } now && !ReferenceEquals(now, before) && isWanted(now))
             {
@@ -138,16 +141,16 @@ internal sealed class TopologyController : IAsyncDisposable
         return false;
     }
 
-    /// <summary>The options of a connection to one node.</summary>
-    public async Task<NodeConnectionOptions> ConnectionOptionsAsync(string node, TimeSpan patience, CancellationToken cancellationToken) => new()
-    {
-        Endpoint = EndpointOf(node),
-        Password = await _preparation.PasswordAsync(cancellationToken).ConfigureAwait(false),
-        ConnectTimeout = patience,
-        CommandTimeout = patience,
-        TopologyName = _topology.Name,
-        Mode = _topology.Mode,
-    };
+    public async Task<NodeConnectionOptions> ConnectionOptionsAsync(string node, TimeSpan patience, CancellationToken cancellationToken) =>
+        new()
+        {
+            Endpoint = EndpointOf(node),
+            Password = await _preparation.PasswordAsync(cancellationToken).ConfigureAwait(false),
+            ConnectTimeout = patience,
+            CommandTimeout = patience,
+            TopologyName = _topology.Name,
+            Mode = _topology.Mode,
+        };
 
     /// <summary>Asks one node, over a connection that is made for it.</summary>
     public async Task<NodeAnswer> AskAsync(string node, RedisCommand command, TimeSpan patience, CancellationToken cancellationToken)
@@ -168,16 +171,15 @@ internal sealed class TopologyController : IAsyncDisposable
         }
     }
 
-    /// <summary>The endpoint of a node.</summary>
     public RedisEndpoint EndpointOf(string node) => EndpointOf(_topology.Nodes.First(one => one.Name == node));
 
-    /// <summary>Shows that a node is paused, which nobody but who paused it can tell from one that is busy, or that it is no more.</summary>
+    /// <summary>Shows whether a node is paused. From outside, a paused node looks like a busy one.</summary>
     public Task ShowPausedAsync(IRedisNodeResource node, bool isPaused) => _publisher.PausedAsync(node, isPaused);
 
-    /// <summary>Shows that a node is cut off from its peers, or that it is no more.</summary>
+    /// <summary>Shows whether a node is cut off from its peers.</summary>
     public Task ShowPartitionedAsync(IRedisNodeResource node, bool isPartitioned) => _publisher.PartitionedAsync(node, isPartitioned);
 
-    /// <summary>Shows that a node is neither paused nor cut off: it is not when it has started, and it can not be when it has ended.</summary>
+    /// <summary>Shows that a node is neither paused nor cut off. A start or an end clears both states.</summary>
     public async Task ShowUnhinderedAsync(IRedisNodeResource node)
     {
         await _publisher.PausedAsync(node, isPaused: false).ConfigureAwait(false);
@@ -241,34 +243,39 @@ internal sealed class TopologyController : IAsyncDisposable
 
         // The value is there as soon as the endpoints of all nodes are allocated.
         await _topology.ConnectionStringExpression.GetValueAsync(cancellationToken).ConfigureAwait(false);
-        await initialized.Eventing.PublishAsync(new ConnectionStringAvailableEvent(_topology, initialized.Services), cancellationToken).ConfigureAwait(false);
-        await initialized.Eventing.PublishAsync(new BeforeResourceStartedEvent(_topology, initialized.Services), cancellationToken).ConfigureAwait(false);
+        await initialized.Eventing.PublishAsync(new ConnectionStringAvailableEvent(_topology, initialized.Services), cancellationToken)
+            .ConfigureAwait(false);
+        await initialized.Eventing.PublishAsync(new BeforeResourceStartedEvent(_topology, initialized.Services), cancellationToken)
+            .ConfigureAwait(false);
         _publisher.Know(_topology.Nodes.ToDictionary(node => node.Name, EndpointOf, StringComparer.Ordinal));
         _memory.Keep();
     }
 
     private async Task FormAndWatchAsync(IServiceProvider services, CancellationToken cancellationToken)
     {
-        // Its connections fail while a server is not up yet, which is no news: what matters of that is in the descriptions.
+        // Its connections fail while a server is starting. The descriptions report the failures that matter.
         var administrator = TopologyAdministrator.Create(await SpecificationAsync(cancellationToken).ConfigureAwait(false));
         _administrator = administrator;
-        await new TopologyFormation(_topology, administrator, _publisher, _notifications, _logger, _time).RunAsync(cancellationToken).ConfigureAwait(false);
+        await new TopologyFormation(_topology, administrator, _publisher, _notifications, _logger, _time).RunAsync(cancellationToken)
+            .ConfigureAwait(false);
         var figures = new FigureReader(_topology, ConnectAsync, _time);
         await using (figures.ConfigureAwait(false))
         {
-            var watcher = new TopologyWatcher(_topology, administrator, _publisher, _memory, () => figures.Latest, _notifications, _logger, _time);
+            var watcher = new TopologyWatcher(
+                _topology, administrator, _publisher, _memory, () => figures.Latest, _notifications, _logger, _time);
             Volatile.Write(ref _watcher, watcher);
             await Task.WhenAll(
                 watcher.RunAsync(cancellationToken),
                 figures.RunAsync(cancellationToken),
-                TopologyMetrics.SendAsync(_topology, services, () => figures.Latest, NameOf, _logger, cancellationToken)).ConfigureAwait(false);
+                TopologyMetrics.SendAsync(_topology, services, () => figures.Latest, NameOf, _logger, cancellationToken))
+                .ConfigureAwait(false);
         }
     }
 
     private async Task<NodeConnection> ConnectAsync(string node, CancellationToken cancellationToken) =>
         new(await ConnectionOptionsAsync(node, FigurePatience, cancellationToken).ConfigureAwait(false));
 
-    /// <summary>The name of the node that one that starts is to copy, as the nodes themselves tell it where they can, or null.</summary>
+    /// <summary>The node that a starting node is to replicate, by the nodes' own reports where possible, or null.</summary>
     private async Task<string?> MasterToCopyAsync(IRedisNodeResource node, CancellationToken cancellationToken)
     {
         if (!_topology.RemembersItsRoles && _watcher is { } watcher)
@@ -284,7 +291,10 @@ internal sealed class TopologyController : IAsyncDisposable
         Mode = _topology.Mode,
 
         // The master first: it is the one that the others are to follow.
-        DataNodes = [.. _topology.Members.Where(node => !node.IsSentinel).OrderByDescending(node => node.Name == _memory.Master).Select(NodeOf)],
+        DataNodes =
+        [
+            .. _topology.Members.Where(node => !node.IsSentinel).OrderByDescending(node => node.Name == _memory.Master).Select(NodeOf),
+        ],
         LastInSync = EndpointsOf(_plan.Kept?.InSync ?? []),
         LastCurrent = _plan.Kept is { Current: { Count: > 0 } current } ? EndpointsOf(current) : null,
         Sentinels = [.. _topology.Sentinels.Select(NodeOf)],

@@ -19,7 +19,7 @@ internal sealed class TopologyFormation(
 
     private const string FormingState = "Forming";
 
-    /// <summary>Returns when the topology is formed. What stands in the way is shown, and is its user's to remove.</summary>
+    /// <summary>Returns when the topology is formed. An obstacle is shown, and the user has to remove it.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var lastProblem = string.Empty;
@@ -51,7 +51,9 @@ internal sealed class TopologyFormation(
         }
     }
 
-    /// <summary>Forms the topology and answers true, or answers false as soon as a node ends, without which the nodes would be waited for in vain.</summary>
+    /// <summary>
+    /// Forms the topology and returns true, or returns false as soon as a node ends, without which the nodes would be waited for in vain.
+    /// </summary>
     private async Task<bool> FormUnlessANodeEndsAsync(CancellationToken cancellationToken)
     {
         using var attempt = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

@@ -50,7 +50,8 @@ internal static class TopologyHealthChecks
     };
 
     private static HealthCheckRegistration Registration(string key, string topology, Func<TopologyController, HealthCheckResult> judge) =>
-        new(key, services => new Check(services.GetRequiredKeyedService<TopologyController>(topology), judge), HealthStatus.Unhealthy, tags: null);
+        new(key, services => new Check(services.GetRequiredKeyedService<TopologyController>(topology), judge), HealthStatus.Unhealthy,
+            tags: null);
 
     private sealed class Check(TopologyController controller, Func<TopologyController, HealthCheckResult> judge) : IHealthCheck
     {

@@ -7,7 +7,9 @@ using RedisTopologies.Hosting.Figures;
 
 namespace RedisTopologies.Hosting.Lifecycle;
 
-/// <summary>Shows a topology and its nodes in the dashboard. It publishes only what has changed, since each update travels to every viewer.</summary>
+/// <summary>
+/// Shows a topology and its nodes in the dashboard. It publishes only what has changed, since each update travels to every viewer.
+/// </summary>
 internal sealed class TopologyPublisher(RedisTopologyResource topology, ResourceNotificationService notifications, TimeProvider time)
 {
     private const string StateKey = "/state";
@@ -55,11 +57,12 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
 
     public Task SummaryAsync(string summary) => ShowStatusAsync([new(NodeStatus.TopologyProperty, summary)]);
 
-    /// <summary>Shows that a node is paused, or that it is no more.</summary>
+    /// <summary>Shows whether a node is paused.</summary>
     public Task PausedAsync(IRedisNodeResource node, bool isPaused) => MarkAsync(_paused, node, NodeStatus.PausedProperty, isPaused);
 
-    /// <summary>Shows that a node is cut off from its peers, or that it is no more.</summary>
-    public Task PartitionedAsync(IRedisNodeResource node, bool isPartitioned) => MarkAsync(_partitioned, node, NodeStatus.PartitionedProperty, isPartitioned);
+    /// <summary>Shows whether a node is cut off from its peers.</summary>
+    public Task PartitionedAsync(IRedisNodeResource node, bool isPartitioned) =>
+        MarkAsync(_partitioned, node, NodeStatus.PartitionedProperty, isPartitioned);
 
     /// <summary>Shows the roles, the health and the figures of everything in a description.</summary>
     /// <param name="description">The topology as it was seen last.</param>
@@ -67,8 +70,10 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
     /// <param name="lastFailover">The last failover, or null.</param>
     public async Task ShowAsync(TopologyDescription description, TopologyFigures figures, string? lastFailover)
     {
-        var status = figures.PropertiesOf(description.Masters).Prepend(new(NodeStatus.TopologyProperty, NodeStatus.Summary(topology, description, Names)));
-        await ShowStatusAsync(lastFailover is null ? status : status.Append(new(NodeStatus.LastFailoverProperty, lastFailover))).ConfigureAwait(false);
+        var status = figures.PropertiesOf(description.Masters)
+            .Prepend(new(NodeStatus.TopologyProperty, NodeStatus.Summary(topology, description, Names)));
+        await ShowStatusAsync(lastFailover is null ? status : status.Append(new(NodeStatus.LastFailoverProperty, lastFailover)))
+            .ConfigureAwait(false);
         foreach (var node in description.Nodes)
         {
             if (Names.TryGetValue(node.Endpoint, out var name) && topology.Nodes.FirstOrDefault(one => one.Name == name) is { } resource)
@@ -105,7 +110,11 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
 
         return notifications.PublishUpdateAsync(node, snapshot => snapshot with
         {
-            Properties = [.. snapshot.Properties.Where(one => one.Name != property), .. isMarked ? [NodeStatus.Property(property, "yes")] : Array.Empty<ResourcePropertySnapshot>()],
+            Properties =
+            [
+                .. snapshot.Properties.Where(one => one.Name != property),
+                .. isMarked ? [NodeStatus.Property(property, "yes")] : Array.Empty<ResourcePropertySnapshot>(),
+            ],
         });
     }
 
@@ -113,8 +122,9 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
     {
         var hindrance = new NodeHindrance(_paused.ContainsKey(resource.Name), _partitioned.ContainsKey(resource.Name));
         var properties = NodeStatus.Properties(topology, node, hindrance, Names);
-        // A kind of topology may know better what a figure means to it.
-        var figures = new SortedDictionary<string, string>(topologyFigures.PropertiesOf(node.Endpoint).ToDictionary(), StringComparer.Ordinal);
+        // A kind of topology may override a figure.
+        var figures = new SortedDictionary<string, string>(
+            topologyFigures.PropertiesOf(node.Endpoint).ToDictionary(), StringComparer.Ordinal);
         foreach (var (name, value) in topology.FiguresOf(node))
         {
             figures[name] = value;
@@ -127,23 +137,24 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
             return;
         }
 
-        // Aspire hides the addresses of what has ended, once it hears of the end. This one stays: it is where the node comes back.
+        // Aspire hides the addresses of an ended resource. This one stays: the node comes back at it.
         var link = NodeStatus.LinkText(topology, node, hindrance);
         KeepLinkText(resource, link);
-        await notifications.PublishUpdateAsync(resource, snapshot => IsShown(snapshot, link) && !isNew && !hasMoved ? snapshot : snapshot with
-        {
-            Properties = WithStatus(snapshot, properties.Concat(figures)),
-            Urls = [.. snapshot.Urls.Select(url => IsAddress(url)
-                ? url with { IsInactive = false, DisplayProperties = url.DisplayProperties with { DisplayName = link } }
-                : url)],
-        }).ConfigureAwait(false);
+        await notifications.PublishUpdateAsync(
+            resource, snapshot => IsShown(snapshot, link) && !isNew && !hasMoved ? snapshot : snapshot with
+            {
+                Properties = WithStatus(snapshot, properties.Concat(figures)),
+                Urls = [.. snapshot.Urls.Select(url => IsAddress(url)
+                    ? url with { IsInactive = false, DisplayProperties = url.DisplayProperties with { DisplayName = link } }
+                    : url)],
+            }).ConfigureAwait(false);
         if (isNew)
         {
             await WakeHealthCheckAsync(resource).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Shows nothing more of the part that a node had in its group.</summary>
+    /// <summary>Clears the role that a node had in its group.</summary>
     private Task ForgetAsync(IRedisNodeResource node)
     {
         if (!_shown.Remove(node.Name))
@@ -157,7 +168,11 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
         return notifications.PublishUpdateAsync(node, snapshot => snapshot with
         {
             Properties = WithStatus(snapshot, []),
-            Urls = [.. snapshot.Urls.Select(url => IsAddress(url) ? url with { DisplayProperties = url.DisplayProperties with { DisplayName = link } } : url)],
+            Urls =
+            [
+                .. snapshot.Urls.Select(url =>
+                    IsAddress(url) ? url with { DisplayProperties = url.DisplayProperties with { DisplayName = link } } : url),
+            ],
         });
     }
 
@@ -194,7 +209,8 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
         if (wasRunning)
         {
             await notifications.PublishUpdateAsync(resource, snapshot =>
-                snapshot.State?.Text == NodeStates.Checking ? snapshot with { State = KnownResourceStates.Running } : snapshot).ConfigureAwait(false);
+                snapshot.State?.Text == NodeStates.Checking ? snapshot with { State = KnownResourceStates.Running } : snapshot)
+                .ConfigureAwait(false);
         }
     }
 
@@ -213,8 +229,9 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
         return !isSame;
     }
 
-    /// <summary>The properties of a row with new ones in place of all that were shown of its status. The marks of what was done by command stay.</summary>
-    private static ImmutableArray<ResourcePropertySnapshot> WithStatus(CustomResourceSnapshot snapshot, IEnumerable<KeyValuePair<string, string>> status) =>
+    /// <summary>Replaces the status properties of a row. The marks that commands have set stay.</summary>
+    private static ImmutableArray<ResourcePropertySnapshot> WithStatus(
+        CustomResourceSnapshot snapshot, IEnumerable<KeyValuePair<string, string>> status) =>
     [
         .. snapshot.Properties.Where(property => !property.Name.StartsWith(NodeStatus.PropertyPrefix, StringComparison.Ordinal)
             || property.Name is NodeStatus.PausedProperty or NodeStatus.PartitionedProperty),

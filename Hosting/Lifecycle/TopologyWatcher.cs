@@ -6,7 +6,9 @@ using RedisTopologies.Hosting.Figures;
 
 namespace RedisTopologies.Hosting.Lifecycle;
 
-/// <summary>Looks at a formed topology once a second, shows and tells what it sees, and repairs what does not come together by itself.</summary>
+/// <summary>
+/// Observes a formed topology once a second, shows and logs its state, and repairs it when it does not recover by itself.
+/// </summary>
 internal sealed class TopologyWatcher(
     RedisTopologyResource topology,
     ITopologyAdministrator administrator,
@@ -20,10 +22,10 @@ internal sealed class TopologyWatcher(
     /// <summary>A failover is to be seen within a second or two.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    /// <summary>Held by who changes the topology.</summary>
+    /// <summary>Held while the topology is changed.</summary>
     private readonly SemaphoreSlim _turn = new(1, 1);
 
-    /// <summary>Held by who keeps, tells and shows what was seen: neither the file nor the dashboard may go back.</summary>
+    /// <summary>Held while an observation is saved, logged and shown: neither the file nor the dashboard may go back.</summary>
     private readonly SemaphoreSlim _showing = new(1, 1);
     private readonly Lock _gate = new();
     private readonly RepairSchedule _repairs = new(topology, time);
@@ -40,8 +42,8 @@ internal sealed class TopologyWatcher(
 
     /// <summary>Watches until it is cancelled.</summary>
     /// <remarks>
-    /// It goes on watching while a failover or a repair waits: who is the master has to be written down at once, as a run that ends
-    /// just then goes on from the one that the file names, and drops what the others took.
+    /// The watch goes on during a failover or a repair, since a new master has to be saved at once. After a run that ends just then, the
+    /// next one starts from the master in the file, and drops the writes of the others.
     /// </remarks>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -79,12 +81,13 @@ internal sealed class TopologyWatcher(
     public Task<FailoverResult> FailOverAsync(RedisEndpoint? replica, CancellationToken cancellationToken) =>
         ChangeAsync(() => administrator.FailOverAsync(replica, cancellationToken), cancellationToken);
 
-    /// <summary>Removes a member of a Raft group, while nothing else is done to it, and shows who is left.</summary>
+    /// <summary>Removes a member of a Raft group, while nothing else is done to it, and shows the remaining ones.</summary>
     /// <exception cref="RedisException">The group can not do without it, or did not agree.</exception>
     public Task RemoveMemberAsync(string node, CancellationToken cancellationToken) => ChangeAsync(
         async () =>
         {
-            await ((IGroupAdministrator)administrator).RemoveAsync(publisher.EndpointOf(node)!.Value, cancellationToken).ConfigureAwait(false);
+            await ((IGroupAdministrator)administrator).RemoveAsync(publisher.EndpointOf(node)!.Value, cancellationToken)
+                .ConfigureAwait(false);
             topology.Plan!.Membership.Leave(node);
             return node;
         },
@@ -105,14 +108,14 @@ internal sealed class TopologyWatcher(
         }
     }
 
-    /// <summary>Looks at the topology, keeps what the next run must know, shows it, and tells what is new.</summary>
+    /// <summary>Observes the topology, saves the state for the next run, shows it, and logs changes.</summary>
     private async Task ObserveAsync(CancellationToken cancellationToken)
     {
         await LookAsync(cancellationToken).ConfigureAwait(false);
         await _showing.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            // What was seen while this waited is newer than its own look.
+            // An observation made during this wait is the newer one.
             var now = Description!;
             memory.Keep();
             Tell(now);
@@ -133,14 +136,15 @@ internal sealed class TopologyWatcher(
     }
 
     /// <summary>
-    /// Looks at the topology. A node that was up and does not answer now is asked once more before that is believed: on a busy
-    /// machine the half second that it has may pass without anything being wrong with it. Answers the newest that was seen.
+    /// Observes the topology and returns the newest observation. A node that has just fallen silent gets a second try: on a busy machine a
+    /// healthy node may miss its half second.
     /// </summary>
-    /// <remarks>Not only who has the turn looks: so does every node that starts, and several may start at once.</remarks>
+    /// <remarks>Observations run concurrently: every starting node makes one, and several may start at once.</remarks>
     public async Task<TopologyDescription> LookAsync(CancellationToken cancellationToken)
     {
         var look = Interlocked.Increment(ref _begun);
-        (administrator as IGroupAdministrator)?.Expect([.. topology.Members.Select(node => publisher.EndpointOf(node.Name)).OfType<RedisEndpoint>()]);
+        (administrator as IGroupAdministrator)?.Expect(
+            [.. topology.Members.Select(node => publisher.EndpointOf(node.Name)).OfType<RedisEndpoint>()]);
         var description = await administrator.DescribeAsync(cancellationToken).ConfigureAwait(false);
         if (Description is { } before && NodeStatus.SilentNodes(description).Except(NodeStatus.SilentNodes(before)).Any())
         {
@@ -150,7 +154,7 @@ internal sealed class TopologyWatcher(
         description = NodeStatus.WithNames(description, publisher.Names);
         lock (_gate)
         {
-            // One that began before another and took longer shows how it was, and would bring back a master of old.
+            // An observation that began earlier and ended later is stale, and would bring back a former master.
             if (look > _newest)
             {
                 _newest = look;
@@ -170,7 +174,7 @@ internal sealed class TopologyWatcher(
 
     private void Tell(TopologyDescription now)
     {
-        // While a failover is under way masters are missing, which is told as trouble.
+        // Masters are missing during a failover, which is logged as a problem.
         var masters = NodeStatus.Masters(topology, now, publisher.Names);
         if (_failovers.Observe(masters, areComplete: now.Masters.Count >= topology.Shape.Masters) is { } before)
         {
@@ -209,7 +213,7 @@ internal sealed class TopologyWatcher(
         }
     }
 
-    /// <summary>Forms again what a node that came back empty, or pointing at a master of old, has left incomplete.</summary>
+    /// <summary>Forms the topology again after a node came back empty, or pointing at a former master.</summary>
     private async Task RepairAsync(CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -233,7 +237,7 @@ internal sealed class TopologyWatcher(
         }
     }
 
-    /// <summary>Whatever it was, the next look may succeed, and nobody looks any more when the watch ends.</summary>
+    /// <summary>The next observation may succeed, so no failure may end the watch.</summary>
     private void TellFailure(Exception failure)
     {
         if (failure.Message != _failure)

@@ -4,20 +4,23 @@ using Aspire.Hosting.Lifecycle;
 namespace RedisTopologies.Hosting.Model;
 
 /// <summary>
-/// Puts the nodes of every topology into the model that nobody has asked for yet. Subscribers come before the first event of
-/// a start, at which Aspire looks at what the model holds, and after the last setting.
+/// Puts the remaining nodes of all topologies into the model. Subscribers run after the last setting and before the first event of a start,
+/// at which Aspire reads the model.
 /// </summary>
 internal sealed class NodePlacement(DistributedApplicationModel model) : IDistributedApplicationEventingSubscriber
 {
     public Task SubscribeAsync(
-        IDistributedApplicationEventing eventing, DistributedApplicationExecutionContext executionContext, CancellationToken cancellationToken)
+        IDistributedApplicationEventing eventing,
+        DistributedApplicationExecutionContext executionContext,
+        CancellationToken cancellationToken)
     {
         foreach (var topology in model.Resources.OfType<RedisTopologyResource>().ToArray())
         {
             topology.NodesInModel?.Place();
         }
 
-        RefuseSharedPorts(model.Resources.OfType<IRedisNodeResource>().Where(node => !node.HasAnnotationOfType<ExplicitStartupAnnotation>()));
+        RefuseSharedPorts(
+            model.Resources.OfType<IRedisNodeResource>().Where(node => !node.HasAnnotationOfType<ExplicitStartupAnnotation>()));
         return Task.CompletedTask;
     }
 
@@ -28,7 +31,9 @@ internal sealed class NodePlacement(DistributedApplicationModel model) : IDistri
         if (ports.GroupBy(one => one.Port, one => one.Name).FirstOrDefault(port => port.Key is not null && port.Count() > 1) is { } shared)
         {
             throw new DistributedApplicationException(
-                $"{string.Join(" and ", shared)} have the same port {shared.Key}: leave more room between the first ports of their topologies (WithPorts, WithHostPort or FirstPort), or start again where both are free ones.");
+                $"{string.Join(" and ", shared)} have the same port {shared.Key}: "
+                + "leave more room between the first ports of their topologies (WithPorts, WithHostPort or FirstPort), "
+                + "or start again where both are free ones.");
         }
     }
 }

@@ -22,10 +22,9 @@ public abstract partial class RedisTopologyResource
     /// <summary>The icon of the topology's row in the dashboard.</summary>
     internal abstract string Icon { get; }
 
-    /// <summary>The command that shows what the nodes say of themselves.</summary>
+    /// <summary>The command that shows the nodes' own reports.</summary>
     internal virtual NodeTable NodeTable => ReplicationTable.Instance;
 
-    /// <summary>The words for the roles of the nodes.</summary>
     internal virtual RoleNames RoleNames => RoleNames.OfRedis;
 
     /// <summary>The command that makes another node the master.</summary>
@@ -43,7 +42,7 @@ public abstract partial class RedisTopologyResource
     /// <summary>The secret that the nodes prove to know when they connect to each other, or null.</summary>
     internal virtual ParameterResource? PeerSecret => null;
 
-    /// <summary>Whether the nodes themselves keep who leads and who follows whom, rather than being told at every start.</summary>
+    /// <summary>Whether the nodes keep their roles themselves, rather than getting them at every start.</summary>
     internal virtual bool RemembersItsRoles => false;
 
     /// <summary>Whether the servers make a master beside the master its replica, whatever that one has taken meanwhile.</summary>
@@ -61,7 +60,6 @@ public abstract partial class RedisTopologyResource
     /// <summary>The arguments of a node's server after its configuration file.</summary>
     internal virtual IReadOnlyList<string> ArgumentsOf(IRedisNodeResource node) => [];
 
-    /// <summary>The configuration file of a node.</summary>
     internal abstract string ConfigurationOf(IRedisNodeResource node, NodeConfiguration configuration);
 
     /// <summary>The functions with which a published node forms the topology, mends it and leaves it.</summary>
@@ -76,13 +74,18 @@ public abstract partial class RedisTopologyResource
     /// <summary>Adds what the administrator of the mode has to know beside the nodes.</summary>
     internal virtual TopologySpecification Specify(TopologySpecification common) => common;
 
-    /// <summary>The files that nodes have lost without which they must not come back at their old address, by the names of the nodes.</summary>
+    /// <summary>
+    /// The files that nodes have lost without which they must not come back at their old address, by the names of the nodes.
+    /// </summary>
     /// <param name="directory">The directory of the kept files.</param>
     /// <param name="ports">The ports that the nodes had.</param>
-    internal virtual IReadOnlyDictionary<string, string> LostFiles(TopologyDirectory directory, IReadOnlyDictionary<string, NodePorts> ports) =>
+    internal virtual IReadOnlyDictionary<string, string> LostFiles(
+        TopologyDirectory directory, IReadOnlyDictionary<string, NodePorts> ports) =>
         ImmutableDictionary<string, string>.Empty;
 
-    /// <summary>Whether a topology that is not healthy has to be formed again: by default when all nodes are up and still do not come together.</summary>
+    /// <summary>
+    /// Whether a topology that is not healthy has to be formed again: by default when all nodes are up and still do not come together.
+    /// </summary>
     internal virtual bool NeedsRepair(TopologyDescription description) => description.Nodes.All(node => node.Role != NodeRole.Unknown);
 
     /// <summary>The role of a node that answers, as the dashboard shows it.</summary>

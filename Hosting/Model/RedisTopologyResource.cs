@@ -24,8 +24,9 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     public RedisMode Mode { get; } = mode;
 
     /// <summary>
-    /// The servers that hold data, in the order of their names, the spare ones of a Raft group too. Empty when the application is published. Asking for nodes
-    /// puts them into the application with the settings of that moment; a setting that comes later makes new ones.
+    /// The servers that hold data, in the order of their names, the spare ones of a Raft group too. Empty when the application is
+    /// published. Asking for nodes puts them into the application with the settings of that moment; a setting that comes later makes new
+    /// ones.
     /// </summary>
     public IReadOnlyList<IRedisNodeResource> DataNodes => NodesInModel?.Place().DataNodes ?? [];
 
@@ -64,10 +65,10 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     /// <summary>The nodes that the topology consists of now.</summary>
     internal IReadOnlyList<IRedisNodeResource> Members => [.. Nodes.Where(node => Plan!.Membership.Includes(node.Name))];
 
-    /// <summary>The nodes that a client is told about.</summary>
+    /// <summary>The nodes in the connection string.</summary>
     internal IReadOnlyList<IRedisNodeResource> Seeds => Sentinels.Count > 0 ? Sentinels : Members;
 
-    /// <summary>The addresses of the nodes that a client is told about.</summary>
+    /// <summary>The addresses in the connection string.</summary>
     internal IReadOnlyList<SeedAddress> SeedAddresses =>
         Publication?.SeedAddresses ?? [.. Seeds.Select(SeedAddress (node) => node.GetEndpoint(EndpointName).Property)];
 

@@ -9,9 +9,8 @@ using RedisTopologies.Hosting.Runtime;
 namespace RedisTopologies.Hosting.Model;
 
 /// <summary>
-/// The nodes of a topology in the application model. They are put there when somebody asks for them, at the latest before the
-/// application starts, and anew after a setting has changed: what they are depends on all settings and on what the machine
-/// offers, and to ask the machine takes time.
+/// The nodes of a topology in the application model. They are added on first use, at the latest before the application starts, and anew
+/// after a setting has changed. They depend on all settings and on the machine, and probing the machine takes time.
 /// </summary>
 /// <remarks>
 /// Nodes hang under their topology by relationship. <see cref="IResourceWithParent"/> would make a node inherit the health
@@ -106,7 +105,7 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
         return node;
     }
 
-    /// <summary>Gives a node what it has in the model whichever way it runs.</summary>
+    /// <summary>Adds the annotations that process nodes and container nodes share.</summary>
     private void Describe<T>(IResourceBuilder<T> node, TopologyPlan plan, string host)
         where T : class, IRedisNodeResource
     {

@@ -4,8 +4,8 @@ using RedisTopologies.Hosting.Files;
 namespace RedisTopologies.Hosting.Planning;
 
 /// <summary>
-/// Which of its nodes a topology consists of: all of them, but in a Raft group, whose spare nodes wait until they are added and whose members can be
-/// removed. Any thread may ask and change.
+/// The nodes that a topology consists of. These are all its nodes, except in a Raft group: spare nodes wait until they are added, and
+/// members can be removed. Thread-safe.
 /// </summary>
 internal sealed class Membership
 {
@@ -13,7 +13,7 @@ internal sealed class Membership
     private ImmutableSortedSet<string> _members;
     private ImmutableSortedDictionary<string, int> _departures;
 
-    /// <summary>Begins with what is known.</summary>
+    /// <summary>Begins with the known members.</summary>
     /// <param name="nodes">All nodes.</param>
     /// <param name="members">The nodes that the topology consists of at first.</param>
     /// <param name="departures">The number of times that each has left before; nothing for never.</param>
@@ -27,7 +27,9 @@ internal sealed class Membership
     /// <summary>The members, in an order that changes only with them.</summary>
     public IReadOnlyList<string> Members => _members;
 
-    /// <summary>The number of times that each node has left. Who comes back is another member, and must not find what the former one had.</summary>
+    /// <summary>
+    /// The number of times that each node has left. A returning node is a new member, and must not find the former one's data.
+    /// </summary>
     public IReadOnlyDictionary<string, int> Departures => _departures;
 
     /// <summary>Whether there is a node that could be added.</summary>
@@ -51,7 +53,9 @@ internal sealed class Membership
     /// <summary>Counts a node among the members; false when it was one already.</summary>
     public bool Join(string node) => ImmutableInterlocked.Update(ref _members, members => members.Add(node));
 
-    /// <summary>Counts the next spare node among the members and answers its name, or null when there is none. None is given twice.</summary>
+    /// <summary>
+    /// Counts the next spare node among the members and returns its name, or null when there is none. None is given twice.
+    /// </summary>
     public string? TakeSpare()
     {
         while (_nodes.FirstOrDefault(node => !Includes(node)) is { } spare)
@@ -65,7 +69,6 @@ internal sealed class Membership
         return null;
     }
 
-    /// <summary>Counts a node among the members no more.</summary>
     public void Leave(string node)
     {
         ImmutableInterlocked.Update(ref _departures, departures => departures.SetItem(node, departures.GetValueOrDefault(node) + 1));

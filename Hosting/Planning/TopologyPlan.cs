@@ -49,7 +49,7 @@ internal sealed class TopologyPlan
     /// <summary>The release of Redis or Valkey that the nodes run, or null where that is not known.</summary>
     public ServerRelease? Server { get; private init; }
 
-    /// <summary>Decides about the nodes by the settings, by what was kept, and by what this machine offers.</summary>
+    /// <summary>Decides about the nodes from the settings, the kept state and the programs of this machine.</summary>
     /// <exception cref="DistributedApplicationException">The settings do not fit together, or not to what is kept.</exception>
     public static TopologyPlan Make(RedisTopologyResource topology)
     {
@@ -88,7 +88,6 @@ internal sealed class TopologyPlan
         return plan.FormatProblem(settings) is { } unfit ? throw new DistributedApplicationException($"{topology.Name}: {unfit}") : plan;
     }
 
-    /// <summary>The ports of a node.</summary>
     public NodePorts PortsOf(string node) => _ports[node];
 
     /// <summary>The volume of a container's data: one that outlives the AppHost where the data is kept, else one of this run.</summary>
@@ -110,7 +109,10 @@ internal sealed class TopologyPlan
         return Directory.IsKept && Server is { } server ? KeptFormats.ProblemOf(server, settings, files, noted) : null;
     }
 
-    /// <summary>The ports of the nodes: fixed ones, else those that they had, else free ones. A node that must not come back at its address gets others.</summary>
+    /// <summary>
+    /// The ports of the nodes: fixed ones, else those that they had, else free ones. A node that must not come back at its address gets
+    /// others.
+    /// </summary>
     /// <exception cref="DistributedApplicationException">Such a node would come back at its address, because that is fixed.</exception>
     private static Dictionary<string, NodePorts> Ports(
         RedisTopologyResource topology, TopologyDirectory directory, KeptState? kept, RuntimeDecision decision)
@@ -125,10 +127,12 @@ internal sealed class TopologyPlan
         if (topology.Settings.FirstPort is { } first)
         {
             return lost.Count == 0
-                ? names.Index().ToDictionary(node => node.Item, node => topology.Shape.FixedPortsAt(first, node.Index), StringComparer.Ordinal)
+                ? names.Index()
+                    .ToDictionary(node => node.Item, node => topology.Shape.FixedPortsAt(first, node.Index), StringComparer.Ordinal)
                 : throw new DistributedApplicationException(
-                    $"{string.Join(" and ", lost.Keys)} of the kept {ModeNames.Of(topology.Mode)} {topology.Name} lost its files ({lost.Values.First()}). Empty and at its fixed "
-                    + "port it would be copied by its replicas: restore the files; or leave out FirstPort, so that it gets another port, the others keep theirs and a "
+                    $"{string.Join(" and ", lost.Keys)} of the kept {ModeNames.Of(topology.Mode)} {topology.Name} lost its files "
+                    + $"({lost.Values.First()}). Empty and at its fixed port it would be copied by its replicas: "
+                    + "restore the files; or leave out FirstPort, so that it gets another port, the others keep theirs and a "
                     + $"replica takes its place; or, if no data is wanted any more, delete {directory.Path}.");
         }
 

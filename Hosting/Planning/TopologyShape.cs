@@ -7,7 +7,9 @@ namespace RedisTopologies.Hosting.Planning;
 /// <param name="DataNodes">Servers that hold data.</param>
 /// <param name="Sentinels">Sentinels.</param>
 /// <param name="Masters">The number of data nodes that start as masters.</param>
-/// <param name="HasBus">Whether the data nodes have a port for each other beside the one for clients: the bus of a cluster, or that of Raft.</param>
+/// <param name="HasBus">
+/// Whether the data nodes have a port for each other beside the one for clients: the bus of a cluster, or that of Raft.
+/// </param>
 internal sealed record TopologyShape(int DataNodes, int Sentinels, int Masters, bool HasBus)
 {
     /// <summary>The number of data nodes, the last ones, that wait until they are added.</summary>

@@ -5,8 +5,8 @@ using RedisTopologies.Hosting.Publishing.Azure;
 namespace RedisTopologies.Hosting.Publishing;
 
 /// <summary>
-/// Finds out which topologies have servers already where the application is deployed. The first release published no servers: it asked for a connection string.
-/// Whoever gave it one has data there, and new servers would be empty.
+/// Finds the topologies that have servers already where the application is deployed. The first release published no servers and asked for a
+/// connection string. Such a deployment has data there, and new servers would be empty.
 /// </summary>
 internal static class ExistingServers
 {
@@ -19,10 +19,17 @@ internal static class ExistingServers
         var parameter = ParameterOf(topology);
         var isForAzure = PublishingSteps.WriteManifest(builder);
         // Most shells take no dashes in the names of variables.
-        string[] settings = [$"Parameters:{parameter}", $"Parameters:{parameter.Replace('-', '_')}", .. isForAzure ? [AzdParameters.VariableOf(parameter)] : Array.Empty<string>()];
-        return settings.FirstOrDefault(setting => !string.IsNullOrEmpty(builder.Configuration[setting])) is { } setting ? $"{setting} has a value"
+        string[] settings =
+        [
+            $"Parameters:{parameter}",
+            $"Parameters:{parameter.Replace('-', '_')}",
+            .. isForAzure ? [AzdParameters.VariableOf(parameter)] : Array.Empty<string>(),
+        ];
+        return settings.FirstOrDefault(setting => !string.IsNullOrEmpty(builder.Configuration[setting])) is { } setting
+            ? $"{setting} has a value"
             : isForAzure && AzdParameters.FindFile(builder.AppHostDirectory, parameter) is { } file ? $"{file} has a value of {parameter}"
-            : builder.Resources.OfType<IComputeEnvironmentResource>().FirstOrDefault() is { } environment ? $"{environment.Name} publishes no nodes of topologies"
+            : builder.Resources.OfType<IComputeEnvironmentResource>().FirstOrDefault() is { } environment
+                ? $"{environment.Name} publishes no nodes of topologies"
             : null;
     }
 

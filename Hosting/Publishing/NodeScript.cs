@@ -3,17 +3,19 @@ using System.Text;
 
 namespace RedisTopologies.Hosting.Publishing;
 
-/// <summary>The functions with which a published node forms its topology, mends it and leaves it, beside those that all nodes have.</summary>
+/// <summary>
+/// The functions with which a published node forms its topology, mends it and leaves it, beside those that all nodes have.
+/// </summary>
 /// <param name="Parts">The names of the script files, in the order in which they take each other's functions' places.</param>
 internal sealed record NodeScript(params string[] Parts)
 {
-    /// <summary>The file of what masters with replicas have in common.</summary>
+    /// <summary>The functions that all masters with replicas share.</summary>
     public const string Replication = "replication.sh";
 
-    /// <summary>The file of what servers have whose image is RaftNode's.</summary>
+    /// <summary>The functions for RaftNode's image.</summary>
     public const string RaftNode = "raftnode.sh";
 
-    /// <summary>The arguments by which the script is asked for the health of its node, and told to hand over.</summary>
+    /// <summary>The script's arguments for the health checks and the hand-over.</summary>
     public const string Ready = "ready";
     public const string Alive = "alive";
     public const string Leave = "leave";
@@ -56,7 +58,8 @@ internal sealed record NodeScript(params string[] Parts)
     }
 
     /// <summary>A text of a user on a line of the settings, in which the shell is to fill in nothing.</summary>
-    public static string Literal(string text) => string.Concat(text.Select(character => character is '$' or '`' or '\\' ? $"\\{character}" : $"{character}"));
+    public static string Literal(string text) =>
+        string.Concat(text.Select(character => character is '$' or '`' or '\\' ? $"\\{character}" : $"{character}"));
 
     private static string Read(string file)
     {

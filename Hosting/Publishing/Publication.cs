@@ -39,7 +39,7 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
         : Managed is { } managed ? PropertiesOf(managed)
         : ConnectionExpressions.Properties(topology);
 
-    /// <summary>The servers that clients are told of, at the names that they have wherever they run.</summary>
+    /// <summary>The seed servers, by the names that they have on every target.</summary>
     public IReadOnlyList<SeedAddress> SeedAddresses
     {
         get
@@ -55,7 +55,7 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
     }
 
     /// <summary>Publishes no servers.</summary>
-    /// <param name="reason">Why, where nobody asked for it.</param>
+    /// <param name="reason">The reason, where the AppHost did not request it.</param>
     public void UseExisting(string? reason = null)
     {
         ReasonOfExisting = reason;

@@ -8,7 +8,8 @@ namespace RedisTopologies.Hosting.Publishing;
 /// <param name="Name">The name of the application.</param>
 /// <param name="Topologies">The topologies.</param>
 /// <param name="Services">The programs.</param>
-internal sealed record PublishedApplication(string Name, IReadOnlyList<TopologyDeployment> Topologies, IReadOnlyList<PublishedService> Services)
+internal sealed record PublishedApplication(
+    string Name, IReadOnlyList<TopologyDeployment> Topologies, IReadOnlyList<PublishedService> Services)
 {
     /// <summary>All parameters whose values are filled in where the application runs, in the order in which they are met.</summary>
     public IReadOnlyList<ParameterResource> Parameters { get; } =

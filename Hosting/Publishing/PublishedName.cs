@@ -16,11 +16,13 @@ internal static class PublishedName
     /// <summary>A label for any text, such as that of a volume, which has the name of the AppHost in it.</summary>
     public static string Of(string text)
     {
-        var label = string.Concat(text.Select(character => char.IsAsciiLetterOrDigit(character) ? char.ToLower(character, CultureInfo.InvariantCulture) : '-')).Trim('-');
+        var label = string.Concat(
+            text.Select(character => char.IsAsciiLetterOrDigit(character) ? char.ToLower(character, CultureInfo.InvariantCulture) : '-'))
+            .Trim('-');
         return label.Length <= LongestLabel ? label : $"{label[..(LongestLabel - DigestDigits - 1)].TrimEnd('-')}-{DigestOf(text)}";
     }
 
-    /// <summary>Some digits that are others for every text.</summary>
+    /// <summary>A short hash of a text.</summary>
     public static string DigestOf(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..DigestDigits];
 
     /// <summary>Refuses a name that a target would refuse, or cut.</summary>
@@ -32,7 +34,9 @@ internal static class PublishedName
     {
         if (name.Length > longest)
         {
-            throw new DistributedApplicationException($"{name}: {target} takes names of {longest} characters at most, and this has {name.Length}. Give the resource a shorter name.");
+            throw new DistributedApplicationException(
+                $"{name}: {target} takes names of {longest} characters at most, and this has {name.Length}. "
+                + "Give the resource a shorter name.");
         }
     }
 }

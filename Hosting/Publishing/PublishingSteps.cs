@@ -21,7 +21,8 @@ internal static class PublishingSteps
     };
 
     /// <summary>Whether azd's manifest is written, and nothing else.</summary>
-    public static bool WriteManifest(IDistributedApplicationBuilder builder) => builder.Configuration["Pipeline:Step"] is "publish-manifest";
+    public static bool WriteManifest(IDistributedApplicationBuilder builder) =>
+        builder.Configuration["Pipeline:Step"] is "publish-manifest";
 
     /// <summary>Called for each topology; the first one arranges it for all.</summary>
     public static void AddOnce(IDistributedApplicationBuilder builder)

@@ -4,8 +4,8 @@ namespace Aspire.Hosting;
 public static class RedisTopologyPublishingExtensions
 {
     /// <summary>
-    /// Publishes no servers for the topology: the application uses existing ones, whose connection string it asks for through the secret parameter
-    /// <c>{name}-connectionstring</c>.
+    /// Publishes no servers for the topology: the application uses existing ones, whose connection string it asks for through the secret
+    /// parameter <c>{name}-connectionstring</c>.
     /// </summary>
     /// <param name="builder">The topology.</param>
     public static IResourceBuilder<T> PublishAsConnectionString<T>(this IResourceBuilder<T> builder)
@@ -17,16 +17,16 @@ public static class RedisTopologyPublishingExtensions
     }
 
     /// <summary>
-    /// Publishes the application's own servers to Azure too: a container app with a file share for each node. Docker Compose and Kubernetes have them in any case,
-    /// and so does a Raft group in Azure. A Redis Cluster can not run there.
+    /// Publishes the application's own servers to Azure too: a container app with a file share for each node. Docker Compose and Kubernetes
+    /// have them in any case, and so does a Raft group in Azure. A Redis Cluster can not run there.
     /// </summary>
     /// <param name="builder">The topology.</param>
     public static IResourceBuilder<T> PublishAsContainer<T>(this IResourceBuilder<T> builder)
         where T : RedisTopologyResource => ChooseOnAzure(builder, hasOwnServers: true);
 
     /// <summary>
-    /// Publishes an Azure Managed Redis in place of the servers when the application goes to Azure. That is the default of every topology that one can stand for:
-    /// all but Raft groups.
+    /// Publishes an Azure Managed Redis in place of the servers when the application goes to Azure. That is the default of every topology
+    /// that one can stand for: all but Raft groups.
     /// </summary>
     /// <param name="builder">The topology.</param>
     /// <exception cref="DistributedApplicationException">No managed Redis does what the topology does.</exception>
@@ -36,7 +36,8 @@ public static class RedisTopologyPublishingExtensions
         ArgumentNullException.ThrowIfNull(builder);
         return builder.Resource.ManagedRedis is null
             ? throw new DistributedApplicationException(
-                $"{builder.Resource.Name}: no managed Redis keeps every acknowledged write as a Raft group does. Leave out {nameof(PublishAsAzureManagedRedis)} for servers of its own, or take AddRedisReplication.")
+                $"{builder.Resource.Name}: no managed Redis keeps every acknowledged write as a Raft group does. "
+                + $"Leave out {nameof(PublishAsAzureManagedRedis)} for servers of its own, or take AddRedisReplication.")
             : ChooseOnAzure(builder, hasOwnServers: false);
     }
 

@@ -3,8 +3,9 @@ using RedisTopologies.Hosting.Configuration;
 namespace RedisTopologies.Hosting.Publishing;
 
 /// <summary>
-/// The nodes of a topology where they live for good, whatever runs the containers there. Each is reached by its name, since addresses change. All start
-/// at once and in any order: their scripts wait for each other, form the topology, mend it, and hand over before a node ends.
+/// The nodes of a topology where they live for good, whatever runs the containers there. Each is reached by its name, since addresses
+/// change. All start at once and in any order: their scripts wait for each other, form the topology, mend it, and hand over before a node
+/// ends.
 /// </summary>
 /// <param name="Topology">The topology.</param>
 /// <param name="Groups">The servers that hold data, and the sentinels where there are some.</param>
@@ -13,7 +14,9 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
     private const int ServerPort = 6379;
     private const int SentinelPort = 26_379;
 
-    /// <summary>The distance of the bus from the port for clients, as Redis has it by default, so that whoever opens ports by hand finds it.</summary>
+    /// <summary>
+    /// The offset of the bus port from the client port. It is Redis's default, which operators expect when they open ports by hand.
+    /// </summary>
     private const int BusOffset = 10_000;
 
     /// <summary>The user in the official images of Redis and Valkey, and in that of RaftNode.</summary>
@@ -26,7 +29,7 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
     /// <summary>The secrets of every node, by the variables of the environment that hold them.</summary>
     public IReadOnlyDictionary<string, ParameterResource> Secrets { get; } = SecretsOf(Topology);
 
-    /// <summary>The servers that clients are told of.</summary>
+    /// <summary>The servers in the connection string.</summary>
     public NodeGroup Seeds => Groups[^1];
 
     public static TopologyDeployment Of(RedisTopologyResource topology)
@@ -42,7 +45,8 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
         {
             var node = new RedisNodeContainerResource(nodes[0], topology.Settings.CommandInContainer, topology, isSentinel);
             var ports = new NodePorts(isSentinel ? SentinelPort : ServerPort, shape.HasBus && !isSentinel ? ServerPort + BusOffset : null);
-            return new NodeGroup(group, nodes, ports, topology.Settings.PublishedImage.ToString(), User, ScriptOf(node, nodes, ports, servers, sentinels));
+            return new NodeGroup(
+                group, nodes, ports, topology.Settings.PublishedImage.ToString(), User, ScriptOf(node, nodes, ports, servers, sentinels));
         }
 
         return new TopologyDeployment(
@@ -70,7 +74,8 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
                 line => KeyValuePair.Create(NodeScript.Literal(line.Key), NodeScript.Literal(line.Value)))],
         };
         return topology.ScriptOf(node).Write(
-            $"Starts a node of {topology.Name}, forms the topology with the others and mends it: sh FILE [start|{NodeScript.Ready}|{NodeScript.Alive}|{NodeScript.Leave}].",
+            $"Starts a node of {topology.Name}, forms the topology with the others and mends it: "
+            + $"sh FILE [start|{NodeScript.Ready}|{NodeScript.Alive}|{NodeScript.Leave}].",
             [
                 new("nodes", string.Join(' ', nodes)),
                 new("port", $"{ports.Port}"),
@@ -119,5 +124,6 @@ internal sealed record NodeGroup(string Name, IReadOnlyList<string> Nodes, NodeP
     public string ScriptFile => $"{Name}.sh";
 
     /// <summary>The call of the script.</summary>
-    public IReadOnlyList<string> Command(params ReadOnlySpan<string> arguments) => ["/bin/sh", $"{ScriptDirectory}/{ScriptFile}", .. arguments];
+    public IReadOnlyList<string> Command(params ReadOnlySpan<string> arguments) =>
+        ["/bin/sh", $"{ScriptDirectory}/{ScriptFile}", .. arguments];
 }

@@ -2,7 +2,10 @@ using RedisTopologies.Hosting.Publishing.Azure;
 
 namespace RedisTopologies.Hosting.Publishing;
 
-/// <summary>Adds topologies to an application that is published rather than run: without nodes in the model, since no orchestrator of Aspire's starts them.</summary>
+/// <summary>
+/// Adds topologies to an application that is published rather than run: without nodes in the model, since no orchestrator of Aspire's
+/// starts them.
+/// </summary>
 internal static class TopologyPublishing
 {
     public static IResourceBuilder<T> Add<T>(IDistributedApplicationBuilder builder, T topology)

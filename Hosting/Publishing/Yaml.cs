@@ -12,7 +12,7 @@ internal static class Yaml
         .WithEventEmitter(next => new TextQuoter(next), where => where.OnBottom())
         .WithNewLine("\n").DisableAliases().WithIndentedSequences().Build();
 
-    /// <summary>A map without entries, which says something nevertheless.</summary>
+    /// <summary>An empty map that is written nevertheless.</summary>
     public static object Empty { get; } = new();
 
     /// <summary>A map in the order of its entries, without those that say nothing: null, and empty lists and maps.</summary>
@@ -30,8 +30,8 @@ internal static class Yaml
         return map;
     }
 
-    /// <summary>A map of any number of entries.</summary>
-    public static IReadOnlyDictionary<string, object> Map<T>(IEnumerable<T> items, Func<T, (string Key, object? Value)> entry) => Map([.. items.Select(entry)]);
+    public static IReadOnlyDictionary<string, object> Map<T>(IEnumerable<T> items, Func<T, (string Key, object? Value)> entry) =>
+        Map([.. items.Select(entry)]);
 
     public static string Write(object document) => Serializer.Serialize(document);
 

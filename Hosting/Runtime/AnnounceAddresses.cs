@@ -14,7 +14,7 @@ internal static class AnnounceAddresses
     /// <summary>The bridge that Docker on Linux makes; its gateway address is this machine, as every container sees it.</summary>
     private const string DockerBridge = "docker0";
 
-    /// <summary>The address for processes: nobody but this machine reaches them.</summary>
+    /// <summary>The address for processes: only this machine reaches them.</summary>
     public static IPAddress ForProcesses => IPAddress.Loopback;
 
     /// <summary>The address for containers: the gateway of Docker's bridge on Linux, else this machine's address in its network.</summary>
@@ -36,7 +36,9 @@ internal static class AnnounceAddresses
     }
 
     /// <summary>On which address the host publishes the port of a container that announces <paramref name="announced"/>.</summary>
-    /// <remarks>The bridge's address is reached by nobody else, so publishing there exposes nothing; any other is published on all.</remarks>
+    /// <remarks>
+    /// The bridge's address is local to this machine, so publishing there exposes nothing; any other is published on all.
+    /// </remarks>
     public static string PublishedOn(IPAddress announced)
     {
         var isBridge = Adapters().Any(one => one.Name == DockerBridge && announced.Equals(one.Address));

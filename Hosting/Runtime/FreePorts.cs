@@ -41,7 +41,7 @@ internal static class FreePorts
         }
     }
 
-    /// <summary>Sees to it that ports which kept data needs again are taken neither here nor by another AppHost while this process lives.</summary>
+    /// <summary>Reserves the ports of kept data, against this process and other AppHosts, while this process lives.</summary>
     public static void LeaveOut(IEnumerable<int> ports)
     {
         lock (Gate)
@@ -54,7 +54,7 @@ internal static class FreePorts
         }
     }
 
-    /// <summary>Whether nobody listens on the port at this moment.</summary>
+    /// <summary>Whether the port has no listener at this moment.</summary>
     /// <remarks>
     /// This does not listen itself. A program that is being started just now has a copy of this process's sockets for a moment,
     /// and with a listening one the port would stay taken beyond the answer. Windows and macOS grant all addresses beside a

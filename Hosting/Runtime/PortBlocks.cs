@@ -28,7 +28,7 @@ internal sealed class PortBlocks(string directory) : IDisposable
     /// <summary>The blocks of this user's processes.</summary>
     public static PortBlocks OfThisUser { get; } = new(UserState.Find("ports"));
 
-    /// <summary>Takes a block that nobody holds and answers its ports.</summary>
+    /// <summary>Takes a free block and returns its ports.</summary>
     /// <exception cref="DistributedApplicationException">All blocks are held.</exception>
     public IEnumerable<int> Take()
     {
@@ -44,10 +44,11 @@ internal sealed class PortBlocks(string directory) : IDisposable
         }
 
         throw new DistributedApplicationException(
-            $"All ports from {Lowest} to {Lowest + (Count * Size) - 1} are held by running AppHosts (by locks on the files in {directory}, which must be writable): end some, or choose the ports yourself (WithPorts).");
+            $"All ports from {Lowest} to {Lowest + (Count * Size) - 1} are held by running AppHosts (by locks on the files in {directory}, "
+            + "which must be writable): end some, or choose the ports yourself (WithPorts).");
     }
 
-    /// <summary>Holds the block of a port, so that nobody takes ports from it, unless somebody holds it already.</summary>
+    /// <summary>Reserves the block of a port, unless it is held already.</summary>
     public void Hold(int port)
     {
         if (port is >= Lowest and < Lowest + (Count * Size))

@@ -9,7 +9,10 @@ internal static class RaftNodeServer
     private const string ProgramInImage = "/app/RaftNode";
     private const int UserInImage = 999;
 
-    /// <summary>The place of the program beside an AppHost that references this library, which puts it there. It is one build for all systems, which dotnet runs.</summary>
+    /// <summary>
+    /// The place of the program beside an AppHost that references this library, which puts it there. It is one build for all systems, which
+    /// dotnet runs.
+    /// </summary>
     private const string ProgramOfLibrary = "raftnode-server/RaftNode.dll";
 
     /// <summary>The program as it is published, and the command of the .NET tool.</summary>
@@ -18,7 +21,8 @@ internal static class RaftNodeServer
     private static readonly string Found = Find(AppContext.BaseDirectory, Environment.GetEnvironmentVariable("PATH") ?? "");
 
     /// <summary>
-    /// The program that an AppHost has beside it when it references RaftNode, else the one of this library, whose version fits, else the one on the PATH.
+    /// The program that an AppHost has beside it when it references RaftNode, else the one of this library, whose version fits, else the
+    /// one on the PATH.
     /// </summary>
     /// <param name="folder">The folder of the AppHost's program.</param>
     /// <param name="path">The folders in which the system looks for programs.</param>
@@ -32,7 +36,9 @@ internal static class RaftNodeServer
             ?? Names[0];
     }
 
-    /// <summary>Makes RaftNode the server of a topology. Its image is built of its Dockerfile and has the name that its builder gave it.</summary>
+    /// <summary>
+    /// Makes RaftNode the server of a topology. Its image is built of its Dockerfile and has the name that its builder gave it.
+    /// </summary>
     public static void RunIn(TopologySettings settings)
     {
         settings.Executable = Found;

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace RedisTopologies.Hosting.Runtime;
 
 /// <summary>
-/// Tells as what the nodes run: in the AppHost's log one line for all topologies of which the same holds, and in each
-/// topology's console log its own.
+/// Logs the runtime of the nodes: in the AppHost's log one line for all topologies with the same decision, and one in each topology's
+/// console log.
 /// </summary>
 internal static class RuntimeAnnouncement
 {

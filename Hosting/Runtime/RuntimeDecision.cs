@@ -17,7 +17,9 @@ internal sealed partial record RuntimeDecision(bool IsContainer, string Reason, 
 
     /// <summary>The decision for this machine.</summary>
     /// <param name="settings">The settings of the topology.</param>
-    /// <param name="kept">The runtime of the nodes whose data is kept, or null. Automatically nodes stay with that: elsewhere they would not find their data.</param>
+    /// <param name="kept">
+    /// The runtime of the nodes whose data is kept, or null. Automatically nodes stay with that: elsewhere they would not find their data.
+    /// </param>
     public static RuntimeDecision Decide(TopologySettings settings, RedisRuntime? kept)
     {
         if (settings.Runtime != RedisRuntime.Auto || kept is not { } former)
@@ -41,7 +43,7 @@ internal sealed partial record RuntimeDecision(bool IsContainer, string Reason, 
     /// <summary>The decision as a function of what the machine offers; the lazy values are asked for only where they matter.</summary>
     /// <param name="runtime">The runtime that the settings name.</param>
     /// <param name="engineProblem">Why no container can run, or null.</param>
-    /// <param name="imageProblem">Why the image can not be had, as far as can be told without pulling it, or null.</param>
+    /// <param name="imageProblem">Why the image is unavailable, as far as that is known without a pull, or null.</param>
     /// <param name="processProblem">Why the executable can not run, or null.</param>
     /// <param name="image">The image of containers, or null.</param>
     /// <param name="executable">The program of processes.</param>
@@ -59,7 +61,10 @@ internal sealed partial record RuntimeDecision(bool IsContainer, string Reason, 
         switch (runtime)
         {
             case RedisRuntime.Container when image is null:
-                return new(IsContainer: true, "containers, as the settings say", "no image of this server is known: set one (WithImage, or the settings Image and Tag)");
+                return new(
+                    IsContainer: true,
+                    "containers, as the settings say",
+                    "no image of this server is known: set one (WithImage, or the settings Image and Tag)");
             case RedisRuntime.Container:
                 // Whether the image can be had is left to the engine, which knows registries and credentials that a look does not.
                 return Container($"containers of {image}, as the settings say", engineProblem.Value);
@@ -113,7 +118,11 @@ internal sealed partial record RuntimeDecision(bool IsContainer, string Reason, 
 
     private static RuntimeDecision Container(string reason, string? problem) => problem is null
         ? new(IsContainer: true, reason)
-        : new(IsContainer: true, reason, $"{problem}: start a container runtime (Docker {LowestDockerVersion} or newer, or Podman), or set {nameof(TopologySettings.Runtime)} to {nameof(RedisRuntime.Process)}");
+        : new(
+            IsContainer: true,
+            reason,
+            $"{problem}: start a container runtime (Docker {LowestDockerVersion} or newer, or Podman), "
+            + $"or set {nameof(TopologySettings.Runtime)} to {nameof(RedisRuntime.Process)}");
 
     private static RuntimeDecision Process(string reason, string? problem, string installation) => problem is null
         ? new(IsContainer: false, reason)

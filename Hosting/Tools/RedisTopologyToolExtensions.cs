@@ -7,7 +7,9 @@ using RedisTopologies.Hosting.Tools;
 namespace Aspire.Hosting;
 
 /// <summary>Adds tools to topologies in which people browse their data.</summary>
-/// <remarks>They run as containers only. Where no container runtime answers, they are left out, and one line of the AppHost's log says so.</remarks>
+/// <remarks>
+/// They run as containers only. Where no container runtime answers, they are left out, and one line of the AppHost's log says so.
+/// </remarks>
 public static class RedisTopologyToolExtensions
 {
     /// <summary>Adds RedisInsight, which knows all servers of the topology. Topologies share one.</summary>
@@ -15,9 +17,15 @@ public static class RedisTopologyToolExtensions
     /// <param name="configureContainer">Configures the container.</param>
     /// <param name="containerName">The name of the resource, where <c>redis-insight</c> is taken.</param>
     public static IResourceBuilder<T> WithRedisInsight<T>(
-        this IResourceBuilder<T> builder, Action<IResourceBuilder<RedisTopologyToolResource>>? configureContainer = null, string? containerName = null)
+        this IResourceBuilder<T> builder,
+        Action<IResourceBuilder<RedisTopologyToolResource>>? configureContainer = null,
+        string? containerName = null)
         where T : RedisTopologyResource =>
-        With(builder, containerName ?? "redis-insight", new ContainerTool("redis/redisinsight", "3.4", 5540, ToolConnections.OfRedisInsight), configureContainer);
+        With(
+            builder,
+            containerName ?? "redis-insight",
+            new ContainerTool("redis/redisinsight", "3.4", 5540, ToolConnections.OfRedisInsight),
+            configureContainer);
 
     /// <summary>Adds Redis Commander, which knows all servers of the topology. Topologies share one.</summary>
     /// <remarks>It reads the servers from a list whose fields are parted by colons, so that a password should have none.</remarks>
@@ -25,12 +33,19 @@ public static class RedisTopologyToolExtensions
     /// <param name="configureContainer">Configures the container.</param>
     /// <param name="containerName">The name of the resource, where <c>redis-commander</c> is taken.</param>
     public static IResourceBuilder<T> WithRedisCommander<T>(
-        this IResourceBuilder<T> builder, Action<IResourceBuilder<RedisTopologyToolResource>>? configureContainer = null, string? containerName = null)
+        this IResourceBuilder<T> builder,
+        Action<IResourceBuilder<RedisTopologyToolResource>>? configureContainer = null,
+        string? containerName = null)
         where T : RedisTopologyResource =>
-        With(builder, containerName ?? "redis-commander", new ContainerTool("rediscommander/redis-commander", "latest", 8081, ToolConnections.OfRedisCommander), configureContainer);
+        With(
+            builder,
+            containerName ?? "redis-commander",
+            new ContainerTool("rediscommander/redis-commander", "latest", 8081, ToolConnections.OfRedisCommander),
+            configureContainer);
 
     /// <summary>Sets the port of this machine at which the tool is reached; null for a free one.</summary>
-    public static IResourceBuilder<RedisTopologyToolResource> WithHostPort(this IResourceBuilder<RedisTopologyToolResource> builder, int? port)
+    public static IResourceBuilder<RedisTopologyToolResource> WithHostPort(
+        this IResourceBuilder<RedisTopologyToolResource> builder, int? port)
     {
         ArgumentNullException.ThrowIfNull(builder);
         return builder.WithEndpoint(RedisTopologyToolResource.EndpointName, endpoint => endpoint.Port = port);
@@ -57,7 +72,8 @@ public static class RedisTopologyToolExtensions
         return topology;
     }
 
-    private static IResourceBuilder<RedisTopologyToolResource> Add(IDistributedApplicationBuilder application, string name, ContainerTool tool)
+    private static IResourceBuilder<RedisTopologyToolResource> Add(
+        IDistributedApplicationBuilder application, string name, ContainerTool tool)
     {
         var container = application.AddResource(new RedisTopologyToolResource(name))
             .WithImage(tool.Image, tool.Tag)
@@ -68,7 +84,8 @@ public static class RedisTopologyToolExtensions
             if (Machine.ContainerRuntime.Problem is { } problem)
             {
                 application.Resources.Remove(container.Resource);
-                HostingLog.ToolLeftOut(starting.Services.GetRequiredService<ILoggerFactory>().CreateLogger(HostingLog.Category), name, problem);
+                HostingLog.ToolLeftOut(
+                    starting.Services.GetRequiredService<ILoggerFactory>().CreateLogger(HostingLog.Category), name, problem);
             }
 
             return Task.CompletedTask;

@@ -17,9 +17,10 @@ internal static class ContainerEngine
     public static string? Problem { get; } = ProblemOf(new ContainerImage(Image, Tag), "build-image.sh");
 
     /// <summary>The same of RaftNode.</summary>
-    public static string? RaftNodeProblem { get; } = ProblemOf(new ContainerImage(RaftNodeImage, RaftNodeTag), "build-project-images.sh RaftNode");
+    public static string? RaftNodeProblem { get; } = ProblemOf(
+        new ContainerImage(RaftNodeImage, RaftNodeTag), "build-project-images.sh RaftNode");
 
-    /// <summary>Runs the engine's command line, fails the test when it fails, and answers what it printed.</summary>
+    /// <summary>Runs the engine's command line, fails the test when it fails, and returns what it printed.</summary>
     public static async Task<string> RunAsync(params string[] arguments)
     {
         var result = await Task.Run(() => BoundedProcess.Run(Limit, Machine.ContainerRuntime.Command, arguments));

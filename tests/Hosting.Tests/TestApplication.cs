@@ -9,8 +9,8 @@ using KitApplication = RedisTopologies.Testing.TestApplication;
 namespace Hosting.Tests;
 
 /// <summary>
-/// An application of the test kit, with what tests of the hosting package ask beside that: for resources, states, properties and commands by their names,
-/// also while it starts.
+/// An application of the test kit, with what tests of the hosting package ask beside that: for resources, states, properties and commands
+/// by their names, also while it starts.
 /// </summary>
 internal sealed class TestApplication : IAsyncDisposable
 {
@@ -71,7 +71,8 @@ internal sealed class TestApplication : IAsyncDisposable
         });
 
     public T Resource<T>(string name)
-        where T : IResource => _application.Services.GetRequiredService<DistributedApplicationModel>().Resources.OfType<T>().Single(one => one.Name == name);
+        where T : IResource =>
+            _application.Services.GetRequiredService<DistributedApplicationModel>().Resources.OfType<T>().Single(one => one.Name == name);
 
     public Task WaitUntilHealthyAsync(string name)
     {
@@ -80,7 +81,7 @@ internal sealed class TestApplication : IAsyncDisposable
             healthy, _starting.ContinueWith(starting => starting.IsFaulted ? starting : healthy, TaskScheduler.Default).Unwrap()).Unwrap());
     }
 
-    /// <summary>Waits until a property of a resource has a value that is wanted, and answers it.</summary>
+    /// <summary>Waits until a property of a resource has a value that is wanted, and returns it.</summary>
     public async Task<string> WaitForPropertyAsync(string resource, string property, Func<string?, bool> isWanted)
     {
         var snapshot = await WaitForAsync(resource, snapshot => isWanted(Value(snapshot, property)), $"another {property}");
@@ -90,7 +91,7 @@ internal sealed class TestApplication : IAsyncDisposable
     public Task<CustomResourceSnapshot> WaitForStateAsync(string resource, string state) =>
         WaitForAsync(resource, snapshot => snapshot.State?.Text == state);
 
-    /// <summary>Waits until a resource is as is wanted, and answers how it is then.</summary>
+    /// <summary>Waits until a resource is as is wanted, and returns how it is then.</summary>
     public async Task<CustomResourceSnapshot> WaitForAsync(
         string resource, Func<CustomResourceSnapshot, bool> isWanted, [CallerArgumentExpression(nameof(isWanted))] string what = "")
     {
@@ -106,7 +107,8 @@ internal sealed class TestApplication : IAsyncDisposable
     public Task<string?> StateAsync(string resource) => SnapshotAsync(resource, snapshot => snapshot.State?.Text);
 
     /// <summary>Returns the connection string that an application would get if it started now.</summary>
-    public Task<string?> ConnectionStringAsync(string topology) => Resource<RedisTopologyResource>(topology).ConnectionStringExpression.GetValueAsync(Deadline).AsTask();
+    public Task<string?> ConnectionStringAsync(string topology) =>
+        Resource<RedisTopologyResource>(topology).ConnectionStringExpression.GetValueAsync(Deadline).AsTask();
 
     /// <summary>Runs a command as the dashboard does, and fails the test when the command fails.</summary>
     public async Task<ExecuteCommandResult> ExecuteAsync(string resource, string command)
@@ -131,7 +133,9 @@ internal sealed class TestApplication : IAsyncDisposable
         _patience.Dispose();
     }
 
-    /// <summary>Waits; a wait that fails says how every resource is, because a test that failed elsewhere can not be asked any more.</summary>
+    /// <summary>
+    /// Waits; a wait that fails says how every resource is, because a test that failed elsewhere can not be asked any more.
+    /// </summary>
     private async Task ExplainedAsync(string what, Task wait)
     {
         try

@@ -19,7 +19,8 @@ internal static class TestTopologies
     public static async Task<string> LeaderAsync(TestApplication application, string group = "cache")
     {
         const string mark = ", leader ";
-        var summary = await application.WaitForPropertyAsync(group, NodeStatus.TopologyProperty, value => value?.Contains(mark, StringComparison.Ordinal) == true);
+        var summary = await application.WaitForPropertyAsync(
+            group, NodeStatus.TopologyProperty, value => value?.Contains(mark, StringComparison.Ordinal) == true);
         return summary.Split(mark)[1].Split(',')[0];
     }
 

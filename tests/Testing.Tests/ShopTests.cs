@@ -40,7 +40,8 @@ public sealed class ShopTests(ITestOutputHelper output)
         var raft = application.Topology("raft");
 
         using var api = application.CreateHttpClient("api");
-        var outage = await Outage.MeasureAsync(raft.KillMasterAsync, () => api.PostAsync("/raft/cache", JsonContent.Create(new { key = "order", value = "one book" })));
+        var outage = await Outage.MeasureAsync(
+            raft.KillMasterAsync, () => api.PostAsync("/raft/cache", JsonContent.Create(new { key = "order", value = "one book" })));
         Assert.True(outage.Succeeded > 0, $"{outage}");
     }
 }

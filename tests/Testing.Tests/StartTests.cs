@@ -7,7 +7,7 @@ public sealed class StartTests
 {
     private const string TelemetryVariable = "OTEL_EXPORTER_OTLP_ENDPOINT";
 
-    /// <summary>Has a shell say where it was told to send telemetry.</summary>
+    /// <summary>Has a shell print its telemetry endpoint.</summary>
     private const string Told = "echo told ${" + TelemetryVariable + ":-nothing}";
 
     [Fact]
@@ -15,7 +15,8 @@ public sealed class StartTests
     {
         var failure = await Assert.ThrowsAsync<DistributedApplicationException>(() => TestApplication.StartAsync(app =>
             app.AddRedisReplication("cache").WithRuntime(RedisRuntime.Process).WithExecutable("no-such-redis-server")));
-        Assert.Contains("cache: FailedToStart, topology no-such-redis-server is not installed: install", failure.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "cache: FailedToStart, topology no-such-redis-server is not installed: install", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -45,7 +46,8 @@ public sealed class StartTests
         await using var application = await TestApplication.StartAsync(app =>
         {
             app.AddExecutable("silent", "sh", ".", "-c", Told).WithOtlpExporter();
-            app.AddExecutable("telling", "sh", ".", "-c", Told).WithOtlpExporter().WithEnvironment(TelemetryVariable, "http://localhost:4999");
+            app.AddExecutable("telling", "sh", ".", "-c", Told).WithOtlpExporter()
+                .WithEnvironment(TelemetryVariable, "http://localhost:4999");
         });
         await application.Application.ResourceNotifications.WaitForResourceAsync("silent", KnownResourceStates.Finished);
         await application.Application.ResourceNotifications.WaitForResourceAsync("telling", KnownResourceStates.Finished);
@@ -73,6 +75,6 @@ public sealed class StartTests
         var unknown = Assert.Throws<ArgumentException>(() => application.Topology("cash"));
         Assert.StartsWith("The application has no Redis topology 'cash'. It has: cache.", unknown.Message, StringComparison.Ordinal);
         var refusal = await Assert.ThrowsAsync<NotSupportedException>(application.Topology("cache").FailOverAsync);
-        Assert.Equal("cache has nobody who could take over: add a topology with replicas.", refusal.Message);
+        Assert.Equal("cache has no node that could take over: add a topology with replicas.", refusal.Message);
     }
 }

@@ -51,7 +51,8 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
         var topology = await shared.HealthyAsync("replication");
         var master = await topology.MasterAsync();
         var refusal = await Assert.ThrowsAsync<NotSupportedException>(topology.KillMasterAsync);
-        Assert.StartsWith("Nobody takes over in replication by itself when its master is gone.", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "No node takes over in replication by itself when its master is gone.", refusal.Message, StringComparison.Ordinal);
         Assert.True(master.IsMaster);
 
         await master.KillAsync();
@@ -137,7 +138,10 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
         var topology = await shared.HealthyAsync("sentinel");
         var late = await Assert.ThrowsAsync<TimeoutException>(() =>
             topology.WaitUntilAsync(sentinel => sentinel.Node("sentinel-1").Role == "king", TimeSpan.FromSeconds(1)));
-        Assert.Contains("""within 1 s: sentinel: sentinel => sentinel.Node("sentinel-1").Role == "king" """.TrimEnd(), late.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            """within 1 s: sentinel: sentinel => sentinel.Node("sentinel-1").Role == "king" """.TrimEnd(),
+            late.Message,
+            StringComparison.Ordinal);
         Assert.Contains("sentinel-1: Running, Healthy, role ", late.Message, StringComparison.Ordinal);
         Assert.Matches(@"\d\d:\d\d:\d\d\.\d{3} sentinel-sentinel-1: ", late.Message);
     }
@@ -147,6 +151,9 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
     {
         var topology = await shared.HealthyAsync("replication");
         var unknown = Assert.Throws<ArgumentException>(() => topology.Node("replication-4"));
-        Assert.StartsWith("replication has no node 'replication-4'. It has: replication-1, replication-2, replication-3.", unknown.Message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "replication has no node 'replication-4'. It has: replication-1, replication-2, replication-3.",
+            unknown.Message,
+            StringComparison.Ordinal);
     }
 }

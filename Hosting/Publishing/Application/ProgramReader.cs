@@ -106,7 +106,7 @@ internal sealed class ProgramReader(IServiceProvider services, PublicationLog lo
         return variables;
     }
 
-    /// <summary>A project that is told a port for HTTPS does not start without a certificate.</summary>
+    /// <summary>A project with an HTTPS port does not start without a certificate.</summary>
     private static void ListenWithoutTls(Dictionary<string, PublishedValue> variables, string port)
     {
         string[] PortsOf(string name) => variables.GetValueOrDefault(name)?.Text?.Split(';', StringSplitOptions.RemoveEmptyEntries) ?? [];

@@ -8,7 +8,7 @@ namespace RedisTopologies.Hosting.Publishing.Application;
 /// <param name="Port">The port at which the program listens, and at which other programs call it.</param>
 internal sealed record PublishedEndpoint(EndpointAnnotation Declared, string Scheme, int Port)
 {
-    /// <summary>The port at which a .NET program listens in a container unless it is told otherwise.</summary>
+    /// <summary>The default port of a .NET program in a container.</summary>
     private const int DefaultPort = 8080;
 
     /// <summary>The port for callers from outside, or null when the endpoint is for the application alone.</summary>

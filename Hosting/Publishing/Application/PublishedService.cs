@@ -2,8 +2,10 @@ namespace RedisTopologies.Hosting.Publishing.Application;
 
 /// <summary>A program of the application that is published beside the topologies: one of its projects, or a container.</summary>
 /// <param name="Name">The name of its resource.</param>
-/// <param name="Image">The image. One that is built has the name of the program unless the setting <c>Images:{name}</c> has another one.</param>
-/// <param name="IsBuilt">Whether whoever deploys the application builds the image, out of a project or a Dockerfile.</param>
+/// <param name="Image">
+/// The image. One that is built has the name of the program unless the setting <c>Images:{name}</c> has another one.
+/// </param>
+/// <param name="IsBuilt">Whether the image is built for the deployment, from a project or a Dockerfile.</param>
 internal sealed record PublishedService(string Name, string Image, bool IsBuilt)
 {
     /// <summary>The name at which others reach it.</summary>

@@ -23,7 +23,8 @@ internal sealed record PublishedValue(IReadOnlyList<object> Parts)
         string text => Escape(text),
         ParameterResource resource => parameter(resource),
         _ => throw new DistributedApplicationException(
-            $"{((IManifestExpressionProvider)part).ValueExpression} is known to azd alone. Leave it out of what is published to Docker Compose and Kubernetes."),
+            $"{((IManifestExpressionProvider)part).ValueExpression} is known to azd alone. "
+            + "Leave it out of what is published to Docker Compose and Kubernetes."),
     }));
 }
 

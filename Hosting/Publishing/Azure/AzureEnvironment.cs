@@ -1,6 +1,8 @@
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
-/// <summary>The environment in which an application's own servers and its programs run as container apps, as others name what it has.</summary>
+/// <summary>
+/// The environment in which an application's own servers and its programs run as container apps, and the expressions of its outputs.
+/// </summary>
 internal sealed class AzureEnvironment() : Resource("redisenvironment")
 {
     /// <summary>The limit of the name of a container app.</summary>

@@ -7,8 +7,9 @@ using RedisTopologies.Hosting.Publishing.Omissions;
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
 /// <summary>
-/// Writes the entries of azd's manifest, and the Bicep files beside it. Where all topologies are managed or existing ones, azd makes the environment of the
-/// programs. Servers of the application's own need one with a network, which is made here then, and all programs run in it.
+/// Writes the entries of azd's manifest, and the Bicep files beside it. Where all topologies are managed or existing ones, azd makes the
+/// environment of the programs. Servers of the application's own need one with a network, which is made here then, and all programs run in
+/// it.
 /// </summary>
 internal static class AzureManifest
 {
@@ -27,12 +28,19 @@ internal static class AzureManifest
         {
             var hasVault = !HasOwnServers(context.ExecutionContext.Services);
             await WriteFileAsync(context, ManagedFile, BicepText.Read(ManagedFile)).ConfigureAwait(false);
-            WriteEntry(context, ManagedFile, hasVault ? topology.ConnectionStringExpression.ValueExpression : $"{new ManagedRedisValue(topology, ManagedRedisValue.HostName).ValueExpression}:{ManagedRedis.Port},ssl=true",
-            [
-                new("topology", topology.Name),
-                new("clusteringPolicy", managed.ClusteringPolicy),
-                .. hasVault ? [new KeyValuePair<string, string>("keyVaultName", string.Empty)] : Array.Empty<KeyValuePair<string, string>>(),
-            ]);
+            WriteEntry(
+                context,
+                ManagedFile,
+                hasVault
+                    ? topology.ConnectionStringExpression.ValueExpression
+                    : $"{new ManagedRedisValue(topology, ManagedRedisValue.HostName).ValueExpression}:{ManagedRedis.Port},ssl=true",
+                [
+                    new("topology", topology.Name),
+                    new("clusteringPolicy", managed.ClusteringPolicy),
+                    .. hasVault
+                        ? [new KeyValuePair<string, string>("keyVaultName", string.Empty)]
+                        : Array.Empty<KeyValuePair<string, string>>(),
+                ]);
         }
         else
         {
@@ -72,7 +80,8 @@ internal static class AzureManifest
             return;
         }
 
-        foreach (var topology in starting.Model.Resources.OfType<RedisTopologyResource>().Where(topology => topology.Publication!.HasOwnServers))
+        foreach (var topology in starting.Model.Resources.OfType<RedisTopologyResource>()
+            .Where(topology => topology.Publication!.HasOwnServers))
         {
             if (topology.ContainerAppsProblem is { } problem)
             {
@@ -136,9 +145,11 @@ internal static class AzureManifest
     }
 
     private static bool HasOwnServers(IServiceProvider services) =>
-        services.GetRequiredService<DistributedApplicationModel>().Resources.OfType<RedisTopologyResource>().Any(topology => topology.Publication!.HasOwnServers);
+        services.GetRequiredService<DistributedApplicationModel>().Resources.OfType<RedisTopologyResource>()
+            .Any(topology => topology.Publication!.HasOwnServers);
 
-    private static void WriteEntry(ManifestPublishingContext context, string file, string? connectionString, IEnumerable<KeyValuePair<string, string>> parameters)
+    private static void WriteEntry(
+        ManifestPublishingContext context, string file, string? connectionString, IEnumerable<KeyValuePair<string, string>> parameters)
     {
         context.Writer.WriteString("type", BicepType);
         if (connectionString is not null)
@@ -157,7 +168,8 @@ internal static class AzureManifest
     }
 
     private static Task WriteFileAsync(ManifestPublishingContext context, string name, string text) =>
-        File.WriteAllTextAsync(Path.Combine(Path.GetDirectoryName(Path.GetFullPath(context.ManifestPath))!, name), text, context.CancellationToken);
+        File.WriteAllTextAsync(
+            Path.Combine(Path.GetDirectoryName(Path.GetFullPath(context.ManifestPath))!, name), text, context.CancellationToken);
 
     /// <summary>The deployment of a program.</summary>
     private sealed class AzureProgram(string name) : Resource(name);

@@ -7,7 +7,8 @@ internal sealed class BicepParameters
 {
     private readonly SortedDictionary<string, (string Expression, bool IsSecret)> _parameters = new(StringComparer.Ordinal);
 
-    public IEnumerable<KeyValuePair<string, string>> Values => _parameters.Select(parameter => KeyValuePair.Create(parameter.Key, parameter.Value.Expression));
+    public IEnumerable<KeyValuePair<string, string>> Values =>
+        _parameters.Select(parameter => KeyValuePair.Create(parameter.Key, parameter.Value.Expression));
 
     /// <summary>The name of the parameter that has the value of an expression of the manifest.</summary>
     public string Of(string expression, bool isSecret = false)

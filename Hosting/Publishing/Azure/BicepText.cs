@@ -19,11 +19,13 @@ internal static class BicepText
     public static string Quote(string text) => $"'{Escape(text)}'";
 
     /// <summary>A text of many lines as it is, where that can be.</summary>
-    public static string QuoteLines(string text) => text.Contains(LongQuote, StringComparison.Ordinal) ? Quote(text) : $"{LongQuote}\n{text}{LongQuote}";
+    public static string QuoteLines(string text) =>
+        text.Contains(LongQuote, StringComparison.Ordinal) ? Quote(text) : $"{LongQuote}\n{text}{LongQuote}";
 
     /// <summary>A name that can stand without quotes, such as <c>cache_password_value</c> for <c>{cache-password.value}</c>.</summary>
     public static string Identifier(string text) =>
-        string.Concat(text.Trim('{', '}').Select(character => char.IsAsciiLetterOrDigit(character) ? char.ToLower(character, CultureInfo.InvariantCulture) : '_'));
+        string.Concat(text.Trim('{', '}')
+            .Select(character => char.IsAsciiLetterOrDigit(character) ? char.ToLower(character, CultureInfo.InvariantCulture) : '_'));
 
     /// <summary>A file of this folder.</summary>
     public static string Read(string file)

@@ -2,24 +2,39 @@ using RedisTopologies.Hosting.Configuration;
 
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
-/// <summary>Writes the container apps of a group of nodes: one for each, since replicas of one app have neither names nor folders of their own.</summary>
+/// <summary>
+/// Writes the container apps of a group of nodes: one for each, since replicas of one app have neither names nor folders of their own.
+/// </summary>
 internal static class NodeApps
 {
     /// <summary>A container app has the names of its secrets in small letters.</summary>
     private static string SecretOf(string variable) => variable.ToLowerInvariant().Replace('_', '-');
 
-    /// <summary>The parameter by which azd asks for the image of servers whose image nobody publishes.</summary>
-    public static ParameterResource ImageParameterOf(RedisTopologyResource topology) => new($"{topology.Name}-image", _ => topology.Settings.PublishedImage.ToString());
+    /// <summary>The parameter by which azd asks for the image of servers that have no public one.</summary>
+    public static ParameterResource ImageParameterOf(RedisTopologyResource topology) =>
+        new($"{topology.Name}-image", _ => topology.Settings.PublishedImage.ToString());
 
     /// <summary>The apps of one group; the names of what is declared begin with that of the group.</summary>
     private static string Write(TopologyDeployment topology, NodeGroup group, BicepParameters parameters)
     {
         var name = BicepText.Identifier(group.Name);
-        var secrets = topology.Secrets.Select(secret => (Variable: secret.Key, Value: parameters.Of(secret.Value.ValueExpression, isSecret: true))).ToArray();
+        var secrets = topology.Secrets.Select(secret =>
+            (Variable: secret.Key, Value: parameters.Of(secret.Value.ValueExpression, isSecret: true))).ToArray();
         var ports = group.Ports;
 
-        // An image that its operator builds is in a registry that only azd is told of.
-        var image = topology.Topology.Settings.Image is null ? parameters.Of($"{{{ImageParameterOf(topology.Topology).Name}.value}}") : BicepText.Quote(group.Image);
+        // An image that its operator builds is in a registry that only azd knows.
+        var image = topology.Topology.Settings.Image is null
+            ? parameters.Of($"{{{ImageParameterOf(topology.Topology).Name}.value}}")
+            : BicepText.Quote(group.Image);
+        var secretLines = string.Concat(
+            secrets.Select(secret => $"        {{ name: '{SecretOf(secret.Variable)}', value: {secret.Value} }}\n"));
+        var busLine = ports.BusPort is { } bus
+            ? $"        additionalPortMappings: [{{ external: false, targetPort: {bus}, exposedPort: {bus} }}]\n"
+            : string.Empty;
+        var variableLines = string.Concat(
+            secrets.Select(secret => $"            {{ name: '{secret.Variable}', secretRef: '{SecretOf(secret.Variable)}' }}\n"));
+        var earlierApps = string.Concat(
+            topology.Groups.TakeWhile(other => other != group).Select(other => $"    {BicepText.Identifier(other.Name)}_apps\n"));
         return $$"""
 
             var {{name}}_nodes = [{{string.Join(", ", group.Nodes.Select(BicepText.Quote))}}]
@@ -61,14 +76,14 @@ internal static class NodeApps
                 configuration: {
                   activeRevisionsMode: 'Single'
                   secrets: [
-            {{string.Concat(secrets.Select(secret => $"        {{ name: '{SecretOf(secret.Variable)}', value: {secret.Value} }}\n"))}}        { name: 'script', value: {{name}}_script }
+            {{secretLines}}        { name: 'script', value: {{name}}_script }
                   ]
                   ingress: {
                     external: false
                     transport: 'tcp'
                     targetPort: {{ports.Port}}
                     exposedPort: {{ports.Port}}
-            {{(ports.BusPort is { } bus ? $"        additionalPortMappings: [{{ external: false, targetPort: {bus}, exposedPort: {bus} }}]\n" : string.Empty)}}      }
+            {{busLine}}      }
                 }
                 template: {
                   terminationGracePeriodSeconds: 60
@@ -91,7 +106,7 @@ internal static class NodeApps
                       command: [{{string.Join(", ", group.Command().Select(BicepText.Quote))}}]
                       env: [
                         { name: '{{NodeGroup.NameVariable}}', value: node }
-            {{string.Concat(secrets.Select(secret => $"            {{ name: '{secret.Variable}', secretRef: '{SecretOf(secret.Variable)}' }}\n"))}}          ]
+            {{variableLines}}          ]
                       resources: { cpu: json('0.5'), memory: '1Gi' }
                       volumeMounts: [
                         { volumeName: 'data', mountPath: '{{NodeConfiguration.ContainerDataDirectory}}' }
@@ -107,7 +122,7 @@ internal static class NodeApps
               }
               dependsOn: [
                 {{name}}_storages[index]
-            {{string.Concat(topology.Groups.TakeWhile(other => other != group).Select(other => $"    {BicepText.Identifier(other.Name)}_apps\n"))}}  ]
+            {{earlierApps}}  ]
             }]
 
             """;

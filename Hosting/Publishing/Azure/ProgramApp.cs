@@ -13,7 +13,8 @@ internal static class ProgramApp
         if (service.KeptVolumes.Any())
         {
             throw new DistributedApplicationException(
-                $"{service.Name} keeps data in a volume, which Azure Container Apps do not keep well for it. Take a managed service, or existing servers through AddConnectionString.");
+                $"{service.Name} keeps data in a volume, which Azure Container Apps do not keep well for it. "
+                + "Take a managed service, or existing servers through AddConnectionString.");
         }
 
         ReportOmissions(service, log);
@@ -27,7 +28,14 @@ internal static class ProgramApp
             .ToArray();
         var arguments = string.Join(", ", service.Arguments.Select(values.Write));
         var image = service.IsBuilt ? parameters.Of($"{{{service.Name}.containerImage}}") : BicepText.Quote(service.Image);
-        var (id, registry, identity) = (parameters.Of(AzureEnvironment.Id), parameters.Of(AzureEnvironment.Registry), parameters.Of(AzureEnvironment.RegistryIdentity));
+        var id = parameters.Of(AzureEnvironment.Id);
+        var (registry, identity) = (parameters.Of(AzureEnvironment.Registry), parameters.Of(AzureEnvironment.RegistryIdentity));
+        var secretLines = string.Concat(variables.Where(variable => variable.Secret is not null)
+            .Select(variable => $"        {{ name: '{variable.Secret}', value: {variable.Value} }}\n"));
+        var commandLine = service.Entrypoint is { } entrypoint ? $"          command: [{BicepText.Quote(entrypoint)}]\n" : string.Empty;
+        var variableLines = string.Concat(variables.Select(variable => variable.Secret is { } secret
+            ? $"            {{ name: {BicepText.Quote(variable.Key)}, secretRef: '{secret}' }}\n"
+            : $"            {{ name: {BicepText.Quote(variable.Key)}, value: {variable.Value} }}\n"));
         return $$"""
             // The container app of {{service.Name}}.
             {{parameters}}{{values.Declarations}}
@@ -44,7 +52,7 @@ internal static class ProgramApp
                   activeRevisionsMode: 'Single'
                   registries: [{ server: {{registry}}, identity: {{identity}} }]
                   secrets: [
-            {{string.Concat(variables.Where(variable => variable.Secret is not null).Select(variable => $"        {{ name: '{variable.Secret}', value: {variable.Value} }}\n"))}}      ]
+            {{secretLines}}      ]
             {{IngressOf(service)}}    }
                 template: {
                   scale: { minReplicas: {{service.Replicas}}, maxReplicas: {{Math.Max(service.Replicas, MostReplicas)}} }
@@ -52,9 +60,9 @@ internal static class ProgramApp
                     {
                       name: {{BicepText.Quote(service.HostName)}}
                       image: {{image}}
-            {{(service.Entrypoint is { } entrypoint ? $"          command: [{BicepText.Quote(entrypoint)}]\n" : string.Empty)}}          args: [{{arguments}}]
+            {{commandLine}}          args: [{{arguments}}]
                       env: [
-            {{string.Concat(variables.Select(variable => $"            {{ name: {BicepText.Quote(variable.Key)}, {(variable.Secret is { } secret ? $"secretRef: '{secret}'" : $"value: {variable.Value}")} }}\n"))}}          ]
+            {{variableLines}}          ]
             {{ProbesOf(service)}}        }
                   ]
                 }
@@ -120,6 +128,7 @@ internal static class ProgramApp
         var transport = first.IsHttp
             ? $"transport: '{http}', allowInsecure: {(isPublic ? "false" : "true")}"
             : $"transport: 'tcp', exposedPort: {first.Port}";
-        return $"      ingress: {{ external: {(isPublic ? "true" : "false")}, {transport}, targetPort: {first.Port}, additionalPortMappings: [{string.Join(", ", others)}] }}\n";
+        return $"      ingress: {{ external: {(isPublic ? "true" : "false")}, {transport}, "
+            + $"targetPort: {first.Port}, additionalPortMappings: [{string.Join(", ", others)}] }}\n";
     }
 }

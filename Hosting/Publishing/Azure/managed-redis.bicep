@@ -7,7 +7,7 @@ param topology string
 @description('What it is to clients: NoCluster or OSSCluster. It can not be changed later.')
 param clusteringPolicy string
 
-@description('The key vault that gets the connection string, the password and the URI; empty where programs read the access key themselves.')
+@description('The key vault that gets the connection string, password and URI; empty where programs read the access key themselves.')
 param keyVaultName string = ''
 
 @description('The smallest size; see the documentation of Azure Managed Redis for others.')

@@ -1,4 +1,5 @@
-// The environment of an application with Redis servers of its own: container apps in a network of theirs, with file shares that keep the data.
+// The environment of an application with Redis servers of its own: container apps in a network of theirs, with file shares that keep the
+// data.
 param location string = resourceGroup().location
 
 @description('azd sees by it that the environment is made here, and makes none.')
@@ -41,7 +42,7 @@ resource network 'Microsoft.Network/virtualNetworks@2024-05-01' = {
   }
 }
 
-// NFS shares exist in premium accounts only. They know no passwords: who reaches them is up to the network.
+// NFS shares exist in premium accounts only. They know no passwords: the network controls access.
 resource storage 'Microsoft.Storage/storageAccounts@2024-01-01' = {
   name: 'files${token}'
   location: location

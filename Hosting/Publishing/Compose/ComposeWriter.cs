@@ -30,7 +30,8 @@ internal static class ComposeWriter
     {
         ReportTakenVariables(application, log);
         var ports = HostPorts.Assign(application.Services, log);
-        var groups = application.Topologies.SelectMany(topology => topology.Groups.Select(group => (Topology: topology, Group: group))).ToArray();
+        var groups = application.Topologies.SelectMany(topology => topology.Groups.Select(group => (Topology: topology, Group: group)))
+            .ToArray();
         var services = groups.SelectMany(one => NodesOf(one.Topology, one.Group))
             .Concat(application.Services.Select(
                 one => (one.HostName, (object?)new ProgramService(application, one, log).Write(ports[one.Name]))));
@@ -45,25 +46,26 @@ internal static class ComposeWriter
     }
 
     /// <summary>The first node has all that the others have too.</summary>
-    private static IEnumerable<(string Name, object? Service)> NodesOf(TopologyDeployment topology, NodeGroup group) => group.Nodes.Select((node, index) => (node, (object?)(index == 0
-        ? Yaml.Map(
-            ("image", group.Image),
-            ("user", $"{group.User}"),
-            ("entrypoint", group.Command()),
-            ("environment", EnvironmentOf(node, topology)),
-            ("volumes", (string[])[$"{node}:/data", $"./{group.ScriptFile}:{NodeGroup.ScriptDirectory}/{group.ScriptFile}:ro"]),
-            ("healthcheck", Yaml.Map(
-                ("test", (string[])["CMD", .. group.Command(NodeScript.Ready)]),
-                ("interval", "10s"),
-                ("timeout", "5s"),
-                ("start_period", StartTime))),
-            ("labels", Yaml.Map((ScriptLabel, PublishedName.DigestOf(group.Script)))),
-            ("stop_grace_period", StopTime),
-            ("restart", "unless-stopped"))
-        : Yaml.Map(
-            ("extends", Yaml.Map(("service", group.Nodes[0]))),
-            ("environment", Yaml.Map((NodeGroup.NameVariable, node))),
-            ("volumes", (string[])[$"{node}:/data"])))));
+    private static IEnumerable<(string Name, object? Service)> NodesOf(TopologyDeployment topology, NodeGroup group) =>
+        group.Nodes.Select((node, index) => (node, (object?)(index == 0
+            ? Yaml.Map(
+                ("image", group.Image),
+                ("user", $"{group.User}"),
+                ("entrypoint", group.Command()),
+                ("environment", EnvironmentOf(node, topology)),
+                ("volumes", (string[])[$"{node}:/data", $"./{group.ScriptFile}:{NodeGroup.ScriptDirectory}/{group.ScriptFile}:ro"]),
+                ("healthcheck", Yaml.Map(
+                    ("test", (string[])["CMD", .. group.Command(NodeScript.Ready)]),
+                    ("interval", "10s"),
+                    ("timeout", "5s"),
+                    ("start_period", StartTime))),
+                ("labels", Yaml.Map((ScriptLabel, PublishedName.DigestOf(group.Script)))),
+                ("stop_grace_period", StopTime),
+                ("restart", "unless-stopped"))
+            : Yaml.Map(
+                ("extends", Yaml.Map(("service", group.Nodes[0]))),
+                ("environment", Yaml.Map((NodeGroup.NameVariable, node))),
+                ("volumes", (string[])[$"{node}:/data"])))));
 
     private static IReadOnlyDictionary<string, object> EnvironmentOf(string node, TopologyDeployment topology) =>
         Yaml.Map([(NodeGroup.NameVariable, node), .. topology.Secrets.Select(secret => (secret.Key, (object?)PlaceOf(secret.Value)))]);

@@ -37,7 +37,8 @@ internal static class HostPorts
             if (last != endpoint.PublicPort)
             {
                 log.Warn(
-                    service.Name, $"The endpoint {name} is at {ports} of the machine: containers can not share port {endpoint.PublicPort}.");
+                    service.Name,
+                    $"The endpoint {name} is at {ports} of the machine: containers can not share port {endpoint.PublicPort}.");
             }
 
             taken.UnionWith(From(first));

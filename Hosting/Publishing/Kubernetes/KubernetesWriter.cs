@@ -2,7 +2,9 @@ using RedisTopologies.Hosting.Publishing.Variables;
 
 namespace RedisTopologies.Hosting.Publishing.Kubernetes;
 
-/// <summary>Writes an application for Kubernetes: a folder that <c>kubectl apply -k</c> takes, with its scripts and secrets as files.</summary>
+/// <summary>
+/// Writes an application for Kubernetes: a folder that <c>kubectl apply -k</c> takes, with its scripts and secrets as files.
+/// </summary>
 internal static class KubernetesWriter
 {
     private const string Remark =
@@ -15,7 +17,9 @@ internal static class KubernetesWriter
         var files = groups.ToDictionary(group => group.ScriptFile, group => group.Script, StringComparer.Ordinal);
         foreach (var topology in application.Topologies)
         {
-            files.Add($"{topology.Groups[0].Name}.yaml", Yaml.Write(topology.Groups.SelectMany(group => NodeObjects.Of(topology, group, secrets))));
+            files.Add(
+                $"{topology.Groups[0].Name}.yaml",
+                Yaml.Write(topology.Groups.SelectMany(group => NodeObjects.Of(topology, group, secrets))));
         }
 
         var claimed = new HashSet<string>(StringComparer.Ordinal);
@@ -35,8 +39,10 @@ internal static class KubernetesWriter
             ("apiVersion", "kustomize.config.k8s.io/v1beta1"),
             ("kind", "Kustomization"),
             ("resources", files.Keys.Where(file => file.EndsWith(".yaml", StringComparison.Ordinal)).ToArray()),
-            ("configMapGenerator", groups.Select(group => Yaml.Map(("name", group.Name), ("files", (string[])[group.ScriptFile]))).ToArray()),
-            ("secretGenerator", secrets.All.Select(secret => Yaml.Map(("name", secret.Name), ("envs", (string[])[secret.File]))).ToArray()))));
+            ("configMapGenerator", groups.Select(group =>
+                Yaml.Map(("name", group.Name), ("files", (string[])[group.ScriptFile]))).ToArray()),
+            ("secretGenerator", secrets.All.Select(secret =>
+                Yaml.Map(("name", secret.Name), ("envs", (string[])[secret.File]))).ToArray()))));
         foreach (var secret in secrets.All)
         {
             files.Add(

@@ -2,7 +2,9 @@ using RedisTopologies.Hosting.Configuration;
 
 namespace RedisTopologies.Hosting.Publishing.Kubernetes;
 
-/// <summary>The objects of a group of nodes: a StatefulSet, its names, and what keeps a drained cluster from taking two nodes at a time.</summary>
+/// <summary>
+/// The objects of a group of nodes: a StatefulSet, its names, and what keeps a drained cluster from taking two nodes at a time.
+/// </summary>
 internal static class NodeObjects
 {
     /// <summary>Large enough to begin with; most storage classes let a claim grow.</summary>
@@ -67,16 +69,22 @@ internal static class NodeObjects
             ("clusterIP", "None"),
             ("publishNotReadyAddresses", true),
             ("selector", selector),
-            ("ports", group.Ports.All.Select((port, index) => Yaml.Map(("name", index == 0 ? "redis" : "bus"), ("port", port))).ToArray()))));
+            ("ports", group.Ports.All.Select((port, index) =>
+                Yaml.Map(("name", index == 0 ? "redis" : "bus"), ("port", port))).ToArray()))));
 
     private static object PodOf(TopologyDeployment topology, NodeGroup group, PublishedSecrets secrets, object labels) => Yaml.Map(
         ("terminationGracePeriodSeconds", StopSeconds),
         ("enableServiceLinks", false),
         ("securityContext", Yaml.Map(
-            ("runAsNonRoot", true), ("runAsUser", group.User), ("runAsGroup", group.User), ("fsGroup", group.User), ("fsGroupChangePolicy", "OnRootMismatch"))),
+            ("runAsNonRoot", true),
+            ("runAsUser", group.User),
+            ("runAsGroup", group.User),
+            ("fsGroup", group.User),
+            ("fsGroupChangePolicy", "OnRootMismatch"))),
         ("affinity", Yaml.Map(("podAntiAffinity", Yaml.Map(("preferredDuringSchedulingIgnoredDuringExecution", (object[])[Yaml.Map(
             ("weight", 100),
-            ("podAffinityTerm", Yaml.Map(("topologyKey", "kubernetes.io/hostname"), ("labelSelector", Yaml.Map(("matchLabels", labels))))))]))))),
+            ("podAffinityTerm", Yaml.Map(
+                ("topologyKey", "kubernetes.io/hostname"), ("labelSelector", Yaml.Map(("matchLabels", labels))))))]))))),
         ("containers", (object[])[Yaml.Map(
             ("name", "redis"),
             ("image", group.Image),
@@ -99,5 +107,8 @@ internal static class NodeObjects
         ("volumes", (object[])[Yaml.Map(("name", "topology"), ("configMap", Yaml.Map(("name", group.Name))))]));
 
     private static object Probe(NodeGroup group, string question, int periodSeconds, int failures) => Yaml.Map(
-        ("exec", Yaml.Map(("command", group.Command(question)))), ("periodSeconds", periodSeconds), ("timeoutSeconds", 5), ("failureThreshold", failures));
+        ("exec", Yaml.Map(("command", group.Command(question)))),
+        ("periodSeconds", periodSeconds),
+        ("timeoutSeconds", 5),
+        ("failureThreshold", failures));
 }

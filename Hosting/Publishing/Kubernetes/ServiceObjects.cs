@@ -7,7 +7,9 @@ internal static class ServiceObjects
 {
     private const string VolumeSize = "8Gi";
 
-    /// <summary>The seconds for which a job that has ended is there with its log. Only one that is gone can be published anew, and then runs again.</summary>
+    /// <summary>
+    /// The seconds for which a job that has ended is there with its log. Only one that is gone can be published anew, and then runs again.
+    /// </summary>
     private const int SecondsOfEndedJob = 100;
 
     /// <summary>The objects of a program, with the claims of the volumes that no program before it has.</summary>
@@ -23,7 +25,7 @@ internal static class ServiceObjects
         var published = service.PublicEndpoints.DistinctBy(endpoint => (endpoint.PublicPort, endpoint.IsUdp)).ToArray();
         if (published.Length > 0)
         {
-            // A Service of its own: one is for everybody with all of its ports.
+            // A separate Service, since a public one exposes all of its ports.
             yield return NameOf(
                 $"{service.HostName}-public", "LoadBalancer", labels, published.Select(endpoint => (endpoint.PublicPort!.Value, endpoint)));
         }
@@ -31,7 +33,10 @@ internal static class ServiceObjects
         foreach (var volume in claims)
         {
             yield return Yaml.Map(
-                ("apiVersion", "v1"), ("kind", "PersistentVolumeClaim"), ("metadata", Yaml.Map(("name", volume))), ("spec", NodeObjects.ClaimOf(VolumeSize)));
+                ("apiVersion", "v1"),
+                ("kind", "PersistentVolumeClaim"),
+                ("metadata", Yaml.Map(("name", volume))),
+                ("spec", NodeObjects.ClaimOf(VolumeSize)));
         }
 
         var template = Yaml.Map(("metadata", Yaml.Map(("labels", labels))), ("spec", PodOf(service, ports, secrets)));
@@ -53,7 +58,7 @@ internal static class ServiceObjects
                     ("template", template))));
     }
 
-    /// <summary>A name in the network, for programs of the cluster or for everybody.</summary>
+    /// <summary>A Service, internal or public.</summary>
     private static object NameOf(
         string name, string type, object selector, IEnumerable<(int Port, PublishedEndpoint Target)> ports) => Yaml.Map(
         ("apiVersion", "v1"),

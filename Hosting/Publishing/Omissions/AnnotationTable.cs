@@ -1,4 +1,3 @@
-using RedisTopologies.Hosting.Configuration;
 using Targets = RedisTopologies.Hosting.Publishing.PublishingTargets;
 
 namespace RedisTopologies.Hosting.Publishing.Omissions;

@@ -1,5 +1,5 @@
 # A server that is a master or copies one. Each start begins as a replica that has no master yet: such a server takes no writes and gives
-# its data, or that it has none, to nobody. Whom it takes for the last master stands in $belief, and in its ROLE for all to see.
+# its data, or that it has none, to no other node. Its last known master stands in $belief, and in its ROLE for all to see.
 belief=/data/master
 believed_master() { cat "$belief" 2>/dev/null || echo 127.0.0.1; }
 believe() { [ "$(believed_master)" = "$1" ] || echo "$1" >"$belief"; }
@@ -25,20 +25,20 @@ settle() {
     say "leads" && me replicaof no one >/dev/null
   elif [ -n "$master" ] && is_master "$master"; then
     [ "$master" = "$2" ] || say "follows $master"
-    # To an address that the master has no more a server tries to connect for a minute. Told of another one, it begins anew.
+    # A server tries its master's old address for a minute. With another address, it begins anew.
     [ "$master:$4" != "$2:connecting" ] || me replicaof 127.0.0.1 "$port" >/dev/null
     me replicaof "$master" "$port" >/dev/null
   fi
   return 1
 }
 
-# choose_master BELIEVED: who leads, or is to lead when nobody does; nothing while that can not be known.
+# choose_master BELIEVED: the master, or the next one when there is none; nothing while that can not be known.
 choose_master() {
   master=$(find_master)
   echo "${master:-$(heir)}"
 }
 
-# Who goes on when nobody leads: whoever takes itself for the last master, by the number of those who agree. When all nodes have been seen and
+# The next master is a node that takes itself for the last one, by the number of nodes that agree. When all nodes have been seen and
 # none does, since the last master has lost its data, it is the replica with the most of them; and of nodes that are all new the first.
 heir() {
   for one in $nodes; do
@@ -58,7 +58,7 @@ heir() {
     }'
 }
 
-# Whoever was made the master must know it when it starts again, however soon that is.
+# A node that became the master must know it when it starts again, however soon that is.
 note() { ! is_master 127.0.0.1 || believe "$node"; }
 
 is_ready() {

@@ -19,7 +19,8 @@ internal static class ClusterConfiguration
             .Add("cluster-allow-reads-when-down", "yes");
         if (node.Name is { } name)
         {
-            // Nodes tell each other apart by their names. A master that lost its replica must not take that of another one, which comes back.
+            // Nodes tell each other apart by their names. A master that lost its replica must not take that of another one, which comes
+            // back.
             text.Add("cluster-announce-hostname", name).Add("cluster-allow-replica-migration", "no");
         }
     }

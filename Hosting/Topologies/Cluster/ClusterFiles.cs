@@ -4,17 +4,20 @@ using RedisTopologies.Hosting.Files;
 
 namespace RedisTopologies.Hosting.Topologies.Cluster;
 
-/// <summary>The files in which cluster nodes keep who they are and whom they know.</summary>
+/// <summary>The files in which cluster nodes keep their identity and their peers.</summary>
 internal sealed class ClusterFiles(TopologyDirectory directory)
 {
     public const string Name = "nodes.conf";
 
-    /// <summary>The longest wait for locked files. A server locks its own while it lives, and one of the last run ends some seconds after its AppHost.</summary>
+    /// <summary>
+    /// The longest wait for locked files. A server locks its own while it lives, and one of the last run ends some seconds after its
+    /// AppHost.
+    /// </summary>
     private static readonly TimeSpan LockPatience = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// The missing files of nodes that others know. Such a node is another one now: its replicas copy whoever is at the address of
-    /// their master, even one that is empty. One that nobody knows has lost nothing: a first start was cut short before the nodes met.
+    /// The missing files of nodes that others know. Such a node has a new identity, but its replicas copy any server at its address, even
+    /// an empty one. An unknown node has lost nothing: a first start was cut short before the nodes met.
     /// </summary>
     public IReadOnlyDictionary<string, string> Lost(IReadOnlyList<string> nodes, IReadOnlyDictionary<string, NodePorts> ports)
     {
@@ -23,7 +26,8 @@ internal sealed class ClusterFiles(TopologyDirectory directory)
 
         // A line per node, with "ip:port@busport" as its second field. A file that can not be read may name every node.
         return missing
-            .Where(node => others.Any(text => text?.Contains(FormattableString.Invariant($":{ports[node].Port}@"), StringComparison.Ordinal) != false))
+            .Where(node =>
+                others.Any(text => text?.Contains(FormattableString.Invariant($":{ports[node].Port}@"), StringComparison.Ordinal) != false))
             .ToDictionary(node => node, PathOf, StringComparer.Ordinal);
     }
 
@@ -33,7 +37,8 @@ internal sealed class ClusterFiles(TopologyDirectory directory)
     private static string?[] Read(string[] paths)
     {
         var texts = new string?[paths.Length];
-        SpinWait.SpinUntil(() => paths.Index().All(path => texts[path.Index] is not null || TryRead(path.Item, out texts[path.Index])), LockPatience);
+        SpinWait.SpinUntil(
+            () => paths.Index().All(path => texts[path.Index] is not null || TryRead(path.Item, out texts[path.Index])), LockPatience);
         return texts;
     }
 

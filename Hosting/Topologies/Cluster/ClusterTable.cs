@@ -14,11 +14,13 @@ internal sealed class ClusterTable() : NodeTable("show-cluster-nodes", "Show clu
 
     public override RedisCommand QuestionTo(RedisTopologyResource topology) => ClusterNodesReply.Command;
 
-    public override string Write(IReadOnlyList<NodeAnswer> answers, Func<string, RedisEndpoint> endpointOf, Func<RedisEndpoint, string> nameOf)
+    public override string Write(
+        IReadOnlyList<NodeAnswer> answers, Func<string, RedisEndpoint> endpointOf, Func<RedisEndpoint, string> nameOf)
     {
         var silent = answers.Where(answer => answer.Reply is null).Select(answer => $"\n{answer.Node}: {answer.Problem}\n");
         var text = answers.FirstOrDefault(answer => answer.Reply is not null) is { Reply: { } reply } first
-            ? $"As {first.Node} sees it:\n\n{MarkdownTable.Write(Columns, Rows(ClusterNodesReply.Parse(reply.AsString(), endpointOf(first.Node)), nameOf))}"
+            ? $"As {first.Node} sees it:\n\n"
+                + MarkdownTable.Write(Columns, Rows(ClusterNodesReply.Parse(reply.AsString(), endpointOf(first.Node)), nameOf))
             : "No node answers.\n";
         return text + string.Concat(silent);
     }
@@ -26,7 +28,8 @@ internal sealed class ClusterTable() : NodeTable("show-cluster-nodes", "Show clu
     /// <summary>The rows in the order of the names of the nodes.</summary>
     internal static IEnumerable<string[]> Rows(IReadOnlyList<ClusterNode> nodes, Func<RedisEndpoint, string> nameOf)
     {
-        var names = nodes.ToDictionary(node => node.Id, node => node.Endpoint is { } endpoint ? nameOf(endpoint) : node.Id, StringComparer.Ordinal);
+        var names = nodes.ToDictionary(
+            node => node.Id, node => node.Endpoint is { } endpoint ? nameOf(endpoint) : node.Id, StringComparer.Ordinal);
         return nodes.OrderBy(node => names[node.Id], StringComparer.Ordinal).Select(node => new[]
         {
             names[node.Id],

@@ -25,23 +25,30 @@ public sealed class RedisClusterResource(string name, int masters, int replicasP
 
     internal override bool RemembersItsRoles => true;
 
-    /// <summary>Whoever moves slots is not to be disturbed, and forming the cluster anew would not close them. A node that has come back empty needs it all the same.</summary>
+    /// <summary>
+    /// A slot migration must not be disturbed, and forming the cluster anew would not close its slots. A node that has come back empty
+    /// needs the repair all the same.
+    /// </summary>
     internal override bool NeedsRepair(TopologyDescription description) =>
         base.NeedsRepair(description) && (description.OpenSlots.Count == 0 || description.Nodes.Any(node => node.Problem is not null));
 
     internal override string ConfigurationOf(IRedisNodeResource node, NodeConfiguration configuration) =>
-        configuration.Server(text => ClusterConfiguration.AddTo(configuration.AddReplication(text), configuration, Settings.ClusterNodeTimeout));
+        configuration.Server(text =>
+            ClusterConfiguration.AddTo(configuration.AddReplication(text), configuration, Settings.ClusterNodeTimeout));
 
     internal override ManagedRedis ManagedRedis { get; } = new("OSSCluster", RedisMode.Cluster);
 
     internal override string ContainerAppsProblem =>
-        $"the nodes of a Redis Cluster tell clients their IP addresses, and container apps have none of their own. Leave out {nameof(RedisTopologyPublishingExtensions.PublishAsContainer)} for an Azure Managed Redis, which serves clients of a cluster.";
+        "the nodes of a Redis Cluster tell clients their IP addresses, and container apps have none of their own. "
+        + $"Leave out {nameof(RedisTopologyPublishingExtensions.PublishAsContainer)} for an Azure Managed Redis, "
+        + "which serves clients of a cluster.";
 
     internal override NodeScript ScriptOf(IRedisNodeResource node) => new("cluster.sh")
     {
         Variables = new Dictionary<string, string>(StringComparer.Ordinal) { ["masters"] = $"{masters}" },
     };
 
-    internal override IReadOnlyDictionary<string, string> LostFiles(TopologyDirectory directory, IReadOnlyDictionary<string, NodePorts> ports) =>
+    internal override IReadOnlyDictionary<string, string> LostFiles(
+        TopologyDirectory directory, IReadOnlyDictionary<string, NodePorts> ports) =>
         new ClusterFiles(directory).Lost(Shape.NodeNames(Name), ports);
 }

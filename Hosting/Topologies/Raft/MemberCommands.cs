@@ -7,8 +7,8 @@ using RedisTopologies.Hosting.Lifecycle;
 namespace RedisTopologies.Hosting.Topologies.Raft;
 
 /// <summary>
-/// Adds nodes to a Raft group and removes them. Aspire's resources are those of its start, so what is added is a node that was declared and did not
-/// start with the others, or one that was removed before.
+/// Adds nodes to a Raft group and removes them. Aspire's resources are those of its start, so what is added is a node that was declared and
+/// did not start with the others, or one that was removed before.
 /// </summary>
 internal static class MemberCommands
 {
@@ -23,14 +23,17 @@ internal static class MemberCommands
         {
             Description = "Starts the next spare node and has it join the group; done when it votes.",
             IconName = "AddCircle",
-            UpdateState = context => group.Resource.Plan!.Membership.HasSpare ? TopologyCommands.WhenServing(context) : ResourceCommandState.Disabled,
+            UpdateState = context =>
+                group.Resource.Plan!.Membership.HasSpare ? TopologyCommands.WhenServing(context) : ResourceCommandState.Disabled,
         });
 
     public static void AddToNode(IResourceBuilder<IRedisNodeResource> node) =>
         node.AddCommand(RemoveNode, "Remove node", context => RemoveAsync(context, node.Resource), new CommandOptions
         {
-            Description = "Removes the node from the group and stops it; a leader hands over first. It can be added again, as a new member.",
-            ConfirmationMessage = $"Remove {node.Resource.Name} from {node.Resource.Topology.Name}? The others go on without it, and have all of its data.",
+            Description =
+                "Removes the node from the group and stops it; a leader hands over first. It can be added again, as a new member.",
+            ConfirmationMessage =
+                $"Remove {node.Resource.Name} from {node.Resource.Topology.Name}? The others go on without it, and have all of its data.",
             IconName = "SubtractCircle",
             UpdateState = _ => IsMember(node.Resource) ? ResourceCommandState.Enabled : ResourceCommandState.Hidden,
         });
@@ -46,7 +49,8 @@ internal static class MemberCommands
         var membership = group.Plan!.Membership;
         if (membership.TakeSpare() is not { } name)
         {
-            return CommandResults.Failure($"All nodes of {group.Name} are members: declare spare ones (AddRedisRaft(name, nodes, spareNodes)), or remove one first.");
+            return CommandResults.Failure(
+                $"All nodes of {group.Name} are members: declare spare ones (AddRedisRaft(name, nodes, spareNodes)), or remove one first.");
         }
 
         var node = group.DataNodes.First(one => one.Name == name);
@@ -56,13 +60,15 @@ internal static class MemberCommands
             return CommandResults.Failure(problem);
         }
 
-        return await controller.IsReachedAsync(_ => IsVoting(controller.DescriptionOf(name)), JoinPatience, context.CancellationToken).ConfigureAwait(false)
+        return await controller.IsReachedAsync(_ => IsVoting(controller.DescriptionOf(name)), JoinPatience, context.CancellationToken)
+            .ConfigureAwait(false)
             ? CommandResults.Success($"{name} is a member of {group.Name} now, one of {membership.Members.Count}")
             : CommandResults.Failure(
-                $"{name} was started, but does not vote after {JoinPatience.TotalSeconds} s: {controller.DescriptionOf(name)?.Problem ?? "its console log may say why"}");
+                $"{name} was started, but does not vote after {JoinPatience.TotalSeconds} s: "
+                + $"{controller.DescriptionOf(name)?.Problem ?? "its console log may say why"}");
     }
 
-    /// <summary>Starts a node and answers null when it runs.</summary>
+    /// <summary>Starts a node and returns null when it runs.</summary>
     private static async Task<string?> WhyNotRunningAsync(ExecuteCommandContext context, IRedisNodeResource node)
     {
         if (await LifecycleCommands.OnEachAsync(context, [node], LifecycleCommands.Start).ConfigureAwait(false) is { } failure)

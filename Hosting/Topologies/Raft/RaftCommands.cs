@@ -35,9 +35,11 @@ internal static class RaftCommands
         node.AddCommand(Partition, "Partition from peers", context => PartitionAsync(context, node.Resource), new CommandOptions
         {
             Description = "Cuts the node off from the other nodes, as a broken network would; clients still reach it.",
-            ConfirmationMessage = $"Cut {node.Resource.Name} off from the other nodes? Without a majority it serves neither reads nor writes.",
+            ConfirmationMessage =
+                $"Cut {node.Resource.Name} off from the other nodes? Without a majority it serves neither reads nor writes.",
             IconName = "PlugDisconnected",
-            UpdateState = context => IsPartitioned(context.ResourceSnapshot) ? ResourceCommandState.Hidden : NodeCommands.WhenRunning(context),
+            UpdateState = context =>
+                IsPartitioned(context.ResourceSnapshot) ? ResourceCommandState.Hidden : NodeCommands.WhenRunning(context),
         });
         node.AddCommand(Heal, "Heal", context => HealAsync(context, node.Resource), new CommandOptions
         {
@@ -50,20 +52,25 @@ internal static class RaftCommands
     private static async Task<ExecuteCommandResult> TakeSnapshotAsync(ExecuteCommandContext context, RedisTopologyResource group)
     {
         var controller = context.Services.GetRequiredKeyedService<TopologyController>(group.Name);
-        var nodes = group.DataNodes.Where(node => controller.DescriptionOf(node.Name) is { Role: not NodeRole.Unknown, Raft.Id: not 0 }).ToArray();
+        var nodes = group.DataNodes.Where(node => controller.DescriptionOf(node.Name) is { Role: not NodeRole.Unknown, Raft.Id: not 0 })
+            .ToArray();
         var answers = await Task.WhenAll(nodes.Select(node =>
-            controller.AskAsync(node.Name, RedisCommand.Create("RAFT.SNAPSHOT"), SnapshotPatience, context.CancellationToken))).ConfigureAwait(false);
+            controller.AskAsync(node.Name, RedisCommand.Create("RAFT.SNAPSHOT"), SnapshotPatience, context.CancellationToken)))
+            .ConfigureAwait(false);
         var rows = answers.Select(answer => new[] { answer.Node, answer.Reply is null ? answer.Problem : "taken" });
+        var problems = answers.Where(answer => answer.Reply is null).Select(answer => $"{answer.Node}: {answer.Problem}");
         return nodes.Length == 0 || answers.Any(answer => answer.Reply is null)
-            ? CommandResults.Failure($"Not every node took a snapshot: {string.Join("; ", answers.Where(answer => answer.Reply is null).Select(answer => $"{answer.Node}: {answer.Problem}").DefaultIfEmpty("none answers"))}")
-            : CommandResults.Success($"{nodes.Length} nodes took a snapshot", MarkdownTable.Write(["node", "snapshot"], rows), CommandResultFormat.Markdown);
+            ? CommandResults.Failure($"Not every node took a snapshot: {string.Join("; ", problems.DefaultIfEmpty("none answers"))}")
+            : CommandResults.Success(
+                $"{nodes.Length} nodes took a snapshot", MarkdownTable.Write(["node", "snapshot"], rows), CommandResultFormat.Markdown);
     }
 
-    /// <summary>Cuts a node off by the ids that the node itself knows its peers by: who joins later reaches it.</summary>
+    /// <summary>Cuts a node off from the peers that it knows now, by their ids. A member that joins later reaches it.</summary>
     private static async Task<ExecuteCommandResult> PartitionAsync(ExecuteCommandContext context, IRedisNodeResource node)
     {
         var controller = NodeCommands.Controller(context, node);
-        var said = await controller.AskAsync(node.Name, RaftMembers.Question, NodePatience, context.CancellationToken).ConfigureAwait(false);
+        var said = await controller.AskAsync(node.Name, RaftMembers.Question, NodePatience, context.CancellationToken)
+            .ConfigureAwait(false);
         if (said.Reply is not { } reply)
         {
             return CommandResults.Failure($"{node.Name}: {said.Problem}");
@@ -75,7 +82,11 @@ internal static class RaftCommands
             return CommandResults.Failure($"{node.Name} has no peers to be cut off from.");
         }
 
-        var cut = await controller.AskAsync(node.Name, RedisCommand.Create("RAFT.DEBUG", ["CUTOFF", .. peers]), NodePatience, context.CancellationToken).ConfigureAwait(false);
+        var cut = await controller.AskAsync(
+            node.Name,
+            RedisCommand.Create("RAFT.DEBUG", ["CUTOFF", .. peers]),
+            NodePatience,
+            context.CancellationToken).ConfigureAwait(false);
         if (cut.Reply is null)
         {
             return CommandResults.Failure($"{node.Name}: {cut.Problem}");
@@ -98,5 +109,6 @@ internal static class RaftCommands
         return CommandResults.Success($"{node.Name} hears its peers again");
     }
 
-    private static bool IsPartitioned(CustomResourceSnapshot snapshot) => NodeCommands.Property(snapshot, NodeStatus.PartitionedProperty) is not null;
+    private static bool IsPartitioned(CustomResourceSnapshot snapshot) =>
+        NodeCommands.Property(snapshot, NodeStatus.PartitionedProperty) is not null;
 }

@@ -2,7 +2,9 @@ using RedisTopologies.Hosting.Configuration;
 
 namespace RedisTopologies.Hosting.Topologies.Raft;
 
-/// <summary>The lines of a configuration file that make a RaftNode server a member of a group, which keeps its data in the log of the group.</summary>
+/// <summary>
+/// The lines of a configuration file that make a RaftNode server a member of a group, which keeps its data in the log of the group.
+/// </summary>
 internal static class RaftConfiguration
 {
     public static void AddTo(ConfigurationText text, NodeConfiguration node)
@@ -19,7 +21,8 @@ internal static class RaftConfiguration
         text.AddText("raft.secret", node.PeerSecret);
         if (node.Name is null)
         {
-            // To cut a node off from its peers is a command of the dashboard. Where the AppHost does not come over the loopback, the password guards it.
+            // To cut a node off from its peers is a command of the dashboard. Where the AppHost does not come over the loopback, the
+            // password guards it.
             text.Add("enable-debug-command", node.IsOnLoopback || node.Password is null ? "local" : "yes");
         }
     }

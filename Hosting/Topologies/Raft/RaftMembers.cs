@@ -2,15 +2,15 @@ using RedisLib;
 
 namespace RedisTopologies.Hosting.Topologies.Raft;
 
-/// <summary>The other members of a Raft group in what one says of itself: <c>raft_node1:id=2,state=connected,...,client=127.0.0.1:6380,...</c>.</summary>
+/// <summary>
+/// The other members of a Raft group in what one says of itself: <c>raft_node1:id=2,state=connected,...,client=127.0.0.1:6380,...</c>.
+/// </summary>
 internal static class RaftMembers
 {
     private const string PeerPrefix = "raft_node";
 
-    /// <summary>The command that asks a member.</summary>
     public static RedisCommand Question { get; } = RedisCommand.Create("RAFT.INFO");
 
-    /// <summary>The ids of the others.</summary>
     public static IReadOnlyList<string> PeerIds(IReadOnlyDictionary<string, string> info) => [.. Peers(info).Select(peer => peer["id"])];
 
     /// <summary>The addresses for clients of those that it has a connection to.</summary>
@@ -20,5 +20,6 @@ internal static class RaftMembers
     private static IEnumerable<Dictionary<string, string>> Peers(IReadOnlyDictionary<string, string> info) => info
         .Where(line => line.Key.StartsWith(PeerPrefix, StringComparison.Ordinal) && char.IsAsciiDigit(line.Key[^1]))
         .OrderBy(line => line.Key, StringComparer.Ordinal)
-        .Select(line => line.Value.Split(',').Select(field => field.Split('=', 2)).ToDictionary(field => field[0], field => field[^1], StringComparer.Ordinal));
+        .Select(line => line.Value.Split(',').Select(field => field.Split('=', 2))
+            .ToDictionary(field => field[0], field => field[^1], StringComparer.Ordinal));
 }

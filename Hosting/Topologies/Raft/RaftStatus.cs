@@ -21,7 +21,7 @@ internal static class RaftStatus
         { State: "up", Role: "leader" } => "leader, not serving",
         { State: "up", IsVoting: false } => "learner",
 
-        // Who finds no majority goes back and forth between asking whether to stand and standing.
+        // A member without a majority alternates between pre-vote and election.
         { State: "up", Role: "candidate" or "pre-candidate" } => "candidate",
         { State: "up" } => member.Role,
         _ => member.State,

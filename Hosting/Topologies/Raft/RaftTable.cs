@@ -8,16 +8,19 @@ namespace RedisTopologies.Hosting.Topologies.Raft;
 /// <summary>The members of a Raft group by their RAFT.INFO.</summary>
 internal sealed class RaftTable() : NodeTable("show-raft", "Show Raft group")
 {
-    private static readonly string[] Columns = ["id", "role", "term", "committed", "executed", "in the log", "snapshot at", "elections won since its start", "connected to"];
+    private static readonly string[] Columns =
+        ["id", "role", "term", "committed", "executed", "in the log", "snapshot at", "elections won since its start", "connected to"];
 
     private static readonly string[] Fields =
-        ["raft_node_id", "raft_role", "raft_current_term", "raft_commit_index", "raft_last_applied_index", "raft_log_entries", "raft_snapshot_last_idx", "raft_elections_won"];
+        ["raft_node_id", "raft_role", "raft_current_term", "raft_commit_index", "raft_last_applied_index", "raft_log_entries",
+            "raft_snapshot_last_idx", "raft_elections_won"];
 
     public override IReadOnlyList<IRedisNodeResource> NodesOf(RedisTopologyResource topology) => topology.Members;
 
     public override RedisCommand QuestionTo(RedisTopologyResource topology) => RaftMembers.Question;
 
-    public override string Write(IReadOnlyList<NodeAnswer> answers, Func<string, RedisEndpoint> endpointOf, Func<RedisEndpoint, string> nameOf) =>
+    public override string Write(
+        IReadOnlyList<NodeAnswer> answers, Func<string, RedisEndpoint> endpointOf, Func<RedisEndpoint, string> nameOf) =>
         WriteRows(Columns, answers, reply => Row(ReplyFields.OfInfo(reply), nameOf));
 
     private static string[] Row(IReadOnlyDictionary<string, string> info, Func<RedisEndpoint, string> nameOf)
@@ -25,7 +28,9 @@ internal sealed class RaftTable() : NodeTable("show-raft", "Show Raft group")
         return
         [
             .. Fields.Select(field => info.GetValueOrDefault(field, "")),
-            string.Join(' ', RaftMembers.ConnectedPeers(info).Select(peer => RedisEndpoint.TryParse(peer, out var endpoint) ? nameOf(endpoint) : peer)),
+            string.Join(
+                ' ',
+                RaftMembers.ConnectedPeers(info).Select(peer => RedisEndpoint.TryParse(peer, out var endpoint) ? nameOf(endpoint) : peer)),
         ];
     }
 }

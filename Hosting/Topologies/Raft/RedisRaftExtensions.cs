@@ -6,16 +6,16 @@ namespace Aspire.Hosting;
 public static partial class RedisTopologyBuilderExtensions
 {
     /// <summary>
-    /// Adds a Raft group: RaftNode servers that agree on every write by majority and elect a leader by themselves. The nodes are processes of
-    /// the RaftNode that comes with this package, or of what <see cref="RedisTopologySettingsExtensions.WithExecutable"/> says; containers where
-    /// there is an image of it
-    /// (<see cref="RedisTopologySettingsExtensions.WithImage"/>).
+    /// Adds a Raft group: RaftNode servers that agree on every write by majority and elect a leader by themselves. The nodes are processes
+    /// of the RaftNode that comes with this package, or of what <see cref="RedisTopologySettingsExtensions.WithExecutable"/> says;
+    /// containers where there is an image of it (<see cref="RedisTopologySettingsExtensions.WithImage"/>).
     /// </summary>
     /// <param name="builder">The application's builder.</param>
     /// <param name="name">The name of the topology; its nodes are named <c>{name}-1</c> and so on.</param>
     /// <param name="nodes">The number of nodes, at least 1. Three are the fewest that survive the loss of one.</param>
     /// <param name="spareNodes">
-    /// The number of further nodes, which do not start with the application. The command <c>add-node</c> starts the next one and has it join.
+    /// The number of further nodes, which do not start with the application. The command <c>add-node</c> starts the next one and has it
+    /// join.
     /// </param>
     public static IResourceBuilder<RedisRaftResource> AddRedisRaft(
         this IDistributedApplicationBuilder builder, [ResourceName] string name, int nodes = 3, int spareNodes = 0)
@@ -25,7 +25,8 @@ public static partial class RedisTopologyBuilderExtensions
         ArgumentOutOfRangeException.ThrowIfNegative(spareNodes);
         var group = new RedisRaftResource(name, nodes, spareNodes);
         RaftNodeServer.RunIn(group.Settings);
-        group.SecretParameter = ParameterResourceBuilderExtensions.CreateDefaultPasswordParameter(builder, $"{name}-raft-secret", special: false);
+        group.SecretParameter = ParameterResourceBuilderExtensions.CreateDefaultPasswordParameter(
+            builder, $"{name}-raft-secret", special: false);
         return Add(builder, group);
     }
 }

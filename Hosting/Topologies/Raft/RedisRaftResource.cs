@@ -10,8 +10,8 @@ using RedisTopologies.Hosting.Topologies.Raft;
 namespace Aspire.Hosting.ApplicationModel;
 
 /// <summary>
-/// RaftNode servers that agree on every write by majority: one leads, and when it is gone the others elect another within a second. What the
-/// group has acknowledged is not lost while a majority of its nodes keep their data.
+/// RaftNode servers that agree on every write by majority: one leads, and when it is gone the others elect another within a second. No
+/// acknowledged write is lost while a majority of the nodes keep their data.
 /// </summary>
 /// <param name="name">The name of the resource.</param>
 /// <param name="nodes">The number of nodes that found the group. Three are the fewest that survive the loss of one.</param>
@@ -21,7 +21,10 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
     /// <summary>The secret that the nodes prove to know when they connect to each other; generated.</summary>
     public ParameterResource? SecretParameter { get; internal set; }
 
-    internal override TopologyShape Shape { get; } = new(DataNodes: nodes + spareNodes, Sentinels: 0, Masters: 1, HasBus: true) { Spares = spareNodes };
+    internal override TopologyShape Shape { get; } = new(DataNodes: nodes + spareNodes, Sentinels: 0, Masters: 1, HasBus: true)
+    {
+        Spares = spareNodes,
+    };
 
     internal override string Icon => "PeopleTeam";
 
@@ -29,9 +32,11 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
 
     internal override RoleNames RoleNames { get; } = new("leader", "follower");
 
-    /// <summary>The command that hands the lead over. By itself a group fails over faster than anybody clicks, so no more is left to a command.</summary>
+    /// <summary>
+    /// The command that transfers leadership. A group fails over by itself faster than a user clicks, so that needs no command.
+    /// </summary>
     internal override FailoverCommand Failover { get; } =
-        new("transfer-leader", "Transfer leader", "follows it", "No write is lost: who takes over has all of them.");
+        new("transfer-leader", "Transfer leader", "follows it", "No write is lost: the new leader has all of them.");
 
     internal override string BusEndpointName => "raft";
 
@@ -49,7 +54,8 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
 
     internal override string? SettingsProblem => Settings.Snapshots is null
         ? null
-        : $"{nameof(RedisTopologySettingsExtensions.WithPersistence)} means nothing to a Raft group, whose nodes keep every write in their log and save snapshots by themselves. Leave it out.";
+        : $"{nameof(RedisTopologySettingsExtensions.WithPersistence)} means nothing to a Raft group, whose nodes keep every write in their "
+            + "log and save snapshots by themselves. Leave it out.";
 
     internal override string ConfigurationOf(IRedisNodeResource node, NodeConfiguration configuration) =>
         configuration.Server(text => RaftConfiguration.AddTo(text, configuration));
@@ -57,16 +63,19 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
     internal override NodeScript ScriptOf(IRedisNodeResource node) => new(NodeScript.RaftNode, "raft.sh");
 
     /// <summary>
-    /// A group comes together by itself, also after its members were cut off from each other. Only a server that is a member of nothing has to be told
-    /// to join, whoever else is down.
+    /// A group comes together by itself, also after a partition. Only a server without a group needs a command to join, even while other
+    /// nodes are down.
     /// </summary>
-    internal override bool NeedsRepair(TopologyDescription description) => description.Nodes.Any(node => node.Raft is { State: "uninitialized" });
+    internal override bool NeedsRepair(TopologyDescription description) =>
+        description.Nodes.Any(node => node.Raft is { State: "uninitialized" });
 
     internal override string RoleOf(NodeDescription node) =>
         node.Raft is { } member ? RaftStatus.RoleText(member, isLeader: node.Role == NodeRole.Master) : base.RoleOf(node);
 
     internal override string SummaryOf(TopologyDescription description) =>
-        description.Nodes.FirstOrDefault(node => node is { Role: NodeRole.Master, Raft: not null })?.Raft is { } leader ? $", term {leader.Term}" : string.Empty;
+        description.Nodes.FirstOrDefault(node => node is { Role: NodeRole.Master, Raft: not null })?.Raft is { } leader
+            ? $", term {leader.Term}"
+            : string.Empty;
 
     internal override IReadOnlyDictionary<string, string> FiguresOf(NodeDescription node) => RaftStatus.Figures(node);
 

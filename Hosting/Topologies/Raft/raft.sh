@@ -1,4 +1,4 @@
-# A member of a Raft group, which is one again by itself when it comes back. Only a server without data has to be told whom to join.
+# A member of a Raft group, which is one again by itself when it comes back. Only a server without data needs a command to join.
 info() { ask "$1" raft.info; }
 
 settle() {
@@ -22,7 +22,7 @@ settle() {
   if [ -n "$leader" ]; then
     join "$leader" "$members"
   elif [ -z "$members$silent" ] && [ "$node" = "${nodes%% *}" ]; then
-    # A group is founded once, when nobody is a member of one: a silent node may be, and have its data.
+    # A group is founded once, when no node is a member of one: a silent node may be, and have its data.
     say 'founds the group' && me raft.cluster init >/dev/null
   fi
   return 1

@@ -7,7 +7,7 @@ using RedisTopologies.Hosting.Publishing.Azure;
 
 namespace Aspire.Hosting.ApplicationModel;
 
-/// <summary>One master that takes the writes, and replicas that copy it. Nobody promotes a replica but an operator.</summary>
+/// <summary>One master that takes the writes, and replicas that copy it. Only an operator promotes a replica.</summary>
 /// <param name="name">The name of the resource.</param>
 /// <param name="replicas">The number of replicas.</param>
 public sealed class RedisReplicationResource(string name, int replicas) : RedisTopologyResource(name, RedisMode.MasterReplica)

@@ -40,15 +40,18 @@ public sealed class RedisSentinelResource(string name, int replicas, int sentine
 
     internal override ManagedRedis ManagedRedis { get; } = new("NoCluster", RedisMode.MasterReplica);
 
-    internal override NodeScript ScriptOf(IRedisNodeResource node) => (node.IsSentinel ? new NodeScript("sentinel.sh") : new(NodeScript.Replication, "watched.sh")) with
-    {
-        Variables = new Dictionary<string, string>(StringComparer.Ordinal)
+    internal override NodeScript ScriptOf(IRedisNodeResource node) =>
+        (node.IsSentinel ? new NodeScript("sentinel.sh") : new(NodeScript.Replication, "watched.sh")) with
         {
-            ["service"] = ServiceName,
-            ["quorum"] = $"{Quorum}",
-            ["watch_settings"] = $"down-after-milliseconds {(long)Settings.DownAfter.TotalMilliseconds} failover-timeout {(long)Settings.FailoverTimeout.TotalMilliseconds}",
-        },
-    };
+            Variables = new Dictionary<string, string>(StringComparer.Ordinal)
+            {
+                ["service"] = ServiceName,
+                ["quorum"] = $"{Quorum}",
+                ["watch_settings"] =
+                    $"down-after-milliseconds {(long)Settings.DownAfter.TotalMilliseconds} failover-timeout "
+                    + $"{(long)Settings.FailoverTimeout.TotalMilliseconds}",
+            },
+        };
 
     internal override TopologySpecification Specify(TopologySpecification common) => common with
     {

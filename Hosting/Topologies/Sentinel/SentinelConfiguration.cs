@@ -4,8 +4,8 @@ namespace RedisTopologies.Hosting.Topologies.Sentinel;
 
 /// <summary>The sentinel.conf of a sentinel.</summary>
 /// <remarks>
-/// It names no master. The sentinels are told of it once its replicas are connected, because they learn replicas from the master
-/// every ten seconds only, and a master that dies before that is not failed over.
+/// It names no master. The sentinels get the master once its replicas are connected, because they learn replicas from the master every ten
+/// seconds only, and a master that dies before that is not failed over.
 /// </remarks>
 internal static class SentinelConfiguration
 {
@@ -16,6 +16,7 @@ internal static class SentinelConfiguration
             .Add("sentinel announce-port", node.Address.Port)
             .AddText("requirepass", node.Password)
             .AddText("sentinel sentinel-pass", node.Password);
-        return (node.Name is null ? text : text.Add("sentinel resolve-hostnames", "yes").Add("sentinel announce-hostnames", "yes")).ToString();
+        return (node.Name is null ? text : text.Add("sentinel resolve-hostnames", "yes").Add("sentinel announce-hostnames", "yes"))
+            .ToString();
     }
 }

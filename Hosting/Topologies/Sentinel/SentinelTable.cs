@@ -13,9 +13,11 @@ internal sealed class SentinelTable() : NodeTable("show-sentinels", "Show sentin
 
     public override IReadOnlyList<IRedisNodeResource> NodesOf(RedisTopologyResource topology) => topology.Sentinels;
 
-    public override RedisCommand QuestionTo(RedisTopologyResource topology) => RedisCommand.Create("SENTINEL", "MASTER", topology.ServiceName!);
+    public override RedisCommand QuestionTo(RedisTopologyResource topology) =>
+        RedisCommand.Create("SENTINEL", "MASTER", topology.ServiceName!);
 
-    public override string Write(IReadOnlyList<NodeAnswer> answers, Func<string, RedisEndpoint> endpointOf, Func<RedisEndpoint, string> nameOf) =>
+    public override string Write(
+        IReadOnlyList<NodeAnswer> answers, Func<string, RedisEndpoint> endpointOf, Func<RedisEndpoint, string> nameOf) =>
         WriteRows(Columns, answers, reply => Row(ReplyFields.OfMap(reply), nameOf));
 
     internal static string[] Row(IReadOnlyDictionary<string, string> master, Func<RedisEndpoint, string> nameOf)

@@ -2,13 +2,13 @@
 configuration=/data/sentinel.conf
 write_settings() {
   known=$(grep -sE '^sentinel (myid|current-epoch|monitor|config-epoch|leader-epoch|known-sentinel)' "$configuration")
-  # An identity that comes of the name: one that lost its file must not be one more for the others, who would count both for a majority.
+  # An identity that comes of the name: one that lost its file must not be one more for the others, which would count both for a majority.
   : "${known:=sentinel myid $(printf %s "$node" | sha1sum | cut -c 1-40)}"
   (umask 077 && { settings && echo "$known" && known_replicas; } >"$configuration")
 }
 
-# All servers but the master. What a sentinel has noted of them is not taken over: one that was started before their names led anywhere has noted
-# the master among its own replicas, and no sentinel starts with that.
+# All servers but the master. A sentinel's own record of them is not taken over: one that was started before their names led anywhere has
+# noted the master among its own replicas, and no sentinel starts with that.
 known_replicas() {
   watched=$(echo "$known" | awk '$2 == "monitor" { print $4 }')
   [ -z "$watched" ] || for one in $servers; do [ "$one" = "$watched" ] || echo "sentinel known-replica $service $one $server_port"; done
@@ -32,11 +32,14 @@ tell_settings() {
   fi
 }
 
-# What the other sentinels say; else the server that leads and has all replicas: a sentinel learns of replicas from their master, and only now and then.
+# The master that the other sentinels name; else the server that leads and has all replicas: a sentinel learns of replicas from their
+# master, and only now and then.
 find_master() {
-  for other in $(others); do ask "$other" sentinel get-master-addr-by-name "$service" | head -n 1; done | grep . | head -n 1 | grep . && return
+  for other in $(others); do ask "$other" sentinel get-master-addr-by-name "$service" | head -n 1; done |
+    grep . | head -n 1 | grep . && return
   for one in $servers; do
-    (port=$server_port && ask "$one" info replication) | grep -qx "connected_slaves:$(($(echo "$servers" | wc -w) - 1))" && echo "$one" && return
+    (port=$server_port && ask "$one" info replication) |
+      grep -qx "connected_slaves:$(($(echo "$servers" | wc -w) - 1))" && echo "$one" && return
   done
 }
 

@@ -1,4 +1,4 @@
-# A server that sentinels watch: they say who leads.
+# A server that sentinels watch: they name the master.
 ask_sentinel() { (port=$sentinel_port && ask "$@"); }
 
 # The master that the sentinels name, and "changing" while one of them fails over. Not all hear of a change at once: the latest one counts.
@@ -10,8 +10,8 @@ named_master() {
   done | sort -rn | awk 'NR == 1 { name = $2 } $2 == "changing" { name = $2 } END { print name }'
 }
 
-# Has the sentinels promote a replica. Asked again while some of them have not heard of it, they would promote another one, without the latest
-# writes: ten seconds have to pass, and one of them that is at it already is enough.
+# Has the sentinels promote a replica. Asked again while some of them have not heard of it, they would promote another one, without the
+# latest writes: ten seconds have to pass, and one of them that is at it already is enough.
 fail_over() {
   [ $(($(date +%s) - $(cat "$asked_at" 2>/dev/null || echo 0))) -ge 10 ] || return 0
   for one in $sentinels; do
@@ -23,13 +23,15 @@ fail_over() {
 }
 asked_at=/tmp/failover
 
-# Whether more than half of the sentinels answer. The others can have promoted nobody since: a master that is back before them must not lead again.
+# Whether more than half of the sentinels answer. The others can have promoted no replica since: a master that is back before them must not
+# lead again.
 are_sentinels_heard() {
-  for one in $sentinels; do ask_sentinel "$one" ping; done | awk -v all="$(echo "$sentinels" | wc -w)" '/PONG/ { heard++ } END { exit heard * 2 <= all }'
+  for one in $sentinels; do ask_sentinel "$one" ping; done |
+    awk -v all="$(echo "$sentinels" | wc -w)" '/PONG/ { heard++ } END { exit heard * 2 <= all }'
 }
 
-# The sentinels say who leads. A master whose data is gone has them promote a replica; when they know nobody, or no replica is left, all nodes
-# are as new.
+# The sentinels name the master. A master whose data is gone has them promote a replica; when they know no master, or no replica is left,
+# all nodes are as new.
 choose_master() {
   are_sentinels_heard || return 0
   master=$(named_master)

@@ -11,7 +11,8 @@ public static partial class RedisTopologyBuilderExtensions
     /// </summary>
     /// <param name="builder">The application's builder.</param>
     /// <param name="name">The name of the resource; its one node is named <c>{name}-1</c>.</param>
-    public static IResourceBuilder<RedisServerResource> AddRedisServer(this IDistributedApplicationBuilder builder, [ResourceName] string name)
+    public static IResourceBuilder<RedisServerResource> AddRedisServer(
+        this IDistributedApplicationBuilder builder, [ResourceName] string name)
     {
         ArgumentNullException.ThrowIfNull(builder);
         return Add(builder, new RedisServerResource(name));
@@ -23,7 +24,8 @@ public static partial class RedisTopologyBuilderExtensions
     /// </summary>
     /// <param name="builder">The application's builder.</param>
     /// <param name="name">The name of the resource; its one node is named <c>{name}-1</c>.</param>
-    public static IResourceBuilder<RaftNodeServerResource> AddRaftNodeServer(this IDistributedApplicationBuilder builder, [ResourceName] string name)
+    public static IResourceBuilder<RaftNodeServerResource> AddRaftNodeServer(
+        this IDistributedApplicationBuilder builder, [ResourceName] string name)
     {
         ArgumentNullException.ThrowIfNull(builder);
         var server = new RaftNodeServerResource(name) { Settings = { Runtime = RedisRuntime.Process } };

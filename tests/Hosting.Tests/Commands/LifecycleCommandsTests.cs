@@ -42,7 +42,10 @@ public sealed class LifecycleCommandsTests : IDisposable
         }
 
         added.WithCommand(
-            "probe", "Probe", async context => (await LifecycleCommands.OnEachAsync(context, topology.DataNodes, step))!, new CommandOptions());
+            "probe",
+            "Probe",
+            async context => (await LifecycleCommands.OnEachAsync(context, topology.DataNodes, step))!,
+            new CommandOptions());
         await using var application = await BuildAsync(builder, topology, KnownResourceStates.Running);
 
         var result = await application.ResourceCommands.ExecuteCommandAsync(topology, "probe", _limit.Token);
@@ -53,7 +56,8 @@ public sealed class LifecycleCommandsTests : IDisposable
     public void Dispose() => _limit.Dispose();
 
     /// <summary>An application that does not run, whose nodes are said to be in a state.</summary>
-    private static async Task<DistributedApplication> BuildAsync(IDistributedApplicationBuilder builder, RedisTopologyResource topology, string state)
+    private static async Task<DistributedApplication> BuildAsync(
+        IDistributedApplicationBuilder builder, RedisTopologyResource topology, string state)
     {
         Assert.NotEmpty(topology.Nodes);
         var application = builder.Build();

@@ -14,7 +14,7 @@ public sealed class ShowCommandTests
     public void A_cluster_is_shown_with_the_names_of_its_nodes_their_roles_and_slots()
     {
         const string reply = """
-            07c37dfeb235213a872192d90877d0cd55635b91 127.0.0.1:7002@7102 slave e7d1eecce10fd6bb5eb35b9f99a514335d9ba9ca 0 1426238317239 4 connected
+            07c37dfeb235213a872192d90877d0cd55635b91 127.0.0.1:7002@7102 slave e7d1eecce10fd6bb5eb35b9f99a514335d9ba9ca 0 14262 4 connected
             e7d1eecce10fd6bb5eb35b9f99a514335d9ba9ca 127.0.0.1:7001@7101 myself,master - 0 0 1 connected 0-5460 5462
             67ed2db8d677e59ec4a4cefb06858cf2a1a89fa1 :0@0 master,fail,noaddr - 1426238316232 1426238316232 2 disconnected
             """;

@@ -62,7 +62,8 @@ public sealed class NodeConfigurationTests
     public void A_replica_is_told_its_master() =>
         Assert.EndsWith(
             "replicaof 127.0.0.1 20001\n",
-            Text(Replication, Process with { Address = new NodeAddress("127.0.0.1", 20002), Master = new NodeAddress("127.0.0.1", 20001) }));
+            Text(
+                Replication, Process with { Address = new NodeAddress("127.0.0.1", 20002), Master = new NodeAddress("127.0.0.1", 20001) }));
 
     [Fact]
     public void A_cluster_container_announces_its_address_with_both_ports() => Assert.Equal(
@@ -127,10 +128,11 @@ public sealed class NodeConfigurationTests
     [InlineData("127.0.0.1", "secret", "local")]
     [InlineData("172.17.0.1", "secret", "yes")]
     [InlineData("172.17.0.1", null, "local")]
-    public void Nobody_from_elsewhere_can_cut_off_a_member_without_a_password(string address, string? password, string access) => Assert.Contains(
-        $"\nenable-debug-command {access}\n",
-        Text(Raft, Member with { Address = new NodeAddress(address, 20001, 20002), Password = password }),
-        StringComparison.Ordinal);
+    public void Nobody_from_elsewhere_can_cut_off_a_member_without_a_password(string address, string? password, string access) =>
+        Assert.Contains(
+            $"\nenable-debug-command {access}\n",
+            Text(Raft, Member with { Address = new NodeAddress(address, 20001, 20002), Password = password }),
+            StringComparison.Ordinal);
 
     [Fact]
     public void A_sentinel_names_no_master_since_it_is_told_of_it_when_the_replicas_are_connected() => Assert.Equal(
@@ -154,7 +156,9 @@ public sealed class NodeConfigurationTests
 
     [Fact]
     public void Without_a_password_no_line_mentions_one() =>
-        Assert.DoesNotContain("pass", Text(Replication, Process with { Password = null }) + Text(Sentinel, Process with { Password = null }, isSentinel: true));
+        Assert.DoesNotContain(
+            "pass",
+            Text(Replication, Process with { Password = null }) + Text(Sentinel, Process with { Password = null }, isSentinel: true));
 
     [Theory]
     [InlineData("a\"b\\c", "requirepass \"a\\\"b\\\\c\"")]

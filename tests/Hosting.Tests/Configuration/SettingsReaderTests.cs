@@ -104,7 +104,8 @@ public sealed class SettingsReaderTests
     [Fact]
     public void A_line_of_redis_conf_can_not_smuggle_in_another_one()
     {
-        var thrown = Assert.Throws<DistributedApplicationException>(() => Read(("Topologies:cache:Configuration:maxmemory", "1\nrequirepass x")));
+        var thrown = Assert.Throws<DistributedApplicationException>(() =>
+            Read(("Topologies:cache:Configuration:maxmemory", "1\nrequirepass x")));
         Assert.StartsWith("Topologies:cache:Configuration:maxmemory:", thrown.Message);
     }
 
@@ -127,6 +128,7 @@ public sealed class SettingsReaderTests
         var configuration = new ConfigurationBuilder()
             .AddInMemoryCollection(values.Select(value => KeyValuePair.Create(value.Key, (string?)value.Value)))
             .Build();
-        return new SettingsReader(configuration.GetSection("Topologies:cache"), configuration.GetSection("Topologies:Defaults"), "/apphost");
+        return new SettingsReader(
+            configuration.GetSection("Topologies:cache"), configuration.GetSection("Topologies:Defaults"), "/apphost");
     }
 }

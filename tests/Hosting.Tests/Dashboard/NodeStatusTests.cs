@@ -22,7 +22,8 @@ public sealed class NodeStatusTests
     [Fact]
     public void A_cluster_master_shows_its_slots() => Assert.Equal(
         new Dictionary<string, string> { ["redis.role"] = "master", ["redis.slots"] = "0-5460 7000" },
-        NodeStatus.Properties(Topology, new NodeDescription(First, NodeRole.Master, null, [new(0, 5460), new(7000, 7000)], Problem: null), default, Names));
+        NodeStatus.Properties(
+            Topology, new NodeDescription(First, NodeRole.Master, null, [new(0, 5460), new(7000, 7000)], Problem: null), default, Names));
 
     [Fact]
     public void A_node_that_does_not_answer_shows_why() => Assert.Equal(
@@ -52,14 +53,18 @@ public sealed class NodeStatusTests
     [Fact]
     public void An_unhealthy_topology_says_why() => Assert.Equal(
         "cache-1 is gone; cache-2 follows nobody",
-        TopologyHealthChecks.OfTopology(Describe(TopologyHealth.Unhealthy) with { Problems = ["cache-1 is gone.", "cache-2 follows nobody"] }).Description);
+        TopologyHealthChecks.OfTopology(
+            Describe(TopologyHealth.Unhealthy) with { Problems = ["cache-1 is gone.", "cache-2 follows nobody"] }).Description);
 
     [Theory]
     [InlineData(NodeRole.Master, false, "master 127.0.0.1:1")]
     [InlineData(NodeRole.Unknown, false, "not answering 127.0.0.1:1")]
     [InlineData(NodeRole.Unknown, true, "paused 127.0.0.1:1")]
     public void An_address_stands_beside_the_role_or_why_there_is_none(NodeRole role, bool isPaused, string text) =>
-        Assert.Equal(text, NodeStatus.LinkText(Topology, new NodeDescription(First, role, null, [], Problem: null), new NodeHindrance(isPaused, IsPartitioned: false)));
+        Assert.Equal(
+            text,
+            NodeStatus.LinkText(
+                Topology, new NodeDescription(First, role, null, [], Problem: null), new NodeHindrance(isPaused, IsPartitioned: false)));
 
     [Theory]
     [InlineData(NodeRole.Replica, null, HealthStatus.Healthy)]

@@ -17,17 +17,28 @@ public sealed class TopologyFiguresTests
         }),
         [Replica] = NodeFigures.Read(new Dictionary<string, string>
         {
-            ["role"] = "slave", ["master_host"] = "127.0.0.1", ["master_port"] = "7001", ["slave_repl_offset"] = "3800", ["master_repl_offset"] = "3800", ["used_memory"] = "900000",
+            ["role"] = "slave",
+            ["master_host"] = "127.0.0.1",
+            ["master_port"] = "7001",
+            ["slave_repl_offset"] = "3800",
+            ["master_repl_offset"] = "3800",
+            ["used_memory"] = "900000",
         }),
     });
 
     [Fact]
     public void A_master_shows_its_keys_memory_and_operations() => Assert.Equal(
-        new Dictionary<string, string> { ["redis.keys"] = "1,234", ["redis.memory"] = "1.2 MB", ["redis.operations-per-second"] = "12,000" },
+        new Dictionary<string, string>
+        {
+            ["redis.keys"] = "1,234",
+            ["redis.memory"] = "1.2 MB",
+            ["redis.operations-per-second"] = "12,000",
+        },
         Figures.PropertiesOf(Master));
 
     [Fact]
-    public void A_replica_shows_besides_how_far_it_is_behind_its_master() => Assert.Equal("1.2 kB", Figures.PropertiesOf(Replica)["redis.lag"]);
+    public void A_replica_shows_besides_how_far_it_is_behind_its_master() =>
+        Assert.Equal("1.2 kB", Figures.PropertiesOf(Replica)["redis.lag"]);
 
     [Fact]
     public void While_its_master_does_not_answer_nobody_knows_how_far_a_replica_is_behind() => Assert.Null(
@@ -35,13 +46,19 @@ public sealed class TopologyFiguresTests
 
     [Fact]
     public void A_topology_has_the_keys_of_its_masters_and_the_memory_of_all() => Assert.Equal(
-        new Dictionary<string, string> { ["redis.keys"] = "1,234", ["redis.memory"] = "2.1 MB", ["redis.operations-per-second"] = "12,000" },
+        new Dictionary<string, string>
+        {
+            ["redis.keys"] = "1,234",
+            ["redis.memory"] = "2.1 MB",
+            ["redis.operations-per-second"] = "12,000",
+        },
         Figures.PropertiesOf([Master]));
 
     [Fact]
     public void Servers_that_are_asked_by_nobody_else_are_idle_together_too() => Assert.Equal(
         "under 20",
-        new TopologyFigures(Enumerable.Range(1, 6).ToDictionary(port => new RedisEndpoint("127.0.0.1", port), _ => Figures.Nodes[Replica] with { Operations = 12 }))
+        new TopologyFigures(Enumerable.Range(1, 6)
+            .ToDictionary(port => new RedisEndpoint("127.0.0.1", port), _ => Figures.Nodes[Replica] with { Operations = 12 }))
             .PropertiesOf([Master])["redis.operations-per-second"]);
 
     [Theory]
@@ -56,5 +73,6 @@ public sealed class TopologyFiguresTests
     [InlineData(20, "20")]
     [InlineData(129, "120")]
     [InlineData(98_765, "98,000")]
-    public void Operations_have_two_digits_that_count(long operations, string text) => Assert.Equal(text, TopologyFigures.Operations(operations));
+    public void Operations_have_two_digits_that_count(long operations, string text) =>
+        Assert.Equal(text, TopologyFigures.Operations(operations));
 }

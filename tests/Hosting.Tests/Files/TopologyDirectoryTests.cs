@@ -57,7 +57,8 @@ public sealed class TopologyDirectoryTests : IDisposable
     [InlineData("")]
     [InlineData("""{"Topology":"cache","Mode":"MasterReplica","Runtime":"Process","Ports":null,"Master":null,"InSync":[]}""")]
     [InlineData("""{"Topology":"cache","Mode":"MasterReplica","Runtime":"Process","Ports":{"cache-1":null},"Master":null,"InSync":[]}""")]
-    [InlineData("""{"Topology":"cache","Mode":"MasterReplica","Runtime":"Process","Ports":{"cache-1":{"Port":70000,"BusPort":null}},"Master":null,"InSync":[]}""")]
+    [InlineData("""{"Topology":"cache","Mode":"MasterReplica","Runtime":"Process","""
+        + """ "Ports":{"cache-1":{"Port":70000,"BusPort":null}},"Master":null,"InSync":[]}""")]
     public void A_damaged_state_is_told_with_its_path(string text)
     {
         Directory.CreateDirectory(_path);
@@ -107,7 +108,8 @@ public sealed class TopologyDirectoryTests : IDisposable
         directory.Hold();
         directory.WriteState(State);
         Assert.Equal("*\n", File.ReadAllText(Path.Combine(_path, ".gitignore")));
-        Assert.All(Directory.GetFiles(_path), file => Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(file)));
+        Assert.All(
+            Directory.GetFiles(_path), file => Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(file)));
         Assert.Equal(3, Directory.GetFiles(_path).Length);
     }
 

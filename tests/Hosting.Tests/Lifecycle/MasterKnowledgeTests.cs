@@ -65,13 +65,19 @@ public sealed class MasterKnowledgeTests
     /// <summary>The knowledge after a look at nodes of which the first that is a master is the topology's.</summary>
     private static MasterKnowledge Look(MasterKnowledge known, int second, params NodeDescription[] nodes) => known.After(
         new TopologyDescription(
-            RedisMode.MasterReplica, TopologyHealth.Degraded, [], [.. nodes.Where(node => node.Role == NodeRole.Master).Select(node => node.Endpoint).Take(1)], [], nodes),
+            RedisMode.MasterReplica,
+            TopologyHealth.Degraded,
+            [],
+            [.. nodes.Where(node => node.Role == NodeRole.Master).Select(node => node.Endpoint).Take(1)],
+            [],
+            nodes),
         Names,
         TimeSpan.FromSeconds(second));
 
     private static NodeDescription Master(int node) => new(Nodes[node], NodeRole.Master, null, [], null);
 
-    private static NodeDescription Replica(int node, int of, string? problem = null) => new(Nodes[node], NodeRole.Replica, Nodes[of], [], problem);
+    private static NodeDescription Replica(int node, int of, string? problem = null) =>
+        new(Nodes[node], NodeRole.Replica, Nodes[of], [], problem);
 
     private static NodeDescription Silent(int node) => new(Nodes[node], NodeRole.Unknown, null, [], "silent");
 }

@@ -13,7 +13,8 @@ public sealed class MasterMemoryTests
     [Theory]
     [InlineData(RedisMode.MasterReplica, null)]
     [InlineData(RedisMode.Sentinel, "cache-2")]
-    public void A_master_beside_the_master_keeps_its_data_over_a_restart_where_no_sentinels_make_it_a_replica(RedisMode mode, string? toCopy)
+    public void A_master_beside_the_master_keeps_its_data_over_a_restart_where_no_sentinels_make_it_a_replica(
+        RedisMode mode, string? toCopy)
     {
         var builder = TestApplication.NewBuilder();
         var topology = mode == RedisMode.Sentinel

@@ -12,7 +12,8 @@ public sealed class NodeStatesTests
     [InlineData("Starting", false)]
     [InlineData("Finished", false)]
     [InlineData(null, false)]
-    public void A_node_runs_while_its_health_is_looked_at_too(string? state, bool isRunning) => Assert.Equal(isRunning, NodeStates.IsRunning(state));
+    public void A_node_runs_while_its_health_is_looked_at_too(string? state, bool isRunning) =>
+        Assert.Equal(isRunning, NodeStates.IsRunning(state));
 
     [Theory]
     [InlineData("RuntimeUnhealthy", null, "cache-2 does not run: the container runtime does not answer. Start that first.")]

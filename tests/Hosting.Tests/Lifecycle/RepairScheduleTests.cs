@@ -58,7 +58,11 @@ public sealed class RepairScheduleTests
         var member = new RaftMemberState(Id: 1, state, "follower", IsVoting: true, Term: 1, CommitIndex: 1, AppliedIndex: 1, Lag: 0);
         var described = Describe(TopologyHealth.Degraded, NodeRole.Replica);
         var dead = Describe(TopologyHealth.Degraded, NodeRole.Unknown).Nodes;
-        var group = described with { Mode = RedisMode.Raft, Nodes = [.. described.Nodes.Select(node => node with { Raft = member }), .. dead] };
+        var group = described with
+        {
+            Mode = RedisMode.Raft,
+            Nodes = [.. described.Nodes.Select(node => node with { Raft = member }), .. dead],
+        };
         var schedule = new RepairSchedule(new RedisRaftResource("cache", nodes: 2), _time);
         Assert.Equal(isDue, schedule.IsDue(group));
         Assert.False(schedule.IsDue(group));

@@ -27,7 +27,14 @@ public sealed class TopologyWatcherTests : IDisposable
         var memory = new MasterMemory(topology, topology.Plan!, NullLogger.Instance, TimeProvider.System);
         var answers = new Answers();
         using var watcher = new TopologyWatcher(
-            topology, answers, publisher, memory, () => TopologyFigures.None, application.ResourceNotifications, NullLogger.Instance, TimeProvider.System);
+            topology,
+            answers,
+            publisher,
+            memory,
+            () => TopologyFigures.None,
+            application.ResourceNotifications,
+            NullLogger.Instance,
+            TimeProvider.System);
 
         var slow = watcher.LookAsync(CancellationToken.None);
         var quick = watcher.LookAsync(CancellationToken.None);
@@ -46,14 +53,25 @@ public sealed class TopologyWatcherTests : IDisposable
     public async Task A_master_that_is_promoted_while_a_command_or_a_repair_still_waits_is_written_down(bool isCommand)
     {
         var builder = TestApplication.NewBuilder();
-        var topology = builder.AddRedisReplication("cache", replicas: 1).WithRuntime(RedisRuntime.Process).WithDataDirectory(_path).Resource;
+        var topology = builder.AddRedisReplication("cache", replicas: 1).WithRuntime(RedisRuntime.Process)
+            .WithDataDirectory(_path).Resource;
         await using var application = builder.Build();
         var publisher = new TopologyPublisher(topology, application.ResourceNotifications, TimeProvider.System);
         publisher.Know(new() { ["cache-1"] = First, ["cache-2"] = Second });
         var memory = new MasterMemory(topology, topology.Plan!, NullLogger.Instance, TimeProvider.System);
-        var endless = new Endless { Description = Describe(First) with { Health = isCommand ? TopologyHealth.Healthy : TopologyHealth.Degraded } };
+        var endless = new Endless
+        {
+            Description = Describe(First) with { Health = isCommand ? TopologyHealth.Healthy : TopologyHealth.Degraded },
+        };
         using var watcher = new TopologyWatcher(
-            topology, endless, publisher, memory, () => TopologyFigures.None, application.ResourceNotifications, NullLogger.Instance, new FastTime());
+            topology,
+            endless,
+            publisher,
+            memory,
+            () => TopologyFigures.None,
+            application.ResourceNotifications,
+            NullLogger.Instance,
+            new FastTime());
         using var ending = new CancellationTokenSource();
         var watching = watcher.RunAsync(ending.Token);
         await Eventually.Is(() => IsWritten("cache-1"));
@@ -87,7 +105,8 @@ public sealed class TopologyWatcherTests : IDisposable
 
         public Task FormAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
 
-        public Task<FailoverResult> FailOverAsync(RedisEndpoint? replica, CancellationToken cancellationToken) => throw new NotSupportedException();
+        public Task<FailoverResult> FailOverAsync(RedisEndpoint? replica, CancellationToken cancellationToken) =>
+            throw new NotSupportedException();
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }

@@ -47,8 +47,11 @@ public sealed class FamiliarSettingsTests : IDisposable
     [Fact]
     public void A_named_volume_is_one_for_each_node()
     {
-        var topology = TestApplication.NewBuilder().AddRedisReplication("cache", replicas: 1).WithRuntime(RedisRuntime.Container).WithDataVolume("orders").Resource;
-        Assert.Equal(["orders-cache-1", "orders-cache-2"], topology.DataNodes.Select(node => node.Annotations.OfType<ContainerMountAnnotation>().Single().Source));
+        var topology = TestApplication.NewBuilder().AddRedisReplication("cache", replicas: 1).WithRuntime(RedisRuntime.Container)
+            .WithDataVolume("orders").Resource;
+        Assert.Equal(
+            ["orders-cache-1", "orders-cache-2"],
+            topology.DataNodes.Select(node => node.Annotations.OfType<ContainerMountAnnotation>().Single().Source));
     }
 
     [Fact]
@@ -78,7 +81,8 @@ public sealed class FamiliarSettingsTests : IDisposable
         await using var application = builder.Build();
         var subscribers = application.Services.GetServices<Aspire.Hosting.Lifecycle.IDistributedApplicationEventingSubscriber>();
         var refusal = await Assert.ThrowsAsync<DistributedApplicationException>(() => Task.WhenAll(
-            subscribers.Select(subscriber => subscriber.SubscribeAsync(builder.Eventing, builder.ExecutionContext, CancellationToken.None))));
+            subscribers.Select(subscriber =>
+                subscriber.SubscribeAsync(builder.Eventing, builder.ExecutionContext, CancellationToken.None))));
         return refusal.Message;
     }
 }

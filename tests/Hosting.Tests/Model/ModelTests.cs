@@ -19,7 +19,8 @@ public sealed class ModelTests
         foreach (var node in topology.Nodes)
         {
             Assert.Contains(node, builder.Resources);
-            Assert.Contains(node.Annotations.OfType<ResourceRelationshipAnnotation>(), one => one is { Type: "Parent" } && one.Resource == topology);
+            Assert.Contains(
+                node.Annotations.OfType<ResourceRelationshipAnnotation>(), one => one is { Type: "Parent" } && one.Resource == topology);
             Assert.False(node is IResourceWithParent, "with that interface a node would wait for its own topology");
         }
     }
@@ -43,7 +44,8 @@ public sealed class ModelTests
         Assert.DoesNotContain("fail-over", Commands(single));
         Assert.DoesNotContain("fail-over-to-this", Commands(single.DataNodes[0]));
 
-        static IEnumerable<string> Commands(IResource resource) => resource.Annotations.OfType<ResourceCommandAnnotation>().Select(command => command.Name);
+        static IEnumerable<string> Commands(IResource resource) =>
+            resource.Annotations.OfType<ResourceCommandAnnotation>().Select(command => command.Name);
     }
 
     [Fact]
@@ -53,20 +55,28 @@ public sealed class ModelTests
         var group = builder.AddRedisRaft("cache", nodes: 5).WithPorts(7000).Resource;
         Assert.Equal(["cache-1", "cache-2", "cache-3", "cache-4", "cache-5"], group.Nodes.Select(node => node.Name));
         Assert.All(group.Nodes, node => Assert.IsType<RedisNodeProcessResource>(node));
-        var endpoints = group.DataNodes[4].Annotations.OfType<EndpointAnnotation>().ToDictionary(one => one.Name, one => (one.Port, one.IsProxied));
+        var endpoints = group.DataNodes[4].Annotations.OfType<EndpointAnnotation>()
+            .ToDictionary(one => one.Name, one => (one.Port, one.IsProxied));
         Assert.Equal((7004, false), endpoints["tcp"]);
         Assert.Equal((7009, false), endpoints["raft"]);
-        Assert.Equal("raft", ((IResourceWithConnectionString)group).GetConnectionProperties().Single(property => property.Key == "Mode").Value.ValueExpression);
+        Assert.Equal(
+            "raft",
+            ((IResourceWithConnectionString)group).GetConnectionProperties()
+                .Single(property => property.Key == "Mode").Value.ValueExpression);
     }
 
     [Fact]
     public void The_spare_nodes_of_a_raft_group_start_by_hand_and_clients_are_not_told_of_them()
     {
         var group = TestApplication.NewBuilder().AddRedisRaft("cache", nodes: 3, spareNodes: 2).WithPorts(7000).Resource;
-        Assert.Equal(["cache-4", "cache-5"], group.DataNodes.Where(node => node.HasAnnotationOfType<ExplicitStartupAnnotation>()).Select(node => node.Name));
         Assert.Equal(
-            "{cache-1.bindings.tcp.host}:{cache-1.bindings.tcp.port},{cache-2.bindings.tcp.host}:{cache-2.bindings.tcp.port},{cache-3.bindings.tcp.host}:{cache-3.bindings.tcp.port}",
-            ((IResourceWithConnectionString)group).GetConnectionProperties().Single(property => property.Key == "Endpoints").Value.ValueExpression);
+            ["cache-4", "cache-5"],
+            group.DataNodes.Where(node => node.HasAnnotationOfType<ExplicitStartupAnnotation>()).Select(node => node.Name));
+        Assert.Equal(
+            "{cache-1.bindings.tcp.host}:{cache-1.bindings.tcp.port},"
+            + "{cache-2.bindings.tcp.host}:{cache-2.bindings.tcp.port},{cache-3.bindings.tcp.host}:{cache-3.bindings.tcp.port}",
+            ((IResourceWithConnectionString)group).GetConnectionProperties()
+                .Single(property => property.Key == "Endpoints").Value.ValueExpression);
     }
 
     [Fact]
@@ -75,16 +85,19 @@ public sealed class ModelTests
         var group = TestApplication.NewBuilder().AddRedisRaft("cache").Resource;
         Assert.Equal(
             ["transfer-leader", "add-node", "take-snapshot", "fill", "show-raft", "stop-all", "start-all", "restart-all"], Commands(group));
-        Assert.Equal(["transfer-leader-to-this", "partition", "heal", "remove-node", "kill", "pause", "resume"], Commands(group.DataNodes[0]));
+        Assert.Equal(
+            ["transfer-leader-to-this", "partition", "heal", "remove-node", "kill", "pause", "resume"], Commands(group.DataNodes[0]));
         Assert.DoesNotContain("transfer-leader", Commands(TestApplication.NewBuilder().AddRedisRaft("alone", nodes: 1).Resource));
 
-        static IEnumerable<string> Commands(IResource resource) => resource.Annotations.OfType<ResourceCommandAnnotation>().Select(command => command.Name);
+        static IEnumerable<string> Commands(IResource resource) =>
+            resource.Annotations.OfType<ResourceCommandAnnotation>().Select(command => command.Name);
     }
 
     [Fact]
     public void A_raft_group_runs_in_containers_of_an_image_that_it_is_told()
     {
-        var group = TestApplication.NewBuilder().AddRedisRaft("cache").WithRuntime(RedisRuntime.Container).WithImage("raftnode", "1").Resource;
+        var group = TestApplication.NewBuilder().AddRedisRaft("cache").WithRuntime(RedisRuntime.Container)
+            .WithImage("raftnode", "1").Resource;
         var node = Assert.IsType<RedisNodeContainerResource>(group.DataNodes[0]);
         Assert.Equal("/app/RaftNode", node.Entrypoint);
         Assert.Equal("raftnode", node.Annotations.OfType<ContainerImageAnnotation>().Single().Image);
@@ -161,24 +174,28 @@ public sealed class ModelTests
         Assert.Equal([7000, 7001, 7002, 7003, 7004, 7005], Ports("tcp"));
         Assert.Equal([7006, 7007, 7008, 7009, 7010, 7011], Ports("bus"));
 
-        IEnumerable<int?> Ports(string name) => topology.DataNodes.Select(node => node.Annotations.OfType<EndpointAnnotation>().Single(one => one.Name == name).Port);
+        IEnumerable<int?> Ports(string name) =>
+            topology.DataNodes.Select(node => node.Annotations.OfType<EndpointAnnotation>().Single(one => one.Name == name).Port);
     }
 
     [Fact]
     public void A_connection_string_names_the_servers_and_the_password() => Assert.Equal(
-        "{cache-1.bindings.tcp.host}:{cache-1.bindings.tcp.port},{cache-2.bindings.tcp.host}:{cache-2.bindings.tcp.port},password={cache-password.value}",
+        "{cache-1.bindings.tcp.host}:{cache-1.bindings.tcp.port},"
+        + "{cache-2.bindings.tcp.host}:{cache-2.bindings.tcp.port},password={cache-password.value}",
         TestApplication.NewBuilder().AddRedisReplication("cache", replicas: 1).Resource.ConnectionStringExpression.ValueExpression);
 
     [Fact]
     public void A_connection_string_to_sentinels_names_the_service() => Assert.Equal(
         "{cache-sentinel-1.bindings.tcp.host}:{cache-sentinel-1.bindings.tcp.port},serviceName=mymaster",
-        TestApplication.NewBuilder().AddRedisSentinel("cache", sentinels: 1).WithPassword(null).Resource.ConnectionStringExpression.ValueExpression);
+        TestApplication.NewBuilder().AddRedisSentinel("cache", sentinels: 1)
+            .WithPassword(null).Resource.ConnectionStringExpression.ValueExpression);
 
     [Fact]
     public void The_connection_properties_are_those_of_redis_and_what_a_group_has_besides()
     {
         IResourceWithConnectionString topology = TestApplication.NewBuilder().AddRedisSentinel("cache", sentinels: 1).Resource;
-        var properties = topology.GetConnectionProperties().ToDictionary(property => property.Key, property => property.Value.ValueExpression);
+        var properties = topology.GetConnectionProperties()
+            .ToDictionary(property => property.Key, property => property.Value.ValueExpression);
         Assert.Equal(["Endpoints", "Host", "Mode", "Password", "Port", "ServiceName", "Uri"], properties.Keys.Order());
         Assert.Equal("sentinel", properties["Mode"]);
         Assert.Equal("{cache-sentinel-1.bindings.tcp.host}", properties["Host"]);
@@ -206,7 +223,8 @@ public sealed class ModelTests
     public void An_application_that_is_published_for_existing_servers_asks_for_their_connection_string_and_has_no_nodes()
     {
         var builder = TestApplication.NewBuilder("--operation", "publish");
-        var topology = builder.AddRedisCluster("cache").WithRuntime(RedisRuntime.Process).WithValkeyImage().PublishAsConnectionString().Resource;
+        var topology = builder.AddRedisCluster("cache").WithRuntime(RedisRuntime.Process).WithValkeyImage()
+            .PublishAsConnectionString().Resource;
         Assert.Empty(topology.Nodes);
         Assert.Empty(builder.Resources.OfType<IRedisNodeResource>());
         Assert.Equal("{cache-connectionstring.value}", topology.ConnectionStringExpression.ValueExpression);
@@ -216,8 +234,10 @@ public sealed class ModelTests
     [Fact]
     public void Settings_of_the_apphost_reach_the_topology()
     {
-        var builder = TestApplication.NewBuilder("--Topologies:Defaults:Runtime=Process", "--Topologies:cache:FirstPort=7000", "--Topologies:cache:Password=");
-        var topology = builder.AddRedisReplication("cache").WithConfiguration(builder.Configuration.GetSection("Topologies:cache")).Resource;
+        var builder = TestApplication.NewBuilder(
+            "--Topologies:Defaults:Runtime=Process", "--Topologies:cache:FirstPort=7000", "--Topologies:cache:Password=");
+        var topology = builder.AddRedisReplication("cache")
+            .WithConfiguration(builder.Configuration.GetSection("Topologies:cache")).Resource;
         Assert.Equal(7000, topology.DataNodes[0].Annotations.OfType<EndpointAnnotation>().Single().Port);
         Assert.Null(topology.PasswordParameter);
     }
@@ -232,8 +252,9 @@ public sealed class ModelTests
         Assert.Throws<ArgumentOutOfRangeException>(() => builder.AddRedisRaft("cache", nodes: 0));
     }
 
-    /// <summary>All that the orchestrator is told to start a node with, as the node's own callbacks say it.</summary>
-    private static async Task<IReadOnlyList<string>> ArgumentsAndVariablesAsync(IResource node, DistributedApplicationExecutionContext execution)
+    /// <summary>All that the orchestrator gets to start a node, from the node's own callbacks.</summary>
+    private static async Task<IReadOnlyList<string>> ArgumentsAndVariablesAsync(
+        IResource node, DistributedApplicationExecutionContext execution)
     {
         var arguments = new CommandLineArgsCallbackContext([], node);
         foreach (var annotation in node.Annotations.OfType<CommandLineArgsCallbackAnnotation>())

@@ -10,16 +10,25 @@ public sealed class ToolTests
     public async Task RedisInsight_knows_every_server_that_holds_data_of_the_topologies_that_share_it()
     {
         var builder = TestApplication.NewBuilder();
-        builder.AddRedisSentinel("cache", replicas: 1, sentinels: 1).WithRuntime(RedisRuntime.Container).WithHostPort(7500).WithRedisInsight(tool => tool.WithHostPort(7600));
+        builder.AddRedisSentinel("cache", replicas: 1, sentinels: 1).WithRuntime(RedisRuntime.Container).WithHostPort(7500)
+            .WithRedisInsight(tool => tool.WithHostPort(7600));
         builder.AddRedisServer("queue").WithRuntime(RedisRuntime.Container).WithHostPort(7700).WithPassword(null).WithRedisInsight();
         var tool = builder.Resources.OfType<RedisTopologyToolResource>().Single();
         Assert.Equal(7600, tool.Annotations.OfType<EndpointAnnotation>().Single().Port);
         Assert.Equal(
             new Dictionary<string, string>
             {
-                ["RI_REDIS_ALIAS1"] = "cache-1", ["RI_REDIS_HOST1"] = "{cache-1.bindings.tcp.host}", ["RI_REDIS_PORT1"] = "{cache-1.bindings.tcp.port}", ["RI_REDIS_PASSWORD1"] = "{cache-password.value}",
-                ["RI_REDIS_ALIAS2"] = "cache-2", ["RI_REDIS_HOST2"] = "{cache-2.bindings.tcp.host}", ["RI_REDIS_PORT2"] = "{cache-2.bindings.tcp.port}", ["RI_REDIS_PASSWORD2"] = "{cache-password.value}",
-                ["RI_REDIS_ALIAS3"] = "queue-1", ["RI_REDIS_HOST3"] = "{queue-1.bindings.tcp.host}", ["RI_REDIS_PORT3"] = "{queue-1.bindings.tcp.port}",
+                ["RI_REDIS_ALIAS1"] = "cache-1",
+                ["RI_REDIS_HOST1"] = "{cache-1.bindings.tcp.host}",
+                ["RI_REDIS_PORT1"] = "{cache-1.bindings.tcp.port}",
+                ["RI_REDIS_PASSWORD1"] = "{cache-password.value}",
+                ["RI_REDIS_ALIAS2"] = "cache-2",
+                ["RI_REDIS_HOST2"] = "{cache-2.bindings.tcp.host}",
+                ["RI_REDIS_PORT2"] = "{cache-2.bindings.tcp.port}",
+                ["RI_REDIS_PASSWORD2"] = "{cache-password.value}",
+                ["RI_REDIS_ALIAS3"] = "queue-1",
+                ["RI_REDIS_HOST3"] = "{queue-1.bindings.tcp.host}",
+                ["RI_REDIS_PORT3"] = "{queue-1.bindings.tcp.port}",
             },
             await VariablesAsync(tool, builder.ExecutionContext));
     }
@@ -31,7 +40,8 @@ public sealed class ToolTests
         builder.AddRedisReplication("cache", replicas: 1).WithRuntime(RedisRuntime.Container).WithRedisCommander();
         var variables = await VariablesAsync(builder.Resources.OfType<RedisTopologyToolResource>().Single(), builder.ExecutionContext);
         Assert.Equal(
-            "cache-1:{cache-1.bindings.tcp.host}:{cache-1.bindings.tcp.port}:0:{cache-password.value},cache-2:{cache-2.bindings.tcp.host}:{cache-2.bindings.tcp.port}:0:{cache-password.value}",
+            "cache-1:{cache-1.bindings.tcp.host}:{cache-1.bindings.tcp.port}:0:{cache-password.value},"
+            + "cache-2:{cache-2.bindings.tcp.host}:{cache-2.bindings.tcp.port}:0:{cache-password.value}",
             variables["REDIS_HOSTS"]);
     }
 
@@ -43,7 +53,8 @@ public sealed class ToolTests
         Assert.Equal(Machine.ContainerRuntime.Problem is null, resources.OfType<RedisTopologyToolResource>().Any());
     }
 
-    private static async Task<Dictionary<string, string>> VariablesAsync(RedisTopologyToolResource resource, DistributedApplicationExecutionContext execution)
+    private static async Task<Dictionary<string, string>> VariablesAsync(
+        RedisTopologyToolResource resource, DistributedApplicationExecutionContext execution)
     {
         var context = new EnvironmentCallbackContext(execution, resource);
         foreach (var annotation in resource.Annotations.OfType<EnvironmentCallbackAnnotation>())
@@ -52,6 +63,7 @@ public sealed class ToolTests
         }
 
         return context.EnvironmentVariables.ToDictionary(
-            variable => variable.Key, variable => variable.Value is IManifestExpressionProvider expression ? expression.ValueExpression : variable.Value.ToString()!);
+            variable => variable.Key,
+            variable => variable.Value is IManifestExpressionProvider expression ? expression.ValueExpression : variable.Value.ToString()!);
     }
 }

@@ -32,7 +32,11 @@ public sealed class MembershipTests
     [Fact]
     public void Kept_data_has_the_members_that_it_had_and_nodes_that_were_declared_since()
     {
-        var kept = Kept("cache-1", "cache-2", "cache-4") with { Members = ["cache-2", "cache-4"], Departures = new Dictionary<string, int> { ["cache-1"] = 1 } };
+        var kept = Kept("cache-1", "cache-2", "cache-4") with
+        {
+            Members = ["cache-2", "cache-4"],
+            Departures = new Dictionary<string, int> { ["cache-1"] = 1 },
+        };
 
         var membership = Membership.Of(Group, "cache", KeptState.Parse(kept.ToJson()));
 
@@ -45,5 +49,10 @@ public sealed class MembershipTests
         Assert.Equal(["cache-1", "cache-2", "cache-3"], Membership.Of(Group, "cache", Kept("cache-1", "cache-2", "cache-3")).Members);
 
     private static KeptState Kept(params string[] nodes) => new(
-        "cache", RedisMode.Raft, RedisRuntime.Process, nodes.ToDictionary(node => node, node => new NodePorts(7000 + node[^1], 8000 + node[^1])), Master: null, InSync: []);
+        "cache",
+        RedisMode.Raft,
+        RedisRuntime.Process,
+        nodes.ToDictionary(node => node, node => new NodePorts(7000 + node[^1], 8000 + node[^1])),
+        Master: null,
+        InSync: []);
 }

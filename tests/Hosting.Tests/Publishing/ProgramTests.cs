@@ -19,7 +19,10 @@ public sealed class ProgramTests
         var open = Assert.Single(services, text => text.Contains("type: LoadBalancer", StringComparison.Ordinal));
         Assert.Contains("port: 80\n      targetPort: 8080", open, StringComparison.Ordinal);
         Assert.DoesNotContain("9090", open, StringComparison.Ordinal);
-        Assert.Contains("port: 9090", Assert.Single(services, text => text.Contains("type: ClusterIP", StringComparison.Ordinal)), StringComparison.Ordinal);
+        Assert.Contains(
+            "port: 9090",
+            Assert.Single(services, text => text.Contains("type: ClusterIP", StringComparison.Ordinal)),
+            StringComparison.Ordinal);
     }
 
     [Theory]
@@ -57,7 +60,8 @@ public sealed class ProgramTests
             .WithVolume($"{new string('a', 70)}-1", "/first")
             .WithVolume($"{new string('a', 70)}-2", "/second"));
 
-        var names = files["kubernetes/database.yaml"].Split('\n').Where(line => line.Contains("claimName: ", StringComparison.Ordinal)).Select(line => line.Split(": ")[1]).ToArray();
+        var names = files["kubernetes/database.yaml"].Split('\n').Where(line => line.Contains("claimName: ", StringComparison.Ordinal))
+            .Select(line => line.Split(": ")[1]).ToArray();
         Assert.Equal("contoso-shop-apphost-342423540e-pg-data", names[0]);
         Assert.Equal(3, names.Distinct(StringComparer.Ordinal).Count());
         Assert.All(names, name => Assert.Matches("^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$", name));
@@ -85,7 +89,10 @@ public sealed class ProgramTests
 
         var refusal = await Assert.ThrowsAsync<DistributedApplicationException>(
             () => PublishAsync("manifest", builder => builder.AddRedisSentinel("a-cache-with-a-long-name").PublishAsContainer()));
-        Assert.StartsWith("a-cache-with-a-long-name-sentinel-1: Azure Container Apps takes names of 32 characters at most", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "a-cache-with-a-long-name-sentinel-1: Azure Container Apps takes names of 32 characters at most",
+            refusal.Message,
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -120,7 +127,8 @@ public sealed class ProgramTests
         Assert.Contains(expected, files["caller.bicep"], StringComparison.OrdinalIgnoreCase);
     }
 
-    private static async Task<IReadOnlyDictionary<string, string>> PublishAsync(string target, Action<IDistributedApplicationBuilder> configure, bool isOwn = false)
+    private static async Task<IReadOnlyDictionary<string, string>> PublishAsync(
+        string target, Action<IDistributedApplicationBuilder> configure, bool isOwn = false)
     {
         using var application = new PublishedApp();
         return await application.PublishAsync(target, builder =>

@@ -32,16 +32,23 @@ public sealed class PublicationTests
     {
         using var application = new PublishedApp();
         var files = await application.PublishAsync("compose", PublishedApp.AddAll);
-        var lines = files["compose/docker-compose.yaml"].Split('\n').Where(line => line.Contains("ConnectionStrings__watched", StringComparison.Ordinal));
-        var text = Assert.Single(lines).Split(": ", 2)[1].Replace("${WATCHED_PASSWORD:?set it in .env}", "secret", StringComparison.Ordinal);
+        var lines = files["compose/docker-compose.yaml"].Split('\n')
+            .Where(line => line.Contains("ConnectionStrings__watched", StringComparison.Ordinal));
+        var text = Assert.Single(lines)
+            .Split(": ", 2)[1].Replace("${WATCHED_PASSWORD:?set it in .env}", "secret", StringComparison.Ordinal);
 
         var options = RedisConnectionString.Parse(RedisMode.Sentinel, text);
         Assert.Equal("mymaster", options.ServiceName);
         Assert.Equal("secret", options.Password);
-        Assert.Equal(["watched-sentinel-1:26379", "watched-sentinel-2:26379", "watched-sentinel-3:26379"], options.Endpoints.Select(endpoint => endpoint.ToString()));
+        Assert.Equal(
+            ["watched-sentinel-1:26379", "watched-sentinel-2:26379", "watched-sentinel-3:26379"],
+            options.Endpoints.Select(endpoint => endpoint.ToString()));
     }
 
-    /// <summary>Resources as people name and join them: capitals, a caller by HTTPS, two waits for the same server, a value that depends on a certificate.</summary>
+    /// <summary>
+    /// Resources as people name and join them: capitals, a caller by HTTPS, two waits for the same server, a value that depends on a
+    /// certificate.
+    /// </summary>
     [Theory]
     [InlineData("compose")]
     [InlineData("kubernetes")]
@@ -52,10 +59,14 @@ public sealed class PublicationTests
         {
             var cache = builder.AddRedisSentinel("myCache");
             var database = builder.AddContainer("Database", "postgres").WithVolume("Data", "/data");
-            var shop = builder.AddProject("Shop", "../../ApiService/ApiService.csproj", launchProfileName: null).WithHttpsEndpoint().WithReference(cache);
+            var shop = builder.AddProject("Shop", "../../ApiService/ApiService.csproj", launchProfileName: null).WithHttpsEndpoint()
+                .WithReference(cache);
             builder.AddProject("web", "../../ApiService/ApiService.csproj", launchProfileName: null)
                 .WithReference(shop)
-                .WithEnvironment("SCHEME", ReferenceExpression.CreateConditional(new Answer("no"), "yes", ReferenceExpression.Create($"rediss"), ReferenceExpression.Create($"redis")))
+                .WithEnvironment(
+                    "SCHEME",
+                    ReferenceExpression.CreateConditional(
+                        new Answer("no"), "yes", ReferenceExpression.Create($"rediss"), ReferenceExpression.Create($"redis")))
                 .WaitFor(database).WaitFor(database);
         });
 
@@ -98,7 +109,8 @@ public sealed class PublicationTests
 
     [Fact]
     public void A_managed_redis_is_refused_for_a_raft_group() =>
-        Assert.Throws<DistributedApplicationException>(() => TestApplication.NewBuilder().AddRedisRaft("cache").PublishAsAzureManagedRedis());
+        Assert.Throws<DistributedApplicationException>(() =>
+            TestApplication.NewBuilder().AddRedisRaft("cache").PublishAsAzureManagedRedis());
 
     [Theory]
     [InlineData("compose", "Parameters:my-cache-connectionstring", true)]
@@ -175,7 +187,10 @@ public sealed class PublicationTests
         Assert.Contains("CACHE_CONNECTIONSTRING=", files["compose/.env"], StringComparison.Ordinal);
     }
 
-    /// <summary>Azure's own compiler knows the resources and their properties. That a secret comes out of a text, and not of a parameter alone, it only warns of.</summary>
+    /// <summary>
+    /// Azure's own compiler knows the resources and their properties. That a secret comes out of a text, and not of a parameter alone, it
+    /// only warns of.
+    /// </summary>
     [Fact]
     public async Task Published_bicep_files_compile()
     {

@@ -17,7 +17,9 @@ internal sealed class PublishedApp : IDisposable
 
     public string PathOf(string file) => Path.Combine(_folder.Path, file);
 
-    /// <summary>Publishes all of it for a target as <c>dotnet run --project AppHost -- --publisher TARGET --output-path FOLDER</c> does.</summary>
+    /// <summary>
+    /// Publishes all of it for a target as <c>dotnet run --project AppHost -- --publisher TARGET --output-path FOLDER</c> does.
+    /// </summary>
     public async Task<IReadOnlyDictionary<string, string>> PublishAsync(string target, Action<IDistributedApplicationBuilder> configure)
     {
         var builder = TestApplication.NewBuilder("--publisher", target, "--output-path", _folder.Path);
@@ -27,14 +29,16 @@ internal sealed class PublishedApp : IDisposable
         await application.RunAsync();
         return Directory.EnumerateFiles(_folder.Path, "*", SearchOption.AllDirectories)
             .Where(file => !file.Contains("/.aspire", StringComparison.Ordinal))
-            .ToDictionary(file => Path.GetRelativePath(_folder.Path, file), file => WithoutWay(File.ReadAllText(file)), StringComparer.Ordinal);
+            .ToDictionary(
+                file => Path.GetRelativePath(_folder.Path, file), file => WithoutWay(File.ReadAllText(file)), StringComparer.Ordinal);
     }
 
     public static void AddAll(IDistributedApplicationBuilder builder)
     {
         builder.Configuration["Parameters:greeting"] = "hello";
         var single = builder.AddRedisServer("single").WithPassword(null).WithValkeyImage();
-        var pair = builder.AddRedisReplication("pair", replicas: 1).WithPersistence(TimeSpan.FromMinutes(5)).WithRedisConfiguration("maxmemory", "100mb");
+        var pair = builder.AddRedisReplication("pair", replicas: 1).WithPersistence(TimeSpan.FromMinutes(5))
+            .WithRedisConfiguration("maxmemory", "100mb");
         var watched = builder.AddRedisSentinel("watched");
         var cluster = builder.AddRedisCluster("cluster");
         var group = builder.AddRedisRaft("group", spareNodes: 1).WithImage("registry.example/raftnode", "1.0");

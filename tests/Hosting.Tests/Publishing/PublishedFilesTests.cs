@@ -2,7 +2,9 @@ using System.Runtime.CompilerServices;
 
 namespace Hosting.Tests.Publishing;
 
-/// <summary>The published files are the recorded ones. With PUBLISHING_RECORD=1 they are recorded anew, to be read before they are committed.</summary>
+/// <summary>
+/// The published files are the recorded ones. With PUBLISHING_RECORD=1 they are recorded anew, to be read before they are committed.
+/// </summary>
 public sealed class PublishedFilesTests
 {
     private const string RecordVariable = "PUBLISHING_RECORD";
@@ -15,18 +17,22 @@ public sealed class PublishedFilesTests
     public Task What_is_published_is_what_was_recorded(string target) => CompareAsync(target, target, PublishedApp.AddAll);
 
     [Fact]
-    public Task An_application_with_managed_redis_alone_leaves_its_environment_to_azd() => CompareAsync("manifest", "manifest-of-managed", builder =>
+    public Task An_application_with_managed_redis_alone_leaves_its_environment_to_azd() =>
+        CompareAsync("manifest", "manifest-of-managed", builder =>
     {
         var cache = builder.AddRedisSentinel("cache");
         builder.AddProject("api", "../../ApiService/ApiService.csproj", launchProfileName: null).WithReference(cache).WaitFor(cache);
     });
 
-    /// <summary>An application that was published when topologies had no servers of their own goes on with those that it was told of.</summary>
+    /// <summary>
+    /// An application that was published when topologies had no servers of their own goes on with its configured servers.
+    /// </summary>
     [Theory]
     [InlineData("compose")]
     [InlineData("kubernetes")]
     [InlineData("manifest")]
-    public Task Topologies_with_a_known_connection_string_keep_their_servers(string target) => CompareAsync(target, $"{target}-of-existing", builder =>
+    public Task Topologies_with_a_known_connection_string_keep_their_servers(string target) =>
+        CompareAsync(target, $"{target}-of-existing", builder =>
     {
         foreach (var name in (string[])["single", "pair", "watched", "cluster", "group"])
         {

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using RedisTopologies.Hosting.Runtime;
 using TestServers;
 
 namespace Hosting.Tests.Publishing;
@@ -14,7 +13,8 @@ public sealed class SecretTests
         var files = await application.PublishAsync("kubernetes", PublishedApp.AddAll);
 
         Assert.Contains("WATCHED_PASSWORD=", files["kubernetes/watched.env"], StringComparison.Ordinal);
-        var names = files["kubernetes/watched.yaml"].Split('\n').Where(line => line.Contains("-secrets", StringComparison.Ordinal)).Select(line => line.Trim()).Distinct(StringComparer.Ordinal);
+        var names = files["kubernetes/watched.yaml"].Split('\n').Where(line => line.Contains("-secrets", StringComparison.Ordinal))
+            .Select(line => line.Trim()).Distinct(StringComparer.Ordinal);
         Assert.Equal(["name: watched-secrets"], names);
     }
 
@@ -34,7 +34,7 @@ public sealed class SecretTests
         Assert.Contains("name: first-secrets", files["kubernetes/second.yaml"], StringComparison.Ordinal);
     }
 
-    /// <summary>Kubernetes makes a Secret of a file in which a value was forgotten, and such a server would let everybody in.</summary>
+    /// <summary>Kubernetes makes a Secret of a file in which a value was forgotten, and such a server would accept every client.</summary>
     [Theory]
     [InlineData("", "is empty")]
     [InlineData("\r\n", "is empty")]

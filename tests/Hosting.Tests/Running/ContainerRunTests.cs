@@ -86,10 +86,13 @@ public sealed class ContainerRunTests
         using var other = new TcpListener(IPAddress.Any, 0);
         other.Start();
         await using var application = await TestApplication.BeginAsync(builder => TestTopologies.Add(builder, RedisMode.MasterReplica)
-            .WithImage(ContainerEngine.Image, ContainerEngine.Tag).WithRuntime(RedisRuntime.Container).WithPorts(((IPEndPoint)other.LocalEndpoint).Port));
+            .WithImage(ContainerEngine.Image, ContainerEngine.Tag).WithRuntime(RedisRuntime.Container)
+            .WithPorts(((IPEndPoint)other.LocalEndpoint).Port));
         var failed = await application.WaitForStateAsync("cache", KnownResourceStates.FailedToStart);
         Assert.StartsWith(
-            "cache-1 did not start", (string)failed.Properties.Single(one => one.Name == NodeStatus.TopologyProperty).Value!, StringComparison.Ordinal);
+            "cache-1 did not start",
+            (string)failed.Properties.Single(one => one.Name == NodeStatus.TopologyProperty).Value!,
+            StringComparison.Ordinal);
     }
 
     private static Task<TestApplication> StartAsync(RedisMode mode) => TestApplication.StartAsync(

@@ -93,6 +93,7 @@ public sealed class KeptContainerTests : IDisposable
     private static async Task<IReadOnlyList<string>> VolumesAsync() =>
     [
         .. (await ContainerEngine.RunAsync("volume", "ls", "--quiet")).Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            .Where(name => name.Contains("kept-", StringComparison.Ordinal) || name.StartsWith("redis-topologies-test-", StringComparison.Ordinal)),
+            .Where(name =>
+                name.Contains("kept-", StringComparison.Ordinal) || name.StartsWith("redis-topologies-test-", StringComparison.Ordinal)),
     ];
 }

@@ -9,7 +9,7 @@ using TestServers;
 
 namespace Hosting.Tests.Running;
 
-/// <summary>The end and the start of a topology: what is left after it, what comes back with kept data, and what is told when it can not start.</summary>
+/// <summary>The end and the start of a topology: leftovers, the return of kept data, and the messages of a failed start.</summary>
 public sealed class TopologyLifetimeTests : IDisposable
 {
     private const string Key = "{bbb}key";
@@ -72,7 +72,8 @@ public sealed class TopologyLifetimeTests : IDisposable
         using (var other = new TcpListener(IPAddress.Any, firstPort + 1))
         {
             other.Start();
-            await using var first = await TestApplication.BeginAsync(builder => Keep(builder, builder.AddRedisCluster("cache")).WithPorts(firstPort));
+            await using var first = await TestApplication.BeginAsync(builder =>
+                Keep(builder, builder.AddRedisCluster("cache")).WithPorts(firstPort));
             Assert.Contains("cache-2 did not start", await WaitUntilFailedAsync(first), StringComparison.Ordinal);
             await Eventually.Is(() => File.Exists(Path.Combine(_path, "cache-1", ClusterFiles.Name)));
         }
@@ -104,7 +105,8 @@ public sealed class TopologyLifetimeTests : IDisposable
         {
             await first.RunAsync("cache-1", "SET", Key, "value");
             await WaitUntilOnAllDisksAsync(first);
-            await Task.WhenAll(first.Resource<RedisTopologyResource>("cache").Nodes.Select(node => first.ExecuteAsync(node.Name, NodeCommands.Kill)));
+            await Task.WhenAll(
+                first.Resource<RedisTopologyResource>("cache").Nodes.Select(node => first.ExecuteAsync(node.Name, NodeCommands.Kill)));
         }
 
         Directory.Delete(Path.Combine(_path, "cache-1"), recursive: true);
@@ -123,8 +125,10 @@ public sealed class TopologyLifetimeTests : IDisposable
         }
 
         File.Delete(Path.Combine(_path, "topology.json"));
-        await using var second = await TestApplication.BeginAsync(builder => Keep(builder, builder.AddRedisReplication("cache", replicas: 1)));
-        var problem = await second.WaitForPropertyAsync("cache", NodeStatus.TopologyProperty, value => value?.Contains("REPLICAOF", StringComparison.Ordinal) == true);
+        await using var second = await TestApplication.BeginAsync(builder =>
+            Keep(builder, builder.AddRedisReplication("cache", replicas: 1)));
+        var problem = await second.WaitForPropertyAsync(
+            "cache", NodeStatus.TopologyProperty, value => value?.Contains("REPLICAOF", StringComparison.Ordinal) == true);
         Assert.Contains("cache-1", problem, StringComparison.Ordinal);
         foreach (var node in (string[])["cache-1", "cache-2"])
         {
@@ -159,7 +163,8 @@ public sealed class TopologyLifetimeTests : IDisposable
         Directory.Delete(Path.Combine(_path, "cache-3"), recursive: true);
 
         await using var second = await TestApplication.BeginAsync(builder => Keep(builder, builder.AddRedisReplication("cache")));
-        var problem = await second.WaitForPropertyAsync("cache", NodeStatus.TopologyProperty, value => value?.Contains("FLUSHALL", StringComparison.Ordinal) == true);
+        var problem = await second.WaitForPropertyAsync(
+            "cache", NodeStatus.TopologyProperty, value => value?.Contains("FLUSHALL", StringComparison.Ordinal) == true);
         Assert.StartsWith("Only cache-1 holds data, and had fallen behind", problem, StringComparison.Ordinal);
 
         var wanted = second.Resource<IRedisNodeResource>("cache-1").GetEndpoint("tcp");
@@ -174,7 +179,8 @@ public sealed class TopologyLifetimeTests : IDisposable
     {
         await using var first = await StartKeptAsync(builder => builder.AddRedisReplication("cache"));
         await using var second = await TestApplication.BeginAsync(builder => Keep(builder, builder.AddRedisReplication("cache")));
-        Assert.Contains($"Another AppHost or topology that runs now uses {_path}", await WaitUntilFailedAsync(second), StringComparison.Ordinal);
+        Assert.Contains(
+            $"Another AppHost or topology that runs now uses {_path}", await WaitUntilFailedAsync(second), StringComparison.Ordinal);
         Assert.Equal(3, ProcessesIn(_path).Count);
     }
 
@@ -191,7 +197,8 @@ public sealed class TopologyLifetimeTests : IDisposable
         await application.WaitForRoleAsync("cache-3", NodeStatus.SilentRole);
 
         Directory.Delete(state, recursive: true);
-        await Eventually.Is(() => File.Exists(state) && File.ReadAllText(state).Contains("\"Master\": \"cache-2\"", StringComparison.Ordinal));
+        await Eventually.Is(() =>
+            File.Exists(state) && File.ReadAllText(state).Contains("\"Master\": \"cache-2\"", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -265,8 +272,10 @@ public sealed class TopologyLifetimeTests : IDisposable
             await Eventually.Is(async () =>
             {
                 var info = (await application.RunAsync(node.Name, "INFO")).AsString();
-                return info.Contains("aof_rewrite_in_progress:0", StringComparison.Ordinal) && info.Contains("aof_rewrite_scheduled:0", StringComparison.Ordinal)
-                    && (info.Contains("role:master", StringComparison.Ordinal) || info.Contains("master_sync_in_progress:0", StringComparison.Ordinal));
+                return info.Contains("aof_rewrite_in_progress:0", StringComparison.Ordinal)
+                    && info.Contains("aof_rewrite_scheduled:0", StringComparison.Ordinal)
+                    && (info.Contains("role:master", StringComparison.Ordinal)
+                        || info.Contains("master_sync_in_progress:0", StringComparison.Ordinal));
             });
         }
 

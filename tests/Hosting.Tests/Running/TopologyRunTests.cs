@@ -115,7 +115,9 @@ public sealed class TopologyRunTests
         await application.RunAsync("cache-3", "REPLICAOF", promoted.Host, promoted.Port);
         await application.RunAsync("cache-1", "SET", "key", "dear");
         await application.WaitForPropertyAsync(
-            "cache-1", NodeStatus.ProblemProperty, value => value?.Contains("says that it is a master, as cache-2 does", StringComparison.Ordinal) == true);
+            "cache-1",
+            NodeStatus.ProblemProperty,
+            value => value?.Contains("says that it is a master, as cache-2 does", StringComparison.Ordinal) == true);
         await application.ExecuteAsync("cache-1", KnownResourceCommands.StopCommand);
         await application.WaitForRoleAsync("cache-1", NodeStatus.SilentRole);
         await application.ExecuteAsync("cache-1", KnownResourceCommands.StartCommand);
@@ -174,7 +176,15 @@ public sealed class TopologyRunTests
         await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, mode));
         var shown = (await application.ExecuteAsync("cache", application.Resource<RedisTopologyResource>("cache").NodeTable.Name)).Data!;
         Assert.Equal(CommandResultFormat.Markdown, shown.Format);
-        Assert.Contains(mode switch { RedisMode.Cluster => "| cache-1 | master |  | 0-5460 |", RedisMode.Sentinel => "| cache-sentinel-3 | cache-1 |", _ => "| cache-2 | replica | cache-1 | up |" }, shown.Value, StringComparison.Ordinal);
+        Assert.Contains(
+            mode switch
+            {
+                RedisMode.Cluster => "| cache-1 | master |  | 0-5460 |",
+                RedisMode.Sentinel => "| cache-sentinel-3 | cache-1 |",
+                _ => "| cache-2 | replica | cache-1 | up |",
+            },
+            shown.Value,
+            StringComparison.Ordinal);
     }
 
     [Theory]

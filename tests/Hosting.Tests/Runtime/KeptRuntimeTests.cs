@@ -33,7 +33,12 @@ public sealed class KeptRuntimeTests : IDisposable
         using (var directory = new TopologyDirectory(_path, "cache", isKept: true))
         {
             directory.WriteState(new KeptState(
-                "cache", RedisMode.MasterReplica, kept, new Dictionary<string, NodePorts> { ["cache-1"] = new(20001, null) }, "cache-1", ["cache-1"]));
+                "cache",
+                RedisMode.MasterReplica,
+                kept,
+                new Dictionary<string, NodePorts> { ["cache-1"] = new(20001, null) },
+                "cache-1",
+                ["cache-1"]));
         }
 
         return TestApplication.NewBuilder().AddRedisReplication("cache", replicas: 0).WithDataDirectory(_path);

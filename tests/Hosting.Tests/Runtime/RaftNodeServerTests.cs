@@ -28,7 +28,8 @@ public sealed class RaftNodeServerTests : IDisposable
     public async Task The_assembly_that_comes_with_this_library_runs_a_group()
     {
         await using var application = await TestApplication.StartAsync(builder =>
-            builder.AddRedisRaft("cache", nodes: 1).WithExecutable(Path.Combine(AppContext.BaseDirectory, "raftnode-server", "RaftNode.dll")));
+            builder.AddRedisRaft("cache", nodes: 1)
+                .WithExecutable(Path.Combine(AppContext.BaseDirectory, "raftnode-server", "RaftNode.dll")));
         await application.RunAsync("cache-1", "SET", "key", "value");
         Assert.Equal("value", (await application.RunAsync("cache-1", "GET", "key")).AsString());
     }
@@ -38,7 +39,8 @@ public sealed class RaftNodeServerTests : IDisposable
     {
         var settings = TestApplication.NewBuilder().AddRedisRaft("cache").WithExecutable("no-such-raftnode").Resource.Settings;
         Assert.Equal(
-            "no-such-raftnode is not installed: install it with 'dotnet tool install --global RaftNode', or name the program with WithExecutable",
+            "no-such-raftnode is not installed: install it with 'dotnet tool install --global RaftNode', "
+            + "or name the program with WithExecutable",
             RuntimeDecision.Decide(settings, kept: null).Problem);
     }
 

@@ -27,7 +27,8 @@ public sealed class RuntimeDecisionTests
     [Fact]
     public void With_neither_the_problem_says_what_to_install()
     {
-        var decision = Decide(RedisRuntime.Auto, containerProblem: "docker is not installed", processProblem: "redis-server is not installed");
+        var decision = Decide(
+            RedisRuntime.Auto, containerProblem: "docker is not installed", processProblem: "redis-server is not installed");
         Assert.Equal(
             "redis-server is not installed: install redis-server (version 7 or newer), or start a container runtime", decision.Problem);
     }
@@ -42,10 +43,12 @@ public sealed class RuntimeDecisionTests
     [Fact]
     public void Containers_that_are_asked_for_where_no_engine_runs_are_a_problem_that_says_what_to_start()
     {
-        var decision = RuntimeDecision.Decide(RedisRuntime.Container, new("docker does not answer"), NotAsked, NotAsked, Image, "redis-server");
+        var decision = RuntimeDecision.Decide(
+            RedisRuntime.Container, new("docker does not answer"), NotAsked, NotAsked, Image, "redis-server");
         Assert.True(decision.IsContainer);
         Assert.Equal(
-            "docker does not answer: start a container runtime (Docker 25 or newer, or Podman), or set Runtime to Process", decision.Problem);
+            "docker does not answer: start a container runtime (Docker 25 or newer, or Podman), or set Runtime to Process",
+            decision.Problem);
     }
 
     /// <summary>The default image is redis's, and would be taken for a server of ours wherever an engine has it.</summary>
@@ -55,7 +58,10 @@ public sealed class RuntimeDecisionTests
         var decision = RuntimeDecision.Decide(RedisRuntime.Auto, NotAsked, NotAsked, None, image: null, "RaftNode");
         Assert.False(decision.IsContainer);
         Assert.Equal("processes of RaftNode, because no image of it is known", decision.Reason);
-        Assert.Contains("set one", RuntimeDecision.Decide(RedisRuntime.Container, NotAsked, NotAsked, NotAsked, image: null, "RaftNode").Problem, StringComparison.Ordinal);
+        Assert.Contains(
+            "set one",
+            RuntimeDecision.Decide(RedisRuntime.Container, NotAsked, NotAsked, NotAsked, image: null, "RaftNode").Problem,
+            StringComparison.Ordinal);
 
         var builder = DistributedApplication.CreateBuilder(new DistributedApplicationOptions { DisableDashboard = true });
         Assert.Null(builder.AddRaftNodeServer("single").Resource.Settings.Image);
@@ -103,7 +109,9 @@ public sealed class RuntimeDecisionTests
     [Theory]
     [InlineData("Redis server v=7.0.15 sha=00000000:0 malloc=jemalloc-5.3.0 bits=64", null)]
     [InlineData("Server v=8.1.1 sha=00000000:0 malloc=jemalloc-5.3.0 bits=64", null)]
-    [InlineData("Redis server v=6.0.16 sha=00000000:0 malloc=jemalloc-5.2.1 bits=64", "redis-server has version 6, and version 7 or newer is needed")]
+    [InlineData(
+        "Redis server v=6.0.16 sha=00000000:0 malloc=jemalloc-5.2.1 bits=64",
+        "redis-server has version 6, and version 7 or newer is needed")]
     [InlineData("hello", "redis-server --version does not answer like a Redis server")]
     public void A_server_must_be_a_redis_of_version_7_or_newer(string output, string? problem) =>
         Assert.Equal(problem, RuntimeDecision.WhyServerIsUnfit("redis-server", new BoundedProcess.Result(0, output, string.Empty)));

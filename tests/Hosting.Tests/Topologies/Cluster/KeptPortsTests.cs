@@ -5,7 +5,7 @@ using RedisTopologies.Hosting.Topologies.Cluster;
 
 namespace Hosting.Tests.Topologies.Cluster;
 
-/// <summary>The ports of a kept cluster, whose replicas copy whoever is at the address of their master.</summary>
+/// <summary>The ports of a kept cluster, whose replicas copy any server at the address of their master.</summary>
 public sealed class KeptPortsTests : IDisposable
 {
     private const int FirstPort = 7400;
@@ -90,10 +90,12 @@ public sealed class KeptPortsTests : IDisposable
             var known = Names.Index().Where(other => haveMet || other.Item == node);
             File.WriteAllLines(
                 Path.Combine(directory.OfNode(node), ClusterFiles.Name),
-                known.Select(other => $"{other.Index:x40} 127.0.0.1:{FirstPort + other.Index}@{FirstPort + 6 + other.Index} master - 0 0 1 connected"));
+                known.Select(other =>
+                    $"{other.Index:x40} 127.0.0.1:{FirstPort + other.Index}@{FirstPort + 6 + other.Index} master - 0 0 1 connected"));
         }
     }
 
     private IResourceBuilder<RedisClusterResource> Add(int replicasPerMaster = 1) =>
-        TestApplication.NewBuilder().AddRedisCluster("cache", replicasPerMaster: replicasPerMaster).WithRuntime(RedisRuntime.Process).WithDataDirectory(_path);
+        TestApplication.NewBuilder().AddRedisCluster("cache", replicasPerMaster: replicasPerMaster).WithRuntime(RedisRuntime.Process)
+            .WithDataDirectory(_path);
 }

@@ -35,7 +35,8 @@ public sealed class RaftContainerTests
 
         await application.ExecuteAsync("cache", MemberCommands.AddNode);
         await application.ExecuteAsync("cache-2", MemberCommands.RemoveNode);
-        await application.WaitForPropertyAsync("cache", NodeStatus.TopologyProperty, value => value!.StartsWith("3 of 3 up, leader ", StringComparison.Ordinal));
+        await application.WaitForPropertyAsync(
+            "cache", NodeStatus.TopologyProperty, value => value!.StartsWith("3 of 3 up, leader ", StringComparison.Ordinal));
         await application.ExecuteAsync("cache", MemberCommands.AddNode);
 
         await application.ExecuteAsync("cache-2", "transfer-leader-to-this");
@@ -63,7 +64,8 @@ public sealed class RaftContainerTests
         }
         finally
         {
-            var volumes = (await ContainerEngine.RunAsync("volume", "ls", "--quiet")).Split('\n').Where(volume => volume.Contains("-group-", StringComparison.Ordinal)).ToArray();
+            var volumes = (await ContainerEngine.RunAsync("volume", "ls", "--quiet")).Split('\n')
+                .Where(volume => volume.Contains("-group-", StringComparison.Ordinal)).ToArray();
             if (volumes.Length > 0)
             {
                 await ContainerEngine.RunAsync(["volume", "rm", .. volumes]);
@@ -91,7 +93,10 @@ public sealed class RaftContainerTests
     }
 
     private static Task<TestApplication> StartAsync(
-        string name = "cache", int spareNodes = 0, Func<IResourceBuilder<RedisRaftResource>, IResourceBuilder<RedisRaftResource>>? keep = null) => TestApplication.StartAsync(
+        string name = "cache",
+        int spareNodes = 0,
+        Func<IResourceBuilder<RedisRaftResource>,
+        IResourceBuilder<RedisRaftResource>>? keep = null) => TestApplication.StartAsync(
             builder =>
             {
                 var group = builder.AddRedisRaft(name, nodes: 3, spareNodes)

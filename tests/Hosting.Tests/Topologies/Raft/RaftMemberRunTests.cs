@@ -21,7 +21,8 @@ public sealed class RaftMemberRunTests
 
         Assert.Equal("cache-4 is a member of cache now, one of 4", added.Message);
         await application.WaitForRoleAsync("cache-4", "follower");
-        await application.WaitForPropertyAsync("cache", NodeStatus.TopologyProperty, value => value!.StartsWith("4 of 4 up", StringComparison.Ordinal));
+        await application.WaitForPropertyAsync(
+            "cache", NodeStatus.TopologyProperty, value => value!.StartsWith("4 of 4 up", StringComparison.Ordinal));
         await application.WaitUntilHealthyAsync("cache");
         await application.ExecuteAsync("cache-4", "transfer-leader-to-this");
         Assert.Equal("value", (await application.RunAsync("cache-4", "GET", "key")).AsString());
@@ -41,7 +42,8 @@ public sealed class RaftMemberRunTests
 
         Assert.Equal(KnownResourceStates.Finished, await application.StateAsync(removed));
         Assert.Null(await application.PropertyAsync(removed, NodeStatus.RoleProperty));
-        await application.WaitForPropertyAsync("cache", NodeStatus.TopologyProperty, value => value!.StartsWith("2 of 2 up, leader ", StringComparison.Ordinal));
+        await application.WaitForPropertyAsync(
+            "cache", NodeStatus.TopologyProperty, value => value!.StartsWith("2 of 2 up, leader ", StringComparison.Ordinal));
         await application.WaitUntilHealthyAsync("cache");
         Assert.DoesNotContain(Port(application, removed), (await application.ConnectionStringAsync("cache"))!, StringComparison.Ordinal);
         Assert.Equal($"{removed} is no member of cache.", (await application.TryExecuteAsync(removed, MemberCommands.RemoveNode)).Message);
@@ -61,13 +63,17 @@ public sealed class RaftMemberRunTests
         var dead = (await FollowersAsync(application))[0];
         await application.ExecuteAsync(dead, NodeCommands.Kill);
         var other = (await FollowersAsync(application)).First(node => node != dead);
-        Assert.Contains("could agree on nothing", (await application.TryExecuteAsync(other, MemberCommands.RemoveNode)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "could agree on nothing",
+            (await application.TryExecuteAsync(other, MemberCommands.RemoveNode)).Message,
+            StringComparison.Ordinal);
 
         await application.ExecuteAsync("cache-4", KnownResourceCommands.StartCommand);
         await application.WaitForRoleAsync("cache-4", "follower");
         await application.ExecuteAsync(dead, MemberCommands.RemoveNode);
 
-        await application.WaitForPropertyAsync("cache", NodeStatus.TopologyProperty, value => value!.StartsWith("3 of 3 up, leader ", StringComparison.Ordinal));
+        await application.WaitForPropertyAsync(
+            "cache", NodeStatus.TopologyProperty, value => value!.StartsWith("3 of 3 up, leader ", StringComparison.Ordinal));
         await application.WaitUntilHealthyAsync("cache");
         await application.ExecuteAsync("cache", MemberCommands.AddNode);
         await application.WaitForRoleAsync(dead, "follower");
@@ -89,7 +95,8 @@ public sealed class RaftMemberRunTests
             await using var second = await StartAsync(folder.FullName, spareNodes: 1);
 
             Assert.Equal(KnownResourceStates.NotStarted, await second.StateAsync("cache-1"));
-            await second.WaitForPropertyAsync("cache", NodeStatus.TopologyProperty, value => value!.StartsWith("3 of 3 up, leader ", StringComparison.Ordinal));
+            await second.WaitForPropertyAsync(
+                "cache", NodeStatus.TopologyProperty, value => value!.StartsWith("3 of 3 up, leader ", StringComparison.Ordinal));
             await second.ExecuteAsync("cache", MemberCommands.AddNode);
             await second.ExecuteAsync("cache-1", "transfer-leader-to-this");
             Assert.Equal("value", (await second.RunAsync("cache-1", "GET", "key")).AsString());
@@ -113,7 +120,8 @@ public sealed class RaftMemberRunTests
         await application.ExecuteAsync(follower, KnownResourceCommands.StartCommand);
 
         await application.WaitForRoleAsync(follower, "follower");
-        await application.WaitForPropertyAsync("cache", NodeStatus.TopologyProperty, value => value!.StartsWith("3 of 3 up", StringComparison.Ordinal));
+        await application.WaitForPropertyAsync(
+            "cache", NodeStatus.TopologyProperty, value => value!.StartsWith("3 of 3 up", StringComparison.Ordinal));
         await application.WaitUntilHealthyAsync("cache");
     }
 
@@ -136,7 +144,9 @@ public sealed class RaftMemberRunTests
 
             Assert.Equal(group, await GroupAsync(second));
             Assert.Equal("value", (await second.RunAsync(await LeaderAsync(second), "GET", "key")).AsString());
-            Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Path.Combine(folder.FullName, "cache-1", "redis.conf")));
+            Assert.Equal(
+                UnixFileMode.UserRead | UnixFileMode.UserWrite,
+                File.GetUnixFileMode(Path.Combine(folder.FullName, "cache-1", "redis.conf")));
         }
         finally
         {

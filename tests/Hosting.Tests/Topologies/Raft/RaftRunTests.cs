@@ -15,12 +15,16 @@ public sealed class RaftRunTests
     {
         await using var application = await StartAsync();
         var leader = await LeaderAsync(application);
-        Assert.StartsWith($"3 of 3 up, leader {leader}, term ", await application.PropertyAsync("cache", NodeStatus.TopologyProperty), StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"3 of 3 up, leader {leader}, term ",
+            await application.PropertyAsync("cache", NodeStatus.TopologyProperty),
+            StringComparison.Ordinal);
         foreach (var node in Nodes)
         {
             await application.WaitForRoleAsync(node, node == leader ? "leader" : "follower");
             Assert.Equal(node == leader ? null : leader, await application.PropertyAsync(node, "redis.leader"));
-            Assert.NotEqual(0, long.Parse(await application.WaitForPropertyAsync(node, RaftStatus.TermProperty, value => value is not null)));
+            Assert.NotEqual(
+                0, long.Parse(await application.WaitForPropertyAsync(node, RaftStatus.TermProperty, value => value is not null)));
             await application.Notifications.WaitForResourceHealthyAsync(node, application.Deadline);
         }
 

@@ -9,7 +9,8 @@ internal static class RaftRuns
 
     public static Task<TestApplication> StartAsync(string? folder = null, int spareNodes = 0) => TestApplication.StartAsync(builder =>
     {
-        var group = builder.AddRedisRaft("cache", nodes: 3, spareNodes).WithPassword(builder.AddParameter("password", TestApplication.Password, secret: true));
+        var group = builder.AddRedisRaft("cache", nodes: 3, spareNodes)
+            .WithPassword(builder.AddParameter("password", TestApplication.Password, secret: true));
         return folder is null ? group : group.WithDataDirectory(folder);
     });
 

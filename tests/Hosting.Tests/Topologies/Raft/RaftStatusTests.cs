@@ -11,7 +11,8 @@ public sealed class RaftStatusTests
     private static readonly RedisEndpoint First = new("127.0.0.1", 1);
     private static readonly RedisEndpoint Second = new("127.0.0.1", 2);
     private static readonly Dictionary<RedisEndpoint, string> Names = new() { [First] = "cache-1", [Second] = "cache-2" };
-    private static readonly RaftMemberState Up = new(Id: 2, "up", "follower", IsVoting: true, Term: 3, CommitIndex: 40, AppliedIndex: 39, Lag: 1);
+    private static readonly RaftMemberState Up = new(
+        Id: 2, "up", "follower", IsVoting: true, Term: 3, CommitIndex: 40, AppliedIndex: 39, Lag: 1);
 
     [Theory]
     [InlineData("up", "leader", true, NodeRole.Master, "leader")]
@@ -23,12 +24,14 @@ public sealed class RaftStatusTests
     [InlineData("loading", "(none)", true, NodeRole.Replica, "loading")]
     [InlineData("joining", "(none)", false, NodeRole.Replica, "joining")]
     [InlineData("uninitialized", "(none)", false, NodeRole.Replica, "no member")]
-    public void A_member_shows_its_role_in_the_group(string state, string role, bool isVoting, NodeRole seenAs, string text) => Assert.Equal(
-        text, NodeStatus.RoleText(Group, Node(seenAs, Up with { State = state, Role = role, IsVoting = isVoting })));
+    public void A_member_shows_its_role_in_the_group(string state, string role, bool isVoting, NodeRole seenAs, string text) =>
+        Assert.Equal(
+            text, NodeStatus.RoleText(Group, Node(seenAs, Up with { State = state, Role = role, IsVoting = isVoting })));
 
     [Fact]
     public void A_member_that_was_cut_off_shows_that_instead() => Assert.Equal(
-        "partitioned 127.0.0.1:2", NodeStatus.LinkText(Group, Node(NodeRole.Replica, Up), new NodeHindrance(IsPaused: false, IsPartitioned: true)));
+        "partitioned 127.0.0.1:2",
+        NodeStatus.LinkText(Group, Node(NodeRole.Replica, Up), new NodeHindrance(IsPaused: false, IsPartitioned: true)));
 
     [Fact]
     public void A_follower_shows_the_name_of_its_leader() => Assert.Equal(
@@ -52,9 +55,11 @@ public sealed class RaftStatusTests
     public void The_summary_names_the_leader_and_its_term()
     {
         var leader = new NodeDescription(First, NodeRole.Master, null, [], null) { Raft = Up with { Id = 1, Role = "leader" } };
-        var group = new TopologyDescription(RedisMode.Raft, TopologyHealth.Healthy, [], [First], [Second], [leader, Node(NodeRole.Replica, Up)]);
+        var group = new TopologyDescription(
+            RedisMode.Raft, TopologyHealth.Healthy, [], [First], [Second], [leader, Node(NodeRole.Replica, Up)]);
         Assert.Equal("2 of 2 up, leader cache-1, term 3", NodeStatus.Summary(Group, group, Names));
-        Assert.Equal("1 of 1 up, no leader", NodeStatus.Summary(Group, group with { Masters = [], Nodes = [Node(NodeRole.Replica, Up)] }, Names));
+        Assert.Equal(
+            "1 of 1 up, no leader", NodeStatus.Summary(Group, group with { Masters = [], Nodes = [Node(NodeRole.Replica, Up)] }, Names));
     }
 
     private static NodeDescription Node(NodeRole role, RaftMemberState member) => new(Second, role, First, [], null) { Raft = member };

@@ -22,7 +22,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "11a2bbb0"
+      redis-topologies.script: f8e7de9c
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:

@@ -21,7 +21,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "49614f99"
+      redis-topologies.script: "0460119d"
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-1:
@@ -46,7 +46,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "11a2bbb0"
+      redis-topologies.script: f8e7de9c
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:
@@ -78,7 +78,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "5d169c81"
+      redis-topologies.script: adc9eeec
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-2:
@@ -117,7 +117,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: b949b73f
+      redis-topologies.script: "8e11c208"
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-sentinel-2:
@@ -156,7 +156,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "01d63fdd"
+      redis-topologies.script: "7dcc3e8f"
     stop_grace_period: "40s"
     restart: unless-stopped
   cluster-2:
@@ -217,7 +217,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "41fe2c9c"
+      redis-topologies.script: "78080e1f"
     stop_grace_period: "40s"
     restart: unless-stopped
   group-2:

@@ -47,7 +47,7 @@ resource app 'Microsoft.App/containerApps@2025-07-01' = {
             { name: 'COLLECTOR', value: 'http://collector.example' }
             { name: 'ConnectionStrings__orders', secretRef: 'value-7' }
             { name: 'ConnectionStrings__banner', value: 'text=${greeting_value}' }
-            { name: 'API_TLS', value: 'False' }
+            { name: 'API_TLS', value: 'True' }
             { name: 'API_ADMIN', value: 'http://api:8080' }
           ]
         }

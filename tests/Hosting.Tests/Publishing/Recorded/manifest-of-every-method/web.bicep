@@ -2,6 +2,7 @@
 param location string = resourceGroup().location
 @secure()
 param own_password_value string
+param redisenvironment_outputs_azure_container_apps_environment_default_domain string
 param redisenvironment_outputs_azure_container_apps_environment_id string
 param redisenvironment_outputs_azure_container_registry_endpoint string
 param redisenvironment_outputs_azure_container_registry_managed_identity_id string
@@ -47,10 +48,10 @@ resource app 'Microsoft.App/containerApps@2025-07-01' = {
             { name: 'MASTER_REPLICA_ENDPOINTS', value: 'pair-1:6379,pair-2:6379' }
             { name: 'MASTER_REPLICA_MODE', value: 'master-replica' }
             { name: 'MASTER_REPLICA_REGION', value: 'north' }
-            { name: 'API_HTTP', value: 'http://api' }
-            { name: 'services__api__http__0', value: 'http://api' }
-            { name: 'API_HTTPS', value: 'http://api' }
-            { name: 'services__api__https__0', value: 'http://api' }
+            { name: 'API_HTTP', value: 'https://api.${redisenvironment_outputs_azure_container_apps_environment_default_domain}' }
+            { name: 'services__api__http__0', value: 'https://api.${redisenvironment_outputs_azure_container_apps_environment_default_domain}' }
+            { name: 'API_HTTPS', value: 'https://api.${redisenvironment_outputs_azure_container_apps_environment_default_domain}' }
+            { name: 'services__api__https__0', value: 'https://api.${redisenvironment_outputs_azure_container_apps_environment_default_domain}' }
             { name: 'API_ADMIN', value: 'http://api:8080' }
             { name: 'services__api__admin__0', value: 'http://api:8080' }
             { name: 'STORE_REDIS', value: 'tcp://store:6400' }

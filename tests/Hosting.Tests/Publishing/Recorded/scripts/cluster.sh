@@ -27,7 +27,7 @@ case ${REDIS_PASSWORD-}${PEER_SECRET-} in
   *[$line_ends]*) say 'does not start: REDIS_PASSWORD or PEER_SECRET has several lines. Give it a value of one line.' && exit 1 ;;
 esac
 
-# An empty password would let everybody in.
+# An empty password would admit every client.
 [ -n "${REDIS_PASSWORD-none}" ] && [ -n "${PEER_SECRET-none}" ] ||
   { say 'does not start: REDIS_PASSWORD or PEER_SECRET is empty. Fill in all values of the published .env files.' && exit 1; }
 
@@ -38,15 +38,15 @@ peer_secret=$(quoted "${PEER_SECRET-}")
 # redis-cli reads it.
 [ -z "$password" ] || export REDISCLI_AUTH="$REDIS_PASSWORD"
 
-# What every kind of node has in common. A kind defines those of the first five functions anew in which it has more to do.
+# The functions that all kinds of nodes share. A kind defines those of the first five functions anew in which it has more to do.
 wait_to_start() { :; }   # returns when the server may start
 note() { :; }            # notes what the next start of this node has to know
 settle() { :; }          # takes one step towards a whole topology, and fails while there may be another to take
 is_ready() { me ping | grep -q PONG; }
 hand_over() { :; }       # gives the duty of this node to another one
 
-# ask NODE COMMAND...: what a server answers, or nothing when it does not within two seconds. A secret is given to 'ask NODE -x COMMAND...' on
-# the standard input as the last argument: everybody on the machine can read the arguments of a process.
+# ask NODE COMMAND...: what a server answers, or nothing when it does not within two seconds. A secret is given to 'ask NODE -x COMMAND...'
+# on the standard input as the last argument: every user of the machine can read the arguments of a process.
 ask() {
   asked=$1
   shift
@@ -72,8 +72,8 @@ take_folder() {
   flock 9
 }
 
-# A new password reaches the nodes one after the other. Whoever has it takes the former one too until its next start, and tells the new one
-# to those that do not know it yet. So all understand each other, and programs with either password.
+# A new password reaches the nodes one after the other. A node that has it takes the former one too until its next start, and tells the new
+# one to those that do not know it yet. So all understand each other, and programs with either password.
 former=
 keep_password() {
   [ -n "$password" ] || return 0
@@ -87,7 +87,8 @@ tell_password() {
   for other in $servers; do (port=$server_port && tell "$other"); done
   for other in $sentinels; do (port=$sentinel_port && tell "$other"); done
 }
-tell() { [ "$(ask "$1" ping)" = PONG ] || (REDISCLI_AUTH=$former && printf '>%s' "$REDIS_PASSWORD" | ask "$1" -x acl setuser default >/dev/null); }
+tell() { [ "$(ask "$1" ping)" = PONG ] ||
+  (REDISCLI_AUTH=$former && printf '>%s' "$REDIS_PASSWORD" | ask "$1" -x acl setuser default >/dev/null); }
 
 start() {
   take_folder
@@ -110,7 +111,7 @@ start() {
   exit $status
 }
 
-# Whoever ends a container sends TERM. What can be handed over is within 15 seconds.
+# A container is ended by TERM. The hand-over gets 15 seconds.
 stop() {
   trap '' TERM INT
   kill $loop_id 2>/dev/null
@@ -166,7 +167,7 @@ address_of() { getent ahostsv4 "$1" | awk '{ print $1; exit }'; }
 address=$(address_of "$node")
 slots_assigned() { ask "$1" cluster info | field cluster_slots_assigned; }
 
-# Replicas copy whoever is at the address of their master, also one that has lost its data. A node without data therefore waits until its
+# Replicas copy any server at the address of their master, also one that has lost its data. A node without data therefore waits until its
 # place is free: a replica has taken it, or there was none, and it has its slots back without their keys. It waits as a server that is asked
 # and gives nothing, so that nodes that are all new see each other.
 lost_slots=/data/lost-slots
@@ -219,13 +220,15 @@ meet() {
   for other in $(others); do
     at=$(address_of "$other")
     [ -n "$at" ] || continue
-    echo "$known" | awk -v at="$at:$port@" 'index($2, at) == 1 && $3 !~ /fail|noaddr|handshake/ && $8 == "connected" { found = 1 } END { exit !found }' ||
+    echo "$known" |
+      awk -v at="$at:$port@" 'index($2, at) == 1 && $3 !~ /fail|noaddr|handshake/ && $8 == "connected" { found = 1 }
+        END { exit !found }' ||
       { is_meeting=1 && me cluster meet "$at" "$port" >/dev/null; }
   done
   return $is_meeting
 }
 
-# The first node gives the first ones their slots, when it knows all others and nobody has any.
+# The first node gives the first ones their slots, when it knows all others and none has any.
 share_slots() {
   [ "$(slots_assigned 127.0.0.1)" = 0 ] || return 0
   [ "$node" = "${nodes%% *}" ] || return 1
@@ -241,11 +244,12 @@ share_slots() {
   say 'has shared out the slots'
 }
 
-# The others believe whoever has the latest epoch.
+# The others believe the node with the latest epoch.
 take_back() {
   [ -s $lost_slots ] || return 0
   # shellcheck disable=SC2046 # Each number is an argument.
-  me cluster bumpepoch >/dev/null && [ "$(me cluster addslotsrange $(cat $lost_slots))" = OK ] && rm $lost_slots && say 'has its slots again, and has lost their keys'
+  me cluster bumpepoch >/dev/null && [ "$(me cluster addslotsrange $(cat $lost_slots))" = OK ] && rm $lost_slots &&
+    say 'has its slots again, and has lost their keys'
 }
 
 # A node without slots replicates the master with the fewest replicas; those that come before it by name have the choice before it. A
@@ -260,7 +264,8 @@ take_place() {
     NF > 8 { serves[$1]; next }
     part[2] < name { before++ }
     function fewest(  id, best) {
-      for (id in serves) if (best == "" || replicas[id] + 0 < replicas[best] + 0 || replicas[id] + 0 == replicas[best] + 0 && id < best) best = id
+      for (id in serves) if (best == "" || replicas[id] + 0 < replicas[best] + 0 || replicas[id] + 0 == replicas[best] + 0 && id < best)
+        best = id
       return best
     }
     END {
@@ -274,25 +279,29 @@ take_place() {
   [ -z "$master" ] || { say "replicates $master" && me cluster replicate "$master" >/dev/null && return 1; }
 }
 
-# Whoever lost its data has another identity since; the former one is nobody's.
+# A node that lost its data has a new identity; the former one is unused.
 forget() {
-  for id in $(me cluster nodes | awk '$3 ~ /fail/ && NF == 8 { split($2, at, ","); gone[$1] = at[2] } $3 !~ /fail/ { split($2, at, ","); is_here[at[2]] }
+  for id in $(me cluster nodes | awk '$3 ~ /fail/ && NF == 8 { split($2, at, ","); gone[$1] = at[2] }
+    $3 !~ /fail/ { split($2, at, ","); is_here[at[2]] }
     END { for (id in gone) if (gone[id] in is_here) print id }'); do
     me cluster forget "$id" >/dev/null
   done
 }
 
-# Nodes hear of a new cluster's slots one after the other. Later a master that is gone with its slots does not take the others out of service.
+# Nodes hear of a new cluster's slots one after the other. Later a master that is gone with its slots does not take the others out of
+# service.
 knows_all_slots() { [ -e /data/whole ] || { [ "$(slots_assigned 127.0.0.1)" = 16384 ] && touch /data/whole; }; }
 is_ready() {
-  me cluster info | grep -q '^cluster_state:ok' && knows_all_slots && { me info replication | grep -q '^master_link_status:up' || serves_slots; }
+  me cluster info | grep -q '^cluster_state:ok' && knows_all_slots &&
+    { me info replication | grep -q '^master_link_status:up' || serves_slots; }
 }
 serves_slots() { me cluster nodes | awk '$3 ~ /myself,master/ && NF > 8 { found = 1 } END { exit !found }'; }
 
 # A replica takes over in agreement with its master, which holds writes up until it has all of them.
 hand_over() {
   while serves_slots; do
-    replica=$(me cluster nodes | awk '$3 ~ /myself/ { me = $1 } { master[$1] = $4; up[$1] = $3 !~ /fail/ && $8 == "connected"; split($2, at, ":"); address[$1] = at[1] }
+    replica=$(me cluster nodes | awk '$3 ~ /myself/ { me = $1 }
+      { master[$1] = $4; up[$1] = $3 !~ /fail/ && $8 == "connected"; split($2, at, ":"); address[$1] = at[1] }
       END { for (id in master) if (master[id] == me && up[id]) { print address[id]; exit } }')
     [ -n "$replica" ] || return 0
     ask "$replica" cluster failover >/dev/null

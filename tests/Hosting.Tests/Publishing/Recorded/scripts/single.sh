@@ -26,7 +26,7 @@ case ${REDIS_PASSWORD-}${PEER_SECRET-} in
   *[$line_ends]*) say 'does not start: REDIS_PASSWORD or PEER_SECRET has several lines. Give it a value of one line.' && exit 1 ;;
 esac
 
-# An empty password would let everybody in.
+# An empty password would admit every client.
 [ -n "${REDIS_PASSWORD-none}" ] && [ -n "${PEER_SECRET-none}" ] ||
   { say 'does not start: REDIS_PASSWORD or PEER_SECRET is empty. Fill in all values of the published .env files.' && exit 1; }
 
@@ -37,15 +37,15 @@ peer_secret=$(quoted "${PEER_SECRET-}")
 # redis-cli reads it.
 [ -z "$password" ] || export REDISCLI_AUTH="$REDIS_PASSWORD"
 
-# What every kind of node has in common. A kind defines those of the first five functions anew in which it has more to do.
+# The functions that all kinds of nodes share. A kind defines those of the first five functions anew in which it has more to do.
 wait_to_start() { :; }   # returns when the server may start
 note() { :; }            # notes what the next start of this node has to know
 settle() { :; }          # takes one step towards a whole topology, and fails while there may be another to take
 is_ready() { me ping | grep -q PONG; }
 hand_over() { :; }       # gives the duty of this node to another one
 
-# ask NODE COMMAND...: what a server answers, or nothing when it does not within two seconds. A secret is given to 'ask NODE -x COMMAND...' on
-# the standard input as the last argument: everybody on the machine can read the arguments of a process.
+# ask NODE COMMAND...: what a server answers, or nothing when it does not within two seconds. A secret is given to 'ask NODE -x COMMAND...'
+# on the standard input as the last argument: every user of the machine can read the arguments of a process.
 ask() {
   asked=$1
   shift
@@ -71,8 +71,8 @@ take_folder() {
   flock 9
 }
 
-# A new password reaches the nodes one after the other. Whoever has it takes the former one too until its next start, and tells the new one
-# to those that do not know it yet. So all understand each other, and programs with either password.
+# A new password reaches the nodes one after the other. A node that has it takes the former one too until its next start, and tells the new
+# one to those that do not know it yet. So all understand each other, and programs with either password.
 former=
 keep_password() {
   [ -n "$password" ] || return 0
@@ -86,7 +86,8 @@ tell_password() {
   for other in $servers; do (port=$server_port && tell "$other"); done
   for other in $sentinels; do (port=$sentinel_port && tell "$other"); done
 }
-tell() { [ "$(ask "$1" ping)" = PONG ] || (REDISCLI_AUTH=$former && printf '>%s' "$REDIS_PASSWORD" | ask "$1" -x acl setuser default >/dev/null); }
+tell() { [ "$(ask "$1" ping)" = PONG ] ||
+  (REDISCLI_AUTH=$former && printf '>%s' "$REDIS_PASSWORD" | ask "$1" -x acl setuser default >/dev/null); }
 
 start() {
   take_folder
@@ -109,7 +110,7 @@ start() {
   exit $status
 }
 
-# Whoever ends a container sends TERM. What can be handed over is within 15 seconds.
+# A container is ended by TERM. The hand-over gets 15 seconds.
 stop() {
   trap '' TERM INT
   kill $loop_id 2>/dev/null

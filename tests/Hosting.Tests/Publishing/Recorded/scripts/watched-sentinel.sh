@@ -29,7 +29,7 @@ case ${REDIS_PASSWORD-}${PEER_SECRET-} in
   *[$line_ends]*) say 'does not start: REDIS_PASSWORD or PEER_SECRET has several lines. Give it a value of one line.' && exit 1 ;;
 esac
 
-# An empty password would let everybody in.
+# An empty password would admit every client.
 [ -n "${REDIS_PASSWORD-none}" ] && [ -n "${PEER_SECRET-none}" ] ||
   { say 'does not start: REDIS_PASSWORD or PEER_SECRET is empty. Fill in all values of the published .env files.' && exit 1; }
 
@@ -40,15 +40,15 @@ peer_secret=$(quoted "${PEER_SECRET-}")
 # redis-cli reads it.
 [ -z "$password" ] || export REDISCLI_AUTH="$REDIS_PASSWORD"
 
-# What every kind of node has in common. A kind defines those of the first five functions anew in which it has more to do.
+# The functions that all kinds of nodes share. A kind defines those of the first five functions anew in which it has more to do.
 wait_to_start() { :; }   # returns when the server may start
 note() { :; }            # notes what the next start of this node has to know
 settle() { :; }          # takes one step towards a whole topology, and fails while there may be another to take
 is_ready() { me ping | grep -q PONG; }
 hand_over() { :; }       # gives the duty of this node to another one
 
-# ask NODE COMMAND...: what a server answers, or nothing when it does not within two seconds. A secret is given to 'ask NODE -x COMMAND...' on
-# the standard input as the last argument: everybody on the machine can read the arguments of a process.
+# ask NODE COMMAND...: what a server answers, or nothing when it does not within two seconds. A secret is given to 'ask NODE -x COMMAND...'
+# on the standard input as the last argument: every user of the machine can read the arguments of a process.
 ask() {
   asked=$1
   shift
@@ -74,8 +74,8 @@ take_folder() {
   flock 9
 }
 
-# A new password reaches the nodes one after the other. Whoever has it takes the former one too until its next start, and tells the new one
-# to those that do not know it yet. So all understand each other, and programs with either password.
+# A new password reaches the nodes one after the other. A node that has it takes the former one too until its next start, and tells the new
+# one to those that do not know it yet. So all understand each other, and programs with either password.
 former=
 keep_password() {
   [ -n "$password" ] || return 0
@@ -89,7 +89,8 @@ tell_password() {
   for other in $servers; do (port=$server_port && tell "$other"); done
   for other in $sentinels; do (port=$sentinel_port && tell "$other"); done
 }
-tell() { [ "$(ask "$1" ping)" = PONG ] || (REDISCLI_AUTH=$former && printf '>%s' "$REDIS_PASSWORD" | ask "$1" -x acl setuser default >/dev/null); }
+tell() { [ "$(ask "$1" ping)" = PONG ] ||
+  (REDISCLI_AUTH=$former && printf '>%s' "$REDIS_PASSWORD" | ask "$1" -x acl setuser default >/dev/null); }
 
 start() {
   take_folder
@@ -112,7 +113,7 @@ start() {
   exit $status
 }
 
-# Whoever ends a container sends TERM. What can be handed over is within 15 seconds.
+# A container is ended by TERM. The hand-over gets 15 seconds.
 stop() {
   trap '' TERM INT
   kill $loop_id 2>/dev/null
@@ -155,13 +156,13 @@ END
 configuration=/data/sentinel.conf
 write_settings() {
   known=$(grep -sE '^sentinel (myid|current-epoch|monitor|config-epoch|leader-epoch|known-sentinel)' "$configuration")
-  # An identity that comes of the name: one that lost its file must not be one more for the others, who would count both for a majority.
+  # An identity that comes of the name: one that lost its file must not be one more for the others, which would count both for a majority.
   : "${known:=sentinel myid $(printf %s "$node" | sha1sum | cut -c 1-40)}"
   (umask 077 && { settings && echo "$known" && known_replicas; } >"$configuration")
 }
 
-# All servers but the master. What a sentinel has noted of them is not taken over: one that was started before their names led anywhere has noted
-# the master among its own replicas, and no sentinel starts with that.
+# All servers but the master. A sentinel's own record of them is not taken over: one that was started before their names led anywhere has
+# noted the master among its own replicas, and no sentinel starts with that.
 known_replicas() {
   watched=$(echo "$known" | awk '$2 == "monitor" { print $4 }')
   [ -z "$watched" ] || for one in $servers; do [ "$one" = "$watched" ] || echo "sentinel known-replica $service $one $server_port"; done
@@ -185,11 +186,14 @@ tell_settings() {
   fi
 }
 
-# What the other sentinels say; else the server that leads and has all replicas: a sentinel learns of replicas from their master, and only now and then.
+# The master that the other sentinels name; else the server that leads and has all replicas: a sentinel learns of replicas from their
+# master, and only now and then.
 find_master() {
-  for other in $(others); do ask "$other" sentinel get-master-addr-by-name "$service" | head -n 1; done | grep . | head -n 1 | grep . && return
+  for other in $(others); do ask "$other" sentinel get-master-addr-by-name "$service" | head -n 1; done |
+    grep . | head -n 1 | grep . && return
   for one in $servers; do
-    (port=$server_port && ask "$one" info replication) | grep -qx "connected_slaves:$(($(echo "$servers" | wc -w) - 1))" && echo "$one" && return
+    (port=$server_port && ask "$one" info replication) |
+      grep -qx "connected_slaves:$(($(echo "$servers" | wc -w) - 1))" && echo "$one" && return
   done
 }
 

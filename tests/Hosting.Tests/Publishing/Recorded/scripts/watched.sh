@@ -29,7 +29,7 @@ case ${REDIS_PASSWORD-}${PEER_SECRET-} in
   *[$line_ends]*) say 'does not start: REDIS_PASSWORD or PEER_SECRET has several lines. Give it a value of one line.' && exit 1 ;;
 esac
 
-# An empty password would let everybody in.
+# An empty password would admit every client.
 [ -n "${REDIS_PASSWORD-none}" ] && [ -n "${PEER_SECRET-none}" ] ||
   { say 'does not start: REDIS_PASSWORD or PEER_SECRET is empty. Fill in all values of the published .env files.' && exit 1; }
 
@@ -40,15 +40,15 @@ peer_secret=$(quoted "${PEER_SECRET-}")
 # redis-cli reads it.
 [ -z "$password" ] || export REDISCLI_AUTH="$REDIS_PASSWORD"
 
-# What every kind of node has in common. A kind defines those of the first five functions anew in which it has more to do.
+# The functions that all kinds of nodes share. A kind defines those of the first five functions anew in which it has more to do.
 wait_to_start() { :; }   # returns when the server may start
 note() { :; }            # notes what the next start of this node has to know
 settle() { :; }          # takes one step towards a whole topology, and fails while there may be another to take
 is_ready() { me ping | grep -q PONG; }
 hand_over() { :; }       # gives the duty of this node to another one
 
-# ask NODE COMMAND...: what a server answers, or nothing when it does not within two seconds. A secret is given to 'ask NODE -x COMMAND...' on
-# the standard input as the last argument: everybody on the machine can read the arguments of a process.
+# ask NODE COMMAND...: what a server answers, or nothing when it does not within two seconds. A secret is given to 'ask NODE -x COMMAND...'
+# on the standard input as the last argument: every user of the machine can read the arguments of a process.
 ask() {
   asked=$1
   shift
@@ -74,8 +74,8 @@ take_folder() {
   flock 9
 }
 
-# A new password reaches the nodes one after the other. Whoever has it takes the former one too until its next start, and tells the new one
-# to those that do not know it yet. So all understand each other, and programs with either password.
+# A new password reaches the nodes one after the other. A node that has it takes the former one too until its next start, and tells the new
+# one to those that do not know it yet. So all understand each other, and programs with either password.
 former=
 keep_password() {
   [ -n "$password" ] || return 0
@@ -89,7 +89,8 @@ tell_password() {
   for other in $servers; do (port=$server_port && tell "$other"); done
   for other in $sentinels; do (port=$sentinel_port && tell "$other"); done
 }
-tell() { [ "$(ask "$1" ping)" = PONG ] || (REDISCLI_AUTH=$former && printf '>%s' "$REDIS_PASSWORD" | ask "$1" -x acl setuser default >/dev/null); }
+tell() { [ "$(ask "$1" ping)" = PONG ] ||
+  (REDISCLI_AUTH=$former && printf '>%s' "$REDIS_PASSWORD" | ask "$1" -x acl setuser default >/dev/null); }
 
 start() {
   take_folder
@@ -112,7 +113,7 @@ start() {
   exit $status
 }
 
-# Whoever ends a container sends TERM. What can be handed over is within 15 seconds.
+# A container is ended by TERM. The hand-over gets 15 seconds.
 stop() {
   trap '' TERM INT
   kill $loop_id 2>/dev/null
@@ -155,7 +156,7 @@ END
 }
 
 # A server that is a master or copies one. Each start begins as a replica that has no master yet: such a server takes no writes and gives
-# its data, or that it has none, to nobody. Whom it takes for the last master stands in $belief, and in its ROLE for all to see.
+# its data, or that it has none, to no other node. Its last known master stands in $belief, and in its ROLE for all to see.
 belief=/data/master
 believed_master() { cat "$belief" 2>/dev/null || echo 127.0.0.1; }
 believe() { [ "$(believed_master)" = "$1" ] || echo "$1" >"$belief"; }
@@ -181,20 +182,20 @@ settle() {
     say "leads" && me replicaof no one >/dev/null
   elif [ -n "$master" ] && is_master "$master"; then
     [ "$master" = "$2" ] || say "follows $master"
-    # To an address that the master has no more a server tries to connect for a minute. Told of another one, it begins anew.
+    # A server tries its master's old address for a minute. With another address, it begins anew.
     [ "$master:$4" != "$2:connecting" ] || me replicaof 127.0.0.1 "$port" >/dev/null
     me replicaof "$master" "$port" >/dev/null
   fi
   return 1
 }
 
-# choose_master BELIEVED: who leads, or is to lead when nobody does; nothing while that can not be known.
+# choose_master BELIEVED: the master, or the next one when there is none; nothing while that can not be known.
 choose_master() {
   master=$(find_master)
   echo "${master:-$(heir)}"
 }
 
-# Who goes on when nobody leads: whoever takes itself for the last master, by the number of those who agree. When all nodes have been seen and
+# The next master is a node that takes itself for the last one, by the number of nodes that agree. When all nodes have been seen and
 # none does, since the last master has lost its data, it is the replica with the most of them; and of nodes that are all new the first.
 heir() {
   for one in $nodes; do
@@ -214,7 +215,7 @@ heir() {
     }'
 }
 
-# Whoever was made the master must know it when it starts again, however soon that is.
+# A node that became the master must know it when it starts again, however soon that is.
 note() { ! is_master 127.0.0.1 || believe "$node"; }
 
 is_ready() {
@@ -242,7 +243,7 @@ hand_over() {
   sleep 2
 }
 
-# A server that sentinels watch: they say who leads.
+# A server that sentinels watch: they name the master.
 ask_sentinel() { (port=$sentinel_port && ask "$@"); }
 
 # The master that the sentinels name, and "changing" while one of them fails over. Not all hear of a change at once: the latest one counts.
@@ -254,8 +255,8 @@ named_master() {
   done | sort -rn | awk 'NR == 1 { name = $2 } $2 == "changing" { name = $2 } END { print name }'
 }
 
-# Has the sentinels promote a replica. Asked again while some of them have not heard of it, they would promote another one, without the latest
-# writes: ten seconds have to pass, and one of them that is at it already is enough.
+# Has the sentinels promote a replica. Asked again while some of them have not heard of it, they would promote another one, without the
+# latest writes: ten seconds have to pass, and one of them that is at it already is enough.
 fail_over() {
   [ $(($(date +%s) - $(cat "$asked_at" 2>/dev/null || echo 0))) -ge 10 ] || return 0
   for one in $sentinels; do
@@ -267,13 +268,15 @@ fail_over() {
 }
 asked_at=/tmp/failover
 
-# Whether more than half of the sentinels answer. The others can have promoted nobody since: a master that is back before them must not lead again.
+# Whether more than half of the sentinels answer. The others can have promoted no replica since: a master that is back before them must not
+# lead again.
 are_sentinels_heard() {
-  for one in $sentinels; do ask_sentinel "$one" ping; done | awk -v all="$(echo "$sentinels" | wc -w)" '/PONG/ { heard++ } END { exit heard * 2 <= all }'
+  for one in $sentinels; do ask_sentinel "$one" ping; done |
+    awk -v all="$(echo "$sentinels" | wc -w)" '/PONG/ { heard++ } END { exit heard * 2 <= all }'
 }
 
-# The sentinels say who leads. A master whose data is gone has them promote a replica; when they know nobody, or no replica is left, all nodes
-# are as new.
+# The sentinels name the master. A master whose data is gone has them promote a replica; when they know no master, or no replica is left,
+# all nodes are as new.
 choose_master() {
   are_sentinels_heard || return 0
   master=$(named_master)
