@@ -1,4 +1,8 @@
 using System.Net.Sockets;
+using Microsoft.Extensions.Logging.Abstractions;
+using RedisTopologies.Hosting.Publishing;
+using RedisTopologies.Hosting.Publishing.Application;
+using RedisTopologies.Hosting.Publishing.Compose;
 using TestServers;
 
 namespace Hosting.Tests.Publishing;
@@ -125,6 +129,52 @@ public sealed class ProgramTests
         }, isOwn: true);
 
         Assert.Contains(expected, files["caller.bicep"], StringComparison.OrdinalIgnoreCase);
+    }
+
+    [Theory]
+    [InlineData("compose")]
+    [InlineData("kubernetes")]
+    public async Task The_default_of_a_secret_is_not_published(string target)
+    {
+        var files = await PublishAsync(target, builder =>
+        {
+            var value = builder.AddParameter("unused", "hidden", publishValueAsDefault: true).Resource.Default!;
+            builder.AddContainer("shop", "shop").WithEnvironment("KEY", builder.AddParameter("key", value, secret: true));
+        });
+
+        Assert.Contains("\nKEY=\n", string.Concat(files.Values), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_log_warns_of_a_secret_in_the_arguments_of_a_container_app()
+    {
+        using var application = new PublishedApp();
+
+        await application.PublishAsync("manifest", builder => builder.AddContainer("shop", "shop")
+            .WithReference(builder.AddRedisRaft("cache")).WithArgs(builder.AddParameter("key", "hidden", secret: true).Resource));
+
+        Assert.Contains("Azure shows a secret in WithArgs", application.Log, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Replicas_whose_public_ports_go_beyond_the_last_one_are_refused()
+    {
+        var endpoint = new PublishedEndpoint(new EndpointAnnotation(ProtocolType.Tcp, port: 65_535, isExternal: true), "tcp", 8080);
+        var shop = new PublishedService("shop", "shop", IsBuilt: false)
+        {
+            Replicas = 2,
+            Endpoints = [endpoint],
+            Environment = new Dictionary<string, PublishedValue>(StringComparer.Ordinal),
+            Arguments = [],
+            Volumes = [],
+            Probes = [],
+            Aliases = [],
+        };
+
+        var refusal = Assert.Throws<DistributedApplicationException>(
+            () => HostPorts.Assign([shop], new(NullLogger.Instance, PublishingTargets.Compose)));
+
+        Assert.StartsWith("shop: no ports are free from 65535 on", refusal.Message, StringComparison.Ordinal);
     }
 
     private static async Task<IReadOnlyDictionary<string, string>> PublishAsync(
