@@ -249,7 +249,8 @@ internal sealed class Dispatcher(ServerParts server, Guards guards)
 
         if (_settings.Password.Length > 0 && !session.IsAuthenticated && !command.Flags.HasFlag(CommandFlags.NoAuthentication))
         {
-            return Errors.NotAuthenticated;
+            // A request that was sent ahead was accepted before the password was set. If refused, the next one would be taken for it.
+            return _group?.Decide(session, command, request).IsSentAhead == true ? null : Errors.NotAuthenticated;
         }
 
         return session.Transaction is not null && command.Flags.HasFlag(CommandFlags.NoMulti) ? Errors.NotInTransaction : null;

@@ -124,6 +124,40 @@ public sealed class LongRequestTests
         Assert.Equal(["+OK", "+QUEUED", "*1", "+OK", ":1"], replies);
     }
 
+    [Fact]
+    public async Task A_password_that_is_set_while_a_request_is_sent_ahead_holds_from_the_next_request()
+    {
+        await using var group = await RaftGroupServers.FormAsync(2, Patient);
+        var leader = await group.LeaderAsync();
+        var before = await LastIndexAsync(leader);
+        await using var administrator = new NodeConnection(OptionsFor(leader));
+        await RequireAsync("secret");
+        using var client = new TcpClient("127.0.0.1", leader.Endpoint.Port) { NoDelay = true };
+        var stream = client.GetStream();
+        using var reader = new StreamReader(stream);
+        Assert.StartsWith("-NOAUTH", await SendAsync("PING"), StringComparison.Ordinal);
+        await RequireAsync("");
+        Assert.Equal("+OK", await SendAsync("MULTI"));
+        Assert.Equal("+QUEUED", await SendAsync($"*3\r\n$3\r\nSET\r\n$4\r\nlong\r\n${LongBytes}\r\n{new string('x', LongBytes)}"));
+        var executed = SendAsync("EXEC");
+        await Eventually.Is(async () => await LastIndexAsync(leader) > before + 2);
+
+        await RequireAsync("secret");
+
+        Assert.Equal("*1", await executed);
+        Assert.Equal("+OK", await reader.ReadLineAsync());
+        Assert.StartsWith("-NOAUTH", await SendAsync("DEL long"), StringComparison.Ordinal);
+
+        Task RequireAsync(string password) =>
+            administrator.ExecuteAsync(RedisCommand.Create("CONFIG", "SET", "requirepass", password)).AsTask();
+
+        async Task<string?> SendAsync(string request)
+        {
+            await stream.WriteAsync(Encoding.ASCII.GetBytes(request + "\r\n"));
+            return await reader.ReadLineAsync();
+        }
+    }
+
     private static async Task<long> LastIndexAsync(RaftNodeProcess server) =>
         long.Parse((await RaftGroupServers.InfoAsync(server, "raft_current_index"))!, CultureInfo.InvariantCulture);
 
