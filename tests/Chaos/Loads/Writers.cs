@@ -18,6 +18,9 @@ internal sealed class Writers : IAsyncDisposable
     private const int KeysOfCaller = 250;
     private const int ValueBytes = 1000;
 
+    /// <summary>A slower call counts as failed. The client's default outlasts a failover, and would hide a stalled group.</summary>
+    private static readonly TimeSpan LongestCall = TimeSpan.FromSeconds(1);
+
     private readonly IRedisConnection _connection;
     private readonly CancellationTokenSource _ending = new();
     private readonly long[][] _acknowledged = [.. Enumerable.Range(0, Callers).Select(_ => new long[KeysOfCaller])];
@@ -28,7 +31,12 @@ internal sealed class Writers : IAsyncDisposable
 
     public Writers(RaftGroupServers group)
     {
-        _connection = RedisConnection.Create(new RedisOptions { Mode = RedisMode.Raft, Endpoints = [.. group.Servers.Select(server => server.Endpoint)] });
+        _connection = RedisConnection.Create(new RedisOptions
+        {
+            Mode = RedisMode.Raft,
+            Endpoints = [.. group.Servers.Select(server => server.Endpoint)],
+            OperationTimeout = LongestCall,
+        });
         _running = [.. Enumerable.Range(0, Callers).Select(RunAsync)];
     }
 
