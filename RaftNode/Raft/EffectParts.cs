@@ -9,14 +9,14 @@ namespace RaftNode.Raft;
 internal readonly record struct ReadOutcome(long Token, bool IsConfirmed, long Index);
 
 /// <summary>A part of this member's own snapshot is to be sent.</summary>
-/// <param name="To">To whom.</param>
+/// <param name="To">The receiver's id.</param>
 /// <param name="Position">Which snapshot: it was this member's latest when the sending began, and stays needed until it ends.</param>
 /// <param name="Offset">The position of the part in the snapshot, in bytes.</param>
 /// <param name="MaxBytes">The greatest length of the part, in bytes.</param>
 internal readonly record struct SnapshotPartWanted(ulong To, LogPosition Position, long Offset, int MaxBytes);
 
 /// <summary>A part of this member's own snapshot.</summary>
-/// <param name="To">To whom.</param>
+/// <param name="To">The receiver's id.</param>
 /// <param name="Position">Which snapshot.</param>
 /// <param name="Offset">The position of the part in the snapshot, in bytes.</param>
 /// <param name="Total">The length of the whole snapshot.</param>
@@ -43,6 +43,6 @@ internal enum TransferEnd
     /// <summary>The transfer took too long, or the target is gone; this member leads on.</summary>
     Aborted,
 
-    /// <summary>This member leads no more; who leads now is known soon.</summary>
+    /// <summary>This member no longer leads. The next leader is known soon.</summary>
     SteppedDown,
 }

@@ -2,7 +2,10 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace RaftNode.Raft;
 
-/// <summary>The conditions that must hold whatever others send. The checks stay on: a member that breaks one ends rather than spreads what is wrong (F4).</summary>
+/// <summary>
+/// The conditions that must hold whatever other members send. The checks stay on, so that a broken member ends before it spreads the damage
+/// (F4).
+/// </summary>
 internal static class Invariant
 {
     /// <summary>Ends the member unless it holds.</summary>

@@ -2,7 +2,7 @@ using RaftNode.Raft.Membership;
 
 namespace RaftNode.Raft;
 
-/// <summary>The conditions under which a leader may decide something. Without one of them two majorities could decide different things.</summary>
+/// <summary>The conditions for a leader's decisions. Each keeps two majorities from deciding different things.</summary>
 /// <remarks>There is one set of rules. The simulation has others, to see that it finds what goes wrong without them.</remarks>
 internal class LeaderRules
 {
@@ -10,8 +10,8 @@ internal class LeaderRules
     public static LeaderRules Raft { get; } = new();
 
     /// <summary>
-    /// Whether an entry is committed since a majority has it. One of an earlier term is not: who never had it may still be elected and put
-    /// another one in its place (Raft paper 5.4.2).
+    /// Whether an entry that a majority has is committed. An entry of an earlier term is not: a member without it may still be elected and
+    /// replace it (Raft paper 5.4.2).
     /// </summary>
     /// <param name="entryTerm">The term of the entry.</param>
     /// <param name="term">The term of the leader.</param>

@@ -3,7 +3,10 @@ using RaftNode.Raft.Log;
 namespace RaftNode.Raft;
 
 /// <summary>The outcome of a proposal.</summary>
-/// <param name="Position">The position of the proposal in the log. It happened if an entry at this very position is committed; if another one is at its index, it did not.</param>
+/// <param name="Position">
+/// The proposal's position in the log. It took effect if an entry at this position is committed, and did not if another entry is committed
+/// at its index.
+/// </param>
 /// <param name="Refusal">The reason why it is not in the log.</param>
 internal readonly record struct Proposal(LogPosition Position, ProposalRefusal Refusal)
 {

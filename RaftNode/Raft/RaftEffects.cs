@@ -8,9 +8,9 @@ namespace RaftNode.Raft;
 internal sealed class RaftEffects
 {
     /// <summary>
-    /// 0 when nothing is to be written. Else <see cref="Reset"/>, <see cref="TruncateFrom"/>, <see cref="Entries"/> and
-    /// <see cref="HardState"/> are to be written, in this order and after all earlier writes; once they are on disk,
-    /// <see cref="RaftMember.Persisted"/> is told this number. Messages that depend on it come out then.
+    /// The number of the write; 0 for none. The owner writes <see cref="Reset"/>, <see cref="TruncateFrom"/>, <see cref="Entries"/> and
+    /// <see cref="HardState"/>, in this order and after all earlier writes. Once they are on disk, it passes the number to
+    /// <see cref="RaftMember.Persisted"/>, which releases the messages that depend on them.
     /// </summary>
     public long Write { get; internal set; }
 

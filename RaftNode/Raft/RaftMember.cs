@@ -7,8 +7,8 @@ using RaftNode.Raft.Roles;
 namespace RaftNode.Raft;
 
 /// <summary>
-/// A member of a Raft group as a function of what it is told. It owns no clock, thread, file or socket: whoever owns it tells it what
-/// comes and how late it is, takes the effects after one input or many, and carries them out. One thread at a time.
+/// A member of a Raft group as a pure state machine, without a clock, thread, file or socket. Its owner passes in events and the time,
+/// takes the effects after one input or many, and carries them out. One thread uses it at a time.
 /// </summary>
 /// <remarks>
 /// Times are those of a clock that never goes back, that goes on while the process is stopped, and best also while the machine sleeps:
@@ -49,25 +49,30 @@ internal sealed class RaftMember
     /// <summary>The id of the leader as far as this member knows; 0 is unknown.</summary>
     public ulong Leader => _state.Leader;
 
-    /// <summary>Whether it leads and has committed an entry of its term: only then what it has applied is all that was ever committed.</summary>
+    /// <summary>
+    /// Whether it leads and has committed an entry of its term. Only then do its applied entries include all that were ever committed.
+    /// </summary>
     public bool IsEstablishedLeader => _roles.Leadership?.IsEstablished == true;
 
     /// <summary>Whether the leader, this member or another one, is known to have committed an entry of its term.</summary>
     public bool HasEstablishedLeader => Leader != 0 && Has(new LogPosition(Term, Commit));
 
     /// <summary>
-    /// Whether it leads, and nobody else can have been elected until the time it was told last. That is a while ago: whether a read is right
-    /// <see cref="Read(long, bool, TimeSpan)"/> says.
+    /// Whether it leads, and no other member can have been elected up to the time of the last input. That time is past, so a read has to
+    /// use <see cref="Read(long, bool, TimeSpan)"/>.
     /// </summary>
     public bool HasLease => _roles.Leadership?.HasLease == true;
 
     /// <summary>The time at which a leader was heard of last.</summary>
     public TimeSpan LeaderContact => _state.LeaderContact;
 
-    /// <summary>The last time at which all was committed here that was on the leader; null when that is not known of this run. Of no meaning on a leader.</summary>
+    /// <summary>
+    /// The last time at which this member had committed as much as the leader; null if unknown since the start. It has no meaning on a
+    /// leader.
+    /// </summary>
     public TimeSpan? CaughtUpAt => _state.CaughtUpAt;
 
-    /// <summary>The id of the member to which it is handing over; 0 is nobody.</summary>
+    /// <summary>The id of the member to which it is handing over; 0 for none.</summary>
     public ulong TransferTarget => _roles.Leadership?.TransferTarget ?? 0;
 
     /// <summary>The members that count now, committed or not.</summary>
@@ -260,7 +265,7 @@ internal sealed class RaftMember
     /// <summary>Sends a part of a snapshot that was wanted.</summary>
     public void SendSnapshotPart(SnapshotPart part) => _roles.Leadership?.Send(part);
 
-    /// <summary>A part that was wanted cannot be read. What to send to that member is decided anew.</summary>
+    /// <summary>Reports that a wanted part cannot be read. The leader decides again what to send to that member.</summary>
     public void SnapshotUnavailable(ulong to) => _roles.Leadership?.SnapshotUnavailable(to);
 
     /// <summary>The snapshot whose last part came is on disk and is the state now.</summary>
@@ -272,7 +277,7 @@ internal sealed class RaftMember
     /// <summary>Messages to a member were dropped, or its connection broke.</summary>
     public void Unreachable(ulong id) => _roles.Leadership?.Unreachable(id);
 
-    /// <summary>The process of a member has ended: nobody listens any more where it did. A leader that has need not be waited for.</summary>
+    /// <summary>Reports that a member's process has ended, as its closed port shows. Followers need not wait for such a leader.</summary>
     public void Gone(ulong id)
     {
         if (Role == RaftRole.Follower && id == Leader)

@@ -1,17 +1,17 @@
 namespace RaftNode.Raft;
 
-/// <summary>The times and limits of a member. All members of a cluster should have the same ones, the times must be equal for leases.</summary>
+/// <summary>The times and limits of a member. They should be the same on all members; leases require equal times.</summary>
 internal sealed record RaftSettings
 {
     /// <summary>
-    /// The time since the last word of a leader in which no member helps another one to be elected, whatever it is told: leases count on it. Several
-    /// heartbeats, so that who was cut off finds nobody to help it when it comes back (B2).
+    /// The time after a leader's last message in which a member helps no other candidate, whatever it receives. Leases depend on it. It
+    /// spans several heartbeats, so that a member that returns from a partition gets no votes (B2).
     /// </summary>
     public TimeSpan LoyaltyTime { get; init; } = TimeSpan.FromMilliseconds(300);
 
     /// <summary>
-    /// The time since the last word of a leader in which no follower campaigns, unless it is known that the leader's process has ended. Much longer
-    /// than a collection of garbage, a slow write and a busy machine take together: silence proves little.
+    /// The time after a leader's last message in which no follower campaigns, unless the leader's process is known to have ended. Silence
+    /// proves little, so it is much longer than a garbage collection, a slow write and a busy machine take together.
     /// </summary>
     public TimeSpan ElectionTimeoutMinimum { get; init; } = TimeSpan.FromMilliseconds(600);
 
@@ -25,18 +25,18 @@ internal sealed record RaftSettings
     public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromMilliseconds(60);
 
     /// <summary>
-    /// Voters that a majority can do without get entries so much later at most while these are not committed: many rounds of a fast disk. A write in which a needed
-    /// voter fails takes as much longer, since the others are asked then.
+    /// The longest delay of uncommitted entries for voters that a majority does not need: many rounds of a fast disk. When a needed voter
+    /// fails, a write takes this much longer, since the spare voters get it only then.
     /// </summary>
     public TimeSpan SpareVoterDelay { get; init; } = TimeSpan.FromMilliseconds(5);
 
     /// <summary>
-    /// The same for entries that are committed without them, so that only what is read there at once is older: each message costs a member, and the disk that members
-    /// may share, as much as ten entries do.
+    /// The same delay for entries that are already committed, which affects only immediate reads at a spare voter. It saves messages: each
+    /// costs a member, and a shared disk, as much as ten entries.
     /// </summary>
     public TimeSpan CommittedDelay { get; init; } = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>The time by which a lease is shorter than <see cref="LoyaltyTime"/>, for clocks that do not run at the same speed (B5).</summary>
+    /// <summary>The time by which a lease is shorter than <see cref="LoyaltyTime"/>, to allow for clock drift (B5).</summary>
     public TimeSpan LeaseDriftMargin { get; init; } = TimeSpan.FromMilliseconds(60);
 
     /// <summary>The most bytes under way to a member that has not acknowledged them: enough for a fast network's delay.</summary>
@@ -48,7 +48,7 @@ internal sealed record RaftSettings
     /// <summary>The bytes of entries in a message; a larger entry goes alone.</summary>
     public int AppendBytes { get; init; } = 256 * 1024;
 
-    /// <summary>The most bytes that wait on a leader to be committed. Beyond this limit the leader refuses more, so that a lost quorum does not fill its memory (B21).</summary>
+    /// <summary>The most uncommitted bytes on a leader. It refuses more, so that a lost quorum does not fill its memory (B21).</summary>
     public long UncommittedBytes { get; init; } = 256 * 1024 * 1024;
 
     /// <summary>Entries that are applied and on disk are kept in memory up to this, for members that lag a little.</summary>
@@ -70,7 +70,10 @@ internal sealed record RaftSettings
     /// <summary>The rules for the decisions of a leader. No setting of a server changes them.</summary>
     public LeaderRules Rules { get; init; } = LeaderRules.Raft;
 
-    /// <summary>The length of a lease: for as long after a round of heartbeats was sent, once a quorum has answered it, no other leader can be elected.</summary>
+    /// <summary>
+    /// The length of a lease. Once a quorum has answered a round of heartbeats, no other leader can be elected for this long after the
+    /// round was sent.
+    /// </summary>
     public TimeSpan LeaseDuration => LoyaltyTime - LeaseDriftMargin;
 
     /// <summary>Checks that the settings make sense together.</summary>
@@ -79,8 +82,12 @@ internal sealed record RaftSettings
     {
         Require(HeartbeatInterval > TimeSpan.Zero, "heartbeats have no interval");
         Require(HeartbeatInterval * 2 <= LoyaltyTime, "two heartbeats do not fit into the time of loyalty");
-        Require(SpareVoterDelay >= TimeSpan.Zero && SpareVoterDelay < HeartbeatInterval, "spare voters are kept waiting for longer than a heartbeat");
-        Require(CommittedDelay >= TimeSpan.Zero && CommittedDelay < HeartbeatInterval, "committed entries are kept back for longer than a heartbeat");
+        Require(
+            SpareVoterDelay >= TimeSpan.Zero && SpareVoterDelay < HeartbeatInterval,
+            "spare voters are kept waiting for longer than a heartbeat");
+        Require(
+            CommittedDelay >= TimeSpan.Zero && CommittedDelay < HeartbeatInterval,
+            "committed entries are kept back for longer than a heartbeat");
         Require(LoyaltyTime <= ElectionTimeoutMinimum, "a follower would campaign before others may help it");
         Require(ElectionTimeoutMaximum > ElectionTimeoutMinimum, "the longest election timeout is not longer than the shortest");
         Require(LeaseDriftMargin >= TimeSpan.Zero && LeaseDuration > TimeSpan.Zero, "the margin for drifting clocks leaves no lease");

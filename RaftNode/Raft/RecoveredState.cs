@@ -17,7 +17,7 @@ internal sealed record RecoveredState(HardState HardState, SnapshotContent Snaps
     /// <summary>The term of a group's first entry. It has no leader: the first election begins the next one.</summary>
     public const long FoundingTerm = 1;
 
-    /// <summary>A member that joins a cluster: it knows nobody and waits until a leader writes to it.</summary>
+    /// <summary>The state of a joining member. It knows no members and waits for a leader's message.</summary>
     public static RecoveredState Empty { get; } = new(default, SnapshotContent.None, LogPosition.Origin, []);
 
     /// <summary>

@@ -7,7 +7,7 @@ internal interface ILogReader
     /// <param name="first">The index of the first.</param>
     /// <param name="last">The index of the last that is wanted.</param>
     /// <param name="maxBytes">
-    /// The most bytes of entries. It ends before the entry with which the sum of <see cref="LogEntry.Size"/> would exceed them, but not before the first.
+    /// The limit for the sum of <see cref="LogEntry.Size"/>. The first entry is returned even if it is larger.
     /// </param>
     /// <param name="entries">The list that the entries are added to, at its end.</param>
     /// <returns>Whether the first was there; when not, or when the disk fails, the member that lags is sent a snapshot.</returns>

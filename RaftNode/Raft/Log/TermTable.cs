@@ -1,6 +1,8 @@
 namespace RaftNode.Raft.Log;
 
-/// <summary>Which term each entry has, also of those whose payload has left memory: one row a term, since terms only rise along the log.</summary>
+/// <summary>
+/// The term of each entry, even after its payload has left memory. One row for each term is enough, since terms only rise along the log.
+/// </summary>
 internal sealed class TermTable
 {
     private readonly List<(long First, long Term)> _runs = [];
@@ -49,7 +51,7 @@ internal sealed class TermTable
     /// <summary>The term at an index that the log has.</summary>
     public long TermAt(long index) => _runs[RunOf(index)].Term;
 
-    /// <summary>The last entry up to an index whose term is at most the one given; a position before all that are known if there is none.</summary>
+    /// <summary>The last entry up to an index with at most the given term; else a position before all known entries.</summary>
     public LogPosition LastUpTo(long index, long term)
     {
         for (var run = RunOf(index); run >= _start; run--)

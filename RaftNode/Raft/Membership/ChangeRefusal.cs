@@ -8,7 +8,7 @@ internal enum ChangeRefusal
     /// <summary>Only the leader changes members.</summary>
     NotLeader,
 
-    /// <summary>The leader has not committed an entry of its term yet; before it has, a change could be decided by two majorities (B1).</summary>
+    /// <summary>The leader has not committed an entry of its term yet. Until then two majorities could decide a change (B1).</summary>
     NotReady,
 
     /// <summary>Another change is not committed yet.</summary>
@@ -26,7 +26,7 @@ internal enum ChangeRefusal
     /// <summary>There are as many as there can be.</summary>
     TooMany,
 
-    /// <summary>Without it nobody could decide anything.</summary>
+    /// <summary>The group could decide nothing without this voter.</summary>
     LastVoter,
 
     /// <summary>See <see cref="ProposalRefusal.TooMuchInFlight"/>.</summary>

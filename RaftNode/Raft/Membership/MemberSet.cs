@@ -8,7 +8,9 @@ internal sealed class MemberSet : IEquatable<MemberSet>
     /// <summary>More members make every commit slower and nothing safer; what is counted on the stack is bounded by it.</summary>
     public const int MaxMembers = 64;
 
-    /// <summary>Eight bytes each in every change of members: a cluster that replaces a member a day lasts longer than its machines.</summary>
+    /// <summary>
+    /// Each retired id adds eight bytes to every change of members. At one replacement a day, the limit outlasts the machines.
+    /// </summary>
     public const int MaxRetired = 16 * 1024;
 
     private MemberSet(ImmutableArray<Member> members, ImmutableArray<ulong> retired)
@@ -18,7 +20,7 @@ internal sealed class MemberSet : IEquatable<MemberSet>
         VoterCount = members.Count(member => member.Role == MemberRole.Voter);
     }
 
-    /// <summary>Nobody, which is what a member that joins knows.</summary>
+    /// <summary>The empty set, with which a joining member starts.</summary>
     public static MemberSet Empty { get; } = new([], []);
 
     /// <summary>Ordered by id.</summary>
@@ -72,7 +74,7 @@ internal sealed class MemberSet : IEquatable<MemberSet>
 
     public bool IsVoter(ulong id) => Find(id)?.Role == MemberRole.Voter;
 
-    /// <summary>Whether this id may not be given to a new member: somebody has it or had it.</summary>
+    /// <summary>Whether a present or former member has this id, so that a new member cannot get it.</summary>
     public bool IsTaken(ulong id) => Contains(id) || Retired.BinarySearch(id) >= 0;
 
     public bool Equals(MemberSet? other) =>

@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 
 namespace RaftNode.Raft.Membership;
 
-/// <summary>A change of the members. Each moves the voters by one at most, so that old and new majorities overlap (Raft thesis 4.1).</summary>
+/// <summary>
+/// A change of the members. It adds or removes one voter at most, so that old and new majorities overlap (Raft thesis 4.1).
+/// </summary>
 internal abstract record MembersChange
 {
     /// <summary>The members after the change.</summary>

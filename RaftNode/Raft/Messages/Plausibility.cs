@@ -1,14 +1,14 @@
 namespace RaftNode.Raft.Messages;
 
 /// <summary>
-/// Tells messages that no sound member sends. Who sends one is broken, and not who gets it: it is taken as if it were lost. What is no message at
-/// all ends its connection before.
+/// Detects messages that no sound member sends. The fault is the sender's, so the receiver treats them as lost. Malformed bytes never get
+/// here: they end their connection.
 /// </summary>
 internal static class Plausibility
 {
     /// <summary>
-    /// No term is further ahead of the receiver's: a group that elects ten leaders a second has as many in thirteen years. A term is taken for
-    /// good, and one near the end of all numbers would leave none to elect anybody in.
+    /// The most that a term may be ahead of the receiver's: thirteen years of ten elections a second. Terms never go back, so a term near
+    /// the largest number would leave none for elections.
     /// </summary>
     public const long MaxTermsAhead = 1L << 32;
 

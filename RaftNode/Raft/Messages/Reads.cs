@@ -12,6 +12,7 @@ internal sealed record ReadIndexRequest(ulong From, ulong To, long Term, long Nu
 /// <param name="To">The receiver.</param>
 /// <param name="Term">The leader's term.</param>
 /// <param name="Number">The number of the request.</param>
-/// <param name="IsConfirmed">Whether it was confirmed; when not, the receiver asks again or whoever leads now.</param>
+/// <param name="IsConfirmed">Whether the read is confirmed. If not, the receiver asks the current leader again.</param>
 /// <param name="Index">The index that has to be applied before the read; it is committed.</param>
-internal sealed record ReadIndexReply(ulong From, ulong To, long Term, long Number, bool IsConfirmed, long Index) : RaftMessage(From, To, Term);
+internal sealed record ReadIndexReply(ulong From, ulong To, long Term, long Number, bool IsConfirmed, long Index)
+    : RaftMessage(From, To, Term);

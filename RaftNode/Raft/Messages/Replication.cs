@@ -16,7 +16,8 @@ internal sealed record AppendRequest(ulong From, ulong To, long Term, LogPositio
     public long LastIndex => Previous.Index + Entries.Count;
 
     public bool Equals(AppendRequest? other) =>
-        other is not null && base.Equals(other) && Previous == other.Previous && Commit == other.Commit && Entries.SequenceEqual(other.Entries);
+        other is not null && base.Equals(other) && Previous == other.Previous && Commit == other.Commit
+            && Entries.SequenceEqual(other.Entries);
 
     public override int GetHashCode() => HashCode.Combine(base.GetHashCode(), Previous, Commit, Entries.Count);
 }
@@ -35,7 +36,7 @@ internal sealed record AppendRequest(ulong From, ulong To, long Term, LogPositio
 internal sealed record AppendReply(ulong From, ulong To, long Term, bool IsAccepted, long Index, LogPosition Hint, bool IsRepairing)
     : RaftMessage(From, To, Term);
 
-/// <summary>The leader says that it is there, and asks who agrees (Raft paper 5.2; rounds: Raft thesis 6.4).</summary>
+/// <summary>The leader's heartbeat, which asks members to confirm its lead (Raft paper 5.2; rounds: Raft thesis 6.4).</summary>
 /// <param name="From">The sender, the leader.</param>
 /// <param name="To">The receiver.</param>
 /// <param name="Term">The leader's term.</param>
@@ -43,7 +44,7 @@ internal sealed record AppendReply(ulong From, ulong To, long Term, bool IsAccep
 /// <param name="Round">The number of the round, which grows within the leader's term.</param>
 internal sealed record HeartbeatRequest(ulong From, ulong To, long Term, long Commit, long Round) : RaftMessage(From, To, Term)
 {
-    /// <summary>The index up to which the log is committed, whether or not the receiver has it: it learns from it how old its data is.</summary>
+    /// <summary>The leader's commit index, even if the receiver lacks that entry. It shows the receiver how old its data is.</summary>
     public long LeaderCommit { get; init; } = Commit;
 }
 

@@ -3,7 +3,7 @@ namespace RaftNode.Raft.Roles;
 /// <summary>The time that a voter takes, of late, to have entries on its disk and to say so.</summary>
 internal sealed class AnswerTime
 {
-    /// <summary>The number of the last answers that make the average, about: few, so that a disk that got slow is noticed within milliseconds.</summary>
+    /// <summary>The approximate number of answers in the average. It is small, so that a slow disk shows within milliseconds.</summary>
     private const int AveragedAnswers = 8;
 
     private TimeSpan _average;

@@ -1,8 +1,8 @@
 namespace RaftNode.Raft.Roles;
 
 /// <summary>
-/// Chooses the voters that are sent everything at once: as many as make a majority with the leader, of those that answer soonest. Nobody waits for the
-/// others, whose disks and processors have as much to do with one large message as with a small one: they are sent a moment later what has gathered.
+/// Chooses the voters that get entries at once: the fastest ones that make a majority with the leader. No commit waits for the others. They
+/// get a batch a moment later, since a large message costs their disks and processors no more than a small one.
 /// </summary>
 internal sealed class FirstVoters(MemberState state, List<Progress> others)
 {
@@ -15,7 +15,7 @@ internal sealed class FirstVoters(MemberState state, List<Progress> others)
     public TimeSpan OwnDiskTime => _ownDisk.At(state.Now);
 
     /// <summary>Chooses anew, by what is known now.</summary>
-    /// <param name="isEachNeeded">Whether somebody waits for each member.</param>
+    /// <param name="isEachNeeded">Whether a client waits for every member.</param>
     public void Choose(bool isEachNeeded)
     {
         var needed = state.Members.VoterCount / 2;
@@ -45,7 +45,7 @@ internal sealed class FirstVoters(MemberState state, List<Progress> others)
         return count;
     }
 
-    /// <summary>Whether the leader's own disk takes longer than the others are kept waiting: a majority has to do without it then.</summary>
+    /// <summary>Whether the leader's disk takes longer than the spare voters' delay. A majority must then do without it.</summary>
     private bool IsOwnDiskSlow()
     {
         var persisted = state.Outbox.PersistedIndex;

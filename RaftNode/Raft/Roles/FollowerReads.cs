@@ -69,5 +69,6 @@ internal sealed class FollowerReads(MemberState state)
         _deadlines.Clear();
     }
 
-    private void Decide(long token, bool isConfirmed, long index) => state.Outbox.Filling.Reads.Add(new ReadOutcome(token, isConfirmed, index));
+    private void Decide(long token, bool isConfirmed, long index) =>
+        state.Outbox.Filling.Reads.Add(new ReadOutcome(token, isConfirmed, index));
 }

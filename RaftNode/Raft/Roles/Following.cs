@@ -12,7 +12,8 @@ internal sealed class Following(MemberState state, RoleSwitch roles)
         if (!Hear(request))
         {
             // It does not know yet that it was deposed. Should it lead again by the time this comes, there is nothing in it to learn from.
-            state.Outbox.Send(new AppendReply(state.Id, request.From, state.Term, IsAccepted: false, 0, LogPosition.Origin, IsRepairing: false));
+            state.Outbox.Send(
+                new AppendReply(state.Id, request.From, state.Term, IsAccepted: false, 0, LogPosition.Origin, IsRepairing: false));
             return;
         }
 
@@ -28,14 +29,17 @@ internal sealed class Following(MemberState state, RoleSwitch roles)
             return;
         }
 
-        // What is committed here is the leader's too, so that whatever it sends of that is skipped unseen (B7).
-        Invariant.Holds(request.Previous.Index < state.Log.Start.Index || state.Log.Has(request.Previous), "a leader has what is committed");
+        // The leader has every entry that is committed here, so those entries are skipped unchecked (B7).
+        Invariant.Holds(
+            request.Previous.Index < state.Log.Start.Index || state.Log.Has(request.Previous),
+            "a leader has what is committed");
         Take(request.Entries, Math.Max(0, (int)Math.Min(known - request.Previous.Index, request.Entries.Count)));
         state.Verify(request.LastIndex);
         state.AdvanceCommitAsTold(request.Commit);
         state.NoteLeaderCommit(request.Commit);
         state.Outbox.SendWhenPersisted(
-            new AppendReply(state.Id, request.From, state.Term, IsAccepted: true, request.LastIndex, LogPosition.Origin, state.IsRepairing));
+            new AppendReply(
+                state.Id, request.From, state.Term, IsAccepted: true, request.LastIndex, LogPosition.Origin, state.IsRepairing));
     }
 
     public void Receive(HeartbeatRequest request)
@@ -49,9 +53,10 @@ internal sealed class Following(MemberState state, RoleSwitch roles)
 
         if (state.IsRepairing)
         {
-            // The leader believes what was acknowledged before the damage, and has no reason to ask. What the damage uncovered may be entries that
-            // another leader had superseded: only what is sent again shows that the log is the leader's.
-            state.Outbox.Send(new AppendReply(state.Id, request.From, state.Term, IsAccepted: false, Index: 0, state.Log.Last, IsRepairing: true));
+            // The leader trusts the acknowledgements from before the damage, and has no reason to ask. The damage may have uncovered
+            // entries that another leader had superseded. Only resent entries prove that the log matches the leader's.
+            state.Outbox.Send(
+                new AppendReply(state.Id, request.From, state.Term, IsAccepted: false, Index: 0, state.Log.Last, IsRepairing: true));
         }
         else
         {

@@ -18,7 +18,7 @@ internal sealed class Heartbeats(MemberState state, List<Progress> others, Major
     /// <summary>The first round that begins after now.</summary>
     public long NextRound => _rounds.Last + 1;
 
-    /// <summary>Whether no other leader can have been elected, unless this one asked for it: a majority votes for nobody yet.</summary>
+    /// <summary>Whether a majority still refuses to vote, so that no other leader can have been elected except by a transfer.</summary>
     public bool IsFresh => _rounds.ConfirmedSentAt is { } sentAt && state.Now - sentAt < state.Settings.LeaseDuration;
 
     /// <summary>Begins the round that the clock asks for.</summary>
@@ -28,14 +28,14 @@ internal sealed class Heartbeats(MemberState state, List<Progress> others, Major
         TellAll();
     }
 
-    /// <summary>Tells all what is committed by now. The next round by the clock is not put off: members that were sent something in vain are asked with it.</summary>
+    /// <summary>Sends the commit index to all members. The next timed round is not postponed, since it checks for lost entries.</summary>
     public void TellAll()
     {
         _lastToAll = NextRound;
         Begin(isForAll: true);
     }
 
-    /// <summary>Begins a round that reads wait for, unless as many are under way as should be: then they wait for one of those to end.</summary>
+    /// <summary>Begins a round for waiting reads. At the limit of open rounds, the reads wait for one of them to end.</summary>
     public void BeginForReads()
     {
         if (Reads.LatestRound > _rounds.Last && _rounds.Last - _rounds.Confirmed < state.Settings.MaxReadRounds)
@@ -44,9 +44,14 @@ internal sealed class Heartbeats(MemberState state, List<Progress> others, Major
         }
     }
 
-    /// <summary>The time at which the first voters, who alone were asked in the rounds that are open, have been silent for too long; null when no such round is open.</summary>
+    /// <summary>
+    /// The time at which the first voters have been silent for too long, if the open rounds went only to them; null when no such round is
+    /// open.
+    /// </summary>
     private TimeSpan? SilenceEnds =>
-        _rounds.Confirmed >= _lastToAll && _rounds.Confirmed < _rounds.Last ? _rounds.SentAt(_rounds.Confirmed + 1) + state.Settings.SpareVoterDelay : null;
+        _rounds.Confirmed >= _lastToAll && _rounds.Confirmed < _rounds.Last
+            ? _rounds.SentAt(_rounds.Confirmed + 1) + state.Settings.SpareVoterDelay
+            : null;
 
     public void Answered(Progress progress, long round)
     {
@@ -62,7 +67,10 @@ internal sealed class Heartbeats(MemberState state, List<Progress> others, Major
             if (isForAll || (progress.IsVoter && (progress.IsFirst || progress.IsWaitedFor)))
             {
                 progress.Asked(round, state.Now);
-                state.Outbox.Send(new HeartbeatRequest(state.Id, progress.Id, state.Term, Math.Min(progress.Match, state.Commit), round) { LeaderCommit = state.Commit });
+                state.Outbox.Send(new HeartbeatRequest(state.Id, progress.Id, state.Term, Math.Min(progress.Match, state.Commit), round)
+                {
+                    LeaderCommit = state.Commit,
+                });
             }
         }
 

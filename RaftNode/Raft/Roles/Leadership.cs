@@ -17,7 +17,7 @@ internal sealed class Leadership
     private readonly LeadershipTransfer _transfer;
     private readonly MemberChanges _changes;
 
-    /// <summary>The last entry of which somebody waits until all have executed it; 0 for none.</summary>
+    /// <summary>The last entry whose execution by all members is awaited; 0 for none.</summary>
     private long _awaited;
 
     public Leadership(MemberState state, RoleSwitch roles)
@@ -35,7 +35,7 @@ internal sealed class Leadership
 
     public bool IsEstablished => _log.IsEstablished;
 
-    /// <summary>To whom it is handing over; 0 is nobody.</summary>
+    /// <summary>The target of the transfer; 0 for none.</summary>
     public ulong TransferTarget => _transfer.Target;
 
     public TimeSpan Deadline => _replication.Deadline < _heartbeats.Deadline ? _replication.Deadline : _heartbeats.Deadline;
@@ -100,7 +100,7 @@ internal sealed class Leadership
     /// <summary>Takes a read of this member.</summary>
     public void Read(long token, bool mayUseLease)
     {
-        // What was committed before the term is committed with its first entry: before that is applied, nothing may be read.
+        // The term's first entry commits those of earlier terms, so no read may run before it is applied.
         var index = Math.Max(_state.Commit, _log.Start);
         if (mayUseLease && HasLease)
         {
@@ -112,7 +112,7 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>Takes a read of a follower, which is told an index that is committed, and not one that will be.</summary>
+    /// <summary>Takes a follower's read. The answer has an index that is already committed.</summary>
     public void Read(ReadIndexRequest request)
     {
         if (IsEstablished)
@@ -127,7 +127,7 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>Somebody waits until each member has executed the log as it is: all are sent it at once, and told as soon as it is committed.</summary>
+    /// <summary>Sends the log to all members at once, and its commit too, because a client waits until all have executed it.</summary>
     public void HastenAll()
     {
         _replication.Others.ForEach(static progress => progress.IsWaitedFor = true);
@@ -187,7 +187,7 @@ internal sealed class Leadership
             _replication.IsThere(progress);
             _heartbeats.Answered(progress, reply.Round);
 
-            // While nothing is written nobody acknowledges anything, and a learner whose last round was slow would stay one.
+            // An idle group sends no acknowledgements, so a learner whose last round was slow would never be promoted.
             NoteCatchUp(progress);
         }
     }
@@ -209,7 +209,7 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>The snapshot that is being sent cannot be read: what to send is decided anew, when the member answers the next time.</summary>
+    /// <summary>Gives up a snapshot that cannot be read. The member's next answer decides what is sent instead.</summary>
     public void SnapshotUnavailable(ulong to)
     {
         if (_replication.Find(to) is { Mode: ProgressMode.Snapshot } progress)
@@ -240,7 +240,7 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>Whether a member can answer for this index. Who answers for more than it was sent is broken: nothing that it says counts.</summary>
+    /// <summary>Whether a member can answer for this index. An answer for more than was sent is broken, and is ignored.</summary>
     private bool HasSent(long index) => index <= _state.Log.Last.Index;
 
     private Progress? Hear(ulong from)
@@ -269,7 +269,8 @@ internal sealed class Leadership
         progress.CatchUp.Note(progress.Match, _state.Log.Last.Index, _state.Now, _state.Settings.ElectionTimeoutMinimum);
 
     /// <summary>
-    /// Steps down once the end of this member's own membership is committed (Raft thesis 4.2.2): the others learn of it, and who has most is asked to lead.
+    /// Steps down once this member's removal is committed (Raft thesis 4.2.2). The others learn of the commit, and the member with the
+    /// longest log is asked to lead.
     /// </summary>
     private void Leave()
     {
@@ -283,12 +284,13 @@ internal sealed class Leadership
     }
 
     /// <summary>
-    /// Hands over when this member's disk has taken nothing for as long as an election may take, while others commit without it: what it has not written gathers in its
-    /// memory, until it can take no more.
+    /// Hands over when this member's disk has stalled for the longest election timeout while the others commit without it. Unwritten
+    /// entries would otherwise fill its memory.
     /// </summary>
     private void LeaveToWhoCanWrite()
     {
-        if (_state.Commit > _state.Outbox.PersistedIndex && _first.OwnDiskTime >= _state.Settings.ElectionTimeoutMaximum && Furthest() is { } best)
+        if (_state.Commit > _state.Outbox.PersistedIndex && _first.OwnDiskTime >= _state.Settings.ElectionTimeoutMaximum
+            && Furthest() is { } best)
         {
             Transfer(best.Id);
         }

@@ -10,7 +10,7 @@ internal sealed class LeadershipTransfer(MemberState state)
 {
     private TimeSpan _deadline;
 
-    /// <summary>To whom; 0 when none is under way.</summary>
+    /// <summary>The target's id; 0 when no transfer is under way.</summary>
     public ulong Target { get; private set; }
 
     /// <summary>

@@ -5,7 +5,7 @@ namespace RaftNode.Raft.Roles;
 /// <summary>The progress that a majority of the voters has reached, as the leader knows it.</summary>
 internal sealed class Majority(MemberState state, List<Progress> others)
 {
-    /// <summary>The index up to which a majority has the leader's log on disk. The leader counts itself only as far as its own disk is.</summary>
+    /// <summary>The index up to which a majority has the log on disk. The leader counts only its own persisted entries.</summary>
     public long Match() => Reached(static progress => progress.Match, state.Outbox.PersistedIndex);
 
     /// <summary>The round of heartbeats that a majority has answered.</summary>

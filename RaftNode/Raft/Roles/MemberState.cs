@@ -10,7 +10,7 @@ internal sealed class MemberState
     private readonly Random _random;
     private readonly MembershipHistory _history = new();
 
-    /// <summary>The highest index that any leader has told to be committed: that may overtake the entries.</summary>
+    /// <summary>The highest commit index that any leader has sent. It may arrive before the entries.</summary>
     private long _toldCommit;
 
     /// <summary>The time from which on what a leader says is known to be new.</summary>
@@ -27,7 +27,7 @@ internal sealed class MemberState
         Commit = Applied = Verified = Snapshot.Position.Index;
         Recover(recovered);
 
-        // Before it was restarted, it may have told a leader that it follows: a lease of that leader counts on it.
+        // A leader's lease may depend on an answer that this member gave before its restart.
         LeaderContact = now;
         RestartElectionTimer();
         if (Members.VoterCount == 1 && Members.IsVoter(id))
@@ -91,19 +91,20 @@ internal sealed class MemberState
     /// <summary>The ids of former members whose removal is committed, ordered.</summary>
     public ImmutableArray<ulong> Removed => _history.At(Commit).Retired;
 
-    /// <summary>Whether a snapshot is being loaded, which takes the place of the state: until then nothing more is committed here.</summary>
+    /// <summary>Whether a snapshot is being loaded in place of the state. This member commits nothing meanwhile.</summary>
     public bool IsLoading { get; set; }
 
     /// <summary>Whether damage took what this member vouched for.</summary>
     public bool IsRepairing => HardState.MustReach != LogPosition.Origin;
 
     /// <summary>Waits for a leader to be heard of.</summary>
-    public void RestartElectionTimer() => ElectionDeadline = Now + Between(Settings.ElectionTimeoutMinimum, Settings.ElectionTimeoutMaximum);
+    public void RestartElectionTimer() =>
+        ElectionDeadline = Now + Between(Settings.ElectionTimeoutMinimum, Settings.ElectionTimeoutMaximum);
 
-    /// <summary>Waits for votes: when there are not enough, nobody was heard of for long already, and the next try need not wait as long again.</summary>
+    /// <summary>Waits for votes. If too few come, the leader has been silent for long already, so the next try comes sooner.</summary>
     public void RestartCampaignTimer() => ElectionDeadline = Now + Between(Settings.LoyaltyTime, 2 * Settings.LoyaltyTime);
 
-    /// <summary>Waits no longer than members are loyal to a leader, and a moment by chance: where it is known that none is to come.</summary>
+    /// <summary>Shortens the wait to the loyalty time and a random moment, when it is known that no leader will send.</summary>
     public void HastenElection()
     {
         var deadline = LeaderContact + Between(Settings.LoyaltyTime, Settings.LoyaltyTime * 1.15);
@@ -111,8 +112,8 @@ internal sealed class MemberState
     }
 
     /// <summary>
-    /// Notes that a leader is heard of. After a silence this process may have stood still, and what it hears first may have waited for it: how old its
-    /// data is shows the next heartbeat.
+    /// Notes a leader's message. After a silence this process may have been paused and the message may be old, so only the next heartbeat
+    /// shows the age of the data.
     /// </summary>
     public void HearLeader()
     {
@@ -212,7 +213,9 @@ internal sealed class MemberState
     /// <summary>This member took a snapshot and has it on disk.</summary>
     public void NoteSnapshot(long index)
     {
-        Invariant.Holds(index >= Snapshot.Position.Index && index <= Applied, "a snapshot contains what is applied, and no less than the one before");
+        Invariant.Holds(
+            index >= Snapshot.Position.Index && index <= Applied,
+            "a snapshot contains what is applied, and no less than the one before");
         Snapshot = ContentAt(index);
     }
 
@@ -279,7 +282,9 @@ internal sealed class MemberState
         Outbox.Recover(Log.Last.Index);
 
         // Entries can reach the disk before their term does; the member cannot have voted in that term then, since votes wait for the disk.
-        HardState = Log.Last.Term > recovered.HardState.Term ? recovered.HardState with { Term = Log.Last.Term, Vote = 0 } : recovered.HardState;
+        HardState = Log.Last.Term > recovered.HardState.Term
+            ? recovered.HardState with { Term = Log.Last.Term, Vote = 0 }
+            : recovered.HardState;
         NoteReached();
     }
 

@@ -113,7 +113,7 @@ internal sealed class Outbox
 
     private void BeginWrite() => _filling.Write = _lastTaken + 1;
 
-    /// <summary>Notes that the entries from an index on are no part of the log any more, though writes under way still bring them to disk.</summary>
+    /// <summary>Notes that the entries from an index on have left the log, although pending writes still bring them to disk.</summary>
     private void NothingPersistedFrom(long index)
     {
         PersistedIndex = Math.Min(PersistedIndex, Math.Max(0, index - 1));

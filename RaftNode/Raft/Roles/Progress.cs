@@ -51,7 +51,7 @@ internal sealed class Progress(ulong id, long next, TimeSpan now, RaftSettings s
     /// <summary>Whether it is one of those that are sent everything at once.</summary>
     public bool IsFirst { get; set; } = true;
 
-    /// <summary>Whether somebody waits for this very member, so that it is sent once what the first are sent.</summary>
+    /// <summary>Whether a client waits for this member, so that it gets the next entries as early as the first voters.</summary>
     public bool IsWaitedFor { get; set; }
 
     /// <summary>The place that it has for being first among the voters, the least first.</summary>

@@ -52,7 +52,7 @@ internal sealed class Replication(MemberState state)
     /// <summary>The latest time at which entries are to be sent that are kept back for spare voters.</summary>
     public TimeSpan Deadline { get; private set; } = TimeSpan.MaxValue;
 
-    /// <summary>Sends everybody what it should have by now.</summary>
+    /// <summary>Sends each member the entries that are due.</summary>
     public void Send()
     {
         Deadline = TimeSpan.MaxValue;
@@ -78,12 +78,16 @@ internal sealed class Replication(MemberState state)
         }
     }
 
-    /// <summary>Returns the latest time at which a spare voter is sent the entries that are kept back for it: soon where those that are first do not commit them.</summary>
+    /// <summary>
+    /// Returns the time at which a spare voter gets its delayed entries. It is sooner if the first voters do not commit them.
+    /// </summary>
     private TimeSpan DueAt(TimeSpan keptBackSince)
     {
         var committed = keptBackSince + state.Settings.CommittedDelay;
         var stalledSince = state.CommittedAt > keptBackSince ? state.CommittedAt : keptBackSince;
-        return state.Commit < state.Log.Last.Index && stalledSince + state.Settings.SpareVoterDelay is var stalled && stalled < committed ? stalled : committed;
+        return state.Commit < state.Log.Last.Index && stalledSince + state.Settings.SpareVoterDelay is var stalled && stalled < committed
+            ? stalled
+            : committed;
     }
 
     /// <summary>Asks a member that has not acknowledged for a while whether something was lost.</summary>
@@ -91,7 +95,7 @@ internal sealed class Replication(MemberState state)
     {
         if (progress is { Mode: ProgressMode.Replicate, HasAcknowledged: false, Inflight.IsEmpty: false })
         {
-            // What was sent may have left the log meanwhile; whether the member has it can be asked all the same.
+            // The sent entries may have been compacted since. The member can still be asked whether it has them.
             Append(progress, Math.Max(progress.Next - 1, state.Log.Start.Index), []);
         }
         else if (progress.Mode == ProgressMode.Snapshot)

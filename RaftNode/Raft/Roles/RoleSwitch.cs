@@ -19,8 +19,9 @@ internal sealed class RoleSwitch(MemberState state)
     private bool CanCampaign => !state.IsLoading && !state.IsRepairing && (state.Members.IsVoter(state.Id) || IsLastResort);
 
     /// <summary>
-    /// A member without a vote may have entries without which others, by whose log it has one, can elect nobody (Raft thesis 4.2.2). It leads until
-    /// those are committed, and hands over. Voters go first: they need no second election. Who knows that the group has agreed on its removal is none of them.
+    /// A non-voter may have entries without which no leader can be elected by members whose logs still list it as a voter (Raft thesis
+    /// 4.2.2). It leads until they are committed, and hands over. Voters go first, since they need no second election. A member that knows
+    /// its removal to be committed does not campaign.
     /// </summary>
     private bool IsLastResort =>
         state.Members.VoterCount > 0
@@ -38,14 +39,16 @@ internal sealed class RoleSwitch(MemberState state)
         }
 
         Invariant.Holds(state.Role != RaftRole.Leader || term > state.Term || leader == 0, "there is one leader a term");
-        Invariant.Holds(term > state.Term || leader == 0 || state.Leader == 0 || state.Leader == leader, "a member follows one leader a term");
+        Invariant.Holds(
+            term > state.Term || leader == 0 || state.Leader == 0 || state.Leader == leader,
+            "a member follows one leader a term");
         End();
         Reads.RefuseAll();
         state.Become(RaftRole.Follower, term, leader);
         state.RestartElectionTimer();
     }
 
-    /// <summary>Nobody was heard of for too long.</summary>
+    /// <summary>Handles an election timeout.</summary>
     public void ElectionTimeout()
     {
         if (!CanCampaign)

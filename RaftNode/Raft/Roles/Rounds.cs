@@ -3,7 +3,7 @@ namespace RaftNode.Raft.Roles;
 /// <summary>Rounds of heartbeats: when they were sent, and up to which one a quorum has answered (Raft thesis 6.4).</summary>
 internal sealed class Rounds
 {
-    /// <summary>A power of two, and more rounds than are sent within an election timeout: whoever answers an older one renews no lease.</summary>
+    /// <summary>A power of two above the number of rounds in an election timeout. An answer to an older round renews no lease.</summary>
     private const int Remembered = 256;
 
     private readonly TimeSpan[] _sentAt = new TimeSpan[Remembered];

@@ -38,7 +38,7 @@ internal sealed class SnapshotReceiver(MemberState state, Following following)
                 return;
             }
 
-            // Parts of another one that came just before are not wanted any more: should one of them fail to be kept, it would be taken for this.
+            // Pending parts of another snapshot are dropped: a failure to store one would be blamed on this snapshot.
             state.Outbox.Filling.SnapshotPartsReceived.Clear();
             _first = request;
             _received = 0;
@@ -96,7 +96,8 @@ internal sealed class SnapshotReceiver(MemberState state, Following following)
         _first is { } first
         && first.From == request.From && first.Term == request.Term && first.Position == request.Position && first.Total == request.Total;
 
-    private void Reply(SnapshotRequest request, SnapshotProgress progress, long offset) => state.Outbox.Send(ReplyTo(request, progress, offset));
+    private void Reply(SnapshotRequest request, SnapshotProgress progress, long offset) =>
+        state.Outbox.Send(ReplyTo(request, progress, offset));
 
     private SnapshotReply ReplyTo(SnapshotRequest request, SnapshotProgress progress, long offset) =>
         new(state.Id, request.From, state.Term, request.Position, progress, offset);

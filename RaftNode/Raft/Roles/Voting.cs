@@ -3,7 +3,7 @@ using RaftNode.Raft.Messages;
 
 namespace RaftNode.Raft.Roles;
 
-/// <summary>Answers those who want to lead.</summary>
+/// <summary>Answers candidates and pre-candidates.</summary>
 internal sealed class Voting(MemberState state, RoleSwitch roles)
 {
     /// <summary>Says whether it would vote so. Neither term nor timer nor what is known of a leader change (F7).</summary>
@@ -20,7 +20,7 @@ internal sealed class Voting(MemberState state, RoleSwitch roles)
         {
             if (!request.IsTransfer && HasLeader(request.From))
             {
-                // Who was cut off or removed must not depose a leader that others follow; not even its term is taken (B2).
+                // A partitioned or removed member must not depose a leader that others follow. Even its term is ignored (B2).
                 return;
             }
 
@@ -40,7 +40,9 @@ internal sealed class Voting(MemberState state, RoleSwitch roles)
 
     private bool MayVoteFor(ulong candidate) => state.HardState.Vote == candidate || (state.HardState.Vote == 0 && state.Leader == 0);
 
-    /// <summary>Whether the log of a candidate reaches as far as this member's. A member that lost what it vouched for cannot judge who has everything.</summary>
+    /// <summary>
+    /// Whether a candidate's log reaches as far as this member's. A member that has lost acknowledged entries cannot judge that.
+    /// </summary>
     private bool IsElectable(LogPosition last) => last >= state.Log.Last && !state.IsRepairing;
 
     /// <summary>
