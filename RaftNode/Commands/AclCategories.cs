@@ -1,6 +1,9 @@
 namespace RaftNode.Commands;
 
-/// <summary>The categories of commands that ACL rules name, <c>@read</c> and the like. https://redis.io/docs/latest/operate/oss_and_stack/management/security/acl/</summary>
+/// <summary>
+/// The categories of commands that ACL rules name, <c>@read</c> and the like.
+/// https://redis.io/docs/latest/operate/oss_and_stack/management/security/acl/
+/// </summary>
 [Flags]
 internal enum AclCategories
 {

@@ -64,7 +64,10 @@ internal sealed class ArgumentSyntax
         return argument;
     }
 
-    /// <summary>Reads the argument that begins with a token. The next value belongs to it, unless the token is alone among its choices or another token follows.</summary>
+    /// <summary>
+    /// Reads the argument that begins with a token. The next value belongs to it, unless the token is alone among its choices or another
+    /// token follows.
+    /// </summary>
     private CommandArgument After(string token)
     {
         if (_at == _words.Length || _words[_at] is ")" or "]" or "|" or "[" or Many || (_words[_at] != "(" && IsToken(_words[_at])))

@@ -5,7 +5,9 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands;
 
-/// <summary>The context of a command: its arguments, the data, the time, and the writer of the reply. One context serves all commands in turn.</summary>
+/// <summary>
+/// The context of a command: its arguments, the data, the time, and the writer of the reply. One context serves all commands in turn.
+/// </summary>
 internal sealed class CommandContext(
     StoreState state, IReadOnlyList<Keyspace> databases, StoreSettings settings, Propagation propagation, ICommandHost host)
 {
@@ -36,7 +38,9 @@ internal sealed class CommandContext(
 
     public StoreSettings Settings { get; } = settings;
 
-    /// <summary>The most bytes that a string may have. What a log has was accepted by a server whose limit may have been another one, so it is not refused any more.</summary>
+    /// <summary>
+    /// The limit of a string. It does not apply to a log: the server that accepted the entries may have had another limit.
+    /// </summary>
     public int MaxStringBytes => State.IsReplaying ? StoreSettings.MostStringBytes : Settings.MaxStringBytes;
 
     /// <summary>Chance, the same for all members of a group.</summary>
@@ -60,7 +64,7 @@ internal sealed class CommandContext(
     /// <summary>Whether the command has answered an error.</summary>
     public bool HasFailed { get; private set; }
 
-    /// <summary>Whether the client may be made to wait; inside a transaction nobody waits.</summary>
+    /// <summary>Whether the client may block; false inside a transaction.</summary>
     public bool MayBlock { get; private set; }
 
     /// <summary>Whether it is one of the commands of a transaction.</summary>
@@ -98,7 +102,7 @@ internal sealed class CommandContext(
         Propagation.Begin(client.Database);
     }
 
-    /// <summary>Does what the command says, and tells others what it has changed.</summary>
+    /// <summary>Executes the command and propagates its changes.</summary>
     public void Run()
     {
         // EXEC runs others in between.
@@ -114,10 +118,10 @@ internal sealed class CommandContext(
         }
     }
 
-    /// <summary>Notes changes that nobody waits for or watches, since they are none of the data that clients see.</summary>
+    /// <summary>Counts changes that are invisible to clients. They wake no blocked client and break no WATCH.</summary>
     public void CountChanges(long changes) => Changes += changes;
 
-    /// <summary>Makes the client wait until one of its keys holds a value of a type; where nobody waits it is answered null.</summary>
+    /// <summary>Makes the client wait until one of its keys holds a value of a type; a client that may not block gets null.</summary>
     /// <param name="type">The type.</param>
     /// <param name="firstKey">The position of the first key in the request.</param>
     /// <param name="keyCount">The number of keys.</param>
@@ -132,7 +136,7 @@ internal sealed class CommandContext(
             return;
         }
 
-        // Whoever is served and finds nothing waits already.
+        // A client that is being served and finds nothing is in line already.
         HasBlocked = true;
         if (ReadyKey is null)
         {
@@ -168,7 +172,7 @@ internal sealed class CommandContext(
     /// <summary>Answers that a subcommand is not given so many arguments.</summary>
     public void FailSubcommand() => Fail(Errors.SubcommandSyntax(this[1], Command));
 
-    /// <summary>Notes that the value of a key has changed, or is gone, and tells who wants to know.</summary>
+    /// <summary>Notes that the value of a key has changed, or is gone, and notifies the observers.</summary>
     /// <param name="key">The key.</param>
     /// <param name="kind">The class of the event.</param>
     /// <param name="name">The name of the event.</param>
@@ -176,7 +180,10 @@ internal sealed class CommandContext(
     public void Changed(ReadOnlySpan<byte> key, KeyEvents kind, ReadOnlySpan<byte> name, long changes = 1) =>
         Changed(Database, key, kind, name, changes);
 
-    /// <summary>Notes a change as <see cref="Changed(ReadOnlySpan{byte}, KeyEvents, ReadOnlySpan{byte}, long)"/> does, for a key in a database that is not selected.</summary>
+    /// <summary>
+    /// Notes a change as <see cref="Changed(ReadOnlySpan{byte}, KeyEvents, ReadOnlySpan{byte}, long)"/> does, for a key in a database that
+    /// is not selected.
+    /// </summary>
     public void Changed(Keyspace database, ReadOnlySpan<byte> key, KeyEvents kind, ReadOnlySpan<byte> name, long changes = 1)
     {
         Changes += changes;
@@ -187,7 +194,7 @@ internal sealed class CommandContext(
     /// <summary>Notes that libraries of functions have changed, which counts as one change.</summary>
     public void LibrariesChanged() => Changes++;
 
-    /// <summary>Tells who watches a key or waits for it that it has come, which counts for no change and has no event of its own.</summary>
+    /// <summary>Reports a new key to watching and blocked clients. It counts no change and raises no event.</summary>
     public void Came(ReadOnlySpan<byte> key) => host.KeyChanged(Database, key);
 
     /// <summary>Removes the key of the request when nothing is left in its value: no collection is empty.</summary>
@@ -203,10 +210,9 @@ internal sealed class CommandContext(
         }
     }
 
-    /// <summary>Tells of something that happened to a key beside the change that was noted.</summary>
+    /// <summary>Raises a further event for a key, beside that of the noted change.</summary>
     public void Notify(KeyEvents kind, ReadOnlySpan<byte> name, ReadOnlySpan<byte> key) => host.Notify(kind, name, Database, key);
 
-    /// <summary>Empties a database.</summary>
     public void Clear(Keyspace database, long changes)
     {
         Changes += changes;
@@ -214,7 +220,10 @@ internal sealed class CommandContext(
         database.Clear();
     }
 
-    /// <summary>Empties all databases and forgets scripts and functions that are kept, which counts for no change: what is to be there is loaded next.</summary>
+    /// <summary>
+    /// Empties all databases and forgets scripts and functions that are kept, which counts for no change: what is to be there is loaded
+    /// next.
+    /// </summary>
     public void ClearAll()
     {
         foreach (var database in Databases)
@@ -323,7 +332,7 @@ internal sealed class CommandContext(
         return IsOf(type, entry);
     }
 
-    /// <summary>Whether an entry holds a type, or is none; else the error is answered.</summary>
+    /// <summary>Whether an entry holds a type, or is missing; else the error is answered.</summary>
     public bool IsOf(DataType type, Entry entry)
     {
         if (entry.IsNone || entry.Type == type)

@@ -55,7 +55,9 @@ internal enum CommandFlags
     /// <summary>May have no keys though it has a place for them.</summary>
     NoMandatoryKeys = 1 << 18,
 
-    /// <summary>Has effects beyond this server without being a write; CLIENT PAUSE WRITE holds it up. Not among the words of COMMAND.</summary>
+    /// <summary>
+    /// Has effects beyond this server without being a write; CLIENT PAUSE WRITE holds it up. Not among the words of COMMAND.
+    /// </summary>
     MayReplicate = 1 << 19,
 
     /// <summary>Is allowed only where a setting says so. Not among the words of COMMAND.</summary>

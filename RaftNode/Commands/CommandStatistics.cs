@@ -14,12 +14,12 @@ internal sealed class CommandStatistics
     /// <summary>Answered with an error.</summary>
     public long Failed { get; set; }
 
-    /// <summary>The histogram of the times of the calls; null when there are none, or nobody wants to know.</summary>
+    /// <summary>The histogram of the times of the calls; null when there are none, or tracking is off.</summary>
     public LatencyHistogram? Latencies { get; private set; }
 
     /// <summary>Adds the time of a call.</summary>
     /// <param name="nanoseconds">The time that the call took.</param>
-    /// <param name="tracks">Whether it is to be told from the others (<c>latency-tracking</c>).</param>
+    /// <param name="tracks">Whether the time goes into the histogram (<c>latency-tracking</c>).</param>
     public void Add(long nanoseconds, bool tracks)
     {
         Nanoseconds += nanoseconds;

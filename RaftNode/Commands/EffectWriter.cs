@@ -2,12 +2,12 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands;
 
-/// <summary>Writes a request that is propagated, string by string; nothing at all while nobody follows.</summary>
+/// <summary>Writes a propagated request string by string. It writes nothing while effects have no follower.</summary>
 internal sealed class EffectWriter(Effects effects)
 {
     private RespWriter? _request;
 
-    /// <summary>Whether anybody follows.</summary>
+    /// <summary>Whether effects have a follower.</summary>
     public bool IsOn { get; set; }
 
     /// <summary>Begins a request of so many strings, the name of the command included.</summary>

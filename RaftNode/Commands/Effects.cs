@@ -9,7 +9,6 @@ internal sealed class Effects
     private readonly RespWriter _bytes = new(RespVersion.Resp2);
     private readonly List<Effect> _requests = [];
 
-    /// <summary>The number of requests.</summary>
     public int Count => _requests.Count;
 
     /// <summary>One of the requests, in RESP, but for its <see cref="NamedOf"/>.</summary>
@@ -25,7 +24,7 @@ internal sealed class Effects
     /// <summary>Whether they are more than a buffer holds, 2 GB, and not whole here.</summary>
     public bool IsOverflowed => _bytes.IsOverflowed;
 
-    /// <summary>The trace of a client that they belong to, if there is one. Whoever tells others of it takes it away.</summary>
+    /// <summary>The client's trace that the effects belong to, if any. The follower that passes it on clears it.</summary>
     public ActivityContext? Trace { get; set; }
 
     /// <summary>Whether clients of other servers wait for them, as subscribers do for a message.</summary>

@@ -88,7 +88,9 @@ internal static class Errors
         return $"ERR unknown command '{name}', with args beginning with: {arguments}";
     }
 
-    /// <summary>Returns the part of a request that an error repeats, up to a byte that is 0. Each character of the text stands for one byte.</summary>
+    /// <summary>
+    /// Returns the part of a request that an error repeats, up to a byte that is 0. Each character of the text stands for one byte.
+    /// </summary>
     public static string Repeated(ReadOnlySpan<byte> bytes, int most = int.MaxValue)
     {
         var end = bytes.IndexOf((byte)0);

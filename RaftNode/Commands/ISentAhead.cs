@@ -3,7 +3,7 @@ using RedisLib.Resp;
 namespace RaftNode.Commands;
 
 /// <summary>
-/// The strings of a long request, which those who follow were sent before it runs: what it changes names them then, and does not repeat them.
+/// The strings of a long request that followers received before it runs. Its effects refer to them instead of repeating them.
 /// </summary>
 internal interface ISentAhead
 {

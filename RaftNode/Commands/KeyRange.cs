@@ -4,10 +4,14 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands;
 
-/// <summary>Keys that stand together in a request: where they begin and how many they are. https://redis.io/docs/latest/develop/reference/key-specs/</summary>
+/// <summary>
+/// Keys that stand together in a request: where they begin and how many they are. https://redis.io/docs/latest/develop/reference/key-specs/
+/// </summary>
 internal sealed record KeyRange
 {
-    /// <summary>The position of the first key, or of the number of keys; from the end when negative; 0 when a <see cref="Keyword"/> says it.</summary>
+    /// <summary>
+    /// The position of the first key, or of the number of keys; from the end when negative; 0 when a <see cref="Keyword"/> says it.
+    /// </summary>
     public int Start { get; init; }
 
     /// <summary>The word that they follow, or null.</summary>
@@ -19,7 +23,7 @@ internal sealed record KeyRange
     /// <summary>The distance from the first key to the last one; from the end of the request when negative.</summary>
     public int Last { get; init; }
 
-    /// <summary>From one to the next.</summary>
+    /// <summary>The distance between two keys.</summary>
     public int Step { get; init; } = 1;
 
     /// <summary>The keys are one part in so many of what remains, when above 1.</summary>

@@ -1,6 +1,8 @@
 namespace RaftNode.Commands;
 
-/// <summary>The use that a command makes of a key, in the words of COMMAND. https://redis.io/docs/latest/develop/reference/key-specs/#flags</summary>
+/// <summary>
+/// The use that a command makes of a key, in the words of COMMAND. https://redis.io/docs/latest/develop/reference/key-specs/#flags
+/// </summary>
 [Flags]
 internal enum KeyUse
 {
@@ -10,10 +12,10 @@ internal enum KeyUse
     /// <summary>Reads the value or something about it.</summary>
     ReadOnly = 1 << 0,
 
-    /// <summary>Changes what is there, after what is there.</summary>
+    /// <summary>Changes the value depending on its content.</summary>
     ReadWrite = 1 << 1,
 
-    /// <summary>Replaces what is there, whatever it is.</summary>
+    /// <summary>Replaces the value without reading it.</summary>
     Overwrite = 1 << 2,
 
     /// <summary>Removes the key, whatever it holds.</summary>
@@ -31,7 +33,7 @@ internal enum KeyUse
     /// <summary>Takes data away.</summary>
     Delete = 1 << 7,
 
-    /// <summary>Is no key, but goes the way of one: a channel of a shard.</summary>
+    /// <summary>The channel of a shard, which is routed like a key.</summary>
     NotKey = 1 << 8,
 
     /// <summary>Some keys may be missed.</summary>

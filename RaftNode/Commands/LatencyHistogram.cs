@@ -2,7 +2,9 @@ using System.Numerics;
 
 namespace RaftNode.Commands;
 
-/// <summary>The times that the calls of a command took, counted in ranges that are 1 % wide or less: an HDR histogram of two digits.</summary>
+/// <summary>
+/// The times that the calls of a command took, counted in ranges that are 1 % wide or less: an HDR histogram of two digits.
+/// </summary>
 /// <remarks>Values are nanoseconds up to a second. Those below 256 have a count each; each doubling above has 128.</remarks>
 internal sealed class LatencyHistogram
 {
@@ -16,7 +18,6 @@ internal sealed class LatencyHistogram
 
     private readonly long[] _counts = new long[RangeCount * HalfRange];
 
-    /// <summary>The number of values.</summary>
     public long Count { get; private set; }
 
     /// <summary>All of them together.</summary>

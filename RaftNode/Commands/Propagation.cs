@@ -4,8 +4,8 @@ using RedisLib.Resp;
 namespace RaftNode.Commands;
 
 /// <summary>
-/// Collects what commands change, as requests that come to the same, and hands it on when a command or a transaction is done. A command
-/// stands for itself unless chance, the clock or somebody else's data had a part in it: then it says what is propagated instead.
+/// Collects the changes of commands as equivalent requests, and passes them on when a command or transaction ends. A command is propagated
+/// unchanged unless it depends on chance, the clock or other data. In that case it supplies a replacement.
 /// </summary>
 internal sealed class Propagation
 {
@@ -33,14 +33,13 @@ internal sealed class Propagation
         set => _effects.SentAhead = value;
     }
 
-    /// <summary>Hands all effects from now on to somebody else as well.</summary>
+    /// <summary>Adds a follower for all effects from now on.</summary>
     public void Follow(IEffectFollower follower)
     {
         _followers.Add(follower);
         _writer.IsOn = true;
     }
 
-    /// <summary>Hands nothing more to somebody.</summary>
     public void Unfollow(IEffectFollower follower)
     {
         _followers.Remove(follower);
@@ -58,7 +57,9 @@ internal sealed class Propagation
     /// <summary>The request of this command is not propagated, only what <see cref="Add"/> adds.</summary>
     public void Replace() => _isVerbatim = false;
 
-    /// <summary>Adds a request of so many strings, which are to be written next. It is for what was done already, and replaces the command's own.</summary>
+    /// <summary>
+    /// Adds a request of so many strings, which are to be written next. It is for what was done already, and replaces the command's own.
+    /// </summary>
     public EffectWriter Add(int count)
     {
         Replace();
@@ -88,7 +89,7 @@ internal sealed class Propagation
         _writer.WriteStrings(request);
     }
 
-    /// <summary>A key was removed that nobody has asked to remove: its time was over, or it made room for others.</summary>
+    /// <summary>Propagates the removal of an expired or evicted key.</summary>
     public void Removed(int database, ReadOnlySpan<byte> key)
     {
         WriteDelete(database, key);

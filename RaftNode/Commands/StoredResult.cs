@@ -8,7 +8,7 @@ internal static class StoredResult
     /// <summary>Puts a value where its key is, or would be.</summary>
     public delegate void Placing(in KeyPlace place, ReadOnlySpan<byte> key);
 
-    /// <summary>Stores what was found, or removes the key where that is nothing, tells which of both, and answers how much it is.</summary>
+    /// <summary>Stores the result, or removes the key if it is empty. Raises the matching event and answers the size.</summary>
     /// <param name="context">The command.</param>
     /// <param name="key">The key under which the result is stored.</param>
     /// <param name="count">The number of elements that were found.</param>

@@ -29,7 +29,7 @@ internal sealed class Acceptor(
         "-DENIED Redis is running in protected mode because protected mode is enabled and no password is set for the default user. In this mode connections are only accepted from the loopback interface. If you want to connect from external computers to Redis you may adopt one of the following solutions: 1) Just disable protected mode sending the command 'CONFIG SET protected-mode no' from the loopback interface by connecting to Redis from the same host the server is running, however MAKE SURE Redis is not publicly accessible from internet if you do so. Use CONFIG REWRITE to make this change permanent. 2) Alternatively you can just disable the protected mode by editing the Redis configuration file, and setting the protected mode option to 'no', and then restarting the server. 3) If you started the server manually just for testing, restart it with the '--protected-mode no' option. 4) Setup a an authentication password for the default user. NOTE: You only need to do one of the above things in order for the server to start accepting connections from the outside.\r\n"u8;
 
     /// <summary>Accepts connections where the settings say, from the next round on.</summary>
-    /// <exception cref="IOException">Somebody else has the port, or the address is not this machine's.</exception>
+    /// <exception cref="IOException">The port is in use, or the address is not this machine's.</exception>
     public void Listen()
     {
         try
@@ -51,7 +51,7 @@ internal sealed class Acceptor(
     }
 
     /// <summary>Accepts connections at other addresses or another port than the settings say. Clients that are here stay.</summary>
-    /// <exception cref="SocketException">That cannot be done; all is as it was.</exception>
+    /// <exception cref="SocketException">The change failed, and the listeners are as before.</exception>
     public void Move(IReadOnlyList<BindAddress> addresses, int port)
     {
         if (port != settings.Port)
@@ -76,7 +76,7 @@ internal sealed class Acceptor(
         }
     }
 
-    /// <summary>Lets in those who wait at a listener.</summary>
+    /// <summary>Accepts the pending connections of a listener.</summary>
     public void Accept(int token)
     {
         if (_listeners[token - SessionTable.FirstListenerToken] is not { } listener)
@@ -163,7 +163,7 @@ internal sealed class Acceptor(
         _listeners[place] = null;
     }
 
-    /// <summary>The connection stays in the system's queue, and the poller would tell of it again and again.</summary>
+    /// <summary>The connection stays in the system's queue, and the poller would report it again and again.</summary>
     private void Rest(IListener listener, int token)
     {
         log.AcceptFailed();
@@ -171,14 +171,14 @@ internal sealed class Acceptor(
         _resting.Add(token);
     }
 
-    /// <summary>Lets somebody in, if there is room.</summary>
+    /// <summary>Admits a client if there is room.</summary>
     public void Admit(INetworkSocket socket)
     {
         statistics.Connections++;
         var isRefused = settings.IsProtected && settings.Password.Length == 0 && !socket.IsLoopback;
         if (isRefused && socket.RemoteAddress == INetworkSocket.Gone)
         {
-            // Nobody was refused. Whether it came from this machine cannot be told any more, so nothing that it may have sent is executed.
+            // This is no refusal. The origin of the connection is unknown by now, so none of its requests is executed.
             socket.Dispose();
         }
         else if (sessions.Count >= settings.MaxClients)
@@ -200,7 +200,7 @@ internal sealed class Acceptor(
                 socket.KeepAlive(settings.KeepAliveSeconds);
             }
 
-            // Whoever came while there was no password stays, should there be one later.
+            // A client that connects while there is no password stays authenticated when one is set.
             var session = sessions.Add(socket, state.Now);
             session.IsAuthenticated = settings.Password.Length == 0;
             poller.Add(session.Socket, session.Token);

@@ -12,7 +12,7 @@ internal static class HealthCheck
 {
     public const string Option = "--check-health";
 
-    /// <summary>Whoever serves answers within a round; an orchestrator asks again before it acts.</summary>
+    /// <summary>A working server answers within a round; an orchestrator asks again before it acts.</summary>
     private const int PatienceMilliseconds = 3000;
 
     /// <summary>The reply is a line; that much of it says what is wrong.</summary>
@@ -20,10 +20,10 @@ internal static class HealthCheck
 
     private static ReadOnlySpan<byte> Pong => "+PONG\r\n"u8;
 
-    /// <summary>Asks for the password: somebody is there and serves whoever has it.</summary>
+    /// <summary>A server that asks for the password is up, and serves the clients that have it.</summary>
     private static ReadOnlySpan<byte> NoAuthentication => "-NOAUTH "u8;
 
-    /// <summary>Asks the server. What is wrong is written down in a line.</summary>
+    /// <summary>Probes the server, and reports a problem in one line.</summary>
     /// <returns>The exit code: 0 when it serves, 1 when it does not.</returns>
     public static int Run(ServerSettings settings, TextWriter output)
     {

@@ -6,10 +6,9 @@ namespace RaftNode.Server;
 /// <summary>Keeps the data of the server in files of its own.</summary>
 internal interface IStorage : IDisposable
 {
-    /// <summary>Why writes are refused, or null: what is written could not be kept.</summary>
+    /// <summary>The reason why writes cannot be persisted and are refused, or null.</summary>
     string? WriteProblem { get; }
 
-    /// <summary>The state of saving.</summary>
     SaveMetrics Saves { get; }
 
     /// <summary>The state of the append-only log.</summary>
@@ -19,7 +18,7 @@ internal interface IStorage : IDisposable
     /// <param name="changes">For how many changes that counts.</param>
     void DataCleared(long changes);
 
-    /// <summary>Writes what has changed, before anybody is told that it has.</summary>
+    /// <summary>Writes the changes before any reply reveals them.</summary>
     /// <exception cref="AofException">It cannot be written, and was promised to be.</exception>
     void BeforeReplies();
 

@@ -48,7 +48,6 @@ internal sealed class RedisServer : IDisposable
     /// <inheritdoc cref="EventLoop.IsCutShort"/>
     public bool IsCutShort => _loop.IsCutShort;
 
-    /// <summary>Makes a server.</summary>
     public static RedisServer Create(ServerSetup setup, TimeProvider time, ILogger log) => Create(setup, new Machine(time), log);
 
     /// <summary>Makes a server on another machine than this one.</summary>
@@ -57,7 +56,7 @@ internal sealed class RedisServer : IDisposable
     /// <summary>Loads the data, and accepts connections from the first round of <see cref="Run"/> on.</summary>
     /// <exception cref="RdbException">The file of data is damaged.</exception>
     /// <exception cref="AofException">The append-only log is damaged.</exception>
-    /// <exception cref="IOException">Somebody else has the port, or the address is not this machine's.</exception>
+    /// <exception cref="IOException">The port is in use, or the address is not this machine's.</exception>
     public void Open()
     {
         var start = _server.Time.GetTimestamp();
@@ -69,7 +68,7 @@ internal sealed class RedisServer : IDisposable
             feature.Open?.Invoke();
         }
 
-        // What was replayed is no work of clients.
+        // Replayed commands do not count as work of clients.
         _server.ResetStatistics();
         _server.Configuration.LatencyMonitor.Reset();
         _acceptor.Listen();
@@ -78,7 +77,9 @@ internal sealed class RedisServer : IDisposable
         _server.Log.Ready(_server.Configuration, _server.Databases.Sum(database => (long)database.Count), _server.Time.GetElapsedTime(start));
     }
 
-    /// <summary>A digest of all that the members of a group have in common: keys, as DEBUG DIGEST has them, scripts and functions.</summary>
+    /// <summary>
+    /// A digest of all that the members of a group have in common: keys, as DEBUG DIGEST has them, scripts and functions.
+    /// </summary>
     public string DigestOfData()
     {
         var digest = new DataDigest(_server.State.Objects).Of(_server.Databases);
@@ -93,10 +94,12 @@ internal sealed class RedisServer : IDisposable
     /// <summary>Lets a client in that has not come through a listener.</summary>
     public void Admit(INetworkSocket socket) => _acceptor.Admit(socket);
 
-    /// <summary>Does one round of <see cref="Run"/>, for who has the time in hand.</summary>
+    /// <summary>Does one round of <see cref="Run"/>, for a caller that controls the clock.</summary>
     public void Round() => _loop.Round();
 
-    /// <summary>Leaves it as a kill does, for a process that goes on without it: memory and threads are given back, and nothing is written.</summary>
+    /// <summary>
+    /// Leaves it as a kill does, for a process that goes on without it: memory and threads are given back, and nothing is written.
+    /// </summary>
     public void Abandon()
     {
         _server.Context.ClearAll();
@@ -114,7 +117,7 @@ internal sealed class RedisServer : IDisposable
         }
         catch
         {
-            // Whatever it was, what was answered and only waits for the disk is kept. No finally: one does not run where nobody catches.
+            // Answered writes that wait for the disk are kept after any failure. A finally block would not run for an uncaught exception.
             _server.Storage.TryStop();
             throw;
         }

@@ -60,10 +60,9 @@ internal sealed class ServerParts
 
     public ServerStatistics Statistics { get; } = new();
 
-    /// <summary>The errors that clients were told, by their code.</summary>
+    /// <summary>The errors sent to clients, by their code.</summary>
     public ErrorCounts Errors { get; } = new();
 
-    /// <summary>All clients.</summary>
     public SessionTable Sessions { get; } = new();
 
     /// <summary>The replies and messages that clients are to be sent.</summary>
@@ -72,7 +71,7 @@ internal sealed class ServerParts
     /// <summary>The replies that clients are not to be sent yet.</summary>
     public HeldReplies Held { get; }
 
-    /// <summary>Has their requests wait.</summary>
+    /// <summary>Holds and resumes the requests of clients.</summary>
     public ClientHolds Holds { get; } = new();
 
     /// <summary>The clients that wait for keys, or for a time.</summary>
@@ -82,7 +81,7 @@ internal sealed class ServerParts
 
     public IReadOnlyList<Keyspace> Databases { get; }
 
-    /// <summary>Events of keys, for whoever listens.</summary>
+    /// <summary>The events of keys.</summary>
     public KeyNews News { get; }
 
     /// <summary>The changes of commands, for logs.</summary>
@@ -115,16 +114,13 @@ internal sealed class ServerParts
     /// <summary>Agrees with others on the data.</summary>
     public IReplication Replication { get; set; } = null!;
 
-    /// <summary>All commands.</summary>
     public CommandTable Commands { get; private set; } = null!;
 
     /// <summary>The subcommands of DEBUG.</summary>
     public IReadOnlyList<DebugSubcommand> Debugging { get; private set; } = [];
 
-    /// <summary>The sections of INFO.</summary>
     public IReadOnlyList<InfoSection> Info { get; private set; } = [];
 
-    /// <summary>Executes requests.</summary>
     public Dispatcher Dispatcher { get; private set; } = null!;
 
     /// <summary>Receives what clients ask for.</summary>
@@ -145,7 +141,7 @@ internal sealed class ServerParts
         Sockets = new ClientSockets(this);
     }
 
-    /// <summary>Has the features forget what they keep for a client.</summary>
+    /// <summary>Makes the features drop their state for a client.</summary>
     public void Forget(Session session) => Array.ForEach(_forget, forget => forget(session));
 
     /// <summary>Sets all that INFO counts to nothing.</summary>

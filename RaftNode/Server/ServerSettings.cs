@@ -12,15 +12,15 @@ internal sealed class ServerSettings
 
     public int Port { get; set; } = 6379;
 
-    /// <summary>Accepts connections at other addresses and another port from now on. Nobody does before the start.</summary>
+    /// <summary>Accepts connections at other addresses and another port from now on. Nothing listens before the start.</summary>
     public Action<IReadOnlyList<BindAddress>, int> Moving { get; set; } = static (_, _) => { };
 
     /// <summary>Connections that the system keeps until they are accepted.</summary>
     public int Backlog { get; set; } = 511;
 
     /// <summary>
-    /// The time for which the event loop looks for requests before it sleeps, while they come that close to each other; 0 for not at all. The
-    /// default is about what it takes to sleep and to be woken. With a single processor it would only hold up the clients.
+    /// The time for which the event loop looks for requests before it sleeps, while they come that close to each other; 0 for not at all.
+    /// The default is about what it takes to sleep and to be woken. With a single processor it would only hold up the clients.
     /// </summary>
     public int BusyWaitMicroseconds { get; set; } = Environment.ProcessorCount > 1 ? 50 : 0;
 
@@ -39,7 +39,10 @@ internal sealed class ServerSettings
     /// <summary>The clients that may use DEBUG.</summary>
     public ProtectedAccess DebugAccess { get; set; } = ProtectedAccess.No;
 
-    /// <summary>The clients that may set by CONFIG SET where files are written: with that and data of their own they can write any file of the machine.</summary>
+    /// <summary>
+    /// The clients that may set by CONFIG SET where files are written: with that and data of their own they can write any file of the
+    /// machine.
+    /// </summary>
     public ProtectedAccess ProtectedSettings { get; set; } = ProtectedAccess.No;
 
     /// <summary>The path of a Unix socket to listen on as well, or empty.</summary>
@@ -66,7 +69,9 @@ internal sealed class ServerSettings
     /// <summary>The events of keys that are published: classes, and one or both kinds of channels.</summary>
     public KeyEvents NotifyKeyspaceEvents { get; set; }
 
-    /// <summary>The memory that may be used, in bytes, before keys make room or commands that take more are refused; 0 for as much as there is.</summary>
+    /// <summary>
+    /// The memory that may be used, in bytes, before keys make room or commands that take more are refused; 0 for as much as there is.
+    /// </summary>
     public long MaxMemory { get; set; }
 
     /// <summary>The number of databases.</summary>

@@ -19,10 +19,10 @@ internal sealed class ServerStatistics
     /// <summary>Keys that made room for others.</summary>
     public long EvictedKeys { get; set; }
 
-    /// <summary>The time since which more memory has been in use than may be, in milliseconds of Unix time; null while it is not.</summary>
+    /// <summary>The time since which used memory is above the limit, in milliseconds of Unix time; null while it is not.</summary>
     public long? MemoryExceededSince { get; private set; }
 
-    /// <summary>The time for which more memory than may be was in use earlier, in milliseconds.</summary>
+    /// <summary>The earlier time spent above the memory limit, in milliseconds.</summary>
     public long MemoryExceededMilliseconds { get; private set; }
 
     /// <summary>The time that the search for expired keys has taken.</summary>
@@ -41,7 +41,7 @@ internal sealed class ServerStatistics
 
     public long OutputBufferDisconnections { get; set; }
 
-    /// <summary>Notes whether more memory is in use than may be.</summary>
+    /// <summary>Notes whether used memory exceeds the limit.</summary>
     public void NoteMemory(bool isExceeded, long now)
     {
         if (isExceeded)

@@ -5,10 +5,10 @@ using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server;
 
-/// <summary>The log messages of a start: what runs, where, what becomes of the data, and when clients can come.</summary>
+/// <summary>The log messages of a start: the program, its addresses, its persistence and its readiness.</summary>
 internal static class StartReport
 {
-    /// <summary>Tells what is starting.</summary>
+    /// <summary>Logs the beginning of the start.</summary>
     public static void Starting(this ILogger log, ServerConfiguration configuration) => log.Starting(
         ServerVersion.Own,
         ServerVersion.Redis,
@@ -18,7 +18,7 @@ internal static class StartReport
         configuration.Snapshots.Folder,
         PersistenceOf(configuration));
 
-    /// <summary>Tells that it has started. A member of a group has its data only once it hears how much of its log counts.</summary>
+    /// <summary>Logs the end of the start. A member of a group has its data only once it learns the commit index.</summary>
     public static void Ready(this ILogger log, ServerConfiguration configuration, long keys, TimeSpan elapsed)
     {
         if (configuration.Group.IsOn)

@@ -27,7 +27,7 @@ internal ref struct BitFieldOperations(CommandContext context)
     /// <summary>The latest OVERFLOW, which counts for all operations behind it.</summary>
     public BitOverflow Overflow { get; private set; }
 
-    /// <summary>Reads the next operation. At the end it answers false, and also when one is none, whose error is answered.</summary>
+    /// <summary>Reads the next operation. Returns false at the end, or after answering the error of an invalid one.</summary>
     public bool MoveNext()
     {
         while (Has(1) && context.Is(_next, "OVERFLOW"u8))

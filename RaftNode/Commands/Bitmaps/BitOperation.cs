@@ -33,7 +33,9 @@ internal enum BitOperation
 /// <summary>Executes a <see cref="BitOperation"/>.</summary>
 internal static class BitCombination
 {
-    /// <summary>The part of each string that is combined before the next part, in bytes: so small that it stays in the processor's first cache.</summary>
+    /// <summary>
+    /// The part of each string that is combined before the next part, in bytes: so small that it stays in the processor's first cache.
+    /// </summary>
     private const int PartBytes = 4096;
 
     /// <summary>Combines strings.</summary>

@@ -38,7 +38,7 @@ internal static class BitPairs
     }
 }
 
-/// <summary>Both.</summary>
+/// <summary>Bitwise AND.</summary>
 internal readonly struct AndBits : IBitPair
 {
     public static Vector<byte> Of(Vector<byte> one, Vector<byte> other) => one & other;
@@ -46,7 +46,7 @@ internal readonly struct AndBits : IBitPair
     public static int Of(int one, int other) => one & other;
 }
 
-/// <summary>Any of them.</summary>
+/// <summary>Bitwise OR.</summary>
 internal readonly struct OrBits : IBitPair
 {
     public static Vector<byte> Of(Vector<byte> one, Vector<byte> other) => one | other;
@@ -54,7 +54,7 @@ internal readonly struct OrBits : IBitPair
     public static int Of(int one, int other) => one | other;
 }
 
-/// <summary>Just one of them.</summary>
+/// <summary>Bitwise XOR.</summary>
 internal readonly struct XorBits : IBitPair
 {
     public static Vector<byte> Of(Vector<byte> one, Vector<byte> other) => one ^ other;

@@ -122,7 +122,7 @@ internal static class BitfieldCommands
         }
 
         var isSet = operation.Action == BitFieldAction.Set;
-        // What is set in a field without a sign has none either.
+        // A value for an unsigned field is read as unsigned.
         var wanted = !isSet ? (Int128)old + operation.Operand : field.IsSigned ? operation.Operand : (ulong)operation.Operand;
         if (field.Fit(wanted, operation.Overflow) is not { } number)
         {

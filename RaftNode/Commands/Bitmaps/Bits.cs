@@ -54,7 +54,7 @@ internal static class Bits
         return found <= range.Last ? found : -1;
     }
 
-    /// <summary>The bits of a byte from one on, which is told by its position in the string.</summary>
+    /// <summary>The bits of a byte from a given bit on. The bit is given by its position in the string.</summary>
     private static byte FromBit(long position) => (byte)(byte.MaxValue >> (int)(position % BitsInByte));
 
     private static long Count(ReadOnlySpan<byte> text)

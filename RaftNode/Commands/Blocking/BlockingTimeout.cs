@@ -5,7 +5,7 @@ namespace RaftNode.Commands.Blocking;
 /// <summary>The time that a client is ready to wait.</summary>
 internal static class BlockingTimeout
 {
-    /// <summary>The deadline of one who waits for as long as it takes.</summary>
+    /// <summary>The deadline of a client that waits without a timeout.</summary>
     public const long Never = 0;
 
     /// <summary>Reads seconds, with a fraction if need be, or answers the error; up to a millisecond counts as one.</summary>

@@ -19,7 +19,9 @@ internal readonly record struct GeoCell(ulong Bits, int Steps)
     /// <summary>The cell that a place is in.</summary>
     /// <param name="point">The place.</param>
     /// <param name="steps">The number of halvings, which says how small the cell is.</param>
-    /// <param name="maxLatitude">The latitude at which the map ends in the north and south: for Redis's own scores not at the poles.</param>
+    /// <param name="maxLatitude">
+    /// The latitude at which the map ends in the north and south: for Redis's own scores not at the poles.
+    /// </param>
     public static GeoCell Of(GeoPoint point, int steps, double maxLatitude = GeoPoint.MaxLatitude)
     {
         var scale = (double)(1UL << steps);

@@ -75,7 +75,7 @@ internal static class GeoCommands
         }
     }
 
-    /// <summary>Others are told the scores, as Redis does.</summary>
+    /// <summary>Propagates the scores, as Redis does.</summary>
     private static void Propagate(CommandContext context, in AddOptions options, ReadOnlySpan<double> scores)
     {
         if (context.Changes == 0)

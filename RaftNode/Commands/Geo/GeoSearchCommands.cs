@@ -140,7 +140,9 @@ internal static class GeoSearchCommands
     private static double ScoreOf(GeoMatch match, GeoSearchOptions options) =>
         options.StoresDistances ? match.Distance / options.Metres : match.Score;
 
-    /// <summary>Others are told the result: another machine may have another last digit of a sine, and then another member at the border.</summary>
+    /// <summary>
+    /// Propagates the result: another machine may have another last digit of a sine, and then another member at the border.
+    /// </summary>
     private static void Propagate(CommandContext context, GeoSearchOptions options, ReadOnlySpan<GeoMatch> matches)
     {
         var key = context[options.Target];

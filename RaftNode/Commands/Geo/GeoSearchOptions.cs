@@ -25,7 +25,7 @@ internal sealed class GeoSearchOptions
         Metres = 1;
     }
 
-    /// <summary>Where.</summary>
+    /// <summary>The area to search.</summary>
     public GeoShape Shape { get; private set; }
 
     /// <summary>The unit of distances, in metres.</summary>

@@ -31,7 +31,9 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
         return IsBox || distance <= Width;
     }
 
-    /// <summary>The cells that cover it, in the order in which Redis looks into them: the one of the center and those of its neighbours that matter.</summary>
+    /// <summary>
+    /// The cells that cover it, in the order in which Redis looks into them: the one of the center and those of its neighbours that matter.
+    /// </summary>
     /// <returns>The number of cells.</returns>
     public int Cover(Span<GeoCell> cells)
     {
@@ -42,7 +44,7 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
             center = GeoCell.Of(Center, center.Steps - 1);
         }
 
-        // What is no number, as of an endless circle, leaves nothing out.
+        // NaN, as from an infinite circle, excludes nothing.
         var borders = center.Borders();
         var areSmall = center.Steps > 1;
         var (needsWest, needsSouth) = (!areSmall || !(borders.West < west), !areSmall || !(borders.South < south));

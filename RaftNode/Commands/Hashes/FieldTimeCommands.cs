@@ -4,10 +4,12 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Commands.Hashes;
 
-/// <summary>The commands for the times at which fields of a hash end by themselves. https://redis.io/docs/latest/commands/hexpire/</summary>
+/// <summary>
+/// The commands for the times at which fields of a hash end by themselves. https://redis.io/docs/latest/commands/hexpire/
+/// </summary>
 internal static class FieldTimeCommands
 {
-    // What is answered of each field.
+    // The replies for a field.
     private const int NoField = -2;
     private const int NoTime = -1;
     private const int ConditionNotMet = 0;
@@ -77,7 +79,7 @@ internal static class FieldTimeCommands
         },
     ];
 
-    /// <summary>Tells others when some fields end.</summary>
+    /// <summary>Propagates when some fields end.</summary>
     /// <param name="context">The command.</param>
     /// <param name="endsAt">The time.</param>
     /// <param name="fields">The positions of the fields in the request.</param>
@@ -195,7 +197,7 @@ internal static class FieldTimeCommands
         }
     }
 
-    /// <summary>Others are told the same point in time, and only of the fields that have changed.</summary>
+    /// <summary>Propagates the absolute time, for the changed fields only.</summary>
     private static void Tell(CommandContext context, long endsAt, List<int> kept, List<int> removed)
     {
         if (kept.Count > 0)

@@ -15,7 +15,9 @@ internal static class DenseRegisters
 
     private const int RegisterBits = 6;
 
-    /// <summary>The number of registers that are read together: they fill whole bytes, and a number of 64 bits when each has a byte.</summary>
+    /// <summary>
+    /// The number of registers that are read together: they fill whole bytes, and a number of 64 bits when each has a byte.
+    /// </summary>
     private const int GroupCount = 8;
     private const int GroupBytes = GroupCount * RegisterBits / 8;
 

@@ -30,7 +30,7 @@ internal static class HyperLogLogCommands
 
     private static ReadOnlySpan<byte> Damaged => "INVALIDOBJ Corrupted HLL object detected"u8;
 
-    /// <summary>Whether an entry is none or a HyperLogLog; else the error is answered.</summary>
+    /// <summary>Whether an entry is missing or a HyperLogLog; else the error is answered.</summary>
     public static bool IsHyperLogLog(CommandContext context, Entry entry)
     {
         if (!context.IsOf(DataType.String, entry))
@@ -85,7 +85,7 @@ internal static class HyperLogLogCommands
         }
     }
 
-    /// <summary>Tells others the string as it was left: they cannot execute a command that fails.</summary>
+    /// <summary>Propagates the string as it was left, since a failing command cannot be replayed.</summary>
     private static void TellDamaged(CommandContext context, ReadOnlySpan<byte> text, int changes)
     {
         if (changes > 0)
@@ -134,7 +134,7 @@ internal static class HyperLogLogCommands
         context.Reply.WriteInteger(count);
     }
 
-    /// <summary>Keeps the count in the string, and so it does with all who follow: their data is the same byte by byte.</summary>
+    /// <summary>Caches the count in the string and propagates that, so that all copies stay equal byte for byte.</summary>
     private static void Remember(CommandContext context, Entry entry, long count)
     {
         var value = new HyperLogLogValue(context, entry);

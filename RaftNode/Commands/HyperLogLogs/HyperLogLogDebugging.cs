@@ -75,7 +75,7 @@ internal static class HyperLogLogDebugging
             return false;
         }
 
-        // Others are told, but no event says so.
+        // The change is propagated without a keyspace event.
         context.Changed(context[2], KeyEvents.None, default);
         return true;
     }

@@ -2,7 +2,9 @@ using System.Buffers.Binary;
 
 namespace RaftNode.Commands.HyperLogLogs;
 
-/// <summary>The test of PFSELFTEST: whether registers keep their values, and whether counts are about right, the same for sparse and dense ones.</summary>
+/// <summary>
+/// The test of PFSELFTEST: whether registers keep their values, and whether counts are about right, the same for sparse and dense ones.
+/// </summary>
 internal static class HyperLogLogSelfTest
 {
     private const int RegisterRounds = 100;

@@ -113,7 +113,7 @@ internal static class SparseRegisters
 
     private static bool TryFind(ReadOnlySpan<byte> runs, int index, out int at, out int previous, out int first)
     {
-        // This is where PFADD spends its time: the kinds of runs are not told apart, since no processor can foresee which one is next.
+        // PFADD spends its time here. The loop does not branch on the kind of run, since the processor cannot predict it.
         var counts = CountsByByte;
         (at, previous, first) = (0, 0, 0);
         while (at < runs.Length)
@@ -125,7 +125,7 @@ internal static class SparseRegisters
                 (_, count, bytes) = RunAt(runs, at);
                 if (at + bytes > runs.Length)
                 {
-                    // The last run lacks its second byte, so nobody knows how many registers it has.
+                    // The last run lacks its second byte, so its number of registers is unknown.
                     return false;
                 }
             }

@@ -2,7 +2,9 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands.Introspection;
 
-/// <summary>A command as COMMAND DOCS answers it: what redis-cli shows while one types. https://redis.io/docs/latest/commands/command-docs/</summary>
+/// <summary>
+/// A command as COMMAND DOCS answers it: what redis-cli shows while one types. https://redis.io/docs/latest/commands/command-docs/
+/// </summary>
 internal static class CommandDocumentation
 {
     public static void Write(RespWriter reply, Command command)

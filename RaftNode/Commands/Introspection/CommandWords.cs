@@ -1,6 +1,6 @@
 namespace RaftNode.Commands.Introspection;
 
-/// <summary>The words in which COMMAND and ACL rules tell of commands.</summary>
+/// <summary>The words in which COMMAND and ACL rules describe commands.</summary>
 internal static class CommandWords
 {
     private static readonly (CommandFlags Flag, string Word)[] Flags =

@@ -28,7 +28,7 @@ internal sealed class DumpCommands(RdbSettings settings)
         },
     ];
 
-    // Where a value is read first: a bad one is to leave the old one where it is.
+    // The value is read aside first, so that a bad payload leaves the old value in place.
     private Keyspace? _aside;
 
     private static ReadOnlySpan<byte> TooLong => "ERR The value is longer than a payload of DUMP can be"u8;
@@ -123,7 +123,7 @@ internal sealed class DumpCommands(RdbSettings settings)
         }
         else
         {
-            // Looking it up would remove what has ended in it, and tell others of that before they have it.
+            // A lookup would remove its expired elements, and propagate that before the value itself.
             Finish(context, _aside.MoveTo(context.Database, _aside.Locate(context[1]), context[1]), options, expiresAt, ownPayload);
         }
 

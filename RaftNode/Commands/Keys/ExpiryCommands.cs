@@ -120,7 +120,7 @@ internal static class ExpiryCommands
         context.Reply.WriteInteger(1);
     }
 
-    /// <summary>The same point in time for everybody, and the conditions as they were given.</summary>
+    /// <summary>Propagates the absolute time, and the conditions as they were given.</summary>
     private static void Propagate(CommandContext context, long expiresAt)
     {
         var request = context.Propagation.Add(context.Count);

@@ -36,10 +36,12 @@ internal static class ObjectCommands
         },
     ];
 
-    /// <summary>Returns the seconds for which nobody has used a value.</summary>
+    /// <summary>Returns the seconds since the last use of a value.</summary>
     public static long IdleSecondsOf(Entry entry, CommandContext context) => KeyUses.IdleSecondsOf(entry.Access, context.Now);
 
-    /// <summary>Returns the number of references to a value that Redis would tell. Where Redis keeps how each value is used, it shares none.</summary>
+    /// <summary>
+    /// Returns the number of references to a value that Redis would report. Where Redis keeps how each value is used, it shares none.
+    /// </summary>
     public static int ReferencesOf(Entry entry, EvictionSettings eviction) =>
         entry.Encoding == DataEncoding.Integer && entry.Number is >= 0 and < SharedNumbers && eviction is { IsByIdleTime: false, IsByFrequency: false } ? int.MaxValue : 1;
 

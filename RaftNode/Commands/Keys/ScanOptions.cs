@@ -84,7 +84,9 @@ internal readonly struct ScanOptions
         }
     }
 
-    /// <summary>Reads a cursor as strtoul of the C library does, which takes nothing for 0 and counts down from 2^64 after a minus.</summary>
+    /// <summary>
+    /// Reads a cursor as strtoul of the C library does, which takes nothing for 0 and counts down from 2^64 after a minus.
+    /// </summary>
     private static bool TryReadCursor(ReadOnlySpan<byte> text, out ulong cursor)
     {
         var digits = text is [(byte)'-' or (byte)'+', ..] ? text[1..] : text;

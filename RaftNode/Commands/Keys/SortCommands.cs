@@ -140,7 +140,9 @@ internal static class SortCommands
         return elements;
     }
 
-    /// <summary>Brings elements into the order that is asked for; those that are equal stay as they stand. False when one is no number.</summary>
+    /// <summary>
+    /// Brings elements into the order that is asked for; those that are equal stay as they stand. False when one is no number.
+    /// </summary>
     private static bool TryOrder(CommandContext context, SortOptions options, List<byte[]> elements, out List<byte[]> ordered)
     {
         var items = new Item[elements.Count];

@@ -68,7 +68,7 @@ internal sealed class SortOptions
         return true;
     }
 
-    /// <summary>Has the elements themselves compared, as bytes.</summary>
+    /// <summary>Compares the elements themselves, as bytes.</summary>
     public void SortByBytes()
     {
         By = null;

@@ -4,7 +4,10 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Commands.Keys;
 
-/// <summary>A pattern of BY or GET of SORT, which names a value for an element: <c>weight_*</c>, <c>object_*->name</c> for a field of a hash, <c>#</c> for the element.</summary>
+/// <summary>
+/// A pattern of BY or GET of SORT, which names a value for an element: <c>weight_*</c>, <c>object_*->name</c> for a field of a hash,
+/// <c>#</c> for the element.
+/// </summary>
 internal sealed class SortPattern
 {
     private readonly byte[] _pattern;

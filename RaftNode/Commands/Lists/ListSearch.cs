@@ -120,7 +120,10 @@ internal static class ListSearch
         }
     }
 
-    /// <summary>Reads which match is wanted first, how many (null for one that is not answered as an array; 0 for all), and how many elements to look at.</summary>
+    /// <summary>
+    /// Reads which match is wanted first, how many (null for one that is not answered as an array; 0 for all), and how many elements to
+    /// look at.
+    /// </summary>
     private static bool TryReadOptions(CommandContext context, out long rank, out long? count, out long most)
     {
         (rank, count, most) = (1, null, 0);

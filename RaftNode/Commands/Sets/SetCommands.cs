@@ -269,7 +269,7 @@ internal static class SetCommands
         context.RemoveIfEmpty(set.Count);
     }
 
-    /// <summary>The same members everywhere, whatever chance says there.</summary>
+    /// <summary>Propagates the chosen members, since a replay would pick others.</summary>
     private static void Propagate(CommandContext context, SetValue set, List<byte[]> popped)
     {
         if (context.Count == 3 && popped.Count == set.Count)

@@ -86,7 +86,7 @@ internal readonly struct AddOptions
         return options;
     }
 
-    /// <summary>With the next word, or null when that is none.</summary>
+    /// <summary>With the next word, or null when that is no option.</summary>
     private AddOptions? With(CommandContext context) =>
         context.Is(First, "NX"u8) ? this with { OnlyNew = true }
         : context.Is(First, "XX"u8) ? this with { OnlyExisting = true }

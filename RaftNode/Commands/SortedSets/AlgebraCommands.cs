@@ -3,7 +3,9 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Commands.SortedSets;
 
-/// <summary>Intersections, unions and differences of sorted sets and sets. https://redis.io/docs/latest/commands/?group=sorted-set</summary>
+/// <summary>
+/// Intersections, unions and differences of sorted sets and sets. https://redis.io/docs/latest/commands/?group=sorted-set
+/// </summary>
 internal static class AlgebraCommands
 {
     private const CommandFlags Write = CommandFlags.Write | CommandFlags.DenyOutOfMemory;
@@ -145,7 +147,9 @@ internal static class AlgebraCommands
         }
     }
 
-    /// <summary>The smallest first: it has no fewer than an intersection, and sums are added up in this order, which their last digits depend on.</summary>
+    /// <summary>
+    /// The smallest first: it has no fewer than an intersection, and sums are added up in this order, which their last digits depend on.
+    /// </summary>
     private static ScoredSource[] BySize(AlgebraRequest request) => [.. request.Sources.OrderBy(source => source.Count)];
 
     /// <summary>The scores of a member of the first source in all of them as one, if all have it.</summary>

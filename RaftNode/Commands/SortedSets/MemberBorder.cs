@@ -2,7 +2,9 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Commands.SortedSets;
 
-/// <summary>The first or the last border of a range of members: <c>[a</c>, <c>(a</c> to leave that member out, <c>-</c> and <c>+</c> for all.</summary>
+/// <summary>
+/// The first or the last border of a range of members: <c>[a</c>, <c>(a</c> to leave that member out, <c>-</c> and <c>+</c> for all.
+/// </summary>
 internal readonly ref struct MemberBorder
 {
     private ReadOnlySpan<byte> Member { get; init; }

@@ -6,7 +6,9 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands.SortedSets;
 
-/// <summary>The commands that take the members with the lowest or highest scores. https://redis.io/docs/latest/commands/?group=sorted-set</summary>
+/// <summary>
+/// The commands that take the members with the lowest or highest scores. https://redis.io/docs/latest/commands/?group=sorted-set
+/// </summary>
 internal static class PopCommands
 {
     private const CommandFlags Write = CommandFlags.Write | CommandFlags.Fast;

@@ -23,7 +23,9 @@ internal static class ScoreWriter
     }
 
     /// <summary>The members of a walk, with or without their scores.</summary>
-    /// <param name="reply">The reply that the members are written to. RESP2 has members and scores in one flat array, RESP3 an array for each pair.</param>
+    /// <param name="reply">
+    /// The reply that the members are written to. RESP2 has members and scores in one flat array, RESP3 an array for each pair.
+    /// </param>
     /// <param name="cursor">Before the first one.</param>
     /// <param name="count">The number of members.</param>
     /// <param name="withScores">Whether scores are written.</param>

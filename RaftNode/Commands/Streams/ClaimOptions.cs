@@ -2,7 +2,10 @@ using RaftNode.Store.Streams;
 
 namespace RaftNode.Commands.Streams;
 
-/// <summary>The words of XCLAIM behind the consumer: <c>min-idle-time id... [IDLE ms | TIME unix-time] [RETRYCOUNT count] [FORCE] [JUSTID] [LASTID id]</c>.</summary>
+/// <summary>
+/// The words of XCLAIM behind the consumer: <c>min-idle-time id... [IDLE ms | TIME unix-time] [RETRYCOUNT count] [FORCE] [JUSTID] [LASTID
+/// id]</c>.
+/// </summary>
 internal struct ClaimOptions
 {
     private const int IdleIndex = 4;
@@ -10,10 +13,9 @@ internal struct ClaimOptions
     /// <summary>The position of the first id in the request.</summary>
     public const int FirstId = 5;
 
-    /// <summary>For how long nobody must have been given an entry, in milliseconds.</summary>
+    /// <summary>The least time since an entry's last delivery, in milliseconds.</summary>
     public long LeastIdle { get; private set; }
 
-    /// <summary>The number of ids.</summary>
     public int IdCount { get; private set; }
 
     /// <summary>The time at which the entries count as given away, in milliseconds of Unix time.</summary>
@@ -22,7 +24,7 @@ internal struct ClaimOptions
     /// <summary>The number of times that the entries count as given away; null for once more.</summary>
     public long? Deliveries { get; private set; }
 
-    /// <summary>Whether entries are claimed too that nobody was given.</summary>
+    /// <summary>Whether entries that are not pending are claimed too.</summary>
     public bool TakesNew { get; private set; }
 
     /// <summary>Whether the ids alone are answered, which is no delivery.</summary>
@@ -103,7 +105,7 @@ internal struct ClaimOptions
         return false;
     }
 
-    /// <summary>Clients may count from a clock of their own: a time that is none yet is taken for now. What is in a log stays as it is.</summary>
+    /// <summary>A time in the future counts as now, since clients may use their own clocks. A time from a log stays unchanged.</summary>
     private static long TimeOf(CommandContext context, long time) =>
         time >= 0 && (time <= context.Now || context.State.IsReplaying) ? time : context.Now;
 }

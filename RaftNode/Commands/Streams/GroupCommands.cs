@@ -169,7 +169,7 @@ internal static class GroupCommands
 
         Changed(context, "xgroup-destroy"u8);
 
-        // Those of its consumers who wait need not any longer.
+        // The blocked consumers of the group are released.
         context.Came(context[2]);
         context.Reply.WriteInteger(1);
     }
@@ -208,7 +208,7 @@ internal static class GroupCommands
         context.Reply.WriteInteger(pending);
     }
 
-    /// <summary>Counts a change of a group, which is none of the entries: those who watch the key are not told.</summary>
+    /// <summary>Counts a change of a group. The entries are unchanged, so it breaks no WATCH.</summary>
     private static void Changed(CommandContext context, ReadOnlySpan<byte> name)
     {
         context.CountChanges(1);

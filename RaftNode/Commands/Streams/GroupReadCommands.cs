@@ -5,10 +5,10 @@ using RaftNode.Store.Streams;
 
 namespace RaftNode.Commands.Streams;
 
-/// <summary>XREADGROUP: what no consumer of a group was given yet, or what one was given before. https://redis.io/docs/latest/commands/xreadgroup/</summary>
+/// <summary>XREADGROUP: undelivered entries, or a consumer's pending ones. https://redis.io/docs/latest/commands/xreadgroup/</summary>
 internal static class GroupReadCommands
 {
-    /// <summary>Stands for what was given to nobody yet: the id <c>></c>.</summary>
+    /// <summary>The id <c>></c>, which stands for the undelivered entries.</summary>
     private static readonly StreamId New = StreamId.Last;
 
     public static IEnumerable<Command> Rows { get; } =
@@ -121,7 +121,9 @@ internal static class GroupReadCommands
         return true;
     }
 
-    /// <summary>A client that has waited is served from the key that became ready, or told that what it waited for is gone.</summary>
+    /// <summary>
+    /// A client that has waited is served from the key that became ready, or gets an error if its stream or group is gone.
+    /// </summary>
     private static bool TryFindGroup(CommandContext context, ReadOptions options, ReadOnlySpan<byte> key, out StreamValue stream, out StreamGroup group)
     {
         var name = context[options.GroupIndex];
@@ -184,7 +186,7 @@ internal static class GroupReadCommands
         return true;
     }
 
-    /// <summary>Answers entries that nobody was given yet.</summary>
+    /// <summary>Answers the undelivered entries.</summary>
     private static void AnswerNew(
         CommandContext context, ReadOptions options, ReadOnlySpan<byte> key, StreamValue stream, StreamGroup group, StreamConsumer consumer)
     {

@@ -2,7 +2,7 @@ using RaftNode.Store.Streams;
 
 namespace RaftNode.Commands.Streams;
 
-/// <summary>Finds a group and a consumer for commands of groups, and tells others of pending entries.</summary>
+/// <summary>Finds a group and a consumer for commands of groups, and propagates pending entries.</summary>
 internal static class GroupReplies
 {
     /// <summary>Finds a stream and a group of it, or answers the error.</summary>
@@ -32,7 +32,7 @@ internal static class GroupReplies
         return true;
     }
 
-    /// <summary>The consumer of a name, who is made where there is none. It has been seen now.</summary>
+    /// <summary>Finds or creates the consumer of a name, and marks it as seen now.</summary>
     public static StreamConsumer ConsumerOf(CommandContext context, ReadOnlySpan<byte> key, StreamGroup group, ReadOnlySpan<byte> name)
     {
         if (group.Consumers.Find(name) is { } consumer)
@@ -52,7 +52,7 @@ internal static class GroupReplies
         return group.TryAddConsumer(name, context.Now)!;
     }
 
-    /// <summary>Tells others how far a group has read.</summary>
+    /// <summary>Propagates how far a group has read.</summary>
     public static void PropagatePosition(CommandContext context, ReadOnlySpan<byte> key, StreamGroup group)
     {
         var request = context.Propagation.Add(7);
@@ -63,11 +63,11 @@ internal static class GroupReplies
         request.WriteStreamId(group.LastId);
         request.WriteBulkString("ENTRIESREAD"u8);
 
-        // Members that refuse what they are told end, and no other negative number is taken.
+        // Any other negative number would be refused, and a member stops when it refuses an entry of the log.
         request.WriteBulkInteger(Math.Max(group.EntriesRead ?? StreamGroup.UnknownCount, StreamGroup.UnknownCount));
     }
 
-    /// <summary>Tells others whose some pending entries are now, and since when: those that were given away as often as each other in one request.</summary>
+    /// <summary>Propagates the owner and delivery time of pending entries. Entries with the same delivery count share a request.</summary>
     public static void PropagateClaims(CommandContext context, ReadOnlySpan<byte> key, StreamGroup group, StreamConsumer consumer, ReadOnlySpan<StreamId> ids)
     {
         while (!ids.IsEmpty)
@@ -84,7 +84,7 @@ internal static class GroupReplies
         }
     }
 
-    /// <summary>Tells others that entries are not pending any more.</summary>
+    /// <summary>Propagates that entries are not pending any more.</summary>
     public static void PropagateRemoval(CommandContext context, ReadOnlySpan<byte> key, StreamGroup group, ReadOnlySpan<StreamId> ids)
     {
         if (!ids.IsEmpty)

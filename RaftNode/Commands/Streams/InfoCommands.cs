@@ -2,7 +2,9 @@ using RaftNode.Store.Streams;
 
 namespace RaftNode.Commands.Streams;
 
-/// <summary>XINFO: what is to be said of a stream, its groups and their consumers. https://redis.io/docs/latest/commands/xinfo-stream/</summary>
+/// <summary>
+/// XINFO: what is to be said of a stream, its groups and their consumers. https://redis.io/docs/latest/commands/xinfo-stream/
+/// </summary>
 internal static class InfoCommands
 {
     /// <summary>The most entries that FULL answers of each part when the client names no count.</summary>

@@ -14,7 +14,7 @@ internal readonly struct PendingRange
     /// <summary>The most entries that are wanted.</summary>
     public long Count { get; private init; }
 
-    /// <summary>For how long nobody has been given them, in milliseconds.</summary>
+    /// <summary>The least time since the last delivery, in milliseconds.</summary>
     public long LeastIdle { get; private init; }
 
     /// <summary>The position of the name of the entries' consumer in the request; 0 for the entries of all consumers.</summary>

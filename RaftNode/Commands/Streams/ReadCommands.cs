@@ -90,7 +90,9 @@ internal static class ReadCommands
         }
     }
 
-    /// <summary>The stream of a key where it has entries after an id; a client that has waited gets those of the key that became ready.</summary>
+    /// <summary>
+    /// The stream of a key where it has entries after an id; a client that has waited gets those of the key that became ready.
+    /// </summary>
     private static StreamValue? Find(CommandContext context, ReadOnlySpan<byte> key, StreamId last)
     {
         if (context.ReadyKey is { } ready && !key.SequenceEqual(ready))

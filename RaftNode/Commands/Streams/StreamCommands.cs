@@ -150,7 +150,7 @@ internal static class StreamCommands
         }
     }
 
-    /// <summary>Others are told the id that was chosen, and how much was trimmed.</summary>
+    /// <summary>Propagates the id that was chosen, and how much was trimmed.</summary>
     private static void Propagate(CommandContext context, StreamValue stream, StreamId id, TrimOptions options)
     {
         var firstField = options.IdIndex + 1;
@@ -239,7 +239,7 @@ internal static class StreamCommands
         }
     }
 
-    /// <summary>Reads <c>[COUNT count]</c>, or answers the error; less than none is none.</summary>
+    /// <summary>Reads <c>[COUNT count]</c>, or answers the error; a negative count is 0.</summary>
     private static bool TryReadCount(CommandContext context, out long? count)
     {
         count = null;

@@ -2,7 +2,9 @@ using RaftNode.Store.Streams;
 
 namespace RaftNode.Commands.Streams;
 
-/// <summary>The words of XADD before the fields, and those of XTRIM: <c>[NOMKSTREAM] [MAXLEN | MINID [= | ~] threshold [LIMIT count]] [id]</c>.</summary>
+/// <summary>
+/// The words of XADD before the fields, and those of XTRIM: <c>[NOMKSTREAM] [MAXLEN | MINID [= | ~] threshold [LIMIT count]] [id]</c>.
+/// </summary>
 internal struct TrimOptions
 {
     /// <summary>The limit of entries to trim where none is given and none follows from the length of nodes.</summary>

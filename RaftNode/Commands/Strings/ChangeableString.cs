@@ -21,7 +21,7 @@ internal static class ChangeableString
         return changed;
     }
 
-    /// <summary>Makes a string one of bytes with the length that is wanted. What is added is unknown.</summary>
+    /// <summary>Turns a string into raw bytes of a given length. Added bytes are uninitialized.</summary>
     /// <param name="context">The command.</param>
     /// <param name="entry">The string, however it is held.</param>
     /// <param name="length">The new length.</param>

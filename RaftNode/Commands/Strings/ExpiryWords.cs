@@ -1,6 +1,6 @@
 namespace RaftNode.Commands.Strings;
 
-/// <summary>The ways to tell the time at which a key is to end.</summary>
+/// <summary>The ways to specify the expiry of a key.</summary>
 internal enum ExpiryUnit
 {
     None,

@@ -151,7 +151,7 @@ internal static class IncrexCommand
         return context.IsOf(DataType.String, place.Entry);
     }
 
-    /// <summary>Stores the number, sets when the key ends, and tells others what has become of it.</summary>
+    /// <summary>Stores the number, sets the expiry and propagates the result.</summary>
     private static void Store(CommandContext context, in KeyPlace place, ReadOnlySpan<byte> text, IncrexOptions options, long expiresAt)
     {
         var oldExpiry = place.Entry.IsNone ? 0 : place.Entry.ExpiresAt;

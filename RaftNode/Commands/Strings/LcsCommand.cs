@@ -6,8 +6,8 @@ namespace RaftNode.Commands.Strings;
 internal static class LcsCommand
 {
     /// <summary>
-    /// The memory that Redis's table takes for a pair of bytes, in bytes. This server's takes less, but the table takes time as well, during which nobody
-    /// else is served: strings are refused where Redis refuses them, whatever is asked of them.
+    /// The bytes that Redis's table takes for a pair of bytes. This server's table is smaller, but filling it blocks all clients. Strings
+    /// are therefore refused where Redis refuses them, with any options.
     /// </summary>
     private const int BytesOfCell = sizeof(int);
 

@@ -1,8 +1,8 @@
 namespace RaftNode.Commands.Strings;
 
 /// <summary>
-/// The longest sequence of bytes that two strings have in common when parts of either are left out. Where several are as long, it is the one that is
-/// found from the ends of the strings by leaving out of the second rather than of the first.
+/// The longest sequence of bytes that two strings have in common when parts of either are left out. Where several are as long, it is the
+/// one that is found from the ends of the strings by leaving out of the second rather than of the first.
 /// </summary>
 /// <remarks>
 /// Lengths need two rows of the table. The way back through it needs one bit a cell, which says which string a byte is to be left out of.

@@ -61,7 +61,7 @@ internal static class MsetexCommand
         return true;
     }
 
-    /// <summary>Sets one key. Others are told of a SET, which each version of Redis knows.</summary>
+    /// <summary>Sets one key. It is propagated as a SET, which each version of Redis knows.</summary>
     private static void Store(CommandContext context, int index, bool keepsExpiry, long expiresAt)
     {
         var (key, value) = (index, index + 1);

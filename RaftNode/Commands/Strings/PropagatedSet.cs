@@ -1,6 +1,6 @@
 namespace RaftNode.Commands.Strings;
 
-/// <summary>The SET that others are told of in the place of a command whose result depends on more than its words.</summary>
+/// <summary>The SET that is propagated in the place of a command whose result depends on more than its words.</summary>
 internal static class PropagatedSet
 {
     /// <summary>Adds it: with a time at which the key ends, or 0 for none.</summary>

@@ -163,7 +163,7 @@ internal static class StringCommands
         }
     }
 
-    /// <summary>Tells others the new value alone: the condition was met, and the old value is the client's.</summary>
+    /// <summary>Propagates the new value alone: the condition was met, and the old value is the client's.</summary>
     private static void PropagateWithoutOld(CommandContext context, ValueCondition condition)
     {
         var words = 0;

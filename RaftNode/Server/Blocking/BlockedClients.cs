@@ -25,7 +25,7 @@ internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
     /// <summary>Whether a key is ready for which clients wait.</summary>
     public bool HasReady => _lines.HasReady;
 
-    /// <summary>The time at which the next client has waited long enough, in milliseconds of Unix time; null when nobody's time ends.</summary>
+    /// <summary>The earliest deadline of a blocked client, in milliseconds of Unix time; null when no client has one.</summary>
     public long? NextDeadline => _deadlines.Min?.Request.Deadline;
 
     /// <summary>Makes a client wait; what it sends meanwhile is left unread.</summary>
@@ -45,7 +45,6 @@ internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
         }
     }
 
-    /// <summary>A key was changed.</summary>
     public void KeyChanged(Keyspace keyspace, ReadOnlySpan<byte> key)
     {
         if (Count > 0)
@@ -54,7 +53,7 @@ internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
         }
     }
 
-    /// <summary>A key is about to go that nobody has asked to remove.</summary>
+    /// <summary>A key is about to expire or to be evicted.</summary>
     public void KeyLost(Keyspace keyspace, ReadOnlySpan<byte> key)
     {
         if (Count > 0)

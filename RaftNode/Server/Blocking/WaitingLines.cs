@@ -4,8 +4,8 @@ using RaftNode.Store.Tables;
 namespace RaftNode.Server.Blocking;
 
 /// <summary>
-/// The clients that wait for keys, and their order once keys are ready: the keys in the order in which they became so, and for each key the clients in
-/// the order in which they came. Nothing but the order of commands decides it.
+/// The clients that wait for keys, and their order once keys are ready: the keys in the order in which they became so, and for each key the
+/// clients in the order in which they came. Nothing but the order of commands decides it.
 /// </summary>
 internal sealed class WaitingLines
 {

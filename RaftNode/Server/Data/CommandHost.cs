@@ -6,7 +6,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Data;
 
-/// <summary>Hands what commands do to keys to whoever wants to know.</summary>
+/// <summary>Passes the changes that commands make to keys on to the observers.</summary>
 internal sealed class CommandHost(ServerParts server) : ICommandHost
 {
     public void KeyChanged(Keyspace keyspace, ReadOnlySpan<byte> key)

@@ -5,7 +5,7 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Server.Data;
 
-/// <summary>The digest of keys and values, which says nothing of how they are held. Keys whose time is over and that nobody has found yet count.</summary>
+/// <summary>The digest of keys and values, independent of their encoding. It includes expired keys that are not removed yet.</summary>
 internal sealed class DataDigest(ObjectStore objects)
 {
     private readonly ValueDigest _value = new();

@@ -4,7 +4,7 @@ using RaftNode.Store.Memory;
 
 namespace RaftNode.Server.Data;
 
-/// <summary>Names what a file with all data tells about itself, in Redis's words.</summary>
+/// <summary>The auxiliary fields of an RDB file, under Redis's names.</summary>
 internal static class DataFacts
 {
     public static IReadOnlyList<(string Name, string Value)> Of(StoreState state, bool isAofBase) =>

@@ -3,7 +3,7 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Data;
 
-/// <summary>Is told what becomes of keys.</summary>
+/// <summary>Receives the events of keys.</summary>
 internal interface IKeyObserver
 {
     /// <summary>A key was changed or removed.</summary>
@@ -16,10 +16,10 @@ internal interface IKeyObserver
     void Changed(Keyspace keyspace, Keyspace? becomes);
 }
 
-/// <summary>Tells of an event, under the name that keyspace notifications have for it.</summary>
+/// <summary>Reports an event, under the name that keyspace notifications have for it.</summary>
 internal delegate void KeyNotification(ReadOnlySpan<byte> name, Keyspace keyspace, ReadOnlySpan<byte> key);
 
-/// <summary>Hands on what happens to keys, to those who want to know it just now: where nobody does, a command pays a comparison.</summary>
+/// <summary>Passes the events of keys to the current observers. Without observers it costs a command one comparison.</summary>
 internal sealed class KeyNews(ServerSettings settings)
 {
     private IKeyObserver[] _observers = [];
@@ -27,10 +27,9 @@ internal sealed class KeyNews(ServerSettings settings)
     /// <summary>Publishes the events that <c>notify-keyspace-events</c> names.</summary>
     public KeyNotification Publish { get; set; } = static (_, _, _) => { };
 
-    /// <summary>Tells somebody of all keys from now on.</summary>
+    /// <summary>Adds an observer of all keys.</summary>
     public void Follow(IKeyObserver observer) => _observers = [.. _observers, observer];
 
-    /// <summary>Tells somebody nothing more.</summary>
     public void Unfollow(IKeyObserver observer) => _observers = [.. _observers.Where(other => other != observer)];
 
     /// <summary>An event that subscribers may want to know.</summary>

@@ -5,7 +5,7 @@ namespace RaftNode.Server.Data;
 /// <summary>Gives back the memory of values that are gone: small ones at once, large ones on another thread.</summary>
 internal sealed class Reclaimer
 {
-    /// <summary>With fewer pieces it takes less time to give memory back than to tell another thread to.</summary>
+    /// <summary>With fewer pieces, freeing a value is quicker than passing it to another thread.</summary>
     private const int FewPieces = 64;
 
     private long _pending;
@@ -15,7 +15,7 @@ internal sealed class Reclaimer
     /// <summary>The number of values that another thread has still to give back.</summary>
     public long Pending => Interlocked.Read(ref _pending);
 
-    /// <summary>The memory of these values, in bytes, as far as some of their parts tell. A value counts until all of it is given back.</summary>
+    /// <summary>The memory of these values, in bytes, estimated from samples. A value counts until all of it is given back.</summary>
     public long PendingBytes => Interlocked.Read(ref _pendingBytes);
 
     /// <summary>The number of values that it has given back since the start or CONFIG RESETSTAT.</summary>

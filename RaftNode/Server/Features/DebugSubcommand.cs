@@ -3,7 +3,7 @@ using RaftNode.Commands;
 
 namespace RaftNode.Server.Features;
 
-/// <summary>Something that DEBUG does, which who tests a server needs and nobody else.</summary>
+/// <summary>A subcommand of DEBUG, needed only for testing a server.</summary>
 /// <param name="Name">The second string of the request, in upper case; what follows stands behind it in <paramref name="Help"/>.</param>
 /// <param name="Least">The least number of strings in a request, DEBUG included.</param>
 /// <param name="Most">The greatest number of strings in a request.</param>

@@ -3,8 +3,8 @@ using RaftNode.Server.Configuration;
 namespace RaftNode.Server.Features;
 
 /// <summary>
-/// Adds something to a server: a folder here, and a line of <see cref="FeatureList"/>. It knows what all have in common, <see cref="ServerParts"/>, and no other
-/// feature.
+/// Adds something to a server: a folder here, and a line of <see cref="FeatureList"/>. It knows what all have in common,
+/// <see cref="ServerParts"/>, and no other feature.
 /// </summary>
 internal abstract class Feature
 {
@@ -12,6 +12,8 @@ internal abstract class Feature
     /// <param name="configuration">Keeps those that others go by too.</param>
     public virtual IEnumerable<Setting> Settings(ServerConfiguration configuration) => [];
 
-    /// <summary>Joins a server that is being made: commands, the dispatcher and what other features offer are there once all have joined.</summary>
+    /// <summary>
+    /// Joins a server that is being made: commands, the dispatcher and what other features offer are there once all have joined.
+    /// </summary>
     public abstract Offer Join(ServerParts server);
 }

@@ -18,7 +18,7 @@ internal abstract class Guard
         }
     }
 
-    /// <summary>Is told that it may be on now, or off.</summary>
+    /// <summary>Called when the guard may have been switched on or off.</summary>
     public Action Switched { get; set; } = static () => { };
 
     /// <summary>Does the work that may spare the next command a refusal.</summary>
@@ -26,9 +26,9 @@ internal abstract class Guard
     {
     }
 
-    /// <summary>Why a command is refused, or null.</summary>
+    /// <summary>Returns the error that refuses a command, or null.</summary>
     public virtual string? ProblemOf(Session session, Command command, in RespRequest request) => null;
 
-    /// <summary>Whether a command has to wait. The feature notes who waits, and has the client go on some time.</summary>
+    /// <summary>Whether a command has to wait. The feature records the client and resumes it later.</summary>
     public virtual bool Holds(Session session, Command command, in RespRequest request) => false;
 }

@@ -7,7 +7,6 @@ namespace RaftNode.Server.Features;
 /// <summary>The parts that a feature adds to a server. Those that it leaves out cost nothing.</summary>
 internal sealed record Offer
 {
-    /// <summary>Its commands.</summary>
     public IEnumerable<Command> Commands { get; init; } = [];
 
     /// <summary>The subcommands of DEBUG for it.</summary>

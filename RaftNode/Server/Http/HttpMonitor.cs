@@ -12,7 +12,7 @@ namespace RaftNode.Server.Http;
 /// </summary>
 internal sealed class HttpMonitor : IDisposable
 {
-    /// <summary>More than there are scrapers and probes. Who comes when there are as many waits in the system's queue until one is over.</summary>
+    /// <summary>More than there are scrapers and probes. A further connection waits in the system's queue until one is over.</summary>
     private const int MaxExchanges = 64;
 
     /// <summary>Connections that the system keeps until there is room for them.</summary>
@@ -23,10 +23,10 @@ internal sealed class HttpMonitor : IDisposable
     /// <summary>A request that is not complete by then, or an answer that is not taken, is given up.</summary>
     private static readonly TimeSpan ExchangeTime = TimeSpan.FromSeconds(10);
 
-    /// <summary>Whoever executes commands answers within a round; one that takes longer is told to be busy.</summary>
+    /// <summary>The event loop answers within a round. After this time it is reported as busy.</summary>
     private static readonly TimeSpan MetricsPatience = TimeSpan.FromSeconds(2);
 
-    /// <summary>The longest waits for sockets: so late a deadline may be noticed, and so seldom is anything looked at while nobody is connected.</summary>
+    /// <summary>The longest wait for sockets. A deadline may be noticed this late, and an idle listener wakes this often.</summary>
     private const int TickMilliseconds = 250;
     private const int IdleTickMilliseconds = 60_000;
 
@@ -43,7 +43,7 @@ internal sealed class HttpMonitor : IDisposable
     private volatile bool _isEnding;
 
     /// <summary>Listens from now on.</summary>
-    /// <exception cref="ConfigurationException">Somebody else has the port, or the address is not this machine's.</exception>
+    /// <exception cref="ConfigurationException">The port is in use, or the address is not this machine's.</exception>
     public HttpMonitor(HttpSettings settings, MetricsCache cache, MetricsPage metrics, TimeProvider time)
     {
         _cache = cache;
@@ -246,7 +246,7 @@ internal sealed class HttpMonitor : IDisposable
         }
     }
 
-    /// <summary>While there are as many exchanges as may be, or no descriptors, those who come are left where they are, for a tick at least.</summary>
+    /// <summary>At the limit of exchanges or descriptors, new connections stay in the system's queue for at least a tick.</summary>
     private void WatchListeners()
     {
         var hasRoom = _count < MaxExchanges && !_isExhausted;

@@ -8,6 +8,6 @@ internal sealed class HttpSettings
     /// <summary>The port (<c>http-port</c>); 0 for none.</summary>
     public int Port { get; set; }
 
-    /// <summary>The addresses (<c>http-bind</c>): this machine alone, unless somebody says otherwise.</summary>
+    /// <summary>The addresses (<c>http-bind</c>); loopback by default.</summary>
     public IReadOnlyList<BindAddress> Bind { get; set; } = [BindAddress.Loopback];
 }

@@ -13,7 +13,7 @@ namespace RaftNode.Server.Loop;
 /// <param name="acceptor">Lets clients in.</param>
 /// <param name="timeouts">Ends the waits whose time has come.</param>
 /// <param name="periodic">The actions of each tick, in order.</param>
-/// <param name="metrics">Takes the metrics when somebody wants them.</param>
+/// <param name="metrics">Collects the metrics on request.</param>
 internal sealed class EventLoop(ServerParts server, Acceptor acceptor, Timeouts timeouts, Action[] periodic, MetricsCache metrics)
 {
     /// <summary>The longest wait, so that what is to be done by the clock is done.</summary>
@@ -75,7 +75,7 @@ internal sealed class EventLoop(ServerParts server, Acceptor acceptor, Timeouts 
 
         timeouts.End(_state.Now);
 
-        // Those who wait for a key are told that it has ended by itself, which no command has found out.
+        // Serves the clients blocked on a key that has expired outside any command.
         server.Dispatcher.ServeReady();
         _replySender.Send();
         if (_group.MayEnd && !server.IsOver)

@@ -1,8 +1,8 @@
 namespace RaftNode.Server.Loop;
 
 /// <summary>
-/// The time of a member. It never goes back behind what the log says, and it goes on from there also where this server's own clock is behind: a
-/// clock that was an hour ahead on one member does not make the time stand still for an hour on the next.
+/// The time of a member. It never goes back behind what the log says, and it goes on from there also where this server's own clock is
+/// behind: a clock that was an hour ahead on one member does not make the time stand still for an hour on the next.
 /// </summary>
 internal sealed class GroupClock
 {

@@ -3,7 +3,7 @@ using RaftNode.Server.Metrics;
 
 namespace RaftNode.Server.Loop;
 
-/// <summary>Monitors the event loop: it measures the rounds, and collects metrics when somebody wants them.</summary>
+/// <summary>Monitors the event loop: it measures the rounds, and collects metrics on request.</summary>
 internal sealed class LoopMonitor(ServerParts server, MetricsCache cache)
 {
     private readonly TimeProvider _time = server.Time;

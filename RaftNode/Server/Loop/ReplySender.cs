@@ -4,12 +4,12 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Loop;
 
-/// <summary>Sends clients their replies. What was changed is in the log before anybody is told so.</summary>
+/// <summary>Sends clients their replies. A change is in the log before a reply reveals it.</summary>
 internal sealed class ReplySender(ServerParts server)
 {
     /// <summary>
-    /// The most turns in a round, each of which serves who need not wait any more. Some take a few; if clients were let go and made to wait again by turns,
-    /// a round without a bound would keep everybody else waiting for good.
+    /// The most turns in a round. Each serves the released clients, and some clients need several. Without a bound, clients that are
+    /// released and held in alternation would stall all others for ever.
     /// </summary>
     private const int MaxTurns = 100;
 
@@ -21,7 +21,8 @@ internal sealed class ReplySender(ServerParts server)
     /// <summary>Sends the replies of a round. One that could be sent at last may let its client ask for more.</summary>
     public void Send()
     {
-        // The log of a group's leader comes last: others write theirs meanwhile, and what the group has agreed upon by then can be answered.
+        // The log of a group's leader comes last: others write theirs meanwhile, and what the group has agreed upon by then can be
+        // answered.
         var turns = 0;
         do
         {

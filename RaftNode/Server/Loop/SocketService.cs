@@ -8,7 +8,7 @@ internal sealed class SocketService(ServerParts server, Acceptor acceptor)
 {
     private readonly ReplySender _replySender = new(server);
 
-    /// <summary>Accepts who comes, sends what waits, and executes what a client asks for.</summary>
+    /// <summary>Accepts connections, sends pending output and executes requests.</summary>
     /// <param name="token">The token of the socket or listener.</param>
     /// <param name="readiness">Its readiness.</param>
     public void Serve(int token, Readiness readiness)

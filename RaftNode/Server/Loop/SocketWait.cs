@@ -30,7 +30,7 @@ internal sealed class SocketWait(IPoller poller, ServerSettings settings, TimePr
             count = poller.Wait(ready, milliseconds);
         }
 
-        // What did not pay this time is not tried the next time.
+        // Polling that found nothing is skipped the next time.
         _isBusy = time.GetElapsedTime(start) <= limit;
         return count;
     }

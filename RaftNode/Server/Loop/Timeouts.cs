@@ -2,7 +2,9 @@ using RaftNode.Server.Blocking;
 
 namespace RaftNode.Server.Loop;
 
-/// <summary>Ends waits whose time has come: clients have waited long enough in a blocking command, or the alarm of a feature rings.</summary>
+/// <summary>
+/// Ends waits whose time has come: clients have waited long enough in a blocking command, or the alarm of a feature rings.
+/// </summary>
 internal sealed class Timeouts(BlockedClients blocked, Alarm[] alarms)
 {
     /// <summary>The time at which the next wait ends, in milliseconds of Unix time.</summary>

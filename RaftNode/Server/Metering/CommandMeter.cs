@@ -4,7 +4,9 @@ using RaftNode.Server.Telemetry;
 
 namespace RaftNode.Server.Metering;
 
-/// <summary>Measures commands. Of several in a row the end of one is the beginning of the next, so that each costs one look at the clock.</summary>
+/// <summary>
+/// Measures commands. Of several in a row the end of one is the beginning of the next, so that each costs one look at the clock.
+/// </summary>
 internal sealed class CommandMeter(SlowThreshold slow, LatencySettings latency, LatencyMonitor monitor, ServerStatistics statistics, CommandSpans spans)
 {
     private static readonly double NanosecondsInTick = 1e9 / Stopwatch.Frequency;
@@ -12,7 +14,7 @@ internal sealed class CommandMeter(SlowThreshold slow, LatencySettings latency, 
     /// <summary>The time at which the command before ended, in ticks of the stopwatch.</summary>
     public long Now { get; private set; }
 
-    /// <summary>Is told of each slow command while it is still in the context, and how many nanoseconds it took.</summary>
+    /// <summary>Receives each slow command while it is still in the context, with its duration in nanoseconds.</summary>
     public Action<CommandContext, long>? TookLong { get; set; }
 
     /// <summary>Takes the time before the first of several commands.</summary>

@@ -2,7 +2,10 @@ using System.Diagnostics;
 
 namespace RaftNode.Server.Metering;
 
-/// <summary>Keeps what held all clients up for long, by its kind. https://redis.io/docs/latest/operate/oss_and_stack/management/optimization/latency-monitor/</summary>
+/// <summary>
+/// Keeps what held all clients up for long, by its kind.
+/// https://redis.io/docs/latest/operate/oss_and_stack/management/optimization/latency-monitor/
+/// </summary>
 internal sealed class LatencyMonitor
 {
     public const string Command = "command";

@@ -6,7 +6,7 @@ namespace RaftNode.Server.Metering;
 /// <summary>The settings for measuring how long commands take. Names and defaults are those of redis.conf.</summary>
 internal sealed class LatencySettings
 {
-    /// <summary>Whether the times of each command are told apart.</summary>
+    /// <summary>Whether each command has a histogram of its times.</summary>
     public bool Tracks { get; set; } = true;
 
     /// <summary>The percentiles that INFO latencystats shows.</summary>

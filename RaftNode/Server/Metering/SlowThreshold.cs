@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace RaftNode.Server.Metering;
 
-/// <summary>Says from how long on a command is slow (<c>slowlog-log-slower-than</c>): SLOWLOG tells of it then, and so does a span.</summary>
+/// <summary>The duration from which a command is slow (<c>slowlog-log-slower-than</c>) and gets a SLOWLOG entry and a span.</summary>
 internal sealed class SlowThreshold
 {
     public SlowThreshold() => Microseconds = 10_000;

@@ -3,17 +3,21 @@ using RaftNode.Store.Memory;
 namespace RaftNode.Server.Metering;
 
 /// <summary>
-/// The memory in use: the blocks of keys and values with what the allocator is taken to add to each, and everything else as the last collection of all garbage left it.
+/// The memory in use: the blocks of keys and values with what the allocator is taken to add to each, and everything else as the last
+/// collection of all garbage left it.
 /// </summary>
 /// <remarks>
-/// Garbage is not in use, and neither is what only passes through. Were they counted, a limit would refuse writes, or remove keys, for what is about to be given back by itself.
+/// Garbage is not in use, and neither is what only passes through. Were they counted, a limit would refuse writes, or remove keys, for what
+/// is about to be given back by itself.
 /// </remarks>
 internal sealed class UsedMemory
 {
-    /// <summary>While the limit is reached, what is garbage by now is looked for so often. It is a collection of all generations, and no more often.</summary>
+    /// <summary>
+    /// While the limit is reached, what is garbage by now is looked for so often. It is a collection of all generations, and no more often.
+    /// </summary>
     private const long MillisecondsBetweenCollections = 5000;
 
-    /// <summary>Nobody is served during a collection: it is worth that only where it may give back this part of what may be used.</summary>
+    /// <summary>A collection stalls all clients. It is worth that only if it may free this fraction of the limit.</summary>
     private const long LeastPart = 64;
 
     private long _lastCollection;
@@ -40,13 +44,13 @@ internal sealed class UsedMemory
     /// <summary>The memory that only passed through when the rest was measured, in bytes. It is no part of that.</summary>
     public long PassingBytes { get; private set; }
 
-    /// <summary>Whether more was in use than may be when the command began that runs, after all had gone that could make room for it.</summary>
+    /// <summary>Whether used memory exceeded the limit when the running command began, even after eviction.</summary>
     public bool IsShort { get; set; }
 
     /// <summary>Whether commands may take memory although it <see cref="IsShort"/>: a script with <c>allow-oom</c> runs.</summary>
     public bool MayExceedLimit { get; set; }
 
-    /// <summary>Answers what the garbage collector looks after that is only passing through; null while that cannot be told.</summary>
+    /// <summary>Returns the managed bytes that only pass through; null while they are unknown.</summary>
     public Func<long?> Passing { get; set; } = static () => 0;
 
     /// <summary>The server is complete, and has no data yet.</summary>
@@ -71,7 +75,7 @@ internal sealed class UsedMemory
         }
     }
 
-    /// <summary>Gives back all that can be given back (MEMORY PURGE). Nobody is served meanwhile.</summary>
+    /// <summary>Returns all free memory to the system (MEMORY PURGE). Clients wait meanwhile.</summary>
     public void Purge()
     {
         GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
@@ -79,7 +83,9 @@ internal sealed class UsedMemory
         Measure();
     }
 
-    /// <summary>A collection of some generations leaves garbage in the others: it can only tell that less is in use than was thought.</summary>
+    /// <summary>
+    /// A collection of some generations leaves garbage in the others: it can only tell that less is in use than was thought.
+    /// </summary>
     private void Measure()
     {
         var (last, full) = (GC.GetGCMemoryInfo(GCKind.Any), LastFull());

@@ -3,7 +3,7 @@ namespace RaftNode.Server.Metrics;
 /// <summary>The status of the append-only log, as INFO persistence reports it under the names given.</summary>
 internal sealed record AofStatus
 {
-    /// <summary><c>aof_enabled</c>; the fields from <see cref="CurrentBytes"/> on are told only then.</summary>
+    /// <summary><c>aof_enabled</c>; the fields from <see cref="CurrentBytes"/> on are reported only then.</summary>
     public required bool IsEnabled { get; init; }
 
     /// <summary><c>aof_rewrite_in_progress</c></summary>

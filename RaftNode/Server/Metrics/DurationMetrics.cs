@@ -10,7 +10,9 @@ internal sealed record DurationMetrics(long Count, double Seconds, IReadOnlyList
 {
     private const double NanosecondsInSecond = 1e9;
 
-    /// <summary>From a GET to a command that everybody waits for. What is measured ends at a second, so this ends before.</summary>
+    /// <summary>
+    /// The range from a GET to a command that stalls all clients. Measurements are capped at a second, so the bounds end below it.
+    /// </summary>
     private static readonly long[] NanosecondBounds =
     [
         1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 500_000,

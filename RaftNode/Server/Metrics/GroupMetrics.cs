@@ -5,7 +5,7 @@ internal sealed record GroupMetrics
 {
     public required bool IsLeader { get; init; }
 
-    /// <summary>Whether it knows who leads.</summary>
+    /// <summary>Whether the leader is known.</summary>
     public required bool HasLeader { get; init; }
 
     public required long Term { get; init; }
@@ -49,6 +49,8 @@ internal sealed record GroupMetrics
 /// <param name="Id">Its id.</param>
 /// <param name="IsConnected">Whether messages can be sent to it.</param>
 /// <param name="Lag">The number of entries that it is behind, as the leader knows; null elsewhere.</param>
-/// <param name="RoundTrip">The time that it took to answer the latest heartbeat that it has answered, as the leader knows; null elsewhere.</param>
+/// <param name="RoundTrip">
+/// The time that it took to answer the latest heartbeat that it has answered, as the leader knows; null elsewhere.
+/// </param>
 /// <param name="WaitingBytes">The number of bytes that wait to be sent to it.</param>
 internal sealed record PeerMetrics(ulong Id, bool IsConnected, long? Lag, TimeSpan? RoundTrip, long WaitingBytes);

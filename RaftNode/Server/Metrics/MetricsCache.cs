@@ -1,14 +1,14 @@
 namespace RaftNode.Server.Metrics;
 
 /// <summary>
-/// Keeps for others the metrics of the thread that executes commands. That takes them only when somebody wants them, at the end of a
-/// round, so a server that nobody looks at does nothing, and nobody ever waits for a lock.
+/// Holds the event loop's metrics for other threads. The loop collects them only on request, at the end of a round. An unobserved server
+/// therefore does no work, and no thread waits for a lock.
 /// </summary>
 /// <param name="time">The clock.</param>
 /// <param name="wake">Ends the wait of the thread that executes commands.</param>
 internal sealed class MetricsCache(TimeProvider time, Action wake)
 {
-    /// <summary>Whoever asks sooner than that gets what the one before got, so that nobody can keep the server busy by asking.</summary>
+    /// <summary>Requests within this time get the same metrics, so that scraping cannot keep the server busy.</summary>
     private static readonly TimeSpan Freshness = TimeSpan.FromMilliseconds(100);
 
     private volatile Action? _told;
@@ -28,7 +28,7 @@ internal sealed class MetricsCache(TimeProvider time, Action wake)
     /// <summary>The metrics that were taken last, or null.</summary>
     public ServerMetrics? Latest => _latest?.Metrics;
 
-    /// <summary>Whether somebody waits for metrics.</summary>
+    /// <summary>Whether a reader waits for metrics.</summary>
     public bool IsWanted => _isWanted;
 
     /// <summary>The metrics of a moment that is not before another one, as far as freshness goes; null when there are none yet.</summary>
@@ -36,20 +36,20 @@ internal sealed class MetricsCache(TimeProvider time, Action wake)
     public ServerMetrics? Since(long timestamp) =>
         _latest is { } latest && time.GetElapsedTime(latest.Timestamp, timestamp) <= Freshness ? latest.Metrics : null;
 
-    /// <summary>Has metrics taken as soon as that can be.</summary>
+    /// <summary>Requests a collection of metrics as soon as possible.</summary>
     public void Want()
     {
         _isWanted = true;
         wake();
     }
 
-    /// <summary>Has somebody told whenever there are new metrics, on the thread that executes commands. To be called before that runs.</summary>
+    /// <summary>Registers a callback for new metrics, which runs on the event loop. To be called before the loop starts.</summary>
     public void Follow(Action told) => _told += told;
 
     /// <summary>Ends that. To be called when that thread has ended.</summary>
     public void Unfollow(Action told) => _told -= told;
 
-    /// <summary>Leaves metrics.</summary>
+    /// <summary>Makes new metrics available to readers.</summary>
     public void Publish(ServerMetrics metrics)
     {
         _isWanted = false;
@@ -61,7 +61,7 @@ internal sealed class MetricsCache(TimeProvider time, Action wake)
 /// <summary>The phases of a server.</summary>
 internal enum ServerPhase
 {
-    /// <summary>The server reads its data, and serves nobody yet.</summary>
+    /// <summary>The server reads its data, and serves no client yet.</summary>
     Loading,
 
     Serving,

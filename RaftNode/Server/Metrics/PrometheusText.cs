@@ -10,7 +10,6 @@ internal sealed class PrometheusText
 
     private readonly StringBuilder _text = new();
 
-    /// <summary>The text so far.</summary>
     public override string ToString() => _text.ToString();
 
     /// <summary>Adds a metric with its values; one that has none is left out.</summary>
@@ -108,7 +107,7 @@ internal sealed class PrometheusText
     private static string Escaped(string value) =>
         value.Replace(@"\", @"\\").Replace("\"", "\\\"").Replace("\n", "\\n");
 
-    /// <summary>Without an exponent, by which some would tell it from the same bound of another program.</summary>
+    /// <summary>Formats a bound without an exponent, so that tools match it with the same bound of another program.</summary>
     private static string BoundText(double bound) => bound.ToString("0.##########", CultureInfo.InvariantCulture);
 
     private static string Text(double value) => value.ToString("R", CultureInfo.InvariantCulture);

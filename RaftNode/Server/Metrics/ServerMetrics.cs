@@ -25,7 +25,7 @@ internal sealed record ServerMetrics
     /// <summary>The number of times that each error was answered, by its first word.</summary>
     public required IReadOnlyList<(string Code, long Count)> Errors { get; init; }
 
-    /// <summary>The metrics of the server as a member of a Raft group; null for a server that is none.</summary>
+    /// <summary>The metrics of the server as a member of a Raft group; null for a single server.</summary>
     public required GroupMetrics? Group { get; init; }
 
     /// <summary>The times that the rounds of the event loop took, without what it waited.</summary>
@@ -36,7 +36,7 @@ internal sealed record ServerMetrics
 /// <param name="Connected">The number of clients that are connected.</param>
 /// <param name="Blocked">The number of these clients that wait for a key.</param>
 /// <param name="Most">The most clients that there may be.</param>
-/// <param name="Channels">The channels that somebody has subscribed to.</param>
+/// <param name="Channels">The channels that have subscribers.</param>
 /// <param name="Patterns">The patterns of channels.</param>
 internal sealed record ClientMetrics(int Connected, int Blocked, long Most, int Channels, int Patterns);
 

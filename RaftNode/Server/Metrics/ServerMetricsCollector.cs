@@ -5,7 +5,9 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Metrics;
 
-/// <summary>Collects the metrics of the server, on the thread that executes commands: some microseconds, and some more for each command in use.</summary>
+/// <summary>
+/// Collects the metrics of the server, on the thread that executes commands: some microseconds, and some more for each command in use.
+/// </summary>
 internal sealed class ServerMetricsCollector(ServerParts server)
 {
     /// <summary>Collects them.</summary>

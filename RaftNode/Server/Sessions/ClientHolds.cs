@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace RaftNode.Server.Sessions;
 
-/// <summary>Has the requests of clients wait, and lets them go on before the round ends.</summary>
+/// <summary>Holds the requests of clients, and resumes them before the round ends.</summary>
 internal sealed class ClientHolds
 {
     private readonly Queue<Session> _released = new();
@@ -23,7 +23,7 @@ internal sealed class ClientHolds
         }
     }
 
-    /// <summary>Has what a client has sent meanwhile served before the round ends.</summary>
+    /// <summary>Schedules a client's buffered requests to be served before the round ends.</summary>
     public void GoOn(Session session) => _released.Enqueue(session);
 
     /// <summary>Someone whose requests are to be executed now.</summary>

@@ -4,13 +4,16 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Sessions;
 
-/// <summary>Sends what waits for clients, watches their sockets for what is wanted of them, and closes them.</summary>
+/// <summary>Sends the pending output of clients, registers their sockets with the poller, and closes them.</summary>
 internal sealed class ClientSockets(ServerParts server)
 {
-    /// <summary>While its requests wait a client is heard no further than this, in bytes: all that it has to send would take the memory of a server that is only slower.</summary>
+    /// <summary>
+    /// While its requests wait a client is heard no further than this, in bytes: all that it has to send would take the memory of a server
+    /// that is only slower.
+    /// </summary>
     private const int MostWaitingBytes = 1 << 20;
 
-    /// <summary>Sent to one client at a time, in bytes: whoever takes a long reply as fast as it comes would have all others wait for its end.</summary>
+    /// <summary>The bytes sent to one client at a time. Without a limit, a fast reader of a long reply would stall all others.</summary>
     private const int MostSentBytes = 1 << 20;
 
     private readonly Outputs _outputs = server.Outputs;
@@ -124,7 +127,7 @@ internal sealed class ClientSockets(ServerParts server)
         Watch(session);
     }
 
-    /// <summary>Tells the poller what is wanted of the socket now, where that has changed.</summary>
+    /// <summary>Updates the events that the poller watches on a socket, if they have changed.</summary>
     public void Watch(Session session)
     {
         var isFull = session.Holds != Hold.None && session.Reader.UnreadBytes > MostWaitingBytes;
@@ -173,7 +176,8 @@ internal sealed class ClientSockets(ServerParts server)
     }
 
     /// <summary>
-    /// Moves what is left to the front once it is the smaller part, so that moving costs less than sending did. To whom nothing is added it stays where it is.
+    /// Moves what is left to the front once it is the smaller part, so that moving costs less than sending did. Output that does not grow
+    /// stays in place.
     /// </summary>
     private static void DropSent(Session session)
     {

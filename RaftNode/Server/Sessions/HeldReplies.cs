@@ -6,8 +6,8 @@ using RaftNode.Server.Telemetry;
 namespace RaftNode.Server.Sessions;
 
 /// <summary>
-/// Replies that are not to be sent before the group has agreed on what they tell. What a client is to get of one round of the event loop
-/// waits as a whole, and what follows it waits behind it: the order of replies is that of requests.
+/// Holds replies until the group has committed the data that they reveal. A client's replies of one round wait as a whole. Later replies
+/// wait behind them, which keeps the order of the requests.
 /// </summary>
 /// <param name="outputs">The outputs that the replies lie in.</param>
 /// <param name="time">Tells how long they wait.</param>
@@ -22,7 +22,7 @@ internal sealed class HeldReplies(Outputs outputs, TimeProvider time)
     private static ReadOnlySpan<byte> OutcomeUnknown =>
         "TIMEOUT not committed yet: this server leads no more, and whether what was asked has happened is not known"u8;
 
-    /// <summary>Whether replies are held at all: where nobody else has to agree they are not.</summary>
+    /// <summary>Whether replies are held at all; false where no other member has to agree.</summary>
     public bool IsOn { get; set; }
 
     /// <summary>Whether something of this round is held, and <see cref="EndRound"/> is to say until when.</summary>
@@ -49,12 +49,12 @@ internal sealed class HeldReplies(Outputs outputs, TimeProvider time)
         }
     }
 
-    /// <summary>Holds what a client was given since it was looked at last, where that tells of data or follows what does.</summary>
+    /// <summary>Holds a client's new replies if they reveal data, or follow replies that do.</summary>
     public void Take(Session session)
     {
         var total = session.SentBytesInAll + session.OutputBytes;
 
-        // What is told at the end of a round, such as that this server leads no more, has been sent unseen.
+        // Messages from the end of a round, such as a loss of leadership, were sent without passing here.
         var first = Math.Max(session.SeenBytesInAll, session.SentBytesInAll);
         if (IsOn && total > first && (session.TellsOfData || session.IsHeld))
         {
@@ -117,8 +117,8 @@ internal sealed class HeldReplies(Outputs outputs, TimeProvider time)
     }
 
     /// <summary>
-    /// Throws away all that is held: whether it will have been true is not known. Each client is told so and closed, since one that had asked
-    /// for more than one thing could not tell which reply that is.
+    /// Drops all held replies, since their outcome is unknown. Each client gets an error and is closed: a client with several requests
+    /// could not match the error to one of them.
     /// </summary>
     public void Cancel()
     {

@@ -7,8 +7,8 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Sessions;
 
 /// <summary>
-/// Closes connections that speak HTTP. Any web page can have a browser send <c>POST / HTTP/1.1</c>, <c>Host: ...</c> and a body to this port, and the
-/// lines of the body would be commands. No client has a command of either name.
+/// Closes connections that speak HTTP. Any web page can have a browser send <c>POST / HTTP/1.1</c>, <c>Host: ...</c> and a body to this
+/// port, and the lines of the body would be commands. No client has a command of either name.
 /// </summary>
 internal sealed class HttpGuard(Outputs outputs, StoreState state, ILogger log)
 {

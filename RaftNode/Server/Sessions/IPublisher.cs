@@ -1,12 +1,12 @@
 namespace RaftNode.Server.Sessions;
 
-/// <summary>Delivers messages to those of this server's clients who have subscribed.</summary>
+/// <summary>Delivers messages to this server's subscribers.</summary>
 internal interface IPublisher
 {
-    /// <summary>Whether nobody is to be told what is published: it was published before.</summary>
+    /// <summary>Whether messages are dropped because they were published before.</summary>
     bool IsMuted { set; }
 
-    /// <summary>The number of channels that somebody has subscribed to, those of shards included, and the number of patterns.</summary>
+    /// <summary>The number of channels with subscribers, those of shards included, and the number of patterns.</summary>
     (int Channels, int Patterns) Counts { get; }
 
     /// <summary>To how many channels, patterns and channels of shards a client has subscribed.</summary>

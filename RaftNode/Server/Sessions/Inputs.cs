@@ -69,7 +69,9 @@ internal sealed class Inputs(ServerParts server)
         }
     }
 
-    /// <summary>Whether a client that sends nothing more is still to be told what the group agrees upon, or the leader answers. Who waits for a key gets none.</summary>
+    /// <summary>
+    /// Whether a client that has stopped sending is still owed a reply by the group or the leader. A blocked client gets none.
+    /// </summary>
     private bool IsStillServed(Session session)
     {
         if (WaitsForKey(session) || !(session.IsHeld || session.Holds.HasFlag(Hold.Group) || _group?.OwesReplies(session) == true))

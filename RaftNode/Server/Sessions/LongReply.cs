@@ -3,12 +3,15 @@ using RaftNode.Store.Keys;
 namespace RaftNode.Server.Sessions;
 
 /// <summary>
-/// A long string that a client is sent piece by piece, straight from the data: others are served in between, and there is no copy of it but where it
-/// changes before all is sent.
+/// A long string that a client is sent piece by piece, straight from the data: others are served in between, and there is no copy of it but
+/// where it changes before all is sent.
 /// </summary>
 internal sealed class LongReply : IStringReader
 {
-    /// <summary>A string of this length is worth the rounds of the event loop that it takes, in bytes. A shorter one is copied in less than a millisecond.</summary>
+    /// <summary>
+    /// A string of this length is worth the rounds of the event loop that it takes, in bytes. A shorter one is copied in less than a
+    /// millisecond.
+    /// </summary>
     public const int LeastBytes = 1 << 20;
 
     /// <summary>Fits into the buffer that a writer keeps, in bytes.</summary>

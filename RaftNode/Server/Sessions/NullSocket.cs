@@ -2,7 +2,7 @@ using RaftNode.Network;
 
 namespace RaftNode.Server.Sessions;
 
-/// <summary>The connection of a session that nobody is connected to.</summary>
+/// <summary>The socket of a session without a client.</summary>
 internal sealed class NullSocket : INetworkSocket
 {
     public static NullSocket Instance { get; } = new();

@@ -12,14 +12,16 @@ namespace RaftNode.Server.Sessions;
 /// </summary>
 /// <param name="settings">Has the limits of what may wait.</param>
 /// <param name="statistics">Counts the clients that exceed them.</param>
-/// <param name="errors">Counts what errors clients are told.</param>
+/// <param name="errors">Counts the errors sent to clients.</param>
 /// <param name="log">Names the clients that are closed for that.</param>
 internal sealed class Outputs(ServerSettings settings, ServerStatistics statistics, ErrorCounts errors, ILogger log)
 {
     /// <summary>Writers kept for the next replies.</summary>
     private const int MaxSpareWriters = 256;
 
-    /// <summary>The most bytes that may wait for any client: a writer holds 2 GB at most, and this leaves room for the largest string of one reply.</summary>
+    /// <summary>
+    /// The most bytes that may wait for any client: a writer holds 2 GB at most, and this leaves room for the largest string of one reply.
+    /// </summary>
     private const long MostBytes = 1L << 30;
 
     /// <summary>Below this no limit is worth a look, so that a reply costs one comparison.</summary>
@@ -38,7 +40,7 @@ internal sealed class Outputs(ServerSettings settings, ServerStatistics statisti
             session.Output = _spareWriters.TryPop(out var spare) ? spare : new RespWriter();
         }
 
-        // What comes now is behind what was asked for first.
+        // New output follows the reply to the earlier request.
         session.LongReply?.TakeRest();
 
         // HELLO may have changed it where its own reply went nowhere.
@@ -53,7 +55,7 @@ internal sealed class Outputs(ServerSettings settings, ServerStatistics statisti
         return session.IsKilled ? EmptySink() : session.Output;
     }
 
-    /// <summary>Returns the writer for a reply to a client; CLIENT REPLY may have it that there is none.</summary>
+    /// <summary>Returns the writer for a reply to a client; CLIENT REPLY may suppress the reply.</summary>
     public RespWriter ReplyTo(Session session) => session.Replies is ReplyMode.On ? WriterOf(session) : EmptySink();
 
     /// <summary>Sends a client a string piece by piece where that is long, and the client's class may have so much waiting.</summary>
@@ -69,7 +71,7 @@ internal sealed class Outputs(ServerSettings settings, ServerStatistics statisti
         return true;
     }
 
-    /// <summary>Tells a client an error that no command that runs has answered.</summary>
+    /// <summary>Sends a client an error outside a running command.</summary>
     /// <param name="reply">The writer for the client.</param>
     /// <param name="error">The error, in Redis's words.</param>
     public void Fail(RespWriter reply, ReadOnlySpan<byte> error)
@@ -111,7 +113,9 @@ internal sealed class Outputs(ServerSettings settings, ServerStatistics statisti
     /// <summary>Whether a client has pending output or is to be closed.</summary>
     public bool HasPending => _pending.Count > 0;
 
-    /// <summary>Throws away what a client was to be sent, all of which has been, or will never be, and takes its writer for others.</summary>
+    /// <summary>
+    /// Throws away what a client was to be sent, all of which has been, or will never be, and takes its writer for others.
+    /// </summary>
     public void Discard(Session session)
     {
         if (session.Output is not { } writer)
@@ -137,7 +141,7 @@ internal sealed class Outputs(ServerSettings settings, ServerStatistics statisti
         MarkPending(session);
     }
 
-    /// <summary>Has the end of the round see to a client.</summary>
+    /// <summary>Schedules a client for the end of the round.</summary>
     public void MarkPending(Session session)
     {
         if (!session.IsPending)
@@ -157,7 +161,7 @@ internal sealed class Outputs(ServerSettings settings, ServerStatistics statisti
     private bool IsOverLimit(Session session) =>
         session.OutputBytes > MostBytes || settings.OutputLimits[session.Class].IsOverHard(session.QueuedBytes);
 
-    /// <summary>Has the end of the round close a client whose unsent output exceeds the limit of its class.</summary>
+    /// <summary>Marks a client whose unsent output exceeds the limit of its class. It is closed at the end of the round.</summary>
     private void EnforceLimits(Session session)
     {
         if (!session.IsKilled && IsOverLimit(session))

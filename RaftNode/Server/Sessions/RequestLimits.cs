@@ -5,6 +5,6 @@ namespace RaftNode.Server.Sessions;
 /// <summary>The limits for requests before the client has given the password.</summary>
 internal static class RequestLimits
 {
-    /// <summary>Whoever has not given the password can send no more than AUTH and HELLO need.</summary>
+    /// <summary>An unauthenticated client can send no more than AUTH and HELLO need.</summary>
     public static RespLimits BeforePassword { get; } = new() { MaxAggregateItems = 10, MaxBulkBytes = 16384, ExcessName = "unauthenticated" };
 }

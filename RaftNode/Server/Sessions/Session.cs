@@ -21,7 +21,7 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
 
     public long Id { get; } = id;
 
-    /// <summary>Whether it is nobody's connection: entries of a log are executed in its name.</summary>
+    /// <summary>Whether the session has no client and executes the entries of a log.</summary>
     public bool IsOfLog => Id == 0;
 
     /// <summary>The place of the connection among those that the table has.</summary>
@@ -58,10 +58,14 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     /// <summary>The number of bytes that it has been sent since it came.</summary>
     public long SentBytesInAll { get; set; }
 
-    /// <summary>The position up to which <see cref="HeldReplies"/> has looked at what it is sent, counted as <see cref="SentBytesInAll"/> is.</summary>
+    /// <summary>
+    /// The position up to which <see cref="HeldReplies"/> has looked at what it is sent, counted as <see cref="SentBytesInAll"/> is.
+    /// </summary>
     public long SeenBytesInAll { get; set; }
 
-    /// <summary>The start of the first reply that is not to be sent yet, counted as <see cref="SentBytesInAll"/> is: nothing behind it is either.</summary>
+    /// <summary>
+    /// The start of the first reply that is not to be sent yet, counted as <see cref="SentBytesInAll"/> is: nothing behind it is either.
+    /// </summary>
     public long HeldFrom { get; set; } = NothingHeld;
 
     /// <summary>The end of the last reply that is held for a reason of its own.</summary>
@@ -73,19 +77,24 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     /// <summary>The number of bytes of <see cref="Output"/> that may be sent now.</summary>
     public int SendableBytes => (int)Math.Min(OutputBytes, HeldFrom - SentBytesInAll);
 
-    /// <summary>The last entry of the group's log that it was told of: its last write is in it, or before it.</summary>
+    /// <summary>The last entry of the group's log that its replies depend on. Its last write is in that entry or before it.</summary>
     public long AgreedIndex { get; set; }
 
-    /// <summary>Whether what it was given in this round tells of data, and not only of this server or this connection.</summary>
+    /// <summary>Whether its replies of this round reveal data, and not only the state of this server or connection.</summary>
     public bool TellsOfData { get; set; }
 
     /// <summary>The number of bytes of <see cref="Output"/> that are still to be sent.</summary>
     public long OutputBytes => Output is { } output ? output.WrittenCount - SentBytes : 0;
 
-    /// <summary>The number of these bytes that count for the limits of its class: none that redis-server would have in the buffer that each client has.</summary>
+    /// <summary>
+    /// The number of these bytes that count for the limits of its class: none that redis-server would have in the buffer that each client
+    /// has.
+    /// </summary>
     public long QueuedBytes => OutputBytes > OwnBufferBytes ? OutputBytes : 0;
 
-    /// <summary>The time since which its output has been beyond the soft limit of its class, in milliseconds of Unix time; 0 when it is not.</summary>
+    /// <summary>
+    /// The time since which its output has been beyond the soft limit of its class, in milliseconds of Unix time; 0 when it is not.
+    /// </summary>
     public long OverSoftLimitSince { get; set; }
 
     public RespVersion Version { get; set; } = RespVersion.Resp2;
@@ -113,10 +122,11 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     /// <summary>Ends its watching of keys; null while it watches none.</summary>
     public Action<Session>? Unwatch { get; set; }
 
-    /// <summary>Whether a key that it watches was changed by anybody.</summary>
     public bool HasWatchedKeyChanged { get; set; }
 
-    /// <summary>The state that a feature keeps for it, in a type of its own; made when it is asked for first, and gone with the client.</summary>
+    /// <summary>
+    /// The state that a feature keeps for it, in a type of its own; made when it is asked for first, and gone with the client.
+    /// </summary>
     public TKept Kept<TKept>()
         where TKept : class, new()
     {
@@ -141,7 +151,7 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     /// <summary>The class that sets the limits of its output.</summary>
     public ClientClass Class => SubscriptionCount > 0 ? ClientClass.PubSub : ClientClass.Normal;
 
-    /// <summary>Why its requests wait, if they do, beside what it is <see cref="Blocked"/> for.</summary>
+    /// <summary>The reasons why its requests wait, apart from being <see cref="Blocked"/>.</summary>
     public Hold Holds { get; set; }
 
     /// <summary>The readiness that the poller watches its socket for.</summary>
@@ -156,7 +166,7 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     /// <summary>Whether it has replies that the end of this round sends.</summary>
     public bool IsPending { get; set; }
 
-    /// <summary>Whether it ends once its replies are sent. What it asks for after that is not heard any more.</summary>
+    /// <summary>Whether it ends once its replies are sent. Later requests are ignored.</summary>
     public bool ClosesAfterReply { get; set; }
 
     /// <summary>Whether it sends nothing more, and is closed once what it has asked for is answered.</summary>
@@ -196,7 +206,7 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     }
 }
 
-/// <summary>Why requests of a client wait.</summary>
+/// <summary>The reasons why the requests of a client wait.</summary>
 [Flags]
 internal enum Hold
 {

@@ -4,8 +4,8 @@ using RaftNode.Observability;
 namespace RaftNode.Server.Telemetry;
 
 /// <summary>
-/// The spans of requests of one round whose replies wait for the group. They last until it has agreed, with a span below each that says
-/// how long that took: <c>commit</c> for what changes data, <c>confirm</c> for what only tells of it.
+/// The spans of requests of one round whose replies wait for the group. They last until it has agreed, with a span below each that says how
+/// long that took: <c>commit</c> for writes, <c>confirm</c> for reads.
 /// </summary>
 internal sealed class AgreementSpans
 {

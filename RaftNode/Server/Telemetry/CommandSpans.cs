@@ -6,8 +6,7 @@ using RaftNode.Server.Sessions;
 namespace RaftNode.Server.Telemetry;
 
 /// <summary>
-/// Tells traces of commands: some of each second, the slow ones, and those that belong to a trace of their client's. It does nothing while
-/// nobody listens.
+/// Creates spans for some commands of each second, for slow ones, and for those in a client's trace. It does nothing without a listener.
 /// </summary>
 internal sealed class CommandSpans(SpanSettings settings, TimeProvider time)
 {
@@ -15,8 +14,8 @@ internal sealed class CommandSpans(SpanSettings settings, TimeProvider time)
     private const int MaxSlowPerSecond = 1000;
 
     /// <summary>
-    /// Of a write in a group each member tells two or three spans. A person follows a few traces; whoever samples so many more has the rest of
-    /// them end with the client's own span.
+    /// A write in a group makes two or three spans on each member, and a person follows only a few traces. Traces beyond this rate end with
+    /// the client's own span.
     /// </summary>
     private const int MaxTracedPerSecond = 1000;
 
@@ -41,7 +40,7 @@ internal sealed class CommandSpans(SpanSettings settings, TimeProvider time)
 
     /// <summary>Begins the span of a request that belongs to a trace of its client's.</summary>
     /// <param name="parent">The client's span.</param>
-    /// <returns>Null where nobody listens, or too many had one in this second.</returns>
+    /// <returns>Null without a listener, or when this second's quota is used up.</returns>
     public Activity? Begin(ActivityContext parent)
     {
         if (_tracedLeft == 0)
@@ -54,16 +53,16 @@ internal sealed class CommandSpans(SpanSettings settings, TimeProvider time)
     }
 
     /// <summary>
-    /// Adds the span of a command that has just ended, if it was about data: whoever watches the server asks PING and ROLE every second, and
-    /// that would bury what others do. A slow one always has one. Of a log's commands only those are told here: the others were where a
-    /// client asked for them. Keys and values never appear in it.
+    /// Adds the span of a command on data that has just ended. Monitoring sends PING and ROLE every second, which would bury the rest. A
+    /// slow command always gets a span. A command of a log gets one only if slow, since it was traced where the client sent it. Keys and
+    /// values never appear in a span.
     /// </summary>
     public void Add(Command command, CommandContext context, long nanoseconds, bool isSlow)
     {
         var session = (Session)context.Client;
         if (session.Span is { } traced)
         {
-            // That one is told of it as well, and lasts until the reply may be sent.
+            // That one records it as well, and lasts until the reply may be sent.
             traced.SetTag(SpanAttributes.IsSlow, isSlow);
             return;
         }

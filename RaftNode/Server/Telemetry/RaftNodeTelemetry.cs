@@ -2,7 +2,7 @@ using RaftNode.Observability;
 
 namespace RaftNode.Server.Telemetry;
 
-/// <summary>The names of what the server tells OpenTelemetry, for whoever listens in its process. They stay as they are.</summary>
+/// <summary>The stable OpenTelemetry names of the server, for listeners in its process.</summary>
 public static class RaftNodeTelemetry
 {
     /// <summary>The name of the meter; its instruments are named <c>raftnode.</c> and so on.</summary>

@@ -4,12 +4,12 @@ using RaftNode.Server.Metrics;
 namespace RaftNode.Server.Telemetry;
 
 /// <summary>
-/// The metrics of the server as instruments that are looked at, so that no command does anything for them. Times, which OpenTelemetry would
-/// have recorded one by one, are told as a count, a sum and some quantiles of all of them.
+/// The server's metrics as observable instruments, which cost commands nothing. Durations are reported as a count, a sum and some
+/// quantiles, since OpenTelemetry's histograms would record them one by one.
 /// </summary>
 internal sealed class ServerMeter : IDisposable
 {
-    /// <summary>All instruments are looked at one after the other, and want the metrics of one moment. Who executes commands answers in a round.</summary>
+    /// <summary>The instruments are read in sequence and need the metrics of one moment. The event loop answers within a round.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
     private static readonly double[] Shares = [0.5, 0.99, 0.999];

@@ -3,7 +3,9 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Telemetry;
 
-/// <summary>The attributes of a command's span, by OpenTelemetry's conventions for databases. Keys and values never appear in them.</summary>
+/// <summary>
+/// The attributes of a command's span, by OpenTelemetry's conventions for databases. Keys and values never appear in them.
+/// </summary>
 internal static class SpanAttributes
 {
     /// <summary>Whether it was slow by <c>slowlog-log-slower-than</c>.</summary>

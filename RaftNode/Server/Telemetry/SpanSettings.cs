@@ -7,8 +7,8 @@ internal sealed class SpanSettings
     public const int MostPerSecond = 10_000;
 
     /// <summary>
-    /// The number of commands in each second that have a span (<c>trace-spans-per-second</c>), beside the slow ones: enough to see each command of
-    /// somebody who tries it out, and nothing to a server that executes a million.
+    /// The number of commands in each second that have a span (<c>trace-spans-per-second</c>), beside the slow ones: enough to see each
+    /// command of a manual trial, and nothing to a server that executes a million.
     /// </summary>
     public int MaxPerSecond { get; set; } = 100;
 }

@@ -24,7 +24,7 @@ internal sealed class TelemetryExport : IDisposable
 
     private const string DefaultServiceName = "raftnode";
 
-    /// <summary>The last of it is sent before the process ends, unless whoever takes it is gone.</summary>
+    /// <summary>The remaining telemetry is sent before the process ends, unless the collector is gone.</summary>
     private const int EndPatienceMilliseconds = 1000;
 
     private readonly ServerMeter _meter;
@@ -80,7 +80,10 @@ internal sealed class TelemetryExport : IDisposable
 
     private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is { } value && !string.IsNullOrWhiteSpace(value) ? value : null;
 
-    /// <summary>The exporter reads the variables for all signals by itself, and none of those for one. What it would not understand there is left out here too.</summary>
+    /// <summary>
+    /// The exporter reads the variables for all signals by itself, and none of those for one. Values that it would not understand there are
+    /// left out here too.
+    /// </summary>
     private static void Direct(OtlpExporterOptions options, string signal)
     {
         if (Uri.TryCreate(Variable(signal, "ENDPOINT"), UriKind.Absolute, out var endpoint))

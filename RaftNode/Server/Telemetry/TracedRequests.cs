@@ -6,9 +6,9 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Telemetry;
 
-/// <summary>Executes requests that belong to a trace of their client's, and tells it of them.</summary>
+/// <summary>Executes requests that belong to a client's trace, and adds their spans to it.</summary>
 /// <param name="dispatcher">Executes requests.</param>
-/// <param name="propagation">Is told to which trace changes belong.</param>
+/// <param name="propagation">Receives the trace that changes belong to.</param>
 /// <param name="held">Knows until when replies are held.</param>
 internal sealed class TracedRequests(Dispatcher dispatcher, Propagation propagation, HeldReplies held)
 {

@@ -1,6 +1,8 @@
 namespace RaftNode.Store.Keys;
 
-/// <summary>The type of a key's value. The numbers are those of Redis's old RDB files, which know no other encodings of the types.</summary>
+/// <summary>
+/// The type of a key's value. The numbers are those of Redis's old RDB files, which know no other encodings of the types.
+/// </summary>
 internal enum DataType : byte
 {
     String = 0,

@@ -9,7 +9,9 @@ internal sealed class DetachedKeys : IStoredObject
     private readonly HashIndex<EntryLayout> _entries;
     private readonly ObjectStore _objects;
 
-    /// <summary>Takes the keys over. Only while a snapshot is being taken are they looked at here, since that cannot be asked later.</summary>
+    /// <summary>
+    /// Takes the keys over. Only while a snapshot is being taken are they looked at here, since that cannot be asked later.
+    /// </summary>
     public DetachedKeys(HashIndex<EntryLayout> entries, StoreState state)
     {
         _entries = entries;
@@ -20,12 +22,15 @@ internal sealed class DetachedKeys : IStoredObject
         }
     }
 
-    /// <summary>The number of pieces of memory, taken for the most there can be. To count them would take as long as there are keys, and any of them may be large.</summary>
+    /// <summary>
+    /// The number of pieces of memory, taken for the most there can be. To count them would take as long as there are keys, and any of them
+    /// may be large.
+    /// </summary>
     public int Pieces => _entries.Count == 0 ? 0 : int.MaxValue;
 
     public long BytesTaken(long samples) => BytesOf(_entries, _objects, samples);
 
-    /// <summary>The memory of keys and their values, in bytes, as far as so many of them tell.</summary>
+    /// <summary>The memory of keys and their values, in bytes, estimated from samples.</summary>
     public static long BytesOf(HashIndex<EntryLayout> entries, ObjectStore objects, long samples)
     {
         var sampled = new List<Address>();

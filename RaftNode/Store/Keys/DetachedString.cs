@@ -5,7 +5,7 @@ namespace RaftNode.Store.Keys;
 /// <summary>An entry with a long string that is not in the data any more, until its memory is given back.</summary>
 internal sealed class DetachedString(Entry entry) : IStoredObject
 {
-    /// <summary>A string of this length, in bytes, takes the system longer to take back than another thread to be told of.</summary>
+    /// <summary>From this length in bytes on, freeing a string takes longer than passing it to another thread.</summary>
     public const int LeastBytes = 1 << 20;
 
     /// <summary>Its pages, as far as it matters that they are many.</summary>

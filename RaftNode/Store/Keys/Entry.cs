@@ -47,7 +47,9 @@ internal readonly record struct Entry(Address Block)
 
     public ReadOnlySpan<byte> Key => Block.Span(HeaderBytes + Header.KeyLength)[HeaderBytes..];
 
-    /// <summary>The bytes of the value: the string itself, of the encodings <see cref="DataEncoding.Embedded"/> and <see cref="DataEncoding.Raw"/>.</summary>
+    /// <summary>
+    /// The bytes of the value: the string itself, of the encodings <see cref="DataEncoding.Embedded"/> and <see cref="DataEncoding.Raw"/>.
+    /// </summary>
     public Span<byte> Bytes => Block.Span(HeaderBytes + Header.KeyLength + Header.ValueLength)[(HeaderBytes + Header.KeyLength)..];
 
     /// <summary>The value of <see cref="DataEncoding.Integer"/>.</summary>
@@ -86,7 +88,9 @@ internal readonly record struct Entry(Address Block)
         return entry;
     }
 
-    /// <summary>The same value, access and expiry under another key. What the value names belongs to either, and is to be freed once.</summary>
+    /// <summary>
+    /// The same value, access and expiry under another key. Memory that the value refers to is shared by both, and is to be freed once.
+    /// </summary>
     public static Entry CopyOf(Entry entry, ReadOnlySpan<byte> key)
     {
         var copy = Create(key, entry.Type, entry.Encoding, entry.ValueLength);

@@ -14,7 +14,10 @@ internal enum EvictionPolicy
     AllKeysRandom,
 }
 
-/// <summary>The choice of the keys that make room for others, and what is kept of their use for that. Names, defaults and meanings are those of redis.conf.</summary>
+/// <summary>
+/// The choice of the keys that make room for others, and what is kept of their use for that. Names, defaults and meanings are those of
+/// redis.conf.
+/// </summary>
 internal sealed class EvictionSettings
 {
     /// <summary>Which keys go (<c>maxmemory-policy</c>).</summary>
@@ -33,7 +36,9 @@ internal sealed class EvictionSettings
     /// <summary>The number of keys of a database that are looked at for each one that goes, about (<c>maxmemory-samples</c>).</summary>
     public int Samples { get; set; } = 5;
 
-    /// <summary>The slowness with which the frequency of a key grows: the higher, the more uses the highest one stands for (<c>lfu-log-factor</c>).</summary>
+    /// <summary>
+    /// The slowness with which the frequency of a key grows: the higher, the more uses the highest one stands for (<c>lfu-log-factor</c>).
+    /// </summary>
     public int LogFactor { get; set; } = 10;
 
     /// <summary>After so many minutes without a use the frequency of a key is one less; 0 for never (<c>lfu-decay-time</c>).</summary>

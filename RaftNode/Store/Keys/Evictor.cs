@@ -4,8 +4,8 @@ using RaftNode.Store.Tables;
 namespace RaftNode.Store.Keys;
 
 /// <summary>
-/// Removes keys that make room for others. To know which is the best one to go would cost each key memory and each use time: as Redis does, it looks at some that
-/// chance names, and remembers the best of them for the next time.
+/// Removes keys that make room for others. To know which is the best one to go would cost each key memory and each use time: as Redis does,
+/// it looks at some that chance names, and remembers the best of them for the next time.
 /// </summary>
 /// <param name="state">Tells the time, and how keys are used.</param>
 /// <param name="databases">All databases; keys of each may go.</param>

@@ -2,7 +2,7 @@ using RaftNode.Store.Memory;
 
 namespace RaftNode.Store.Keys;
 
-/// <summary>Removes keys whose time is over though nobody asks for them, and elements of keys, a few at a time.</summary>
+/// <summary>Removes expired keys and elements that no command looks up, a few at a time.</summary>
 internal sealed class ExpiryCycle(IReadOnlyList<Keyspace> databases)
 {
     /// <summary>About so many keys are looked at in one step, which takes some microseconds.</summary>

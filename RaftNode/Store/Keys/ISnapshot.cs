@@ -5,7 +5,7 @@ namespace RaftNode.Store.Keys;
 /// <summary>A snapshot under way: what it does not have yet it takes before that changes, and keeps before that is freed.</summary>
 internal interface ISnapshot
 {
-    /// <summary>The memory that nobody but the snapshot needs any more, in bytes.</summary>
+    /// <summary>The bytes that only the snapshot still needs.</summary>
     long KeptBytes { get; }
 
     /// <summary>An entry is about to change, or to go, that the snapshot does not have yet.</summary>
@@ -13,7 +13,9 @@ internal interface ISnapshot
     /// <param name="entry">The entry.</param>
     void BeforeChange(HashIndex<EntryLayout> keys, Entry entry);
 
-    /// <summary>All keys of a database are about to be freed. Answers whether the snapshot has yet to write them, and frees them then.</summary>
+    /// <summary>
+    /// All keys of a database are about to be freed. Answers whether the snapshot has yet to write them, and frees them then.
+    /// </summary>
     bool Keeps(HashIndex<EntryLayout> keys);
 
     /// <summary>A large value is about to be freed. Answers whether the snapshot has yet to write it, and frees it then.</summary>

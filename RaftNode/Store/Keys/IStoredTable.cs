@@ -6,7 +6,7 @@ namespace RaftNode.Store.Keys;
 /// <summary>A value whose elements are found through an index.</summary>
 internal interface IStoredTable : IStoredValue
 {
-    /// <summary>The watcher that is told of each element that comes, changes or goes.</summary>
+    /// <summary>The observer of each element that is added, changed or removed.</summary>
     IIndexWatcher? Watcher { set; }
 
     /// <inheritdoc cref="HashIndex{TLayout}.Scan"/>

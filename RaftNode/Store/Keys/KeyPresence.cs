@@ -6,6 +6,6 @@ internal enum KeyPresence
     Missing,
     Live,
 
-    /// <summary>The key is here, and its time is over: nobody has found it yet to remove it.</summary>
+    /// <summary>The key has expired and is not removed yet.</summary>
     Expired,
 }

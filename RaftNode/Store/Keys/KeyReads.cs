@@ -11,7 +11,7 @@ internal sealed class KeyReads(IStoreObserver observer)
     /// <param name="keyspace">The database in which the key was looked for.</param>
     /// <param name="key">The key.</param>
     /// <param name="isFound">Whether it is there.</param>
-    /// <param name="tellsMiss">Whether anybody is told when it is not.</param>
+    /// <param name="tellsMiss">Whether a miss raises an event.</param>
     public void Add(Keyspace keyspace, ReadOnlySpan<byte> key, bool isFound, bool tellsMiss = true)
     {
         if (isFound)

@@ -1,11 +1,13 @@
 namespace RaftNode.Store.Keys;
 
 /// <summary>
-/// Keeps how a key is used in the 32 bits that it has for that: when it was used last and, while the policy of eviction goes by it, how frequently.
+/// Keeps how a key is used in the 32 bits that it has for that: when it was used last and, while the policy of eviction goes by it, how
+/// frequently.
 /// </summary>
 /// <remarks>
-/// <c>0, seconds (31 bits)</c> or <c>1, minutes (23 bits), frequency (8 bits)</c>. Each tells which it is, so that it means something after the policy has
-/// changed. The times begin anew after 68 and 15 years. The frequency is Redis's: the higher it is, the less likely a use is to raise it.
+/// <c>0, seconds (31 bits)</c> or <c>1, minutes (23 bits), frequency (8 bits)</c>. Each tells which it is, so that it means something after
+/// the policy has changed. The times begin anew after 68 and 15 years. The frequency is Redis's: the higher it is, the less likely a use is
+/// to raise it.
 /// </remarks>
 /// <param name="settings">Whether frequencies are kept, and how they grow and fall.</param>
 /// <param name="random">Decides whether a use raises a frequency.</param>
@@ -25,7 +27,6 @@ internal sealed class KeyUses(EvictionSettings settings, Random random)
     /// <summary>A time that is further back would be taken for the future.</summary>
     private const long MostIdleSeconds = (1L << (SecondBits - 1)) - 1;
 
-    /// <summary>The settings.</summary>
     public EvictionSettings Settings => settings;
 
     /// <summary>The use of a key that is new.</summary>
@@ -35,7 +36,7 @@ internal sealed class KeyUses(EvictionSettings settings, Random random)
     public uint Next(uint use, long now) => settings.IsByFrequency ? Raised(use, now) : Seconds(now);
 
     /// <summary>The use of a key that is new here, with what another server knew of it, as far as the policy goes by that.</summary>
-    /// <param name="idleSeconds">The time for which nobody has used it; null where that is not known.</param>
+    /// <param name="idleSeconds">The idle time; null if unknown.</param>
     /// <param name="frequency">The frequency of its use; null where that is not known.</param>
     /// <param name="now">The time, in milliseconds of Unix time.</param>
     public uint Restored(long? idleSeconds, int? frequency, long now) =>
@@ -63,7 +64,9 @@ internal sealed class KeyUses(EvictionSettings settings, Random random)
 
     private static long MinutesSince(uint use, long now) => Since(Minutes(now), use >> FrequencyBits, MinuteBits);
 
-    /// <summary>Returns the time between two times of which only the last bits are known; 0 where <paramref name="now"/> is the earlier one.</summary>
+    /// <summary>
+    /// Returns the time between two times of which only the last bits are known; 0 where <paramref name="now"/> is the earlier one.
+    /// </summary>
     private static int Since(uint now, uint then, int bits) => Math.Max(0, (int)((now - then) << (32 - bits)) >> (32 - bits));
 
     private uint Raised(uint use, long now)

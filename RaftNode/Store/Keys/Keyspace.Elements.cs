@@ -3,15 +3,18 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Store.Keys;
 
-/// <content>Elements of keys that end by themselves. Whoever looks a key up gets it without those whose time is over.</content>
+/// <content>The expiry of elements. A lookup returns a key without its expired elements.</content>
 internal sealed partial class Keyspace
 {
-    /// <summary>The most elements that a command removes which only reads. The others are hidden from it: the expiry cycle has the time to remove them.</summary>
+    /// <summary>
+    /// The most elements that a command removes which only reads. The others are hidden from it: the expiry cycle has the time to remove
+    /// them.
+    /// </summary>
     private const int RemovedByReaders = 64;
 
     private HashIndex<EntryLayout> _withTimes = new();
 
-    /// <summary>Whether elements whose time is over stay: what is read aside is nobody's yet, who would be told of them.</summary>
+    /// <summary>Whether expired elements stay. Data that is read aside has no observer yet to report their removal to.</summary>
     public bool KeepsEnded { get; init; }
 
     /// <summary>The number of keys with elements that end by themselves, or that had some of late.</summary>
@@ -58,7 +61,7 @@ internal sealed partial class Keyspace
         return hasMore;
     }
 
-    /// <summary>The entry as whoever has looked it up is to see it: elements that have ended are removed, or hidden from who only reads.</summary>
+    /// <summary>The entry as a lookup returns it: expired elements are removed, or hidden from a read.</summary>
     /// <returns>The entry, or none where nothing is left.</returns>
     private Entry WithoutEnded(Entry entry, ulong hash)
     {

@@ -6,7 +6,7 @@ namespace RaftNode.Store.Keys;
 /// <content>Storing values under keys.</content>
 internal sealed partial class Keyspace
 {
-    /// <summary>Stores a string, in the place of whatever was there. When it expires is forgotten unless it is to be kept.</summary>
+    /// <summary>Stores a string, replacing any old value. When it expires is forgotten unless it is to be kept.</summary>
     public Entry SetString(in KeyPlace place, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool keepExpiry = false)
     {
         if (StringValues.TryParseInteger(value, out var number))
@@ -31,11 +31,11 @@ internal sealed partial class Keyspace
         return entry;
     }
 
-    /// <summary>Stores a string that was made apart, in the place of whatever was there, and takes its entry over.</summary>
+    /// <summary>Stores a string that was made apart, replacing any old value, and takes its entry over.</summary>
     public void SetMade(in KeyPlace place, Entry made) =>
         SetValue(place, made.Key, made.Type, made.Encoding, made.ValueLength, keepExpiry: false, made.Block);
 
-    /// <summary>Stores a string that is a number, in the place of whatever was there.</summary>
+    /// <summary>Stores a string that is a number, replacing any old value.</summary>
     public Entry SetInteger(in KeyPlace place, ReadOnlySpan<byte> key, long number, bool keepExpiry = false)
     {
         var entry = SetValue(place, key, DataType.String, DataEncoding.Integer, sizeof(long), keepExpiry);
@@ -43,7 +43,7 @@ internal sealed partial class Keyspace
         return entry;
     }
 
-    /// <summary>Stores a value that is a block of its own, in the place of whatever was there.</summary>
+    /// <summary>Stores a value that is a block of its own, replacing any old value.</summary>
     public Entry SetBlock(in KeyPlace place, ReadOnlySpan<byte> key, DataType type, DataEncoding encoding, Address block, bool keepExpiry = false)
     {
         var entry = SetValue(place, key, type, encoding, sizeof(long), keepExpiry);
@@ -51,7 +51,7 @@ internal sealed partial class Keyspace
         return entry;
     }
 
-    /// <summary>Stores a large value, in the place of whatever was there.</summary>
+    /// <summary>Stores a large value, replacing any old value.</summary>
     public Entry SetObject(in KeyPlace place, ReadOnlySpan<byte> key, DataType type, DataEncoding encoding, IStoredValue value, bool keepExpiry = false)
     {
         var entry = SetValue(place, key, type, encoding, sizeof(long), keepExpiry);
@@ -100,7 +100,7 @@ internal sealed partial class Keyspace
 
             if (!ahead.IsNone || Math.Max(entry.BlockBytes, length) >= DetachedString.LeastBytes || state.OpenStrings.Has(entry))
             {
-                // Nothing of the old string is copied, and who reads it goes on.
+                // Nothing of the old string is copied, and its readers go on.
                 entry = Entry.Create(key, type, encoding, length, ahead);
                 (entry.Epoch, entry.Access, entry.ExpiresAt) = (state.Epoch, place.Entry.Access, place.Entry.ExpiresAt);
                 Moved(place.Entry.Block, entry, place.Hash);

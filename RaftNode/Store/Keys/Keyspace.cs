@@ -37,7 +37,7 @@ internal sealed partial class Keyspace(StoreState state, int number)
 
     /// <summary>The entry of a key without the trace that a use leaves.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="tellsMiss">Whether anybody is told when it is not here.</param>
+    /// <param name="tellsMiss">Whether a miss raises an event.</param>
     public Entry Peek(ReadOnlySpan<byte> key, bool tellsMiss = true)
     {
         var entry = Look(key).Entry;
@@ -49,7 +49,7 @@ internal sealed partial class Keyspace(StoreState state, int number)
         return entry;
     }
 
-    /// <summary>The entry of a key as <see cref="Peek"/> has it, though nobody reads it: it counts as neither found nor missed.</summary>
+    /// <summary>The entry of a key as <see cref="Peek"/> has it, without a read: it counts as neither found nor missed.</summary>
     public Entry Inspect(ReadOnlySpan<byte> key) => Look(key).Entry;
 
     /// <summary>Returns the place where a key is or would be, so that a command that looks and then writes hashes it once.</summary>
@@ -69,7 +69,9 @@ internal sealed partial class Keyspace(StoreState state, int number)
         return place;
     }
 
-    /// <summary>A command that changes data has read a key beside, which counts as read too: those that only read need not say so.</summary>
+    /// <summary>
+    /// A command that changes data has read a key beside, which counts as read too: those that only read need not say so.
+    /// </summary>
     public void CountRead(ReadOnlySpan<byte> key, bool isFound)
     {
         if (!state.IsReading)
@@ -98,8 +100,8 @@ internal sealed partial class Keyspace(StoreState state, int number)
     }
 
     /// <summary>
-    /// Returns the memory that a key and its value take, in bytes: the blocks that they are in, the places in the indexes, and for a large value an
-    /// estimate from some of its parts.
+    /// Returns the memory that a key and its value take, in bytes: the blocks that they are in, the places in the indexes, and for a large
+    /// value an estimate from some of its parts.
     /// </summary>
     /// <param name="entry">The entry.</param>
     /// <param name="samples">The number of parts of a large value that are looked at, about.</param>
@@ -198,7 +200,7 @@ internal sealed partial class Keyspace(StoreState state, int number)
         return Entry.None;
     }
 
-    /// <summary>Moves an entry, value, expiry and all, to another key or database, in the place of whatever is there.</summary>
+    /// <summary>Moves an entry, value, expiry and all, to another key or database, replacing any old value.</summary>
     /// <returns>The entry there.</returns>
     public Entry MoveTo(Keyspace target, in KeyPlace source, ReadOnlySpan<byte> key)
     {
@@ -210,7 +212,7 @@ internal sealed partial class Keyspace(StoreState state, int number)
         return moved;
     }
 
-    /// <summary>Copies an entry, value, expiry and all, to another key or database, in the place of whatever is there.</summary>
+    /// <summary>Copies an entry, value, expiry and all, to another key or database, replacing any old value.</summary>
     public void CopyTo(Keyspace target, Entry source, ReadOnlySpan<byte> key)
     {
         var copy = Entry.CopyOf(source, key);
@@ -276,7 +278,9 @@ internal sealed partial class Keyspace(StoreState state, int number)
         _timeLeft = default;
     }
 
-    /// <summary>Every entry that a command is handed comes from here: unless it only reads, the snapshot under way has it from here on.</summary>
+    /// <summary>
+    /// Every entry that a command is handed comes from here: unless it only reads, the snapshot under way has it from here on.
+    /// </summary>
     private KeyPlace Look(ReadOnlySpan<byte> key)
     {
         var hash = HashIndex<EntryLayout>.HashOf(key);
@@ -304,7 +308,7 @@ internal sealed partial class Keyspace(StoreState state, int number)
 
     private bool IsOver(Entry entry) => entry.ExpiresAt != 0 && state.IsOver(entry.ExpiresAt);
 
-    /// <summary>Takes an entry in, in the place of whatever is there under its key.</summary>
+    /// <summary>Takes an entry in, replacing any old value under its key.</summary>
     private void Put(Entry entry)
     {
         var place = Locate(entry.Key);

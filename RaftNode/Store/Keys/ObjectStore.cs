@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 namespace RaftNode.Store.Keys;
 
 /// <summary>The larger values of all databases, by the numbers that entries hold.</summary>
-/// <remarks>It is the event loop's; only <see cref="Release"/> is for whoever gives memory back.</remarks>
+/// <remarks>It belongs to the event loop. Only <see cref="Release"/> may be called by the thread that frees memory.</remarks>
 internal sealed class ObjectStore
 {
     private readonly Stack<int> _free = new();

@@ -3,8 +3,8 @@ using RaftNode.Store.Memory;
 namespace RaftNode.Store.Keys;
 
 /// <summary>
-/// Long strings that are read piece by piece while commands go on. One that is removed or replaced meanwhile is kept until its last reader has all of
-/// it; before one changes where it is, its readers take what is left.
+/// Long strings that are read piece by piece while commands go on. One that is removed or replaced meanwhile is kept until its last reader
+/// has all of it; before one changes where it is, its readers take what is left.
 /// </summary>
 internal sealed class OpenStrings(IStoreObserver observer)
 {
@@ -16,7 +16,7 @@ internal sealed class OpenStrings(IStoreObserver observer)
     /// <summary>The memory of those that are gone from the data, in bytes.</summary>
     public long KeptBytes { get; private set; }
 
-    /// <summary>Somebody begins to read.</summary>
+    /// <summary>Adds a reader of a string.</summary>
     public void Add(IStringReader reader)
     {
         if (!_open.TryGetValue(reader.Entry, out var readers))
@@ -27,7 +27,7 @@ internal sealed class OpenStrings(IStoreObserver observer)
         readers.All.Add(reader);
     }
 
-    /// <summary>Somebody needs the string no more.</summary>
+    /// <summary>Removes a reader of a string.</summary>
     public void Remove(IStringReader reader)
     {
         if (_open.TryGetValue(reader.Entry, out var readers) && readers.All.Remove(reader) && readers.All.Count == 0)
@@ -41,10 +41,10 @@ internal sealed class OpenStrings(IStoreObserver observer)
         }
     }
 
-    /// <summary>Whether somebody reads the string of an entry.</summary>
+    /// <summary>Whether the string of an entry has a reader.</summary>
     public bool Has(Entry entry) => _open.Count > 0 && _open.ContainsKey(entry);
 
-    /// <summary>An entry is gone from the data. Answers whether somebody reads it still, and frees it then.</summary>
+    /// <summary>Takes over a removed entry if it still has readers, and frees it after the last one. Returns whether it did.</summary>
     public bool Keeps(Entry entry)
     {
         if (_open.Count == 0 || !_open.TryGetValue(entry, out var readers))
@@ -70,7 +70,7 @@ internal sealed class OpenStrings(IStoreObserver observer)
     {
         public List<IStringReader> All { get; } = [];
 
-        /// <summary>Whether nobody else has the string any more.</summary>
+        /// <summary>Whether only its readers still hold the string.</summary>
         public bool IsKept { get; set; }
     }
 }

@@ -2,7 +2,7 @@ using RaftNode.Store.Programs;
 
 namespace RaftNode.Store.Keys;
 
-/// <summary>The state that the databases share, and what they are told of the world: they have no clock of their own.</summary>
+/// <summary>The state that the databases share, and their input from outside: they have no clock of their own.</summary>
 internal sealed class StoreState(IStoreObserver observer)
 {
     private readonly List<ITimedValue> _partlyHidden = [];
@@ -16,19 +16,21 @@ internal sealed class StoreState(IStoreObserver observer)
     /// <summary>Whether clients are paused: the data stays as it is meanwhile.</summary>
     public bool IsPaused { get; set; }
 
-    /// <summary>Whether changes wait that could not be told to who has to know of all: nothing is added to them that nobody has asked for.</summary>
+    /// <summary>Whether the append-only file cannot be written now. Until it can, expired keys are hidden and not removed.</summary>
     public bool HasUntoldChanges { get; set; }
 
-    /// <summary>Whether a key is removed when it is found to have expired. Else it is hidden from who reads; who writes gets it out of the way.</summary>
+    /// <summary>Whether a key is removed when it is found to have expired. Else it is hidden from reads, and a write removes it.</summary>
     public bool RemovesExpired => !IsPaused && !HasUntoldChanges;
 
     /// <summary>
-    /// Whether the data follows a log: keys end then by what it says and not by the clock, since it was written when they had not ended. Who reads sees them as long, since
-    /// the clock of a server that leads may be behind this one: it would still tell of what was gone here.
+    /// Whether the data follows a log. Keys then expire by the log and not by the clock, since they were live when it was written. Reads
+    /// see them as long: the leader's clock may be behind, so the leader could still return them.
     /// </summary>
     public bool IsReplaying { get; set; }
 
-    /// <summary>Whether values are read from a file or a payload: nobody is told of a key that comes so, which is new to nobody or not there yet.</summary>
+    /// <summary>
+    /// Whether values are read from a file or a payload. Such a key raises no event, since it is not new or not stored yet.
+    /// </summary>
     public bool IsLoading { get; set; }
 
     /// <summary>The number of changes that commands have made since the start.</summary>
@@ -40,7 +42,9 @@ internal sealed class StoreState(IStoreObserver observer)
     /// <summary>The number of the snapshot that was begun last: an entry with another one is not in it yet, nor newer than it.</summary>
     public byte Epoch { get; set; }
 
-    /// <summary>The number of snapshots in a row that were begun and not ended, so that entries have as many numbers, and one of before them.</summary>
+    /// <summary>
+    /// The number of snapshots in a row that were begun and not ended, so that entries have as many numbers, and one of before them.
+    /// </summary>
     public int GivenUpEpochs { get; set; }
 
     /// <summary>The snapshot that is being taken, which is shown each entry before that changes or goes; null when there is none.</summary>
@@ -63,7 +67,9 @@ internal sealed class StoreState(IStoreObserver observer)
 
     public ObjectStore Objects { get; } = new();
 
-    /// <summary>The scripts that the members of a group have in common. A server on its own forgets its scripts when it ends, as Redis does.</summary>
+    /// <summary>
+    /// The scripts that the members of a group have in common. A server on its own forgets its scripts when it ends, as Redis does.
+    /// </summary>
     public ProgramTexts Scripts { get; } = new();
 
     /// <summary>The libraries of functions.</summary>
@@ -92,7 +98,7 @@ internal sealed class StoreState(IStoreObserver observer)
     }
 }
 
-/// <summary>Is told what happens to keys.</summary>
+/// <summary>Receives the events of keys.</summary>
 internal interface IStoreObserver
 {
     /// <summary>A key has been removed because its time was over.</summary>
@@ -118,6 +124,6 @@ internal interface IStoreObserver
     {
     }
 
-    /// <summary>A large value is not needed any more. Its memory is to be given back, here or where it holds nobody up.</summary>
+    /// <summary>A large value is not needed any more. Its memory is to be given back, here or where it delays no client.</summary>
     void Discarded(IStoredObject value);
 }

@@ -5,8 +5,8 @@ using RaftNode.Store.Memory;
 namespace RaftNode.Store.Keys;
 
 /// <summary>
-/// A long string that is copied to where it will be stored before the command that stores it runs: little by little, so that others are served in between.
-/// The command finds it there.
+/// A long string that is copied to where it will be stored before the command that stores it runs: little by little, so that others are
+/// served in between. The command finds it there.
 /// </summary>
 internal sealed class StringAhead
 {

@@ -36,7 +36,9 @@ internal static class StringValues
         return entry.Encoding == DataEncoding.Integer || TryParseInteger(entry.Bytes, out number);
     }
 
-    /// <summary>Reads a number of 64 bits that is written as it would be answered: no sign but minus, no zeros in front, no blanks.</summary>
+    /// <summary>
+    /// Reads a number of 64 bits that is written as it would be answered: no sign but minus, no zeros in front, no blanks.
+    /// </summary>
     public static bool TryParseInteger(ReadOnlySpan<byte> text, out long number)
     {
         number = 0;

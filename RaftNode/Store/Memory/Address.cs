@@ -4,7 +4,6 @@ namespace RaftNode.Store.Memory;
 /// <param name="Value">The address in this process; 0 is no block.</param>
 internal readonly record struct Address(nint Value)
 {
-    /// <summary>No block.</summary>
     public static Address None => default;
 
     public bool IsNone => Value == 0;

@@ -10,7 +10,10 @@ namespace RaftNode.Store.Memory;
 /// </remarks>
 internal static unsafe partial class Heap
 {
-    /// <summary>The bytes that glibc's allocator puts in front of a small block, and those that it rounds to. Other allocators, and large blocks, differ by little.</summary>
+    /// <summary>
+    /// The bytes that glibc's allocator puts in front of a small block, and those that it rounds to. Other allocators, and large blocks,
+    /// differ by little.
+    /// </summary>
     private const int HeaderBytes = 8;
     private const int GranuleBytes = 16;
     private const int SmallestBytes = 32;

@@ -27,7 +27,7 @@ internal static class DoubleText
     private static readonly SearchValues<byte> DecimalCharacters = SearchValues.Create("0123456789+-.eE"u8);
     private static readonly SearchValues<byte> NonZeroDigits = SearchValues.Create("123456789"u8);
 
-    /// <summary>Reads a number that fills the whole text and is in range; <c>inf</c> is a number, <c>nan</c> is none.</summary>
+    /// <summary>Reads a number that fills the whole text and is in range; <c>inf</c> is a number, <c>nan</c> is not.</summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out double number)
     {
         if (StringValues.TryParseInteger(text, out var integer))
@@ -44,7 +44,9 @@ internal static class DoubleText
     public static double Parse(ReadOnlySpan<byte> text) =>
         TryParse(text, out var number) ? number : throw new InvalidDataException("A score is no number.");
 
-    /// <summary>Reads the border of a range, which may begin with blanks; nothing is 0, and what is out of range is infinite or 0.</summary>
+    /// <summary>
+    /// Reads the border of a range, which may begin with blanks; nothing is 0, and what is out of range is infinite or 0.
+    /// </summary>
     public static bool TryParseBorder(ReadOnlySpan<byte> text, out double number)
     {
         number = 0;
@@ -63,7 +65,10 @@ internal static class DoubleText
         return double.IsInfinity(number) ? Copy(number > 0 ? "inf"u8 : "-inf"u8, target) : FormatDigits(number, target);
     }
 
-    /// <summary>Writes a number as <see cref="Format"/> does, but all whole numbers of up to 62 bits plainly, and no minus before 0: as listpacks have them.</summary>
+    /// <summary>
+    /// Writes a number as <see cref="Format"/> does, but all whole numbers of up to 62 bits plainly, and no minus before 0: as listpacks
+    /// have them.
+    /// </summary>
     public static int FormatPacked(double number, Span<byte> target)
     {
         if (Math.Abs(number) <= LastInteger && IsWhole(number))
@@ -116,7 +121,9 @@ internal static class DoubleText
         return written + Copy(digits, target[written..]);
     }
 
-    /// <summary>Writes digits with a point after so many of them, zeros where they end before it, and no point where they end at it.</summary>
+    /// <summary>
+    /// Writes digits with a point after so many of them, zeros where they end before it, and no point where they end at it.
+    /// </summary>
     private static int WithPoint(ReadOnlySpan<byte> digits, int whole, Span<byte> target)
     {
         if (digits.Length <= whole)

@@ -23,7 +23,7 @@ internal readonly record struct ExtendedFloat(BigInteger Fraction, int Exponent)
     /// <summary>The smallest number above zero is this power of two; up to half of it would be rounded to nothing.</summary>
     private const int LeastExponent = -16_445;
 
-    /// <summary>Longer texts are none that anybody writes, and take long to read.</summary>
+    /// <summary>Longer texts do not occur in practice, and are slow to parse.</summary>
     private const int MaxTextBytes = 5 * 1024;
 
     /// <summary>A power of ten beyond this is out of range, or zero, whatever its digits.</summary>
@@ -58,7 +58,9 @@ internal readonly record struct ExtendedFloat(BigInteger Fraction, int Exponent)
     /// <summary>The least whole number that is no less.</summary>
     public BigInteger Ceiling() => Exponent >= 0 ? Fraction << Exponent : -(-Fraction >> -Exponent);
 
-    /// <summary>Reads a number, with or without an exponent, also a hexadecimal one; no blanks around it. What is out of range is none.</summary>
+    /// <summary>
+    /// Reads a number, with or without an exponent, also a hexadecimal one; no blanks around it. A number out of range is refused.
+    /// </summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out ExtendedFloat number)
     {
         number = default;

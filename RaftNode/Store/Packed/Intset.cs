@@ -31,7 +31,7 @@ internal readonly record struct Intset(Address Block)
         return new Intset(block);
     }
 
-    /// <summary>Takes over bytes that are an intset. Whoever has them from outside calls <see cref="IsValid"/> first.</summary>
+    /// <summary>Takes over bytes that are an intset. Bytes from outside have to pass <see cref="IsValid"/> first.</summary>
     public static Intset From(ReadOnlySpan<byte> bytes)
     {
         var block = Heap.Allocate(bytes.Length);

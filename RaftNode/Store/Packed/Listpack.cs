@@ -8,7 +8,9 @@ namespace RaftNode.Store.Packed;
 /// A small list of strings and numbers in one block, in Redis's own format, so that files and DUMP take it as it is:
 /// <c>total bytes (4), number of entries (2), entries, ff</c>.
 /// </summary>
-/// <remarks>Places are offsets into the block. What changes the block answers the listpack to go on with, since it may have moved.</remarks>
+/// <remarks>
+/// Places are offsets into the block. A method that changes the block returns the listpack to go on with, since it may have moved.
+/// </remarks>
 internal readonly record struct Listpack(Address Block)
 {
     /// <summary>The length of the head, in bytes.</summary>
@@ -28,7 +30,6 @@ internal readonly record struct Listpack(Address Block)
     /// <summary>All of it, as it stands in a file.</summary>
     public ReadOnlySpan<byte> Bytes => Block.Span(TotalBytes);
 
-    /// <summary>The number of entries.</summary>
     public int Count => StoredCount != UnknownCount ? StoredCount : CountAll();
 
     /// <summary>The place after the last entry.</summary>
@@ -50,7 +51,7 @@ internal readonly record struct Listpack(Address Block)
         return new Listpack(block);
     }
 
-    /// <summary>Takes over bytes that are a listpack. Whoever has them from outside calls <see cref="IsValid"/> first.</summary>
+    /// <summary>Takes over bytes that are a listpack. Bytes from outside have to pass <see cref="IsValid"/> first.</summary>
     public static Listpack From(ReadOnlySpan<byte> bytes)
     {
         var block = Heap.Allocate(bytes.Length);
@@ -181,7 +182,7 @@ internal readonly record struct Listpack(Address Block)
         return replaced;
     }
 
-    /// <summary>Removes entries from a place on; fewer when there are not as many. What follows them is at the place then.</summary>
+    /// <summary>Removes entries from a place on; fewer when there are not as many. The next entry is at the place then.</summary>
     public Listpack Remove(int place, int count = 1)
     {
         var removed = 0;

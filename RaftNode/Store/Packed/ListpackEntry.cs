@@ -87,7 +87,9 @@ internal static class ListpackEntry
         return length + WriteBackLength(target[length..], length);
     }
 
-    /// <summary>Returns the number of bytes that the length backwards takes. The borders are Redis's, one below what seven bits a byte can hold.</summary>
+    /// <summary>
+    /// Returns the number of bytes that the length backwards takes. The borders are Redis's, one below what seven bits a byte can hold.
+    /// </summary>
     public static int BackLengthBytes(int length) => length switch
     {
         <= 127 => 1,
@@ -133,7 +135,7 @@ internal static class ListpackEntry
         return BackLengthIs(bytes[(int)content..length], (int)content);
     }
 
-    /// <summary>Returns the number of bytes that have to be there before the length of an entry can be told.</summary>
+    /// <summary>Returns the number of bytes that have to be there before the length of an entry is known.</summary>
     private static int HeadBytes(byte first) => first switch
     {
         >= Bytes12 and < Bytes32 => 2,

@@ -1,11 +1,13 @@
 namespace RaftNode.Store.Programs;
 
-/// <summary>The texts of programs that clients have loaded, which are kept with the data. Whoever runs them compiles what is new here.</summary>
+/// <summary>
+/// The texts of programs that clients have loaded, which are kept with the data. The script engine compiles the new ones.
+/// </summary>
 internal sealed class ProgramTexts
 {
     /// <summary>
-    /// The most bytes that the texts may take together: many times what the largest applications have. All members of a group have them in memory, and each
-    /// snapshot begins with them, in one piece.
+    /// The most bytes that the texts may take together: many times what the largest applications have. All members of a group have them in
+    /// memory, and each snapshot begins with them, in one piece.
     /// </summary>
     public const long MaxBytes = 16L << 20;
 
@@ -16,7 +18,7 @@ internal sealed class ProgramTexts
     /// <summary>The length of all texts together, in bytes.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Another number after each change, so that whoever runs them sees that a file or a snapshot has brought others.</summary>
+    /// <summary>Another number after each change, so that the script engine sees that a file or a snapshot has brought others.</summary>
     public long Generation { get; private set; }
 
     /// <summary>Adds one, unless it is there already.</summary>

@@ -1,6 +1,6 @@
 namespace RaftNode.Store.Streams;
 
-/// <summary>Is told what happens to the pending entries of a group. One that changes leaves and enters.</summary>
+/// <summary>Observes the pending entries of a group. A change is reported as a removal and an addition.</summary>
 internal interface IPendingWatcher
 {
     /// <summary>An entry is about to be removed or to change.</summary>

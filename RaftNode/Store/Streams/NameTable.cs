@@ -1,7 +1,7 @@
 namespace RaftNode.Store.Streams;
 
 /// <summary>Finds things by names of bytes, and lists them in the order of the names.</summary>
-/// <typeparam name="T">What it is.</typeparam>
+/// <typeparam name="T">The type of the named items.</typeparam>
 internal sealed class NameTable<T>
     where T : class, INamed
 {

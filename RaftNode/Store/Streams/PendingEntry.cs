@@ -2,8 +2,10 @@ using RaftNode.Store.Memory;
 
 namespace RaftNode.Store.Streams;
 
-/// <summary>An entry that a consumer was given and has not acknowledged: <c>id (16), delivered at (8), deliveries (8), owner (4)</c>.</summary>
-/// <remarks>Once it is in a group, <see cref="StreamGroup.Give"/> changes it: who watches the group is told.</remarks>
+/// <summary>
+/// An entry that a consumer was given and has not acknowledged: <c>id (16), delivered at (8), deliveries (8), owner (4)</c>.
+/// </summary>
+/// <remarks>Once it is in a group, <see cref="StreamGroup.Give"/> changes it and notifies the group's watcher.</remarks>
 internal readonly record struct PendingEntry(Address Block)
 {
     private const int TimePlace = StreamId.ByteCount;
@@ -26,7 +28,7 @@ internal readonly record struct PendingEntry(Address Block)
     /// <summary>The number of times that the entry was given away.</summary>
     public ref long Deliveries => ref Block.Field<long>(CountPlace);
 
-    /// <summary>The number of the consumer who has it; 0 for nobody.</summary>
+    /// <summary>The number of its consumer; 0 for none.</summary>
     public ref int Owner => ref Block.Field<int>(OwnerPlace);
 
     public static PendingEntry Create(StreamId id)

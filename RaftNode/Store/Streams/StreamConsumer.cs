@@ -1,6 +1,6 @@
 namespace RaftNode.Store.Streams;
 
-/// <summary>A consumer: one of a group who read a stream together.</summary>
+/// <summary>A member of a consumer group.</summary>
 /// <param name="name">Its name.</param>
 /// <param name="number">The number by which pending entries know it.</param>
 internal sealed class StreamConsumer(byte[] name, int number) : INamed

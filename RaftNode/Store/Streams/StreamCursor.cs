@@ -51,7 +51,7 @@ internal ref struct StreamCursor
             var flags = ReadHead();
             if (_isReverse ? Id < _first : Id > _last)
             {
-                // What was deleted may be out of the order of the others.
+                // Deleted entries may be out of order.
                 if (!flags.HasFlag(StreamFlags.Deleted))
                 {
                     return false;

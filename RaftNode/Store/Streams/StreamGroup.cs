@@ -2,13 +2,13 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Store.Streams;
 
-/// <summary>Consumers who share the entries of a stream, and what was given to them and is not acknowledged yet.</summary>
+/// <summary>A consumer group: the consumers that share a stream, and their delivered but unacknowledged entries.</summary>
 /// <param name="name">Its name.</param>
 /// <param name="lastId">The last entry that one of them was given.</param>
-/// <param name="entriesRead">The number of entries that came up to that one; null when nobody knows.</param>
+/// <param name="entriesRead">The number of entries that came up to that one; null if unknown.</param>
 internal sealed class StreamGroup(byte[] name, StreamId lastId, long? entriesRead) : INamed, IStoredObject
 {
-    /// <summary>Stands for an <see cref="EntriesRead"/> that nobody knows, in files and requests.</summary>
+    /// <summary>Stands for an unknown <see cref="EntriesRead"/> in files and requests.</summary>
     public const long UnknownCount = -1;
 
     /// <summary>The consumers by the numbers that pending entries have of them.</summary>
@@ -26,12 +26,14 @@ internal sealed class StreamGroup(byte[] name, StreamId lastId, long? entriesRea
     /// <summary>The pending entries of all consumers.</summary>
     public PendingEntries Pending { get; } = new();
 
-    /// <summary>Is told of the pending entries; null when nobody wants to know.</summary>
+    /// <summary>The observer of the pending entries, or null.</summary>
     public IPendingWatcher? Watcher { get; set; }
 
     public int Pieces => Pending.Count;
 
-    /// <summary>Its memory in bytes, that of its consumers included. All pending entries are as long, so that none need be looked at.</summary>
+    /// <summary>
+    /// Its memory in bytes, that of its consumers included. All pending entries are as long, so that none need be looked at.
+    /// </summary>
     public long BytesTaken(long samples) => Name.Length + Pending.BytesTaken + (Pending.Count * PendingEntry.BytesTaken)
         + Consumers.All.Sum(static consumer => consumer.Name.Length + consumer.Pending.BytesTaken);
 
@@ -61,10 +63,10 @@ internal sealed class StreamGroup(byte[] name, StreamId lastId, long? entriesRea
         _numbers.Remove(consumer.Number);
     }
 
-    /// <summary>Returns the consumer that a pending entry belongs to; null for one that nobody has yet.</summary>
+    /// <summary>Returns the consumer that a pending entry belongs to; null for one without an owner.</summary>
     public StreamConsumer? OwnerOf(PendingEntry entry) => _numbers.GetValueOrDefault(entry.Owner);
 
-    /// <summary>Adds a pending entry that is not there, and nobody's yet.</summary>
+    /// <summary>Adds a new pending entry without an owner.</summary>
     public PendingEntry AddPending(StreamId id)
     {
         var entry = PendingEntry.Create(id);
@@ -73,7 +75,7 @@ internal sealed class StreamGroup(byte[] name, StreamId lastId, long? entriesRea
         return entry;
     }
 
-    /// <summary>Gives a pending entry to a consumer, who may have it already.</summary>
+    /// <summary>Gives a pending entry to a consumer, which may have it already.</summary>
     /// <param name="entry">The entry.</param>
     /// <param name="consumer">The consumer.</param>
     /// <param name="deliveredAt">The time at which it was given away last, in milliseconds of Unix time.</param>

@@ -3,7 +3,10 @@ using System.Buffers.Text;
 
 namespace RaftNode.Store.Streams;
 
-/// <summary>The id of an entry, <c>1526919030474-55</c>: when it was added, in milliseconds of Unix time, and its number among those of that millisecond.</summary>
+/// <summary>
+/// The id of an entry, <c>1526919030474-55</c>: when it was added, in milliseconds of Unix time, and its number among those of that
+/// millisecond.
+/// </summary>
 internal readonly record struct StreamId(ulong Milliseconds, ulong Sequence) : IComparable<StreamId>
 {
     /// <summary>The length of an id in files, and in the order of the entries: both numbers with their high bytes first.</summary>
@@ -49,7 +52,7 @@ internal readonly record struct StreamId(ulong Milliseconds, ulong Sequence) : I
     /// <summary>The id that follows; false, and the first of all, after the last one.</summary>
     public bool TryNext(out StreamId next)
     {
-        // What is written may be this id itself.
+        // The output may alias this id.
         var isLast = this == Last;
         next = unchecked(new StreamId(Sequence == ulong.MaxValue ? Milliseconds + 1 : Milliseconds, Sequence + 1));
         return !isLast;

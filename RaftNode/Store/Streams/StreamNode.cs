@@ -11,7 +11,7 @@ namespace RaftNode.Store.Streams;
 /// flags, milliseconds, sequence, values, elements so far         an entry with the fields of the master entry
 /// flags, milliseconds, sequence, number of fields, (field, value)..., elements so far     any other
 /// </code>
-/// Both parts of an id are told as what they are more than those of the node's id.
+/// Both parts of an id are stored as differences from the node's id.
 /// </remarks>
 internal struct StreamNode
 {
@@ -88,7 +88,7 @@ internal struct StreamNode
         return node;
     }
 
-    /// <summary>Takes over a listpack that is a node; whoever has it from outside looks whether it is one.</summary>
+    /// <summary>Takes over a listpack that is a node. A listpack from outside has to be validated first.</summary>
     public static StreamNode From(StreamId id, Listpack listpack) => new() { Id = id, Block = listpack.Block, _capacity = listpack.TotalBytes };
 
     /// <summary>The same entries in memory of their own.</summary>
@@ -140,7 +140,9 @@ internal struct StreamNode
         writer.End();
     }
 
-    /// <summary>Marks the entry that begins at a place as deleted, which is to be counted later. The flags are one byte, whatever they are.</summary>
+    /// <summary>
+    /// Marks the entry that begins at a place as deleted, which is to be counted later. The flags are one byte, whatever they are.
+    /// </summary>
     public readonly void MarkDeleted(int place) => Block.Field<byte>(place) |= (byte)StreamFlags.Deleted;
 
     /// <summary>Counts entries that were marked as deleted; there are others.</summary>
@@ -155,7 +157,9 @@ internal struct StreamNode
     /// <param name="bytes">The length of its fields and values together.</param>
     public static long MostBytesOf(int fieldCount, long bytes) => bytes + (((2L * fieldCount) + (2 * (HeadElements + 1))) * ListpackEntry.MaxOverheadBytes);
 
-    /// <summary>Whether an entry may be added whose fields and values are so long. It is Redis's rule, so that nodes are as long as there.</summary>
+    /// <summary>
+    /// Whether an entry may be added whose fields and values are so long. It is Redis's rule, so that nodes are as long as there.
+    /// </summary>
     public readonly bool HasRoomFor(int fieldCount, int bytes, StoreSettings settings)
     {
         var most = settings.StreamNodeMaxBytes is > 0 and <= MaxBytes and var wanted ? wanted : MaxBytes;
@@ -185,7 +189,7 @@ internal struct StreamNode
         }
     }
 
-    /// <summary>Replaces a number, for which there is room. What follows it moves when one of them is longer.</summary>
+    /// <summary>Replaces a number, for which there is room. The following bytes move if the length changes.</summary>
     private readonly void SetNumber(int place, long number)
     {
         var end = Listpack.TotalBytes;

@@ -81,7 +81,9 @@ internal sealed class StreamNodes
         }
     }
 
-    /// <summary>The number of the last node that does not begin after an id, where the id is if it is anywhere; -1 when all begin after it.</summary>
+    /// <summary>
+    /// The number of the last node that does not begin after an id, where the id is if it is anywhere; -1 when all begin after it.
+    /// </summary>
     public int Find(StreamId id)
     {
         var (low, high) = (0, Count);

@@ -147,7 +147,10 @@ internal sealed class StreamValue : IStoredValue
     /// <summary>The id that the first node has first, deleted or not: what is lower than it was trimmed.</summary>
     public StreamId FirstIdOfNodes() => Nodes.Count > 0 ? Nodes[0].Id : StreamId.Last;
 
-    /// <summary>Returns the number of entries that had been added when the one of an id was, that one included; null where that cannot be told any more.</summary>
+    /// <summary>
+    /// Returns the number of entries that had been added when the one of an id was, that one included; null where that is not known any
+    /// more.
+    /// </summary>
     public long? PositionOf(StreamId id)
     {
         if (EntriesAdded == 0)
@@ -160,7 +163,7 @@ internal sealed class StreamValue : IStoredValue
             return EntriesAdded;
         }
 
-        // Between two entries, or after some were deleted there, nobody knows.
+        // Between two entries, or after some were deleted there, the position is unknown.
         return id > LastId || id > FirstId || (MaxDeletedId != StreamId.Zero && MaxDeletedId >= FirstId)
             ? null
             : EntriesAdded - Length + (id == FirstId ? 1 : 0);
@@ -170,7 +173,7 @@ internal sealed class StreamValue : IStoredValue
     public bool HasGapsFrom(StreamId id) =>
         Length > 0 && MaxDeletedId != StreamId.Zero && FirstId <= MaxDeletedId && id <= MaxDeletedId;
 
-    /// <summary>Returns the number of entries that a group has yet to read; null where that cannot be told.</summary>
+    /// <summary>Returns the number of entries that a group has yet to read; null if unknown.</summary>
     public long? LagOf(StreamGroup group) =>
         EntriesAdded == 0 ? 0
         : group.EntriesRead is { } read && !HasGapsFrom(group.LastId) ? EntriesAdded - read
@@ -237,7 +240,7 @@ internal sealed class StreamValue : IStoredValue
         FirstId = cursor.MoveNext() ? cursor.Id : StreamId.Zero;
     }
 
-    /// <summary>Clients set these counts too, up to the highest there is, which stays: a negative one is refused by whoever is told of it.</summary>
+    /// <summary>The count stops at the maximum, which clients can set. A negative count would be refused when it is replayed.</summary>
     private static long CountOneMore(long count) => count < long.MaxValue ? count + 1 : count;
 
     /// <summary>Removes entries of the first node, of which some stay.</summary>

@@ -2,7 +2,9 @@ using RaftNode.Store.Memory;
 
 namespace RaftNode.Store.Tables;
 
-/// <summary>The buckets of an index by their number. They stay where they are, but for the first few, and one more costs no more than that one.</summary>
+/// <summary>
+/// The buckets of an index by their number. They stay where they are, but for the first few, and one more costs no more than that one.
+/// </summary>
 internal sealed unsafe class BucketStore
 {
     private const int SegmentBits = 10;
@@ -13,7 +15,6 @@ internal sealed unsafe class BucketStore
     private nint[] _segments = new nint[1];
     private int _firstCapacity;
 
-    /// <summary>The number of buckets.</summary>
     public int Count { get; private set; }
 
     /// <summary>The memory that all buckets take, in bytes, spare ones too.</summary>

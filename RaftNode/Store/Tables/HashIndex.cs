@@ -3,7 +3,9 @@ using RaftNode.Store.Memory;
 
 namespace RaftNode.Store.Tables;
 
-/// <summary>Finds blocks by the keys that they hold. It grows and shrinks by one bucket at a time, so that no command waits for the rest.</summary>
+/// <summary>
+/// Finds blocks by the keys that they hold. It grows and shrinks by one bucket at a time, so that no command waits for the rest.
+/// </summary>
 /// <remarks>
 /// Linear hashing (Litwin, 1980). With <c>n</c> the highest power of two that is not above the number of buckets, a hash belongs
 /// to the bucket of its bits below <c>2n</c>, or below <c>n</c> where there is no such bucket yet. The bucket that is split
@@ -31,10 +33,9 @@ internal sealed unsafe class HashIndex<TLayout>
 
     public HashIndex() => _buckets.Add();
 
-    /// <summary>The number of blocks.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Is told of each block that comes, changes or goes; usually nobody.</summary>
+    /// <summary>The observer of each block that is added, changed or removed; usually null.</summary>
     public IIndexWatcher? Watcher { get; set; }
 
     /// <summary>The number of buckets, chained ones left out.</summary>
@@ -169,7 +170,7 @@ internal sealed unsafe class HashIndex<TLayout>
     }
 
     /// <summary>
-    /// Visits one more part of the index. What is here from the first call to the last is visited, whatever is added, removed,
+    /// Visits one more part of the index. A block that is present from the first call to the last is visited, whatever is added, removed,
     /// grown or shrunk between the calls, and sometimes twice (the SCAN guarantee of Redis).
     /// </summary>
     /// <param name="cursor">0 at first, then what the last call answered.</param>

@@ -2,7 +2,7 @@ using RaftNode.Store.Memory;
 
 namespace RaftNode.Store.Tables;
 
-/// <summary>Is told what happens to the blocks of an index. One that changes leaves and enters.</summary>
+/// <summary>Observes the blocks of an index. A change is reported as a removal and an addition.</summary>
 internal interface IIndexWatcher
 {
     /// <summary>A block is about to be removed or to change.</summary>

@@ -3,7 +3,9 @@ using RaftNode.Store.Memory;
 
 namespace RaftNode.Store.Tables;
 
-/// <summary>A node of a <see cref="RankTree{TLayout}"/>: blocks with their scores in a leaf, children with their first blocks and sizes above.</summary>
+/// <summary>
+/// A node of a <see cref="RankTree{TLayout}"/>: blocks with their scores in a leaf, children with their first blocks and sizes above.
+/// </summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct RankNode
 {
@@ -61,7 +63,10 @@ internal unsafe struct RankNode
 
     public static void Free(RankNode* node) => Heap.Free(new Address((nint)node), BytesOf(node->IsLeaf));
 
-    /// <summary>Returns the memory that a node and all below it take, in bytes. All leaves are at the same depth, so that one tells of its neighbours.</summary>
+    /// <summary>
+    /// Returns the memory that a node and all below it take, in bytes. All leaves are at the same depth, so that one stands for its
+    /// neighbours.
+    /// </summary>
     public static long BytesOfAll(RankNode* node)
     {
         long bytes = Heap.Taken(BytesOf(node->IsLeaf));

@@ -16,7 +16,6 @@ internal sealed unsafe class RankTree<TLayout>
 {
     private RankNode* _root = RankNode.Create(isLeaf: true);
 
-    /// <summary>The number of blocks.</summary>
     public int Count { get; private set; }
 
     /// <summary>The memory that the nodes take, in bytes.</summary>
@@ -204,7 +203,9 @@ internal sealed unsafe class RankTree<TLayout>
         return half;
     }
 
-    /// <summary>Moves the upper half into a new node. When the next one goes to the end more will follow there, and as little as can be moves.</summary>
+    /// <summary>
+    /// Moves the upper half into a new node. When the next one goes to the end more will follow there, and as little as can be moves.
+    /// </summary>
     private static RankNode* Split(RankNode* node, int position)
     {
         // An inner node has at least two children, so that each has a neighbour to be merged with and no leaf is ever empty.

@@ -13,7 +13,9 @@ internal static class ScanCursor
     /// <param name="mask">The bits.</param>
     public static ulong Next(ulong cursor, ulong mask) => Reverse(Reverse(cursor | ~mask) + 1);
 
-    /// <summary>Whether a scan that has come to a cursor, and has not ended, has visited where a hash belongs, and will not come there again.</summary>
+    /// <summary>
+    /// Whether a scan that has come to a cursor, and has not ended, has visited where a hash belongs, and will not come there again.
+    /// </summary>
     public static bool HasPassed(ulong cursor, ulong hash) => Reverse(hash) < Reverse(cursor);
 
     private static ulong Reverse(ulong value)

@@ -6,12 +6,13 @@ using System.Security.Cryptography;
 
 namespace RaftNode.Store.Tables;
 
-/// <summary>
-/// SipHash-1-3 (Aumasson, Bernstein, 2012) under a key of this process, so that nobody outside can choose keys that fall together.
-/// </summary>
+/// <summary>SipHash-1-3 (Aumasson, Bernstein, 2012) under a key of this process, so that clients cannot choose colliding keys.</summary>
 internal static class SipHash
 {
-    /// <summary>The name under which a process sets the hash key beforehand (<see cref="AppContext.SetData"/>) when its runs are to be all alike: a simulation.</summary>
+    /// <summary>
+    /// The name under which a process sets the hash key beforehand (<see cref="AppContext.SetData"/>) when its runs are to be all alike: a
+    /// simulation.
+    /// </summary>
     public const string KeyName = "RaftNode.HashKey";
 
     private static readonly ulong Key0 = DrawKey();

@@ -10,7 +10,9 @@ internal sealed class FieldTable : IStoredTable, ITimedValue
 {
     private const int HeaderBytes = 8;
 
-    /// <summary>The number of tries to pick any field, after which those that are not hidden are looked for: nearly all are hidden then.</summary>
+    /// <summary>
+    /// The number of tries to pick any field, after which those that are not hidden are looked for: nearly all are hidden then.
+    /// </summary>
     private const int MaxPicks = 100;
 
     private readonly HashIndex<FieldLayout> _index = new();
@@ -36,10 +38,8 @@ internal sealed class FieldTable : IStoredTable, ITimedValue
 
     public long LastEnd => _times is { Count: > 0 } times && times.Count == _index.Count ? (long)times.At(times.Count - 1).Score : long.MaxValue;
 
-    /// <summary>The field of a block.</summary>
     public static ReadOnlySpan<byte> FieldOf(Address block) => FieldLayout.KeyOf(block);
 
-    /// <summary>The value of a block.</summary>
     public static ReadOnlySpan<byte> ValueOf(Address block)
     {
         var start = HeaderBytes + block.Field<int>(0);

@@ -26,7 +26,9 @@ internal readonly struct HashValue(Entry entry, ObjectStore objects) : IElementV
 
     /// <summary>The value of a field.</summary>
     /// <param name="field">The field.</param>
-    /// <param name="scratch">Room for <see cref="PackedElement.ScratchBytes"/>, where a value that is held as a number is written to.</param>
+    /// <param name="scratch">
+    /// Room for <see cref="PackedElement.ScratchBytes"/>, where a value that is held as a number is written to.
+    /// </param>
     /// <param name="value">The value; it is gone when the hash changes.</param>
     public bool TryGet(ReadOnlySpan<byte> field, Span<byte> scratch, out ReadOnlySpan<byte> value)
     {

@@ -16,7 +16,6 @@ internal interface IElementValue<TSelf>
     /// <summary>Whether its elements have values; those of a set are names alone.</summary>
     static abstract bool HasValues { get; }
 
-    /// <summary>The number of elements.</summary>
     int Count { get; }
 
     /// <summary>The value of an entry of the right type.</summary>

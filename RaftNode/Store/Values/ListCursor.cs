@@ -29,7 +29,6 @@ internal ref struct ListCursor
 
     public readonly ListPosition Position => new(_node, _place);
 
-    /// <summary>The element here.</summary>
     public readonly PackedElement Current => ListpackEntry.Read(_bytes[_place..]);
 
     /// <summary>Goes to the element that follows.</summary>

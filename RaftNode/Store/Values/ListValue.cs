@@ -4,12 +4,11 @@ using RaftNode.Store.Packed;
 namespace RaftNode.Store.Values;
 
 /// <summary>The list of an entry: one listpack while it fits into one, else a row of them.</summary>
-/// <remarks>What is found in a list is gone when it changes: elements, positions and cursors.</remarks>
+/// <remarks>A change of the list invalidates its elements, positions and cursors.</remarks>
 internal readonly struct ListValue(Entry entry, ObjectStore objects)
 {
     public Entry Entry => entry;
 
-    /// <summary>The number of elements.</summary>
     public long Count => IsSmall ? Small.Count : Large.Count;
 
     /// <summary>In how many listpacks they are.</summary>
@@ -41,7 +40,7 @@ internal readonly struct ListValue(Entry entry, ObjectStore objects)
 
     private Quicklist Large => (Quicklist)objects[entry.ObjectNumber];
 
-    /// <summary>Makes a list in the place of whatever is there; it has no element yet, and is to get one.</summary>
+    /// <summary>Makes a list replacing any old value; it has no element yet, and is to get one.</summary>
     public static ListValue Create(Keyspace database, in KeyPlace place, ReadOnlySpan<byte> key, ObjectStore objects) =>
         new(database.SetBlock(place, key, DataType.List, DataEncoding.Listpack, Listpack.Create().Block), objects);
 

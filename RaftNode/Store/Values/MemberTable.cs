@@ -21,7 +21,6 @@ internal sealed class MemberTable : IStoredTable
         set => _index.Watcher = value;
     }
 
-    /// <summary>The member of a block.</summary>
     public static ReadOnlySpan<byte> MemberOf(Address block) => MemberLayout.KeyOf(block);
 
     public bool Contains(ReadOnlySpan<byte> member) => !_index.Find(member, HashIndex<MemberLayout>.HashOf(member)).IsNone;

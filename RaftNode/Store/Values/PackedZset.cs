@@ -4,7 +4,7 @@ using RaftNode.Store.Packed;
 namespace RaftNode.Store.Values;
 
 /// <summary>A small sorted set: members in their order, the score after each, as Redis has them in a listpack.</summary>
-/// <remarks>What changes the listpack answers the one to go on with, since it may have moved.</remarks>
+/// <remarks>A method that changes the listpack returns the one to go on with, since it may have moved.</remarks>
 internal readonly record struct PackedZset(Listpack Members)
 {
     public int Count => Members.Count / 2;

@@ -8,8 +8,8 @@ namespace RaftNode.Store.Values;
 
 /// <summary>A list as listpacks in a row, each of bounded length and none without an element.</summary>
 /// <remarks>
-/// The nodes stand in a ring, so that both ends take and give at no cost; what is in the middle is found by adding up counts, some thousands
-/// of them for a list of a million.
+/// The nodes stand in a ring, so that both ends take and give at no cost; what is in the middle is found by adding up counts, some
+/// thousands of them for a list of a million.
 /// </remarks>
 internal sealed class Quicklist : IStoredValue
 {
@@ -28,7 +28,6 @@ internal sealed class Quicklist : IStoredValue
     private int _first;
     private INodeSnapshot? _snapshot;
 
-    /// <summary>The number of elements.</summary>
     public long Count { get; private set; }
 
     /// <summary>The number of listpacks.</summary>

@@ -22,10 +22,8 @@ internal sealed class RankedSet : IStoredTable
         set => _members.Watcher = value;
     }
 
-    /// <summary>The member of a block.</summary>
     public static ReadOnlySpan<byte> MemberOf(Address block) => ScoredLayout.KeyOf(block);
 
-    /// <summary>The score of a block.</summary>
     public static double ScoreOf(Address block) => block.Field<double>(0);
 
     /// <summary>The block of a member, or none, and the hash of the member.</summary>
@@ -59,7 +57,6 @@ internal sealed class RankedSet : IStoredTable
         _members.EndChange(block);
     }
 
-    /// <summary>Removes a block.</summary>
     public void Remove(Address block)
     {
         _order.Remove(ScoreOf(block), block);

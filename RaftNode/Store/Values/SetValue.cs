@@ -25,7 +25,7 @@ internal readonly struct SetValue(Entry entry, ObjectStore objects) : IElementVa
 
     public static SetValue Of(Entry entry, ObjectStore objects) => new(entry, objects);
 
-    /// <summary>Makes a set in the place of whatever is there; it has no member yet, and is to get one.</summary>
+    /// <summary>Makes a set replacing any old value; it has no member yet, and is to get one.</summary>
     public static SetValue Create(Keyspace database, in KeyPlace place, ReadOnlySpan<byte> key, ObjectStore objects) =>
         new(database.SetBlock(place, key, DataType.Set, DataEncoding.Intset, Intset.Create().Block), objects);
 

@@ -23,11 +23,11 @@ internal readonly struct ZsetValue(Entry entry, ObjectStore objects) : IElementV
 
     public static ZsetValue Of(Entry entry, ObjectStore objects) => new(entry, objects);
 
-    /// <summary>Makes a sorted set in the place of whatever is there; it has no member yet, and is to get one.</summary>
+    /// <summary>Makes a sorted set replacing any old value; it has no member yet, and is to get one.</summary>
     public static ZsetValue Create(Keyspace database, in KeyPlace place, ReadOnlySpan<byte> key, ObjectStore objects) =>
         new(database.SetBlock(place, key, DataType.SortedSet, DataEncoding.Listpack, Listpack.Create().Block), objects);
 
-    /// <summary>Stores members in the place of whatever is there, and takes them over.</summary>
+    /// <summary>Stores members replacing any old value, and takes them over.</summary>
     public static void Store(Keyspace database, in KeyPlace place, ReadOnlySpan<byte> key, RankedSet members, StoreSettings settings)
     {
         if (!IsSmallEnough(members, settings))
@@ -46,7 +46,6 @@ internal readonly struct ZsetValue(Entry entry, ObjectStore objects) : IElementV
         database.SetBlock(place, key, DataType.SortedSet, DataEncoding.Listpack, small.Members.Block);
     }
 
-    /// <summary>Looks for a member.</summary>
     public ZsetPlace Find(ReadOnlySpan<byte> member)
     {
         if (IsSmall)
@@ -221,7 +220,7 @@ internal readonly struct ZsetValue(Entry entry, ObjectStore objects) : IElementV
 
     private void Visit(ReadOnlySpan<byte> member, double score, ElementAction action)
     {
-        // A score is told as the set holds it: a listpack has more numbers without an exponent.
+        // A score is formatted as the set holds it: a listpack has more numbers without an exponent.
         Span<byte> text = stackalloc byte[DoubleText.MaxBytes];
         var length = IsSmall ? DoubleText.FormatPacked(score, text) : DoubleText.Format(score, text);
         action(member, text[..length]);

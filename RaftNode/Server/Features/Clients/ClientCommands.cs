@@ -259,7 +259,7 @@ internal sealed class ClientCommands(ServerParts server, ClientPause pause)
             }
             else
             {
-                // Not at the end of the round: until then it would be served what others push, which nobody would get.
+                // This cannot wait for the end of the round: elements pushed until then would be served to the client and lost.
                 server.Sockets.Close(session);
             }
         }

@@ -7,7 +7,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Clients;
 
-/// <summary>A client as CLIENT LIST tells of it. https://redis.io/docs/latest/commands/client-list/</summary>
+/// <summary>A client as CLIENT LIST shows it. https://redis.io/docs/latest/commands/client-list/</summary>
 /// <param name="server">Knows what it has subscribed to.</param>
 internal sealed class ClientDescription(ServerParts server)
 {

@@ -7,8 +7,8 @@ internal static class ClientNames
     public const string Difference = "a name has at most 1024 bytes";
 
     /// <summary>
-    /// Far longer than a host, a process and a task are together. CLIENT LIST is a text with all names, and a line of the log has one: names
-    /// as long as any string would make them more than memory holds.
+    /// Far longer than a host, a process and a task are together. CLIENT LIST is a text with all names, and a line of the log has one:
+    /// names as long as any string would make them more than memory holds.
     /// </summary>
     private const int MaxBytes = 1024;
 

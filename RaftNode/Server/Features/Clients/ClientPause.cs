@@ -64,7 +64,6 @@ internal sealed class ClientPause : Guard
         return true;
     }
 
-    /// <summary>A client has gone.</summary>
     public void Forget(Session session)
     {
         if (session.Holds.HasFlag(Hold.Paused))

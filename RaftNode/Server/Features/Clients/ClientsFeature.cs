@@ -2,7 +2,7 @@ using RaftNode.Commands;
 
 namespace RaftNode.Server.Features.Clients;
 
-/// <summary>Has clients say who they are, and see and act on each other.</summary>
+/// <summary>Lets clients identify themselves, and list and control each other.</summary>
 internal sealed class ClientsFeature : Feature
 {
     public override Offer Join(ServerParts server)

@@ -20,7 +20,7 @@ internal sealed class DataDebugging(IReadOnlyList<Keyspace> databases, StoreStat
     /// <summary>Redis keeps the time of the last access in so many bits.</summary>
     private const uint AccessMask = (1 << 24) - 1;
 
-    /// <summary>For as many keys room is made at once; for more it is made as they come.</summary>
+    /// <summary>Room for up to this many keys is reserved at once. Beyond that the index grows as keys come.</summary>
     private const int MaxReserved = 1 << 20;
 
     private readonly DataDigest _digest = new(state.Objects);

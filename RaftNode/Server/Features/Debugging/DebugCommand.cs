@@ -2,7 +2,7 @@ using RaftNode.Commands;
 
 namespace RaftNode.Server.Features.Debugging;
 
-/// <summary>DEBUG, for those who test servers. https://redis.io/docs/latest/commands/debug/</summary>
+/// <summary>DEBUG, for testing servers. https://redis.io/docs/latest/commands/debug/</summary>
 internal sealed class DebugCommand(ServerParts server)
 {
     private const CommandFlags Flags =

@@ -2,7 +2,7 @@ using RaftNode.Commands;
 
 namespace RaftNode.Server.Features.Debugging;
 
-/// <summary>Helps those who test servers and clients.</summary>
+/// <summary>Provides commands for testing servers and clients.</summary>
 internal sealed class DebuggingFeature : Feature
 {
     public override Offer Join(ServerParts server) => new()

@@ -4,7 +4,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Debugging;
 
-/// <summary>DEBUG PROTOCOL and DEBUG ERROR: a reply of each type, for who tests a client.</summary>
+/// <summary>DEBUG PROTOCOL and DEBUG ERROR: a reply of each type, for testing a client.</summary>
 internal static class ProtocolDebugging
 {
     private const int Elements = 3;

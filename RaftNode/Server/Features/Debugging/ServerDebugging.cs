@@ -8,7 +8,9 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Features.Debugging;
 
-/// <summary>The subcommands of DEBUG for the server itself, such as those that let time pass and let keys stay though their time is over.</summary>
+/// <summary>
+/// The subcommands of DEBUG for the server itself, such as those that let time pass and let keys stay though their time is over.
+/// </summary>
 internal sealed class ServerDebugging(ExpiryCycle expiry, ServerIdentity identity, ILogger log)
 {
     /// <summary>No test sleeps longer; no timer of .NET does either.</summary>

@@ -3,7 +3,9 @@ namespace RaftNode.Server.Features.Info;
 /// <summary>The lines of INFO about what this server has none of: tools that watch servers ask for them, and 0 is the truth.</summary>
 internal static class AbsentFeatures
 {
-    /// <summary>The lines about replication, eviction of clients, forks, defragmentation, client tracking and threads for clients.</summary>
+    /// <summary>
+    /// The lines about replication, eviction of clients, forks, defragmentation, client tracking and threads for clients.
+    /// </summary>
     public static IReadOnlyList<(string Name, object Value)> Statistics { get; } =
     [
         ("total_net_repl_input_bytes", 0),

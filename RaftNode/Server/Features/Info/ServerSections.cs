@@ -20,7 +20,6 @@ internal sealed class ServerSections(ServerParts server)
     private readonly RateMeter _input = new();
     private readonly RateMeter _output = new();
 
-    /// <summary>The sections.</summary>
     public IEnumerable<InfoSection> All =>
     [
         new("Server", Server),
@@ -31,7 +30,7 @@ internal sealed class ServerSections(ServerParts server)
         new("Keyspace", Keyspaces),
     ];
 
-    /// <summary>Takes the figures that are told as rates and peaks; to be called each tick.</summary>
+    /// <summary>Takes the figures that are reported as rates and peaks; to be called each tick.</summary>
     public void Sample()
     {
         _commands.Sample(_statistics.Commands, _state.Now);

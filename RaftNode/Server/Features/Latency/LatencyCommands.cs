@@ -139,7 +139,7 @@ internal sealed class LatencyCommands(LatencyMonitor monitor, SlowThreshold slow
         context.Reply.WriteInteger(count);
     }
 
-    /// <summary>Of the commands that are named, and of all subcommands of those that have some. Names that are none are left out.</summary>
+    /// <summary>Answers the histograms of the named commands and their subcommands. Unknown names are skipped.</summary>
     private void AnswerHistograms(CommandContext context)
     {
         var asked = new List<Command>();

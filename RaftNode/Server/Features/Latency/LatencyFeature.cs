@@ -4,7 +4,7 @@ using RaftNode.Server.Metering;
 
 namespace RaftNode.Server.Features.Latency;
 
-/// <summary>Tells what held all clients up for long, and how long each command takes.</summary>
+/// <summary>Reports the events that stalled all clients, and the duration of each command.</summary>
 internal sealed class LatencyFeature : Feature
 {
     public override IEnumerable<Setting> Settings(ServerConfiguration configuration)

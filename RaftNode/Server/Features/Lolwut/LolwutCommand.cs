@@ -6,7 +6,7 @@ namespace RaftNode.Server.Features.Lolwut;
 /// <summary>LOLWUT: a piece of computer art, and the version. https://redis.io/docs/latest/commands/lolwut/</summary>
 internal static class LolwutCommand
 {
-    /// <summary>The versions that Redis has a picture for; at others it tells no more than the version.</summary>
+    /// <summary>The versions that Redis has a picture for; at others it prints only the version.</summary>
     private static readonly long[] PictureVersions = [5, 6];
 
     private const int UsualColumns = 66;

@@ -1,6 +1,6 @@
 namespace RaftNode.Server.Features.Memory;
 
-/// <summary>The lines of INFO stats about keys that made room for others, and how long more memory was in use than may be.</summary>
+/// <summary>The lines of INFO stats about evicted keys and the time spent above the memory limit.</summary>
 internal sealed class EvictionSection(ServerParts server)
 {
     public InfoSection Section => new("Stats", Lines);

@@ -5,8 +5,8 @@ using RaftNode.Store.Keys;
 namespace RaftNode.Server.Features.Memory;
 
 /// <summary>
-/// Removes keys while more memory is in use than may be (<c>maxmemory-policy</c>): for a moment before each command, and what is left then between the rounds of the
-/// event loop. In a group the leader does so, and the others remove what the log says.
+/// Evicts keys while used memory exceeds the limit (<c>maxmemory-policy</c>): briefly before each command, and the rest between rounds of
+/// the event loop. In a group the leader evicts, and followers remove keys by the log.
 /// </summary>
 internal sealed class KeyEviction
 {
@@ -34,7 +34,10 @@ internal sealed class KeyEviction
     /// <summary>Whether keys are removed at all.</summary>
     public bool IsOn => _settings.Policy != EvictionPolicy.NoEviction;
 
-    /// <summary>Whether more is in use than may be. What another thread, a snapshot or a client is about to give back does not count, nor does what is no data yet.</summary>
+    /// <summary>
+    /// Whether used memory exceeds the limit. Memory that another thread, a snapshot or a client is about to free does not count, nor does
+    /// memory that is not data yet.
+    /// </summary>
     public bool IsExceeded =>
         _server.Settings.MaxMemory is > 0 and var most
         && _server.Memory.Bytes > most
@@ -66,7 +69,7 @@ internal sealed class KeyEviction
         _wasExceeded = false;
     }
 
-    /// <summary>Begins in the next round, though nobody may ask for anything.</summary>
+    /// <summary>Starts eviction in the next round, even without a request.</summary>
     public void Begin() => Alarm.At = _server.State.Now;
 
     private void GoOn()

@@ -129,7 +129,9 @@ internal sealed class MemoryCommands(ServerParts server)
             """);
     }
 
-    /// <summary>The names and their order are Redis's; the C library tells nothing of its own, so what it has taken counts as what the process has.</summary>
+    /// <summary>
+    /// The names and their order are Redis's. The C library reports no figures, so those of the process stand in for them.
+    /// </summary>
     private void AnswerStatistics(CommandContext context)
     {
         var now = MemoryReport.Of(server);

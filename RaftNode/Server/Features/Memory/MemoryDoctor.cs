@@ -2,10 +2,12 @@ using System.Globalization;
 
 namespace RaftNode.Server.Features.Memory;
 
-/// <summary>MEMORY DOCTOR: what is odd about the memory in use, with the bounds that Redis has. https://redis.io/docs/latest/commands/memory-doctor/</summary>
+/// <summary>
+/// MEMORY DOCTOR: what is odd about the memory in use, with the bounds that Redis has. https://redis.io/docs/latest/commands/memory-doctor/
+/// </summary>
 internal static class MemoryDoctor
 {
-    /// <summary>Of less nothing can be said.</summary>
+    /// <summary>Less memory allows no diagnosis.</summary>
     private const long LeastBytes = 5 << 20;
 
     private const double MostPeakRatio = 1.5;

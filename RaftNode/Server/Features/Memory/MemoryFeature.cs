@@ -4,7 +4,7 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Features.Memory;
 
-/// <summary>Tells what memory is used for, and limits it.</summary>
+/// <summary>Reports and limits the use of memory.</summary>
 internal sealed class MemoryFeature : Feature
 {
     /// <summary>In Redis's order, in which an error names them.</summary>
@@ -55,7 +55,8 @@ internal sealed class MemoryFeature : Feature
     }
 
     /// <summary>
-    /// The memory of all that waits for the disk or for the other members of a group. Were it counted, a leader would remove keys for it, and with each there would be more that waits.
+    /// The memory of all that waits for the disk or for the other members of a group. Were it counted, a leader would remove keys for it,
+    /// and with each there would be more that waits.
     /// </summary>
     private static long? PassingBytes(ServerParts server) => server.Snapshots.IsRunning
         ? null

@@ -7,7 +7,10 @@ namespace RaftNode.Server.Features.Memory;
 /// <param name="policy">Answers which keys make room for others.</param>
 internal sealed class MemorySection(ServerParts server, Func<string> policy)
 {
-    /// <summary>Lines that tools ask for, of parts that this server has not: replicas, a cluster's bus, and memory that the interpreter of scripts has for itself.</summary>
+    /// <summary>
+    /// Lines that tools ask for, of parts that this server has not: replicas, a cluster's bus, and memory that the interpreter of scripts
+    /// has for itself.
+    /// </summary>
     private static readonly (string Name, object Value)[] Absent =
     [
         ("used_memory_vm_eval", 0),

@@ -48,7 +48,7 @@ internal sealed class Monitors(ServerParts server) : Guard
     /// <summary>Shows a command: <c>1700000000.123456 [0 127.0.0.1:50000] "GET" "key"</c>.</summary>
     /// <param name="session">The client that has sent the command.</param>
     /// <param name="request">The command.</param>
-    /// <param name="hidden">The strings of it that are nobody's business, by their number.</param>
+    /// <param name="hidden">The positions of its secret arguments.</param>
     private void Show(Session session, in RespRequest request, IReadOnlyList<int> hidden)
     {
         _line.Clear();

@@ -8,8 +8,8 @@ using RaftNode.Store.Keys;
 namespace RaftNode.Server.Features.Persistence;
 
 /// <summary>
-/// Data that a server has left in the folder which was a member of a Raft group where this one is not, or the other way round. To begin with nothing beside
-/// it would look as if it were lost, so the start is refused.
+/// Data that a server has left in the folder which was a member of a Raft group where this one is not, or the other way round. To begin
+/// with nothing beside it would look as if it were lost, so the start is refused.
 /// </summary>
 internal sealed class FormerData(ServerConfiguration configuration, IReadOnlyList<Keyspace> databases, StoreState state, Saver saver, AppendOnlyLog log)
 {
@@ -18,7 +18,7 @@ internal sealed class FormerData(ServerConfiguration configuration, IReadOnlyLis
     private bool IsEmpty => databases.All(database => database.Count == 0) && state.Libraries.All.Count == 0;
 
     /// <summary>Refuses to serve without a group where nothing was loaded and a member's data is there.</summary>
-    /// <exception cref="ConfigurationException">That is so.</exception>
+    /// <exception cref="ConfigurationException">Such data exists.</exception>
     public void CheckAlone()
     {
         if (IsEmpty && IsOfMember)
@@ -30,7 +30,7 @@ internal sealed class FormerData(ServerConfiguration configuration, IReadOnlyLis
     }
 
     /// <summary>Refuses to be a new member of a group, which begins without data, where data of a server without one is there.</summary>
-    /// <exception cref="ConfigurationException">That is so.</exception>
+    /// <exception cref="ConfigurationException">Such data exists.</exception>
     /// <exception cref="IOException">It cannot be read.</exception>
     public void CheckNewMember()
     {
@@ -44,7 +44,7 @@ internal sealed class FormerData(ServerConfiguration configuration, IReadOnlyLis
             + "and a new member of a group begins without any. Start the server with another folder (--dir); docs/raftnode.md says how the data comes into the group");
     }
 
-    /// <summary>Servers leave a snapshot without a key when nobody has used them, which is no data.</summary>
+    /// <summary>An empty snapshot does not count as data: an unused server leaves one.</summary>
     private bool HasSnapshot()
     {
         try

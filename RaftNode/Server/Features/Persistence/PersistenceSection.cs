@@ -5,7 +5,7 @@ using RaftNode.Server.Metrics;
 
 namespace RaftNode.Server.Features.Persistence;
 
-/// <summary>INFO persistence. What Redis tells of memory that is copied after a fork is 0: there is no fork.</summary>
+/// <summary>INFO persistence. The copy-on-write figures are 0, since this server does not fork.</summary>
 internal sealed class PersistenceSection(Saver saver, SnapshotProgress progress, AppendOnlyLog log)
 {
     public InfoSection Section => new("Persistence", () => [.. Saving(saver.Status), .. Logging(log.Status)]);

@@ -53,7 +53,7 @@ internal sealed class ShutdownCommand(ServerShutdown shutdown)
 
         if (isAborted)
         {
-            // It is done as soon as it is asked for: nobody is waited for, so there is never one to abort.
+            // A shutdown happens at once and waits for nothing, so there is never one to abort.
             context.Fail(isNow || isForced || saves is not null ? Errors.Syntax : "ERR No shutdown in progress."u8);
         }
         else if ((isNow || !shutdown.TryHandOver()) && !shutdown.TryEnd(saves, isForced))

@@ -28,8 +28,8 @@ internal sealed class KeyspaceNotifications(Publisher publisher, ServerSettings 
     }
 
     /// <summary>
-    /// The letters as CONFIG GET answers them: classes first, <c>A</c> for all that it means. <c>n</c> is not among those, and stays with it:
-    /// redis-server 7.0 leaves it out then, so that CONFIG REWRITE forgets it.
+    /// The letters as CONFIG GET answers them: classes first, <c>A</c> for all that it means. <c>n</c> is not among those, and stays with
+    /// it: redis-server 7.0 leaves it out then, so that CONFIG REWRITE forgets it.
     /// </summary>
     public static string Format(KeyEvents events)
     {
@@ -59,7 +59,6 @@ internal sealed class KeyspaceNotifications(Publisher publisher, ServerSettings 
         return text.ToString();
     }
 
-    /// <summary>Publishes an event.</summary>
     public void Publish(ReadOnlySpan<byte> name, Keyspace keyspace, ReadOnlySpan<byte> key)
     {
         if (settings.NotifyKeyspaceEvents.HasFlag(KeyEvents.Keyspace))

@@ -115,7 +115,9 @@ internal sealed class PubSubCommands(Publisher publisher, Outputs outputs, bool 
         },
     ];
 
-    /// <summary>Delivers a message here, and has the log of a group bring it to the others. An append-only file has no use for it.</summary>
+    /// <summary>
+    /// Delivers a message here, and has the log of a group bring it to the others. An append-only file has no use for it.
+    /// </summary>
     private void Publish(CommandContext context, Delivery deliver)
     {
         context.Reply.WriteInteger(deliver(context[1], context[2]));

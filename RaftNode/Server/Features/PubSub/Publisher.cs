@@ -3,10 +3,10 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.PubSub;
 
-/// <summary>Delivers messages to those who have subscribed. https://redis.io/docs/latest/develop/interact/pubsub/</summary>
+/// <summary>Delivers messages to subscribers. https://redis.io/docs/latest/develop/interact/pubsub/</summary>
 internal sealed class Publisher(Outputs outputs, SubscriberGuard guard) : IPublisher
 {
-    /// <summary>Whether nobody is to be told what is published: it was published before.</summary>
+    /// <summary>Whether messages are dropped because they were published before.</summary>
     public bool IsMuted { get; set; }
 
     public Subscriptions Channels { get; } = new(guard);
@@ -58,7 +58,6 @@ internal sealed class Publisher(Outputs outputs, SubscriberGuard guard) : IPubli
     public int PublishToShard(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message) =>
         Deliver(ShardChannels.SubscribersOf(channel), "smessage"u8, pattern: null, channel, message);
 
-    /// <summary>Forgets a client.</summary>
     public void Forget(Session session)
     {
         Channels.RemoveAll(session);

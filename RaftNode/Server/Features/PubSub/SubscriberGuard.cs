@@ -4,7 +4,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.PubSub;
 
-/// <summary>Refuses all but a few commands to those who have subscribed with RESP2, which cannot tell messages from replies.</summary>
+/// <summary>Refuses all but a few commands to subscribers that use RESP2, which cannot tell messages from replies.</summary>
 internal sealed class SubscriberGuard : Guard
 {
     /// <summary>The number of subscriptions.</summary>

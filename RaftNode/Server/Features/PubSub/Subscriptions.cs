@@ -4,13 +4,13 @@ using RaftNode.Store.Tables;
 namespace RaftNode.Server.Features.PubSub;
 
 /// <summary>The subscriptions of clients to the names of one kind: channels, patterns, or channels of a shard.</summary>
-/// <param name="guard">Is told how many subscriptions there are.</param>
+/// <param name="guard">Receives the number of subscriptions.</param>
 internal sealed class Subscriptions(SubscriberGuard guard)
 {
     private readonly Dictionary<byte[], List<Session>> _names = new(BytesComparer.Instance);
     private readonly Dictionary<Session, HashSet<byte[]>> _sessions = [];
 
-    /// <summary>All names that somebody has subscribed to, each with those who have.</summary>
+    /// <summary>All subscribed names, each with its subscribers.</summary>
     public IReadOnlyDictionary<byte[], List<Session>> Names => _names;
 
     /// <summary>Counts the names that a client has subscribed to.</summary>

@@ -3,7 +3,10 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Server.Features.Scripts;
 
-/// <summary>Makes a value of a script from a reply, as Redis does: an error is a table with <c>err</c>, a status one with <c>ok</c>, and no value is false.</summary>
+/// <summary>
+/// Makes a value of a script from a reply, as Redis does: an error is a table with <c>err</c>, a status one with <c>ok</c>, and no value is
+/// false.
+/// </summary>
 internal ref struct LuaReply(ReadOnlySpan<byte> reply)
 {
     public static readonly LuaString Error = LuaString.Of("err"u8);

@@ -6,7 +6,10 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Scripts;
 
-/// <summary>Answers with the value that a script has returned. https://redis.io/docs/latest/develop/programmability/lua-api/#lua-to-resp2-type-conversion</summary>
+/// <summary>
+/// Answers with the value that a script has returned.
+/// https://redis.io/docs/latest/develop/programmability/lua-api/#lua-to-resp2-type-conversion
+/// </summary>
 internal static class LuaResult
 {
     /// <summary>A reply may have so many values. Tables within each other that are the same one are more than any memory has.</summary>

@@ -35,7 +35,7 @@ internal static class RedisLibrary
         // There are no users with fewer permissions than others.
         library.Add("acl_check_cmd", (in call) => calls.Knows(call) ? call.Return(true) : throw new LuaException(Error("Invalid command passed to redis.acl_check_cmd()")));
 
-        // What a script changes is always propagated, as one.
+        // The changes of a script are always propagated, as one unit.
         library.Add("replicate_commands", static (in call) => call.Return(true));
         library.Add("set_repl", static (in call) => 0);
         library.Add("breakpoint", static (in call) => call.Return(false));

@@ -6,11 +6,15 @@ using RaftNode.Store.Programs;
 
 namespace RaftNode.Server.Features.Scripts;
 
-/// <summary>The scripts that this server knows by the hash of their text: those that were loaded, and the latest that EVAL has brought.</summary>
+/// <summary>
+/// The scripts that this server knows by the hash of their text: those that were loaded, and the latest that EVAL has brought.
+/// </summary>
 /// <param name="texts">The texts that were loaded. They stay until SCRIPT FLUSH, and the members of a group have them in common.</param>
 internal sealed class ScriptCache(ProgramTexts texts)
 {
-    /// <summary>The most scripts of EVAL that are known, as in Redis since 7.4: some applications write another text for each call.</summary>
+    /// <summary>
+    /// The most scripts of EVAL that are known, as in Redis since 7.4: some applications write another text for each call.
+    /// </summary>
     private const int MaxPassing = 500;
 
     private readonly Dictionary<string, Script> _loaded = new(StringComparer.Ordinal);
@@ -19,7 +23,9 @@ internal sealed class ScriptCache(ProgramTexts texts)
     /// <summary>The scripts of EVAL; the one that was run last is the last.</summary>
     private readonly LinkedList<Script> _byUse = new();
 
-    /// <summary>The script of the last EVAL, which is mostly that of the next one too: to compare its text costs less than to name it.</summary>
+    /// <summary>
+    /// The script of the last EVAL, which is mostly that of the next one too: to compare its text costs less than to name it.
+    /// </summary>
     private Script? _latest;
     private long _generation;
     private long _passingBytes;

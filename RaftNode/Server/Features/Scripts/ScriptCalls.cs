@@ -27,7 +27,7 @@ internal sealed class ScriptCalls(ServerParts server, ScriptSettings settings)
         set => _reply.Version = value;
     }
 
-    /// <summary>Whether more memory was in use than may be when the command began that runs.</summary>
+    /// <summary>Whether used memory exceeded the limit when the running command began.</summary>
     public bool IsMemoryShort => server.Settings.MaxMemory > 0 && server.Memory.IsShort;
 
     /// <summary>Shows monitors the request for a script, before the commands that the script calls.</summary>
@@ -113,7 +113,7 @@ internal sealed class ScriptCalls(ServerParts server, ScriptSettings settings)
         return true;
     }
 
-    /// <summary>Numbers are told with all their digits, not with those that <c>tostring</c> shows.</summary>
+    /// <summary>Numbers are passed with all their digits, not with those that <c>tostring</c> shows.</summary>
     private void Add(double number)
     {
         Span<byte> digits = stackalloc byte[Store.Numbers.DoubleText.MaxBytes];

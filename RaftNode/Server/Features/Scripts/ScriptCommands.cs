@@ -6,7 +6,7 @@ namespace RaftNode.Server.Features.Scripts;
 /// <summary>EVAL and what belongs to it. https://redis.io/docs/latest/develop/programmability/eval-intro/</summary>
 /// <param name="cache">The scripts.</param>
 /// <param name="engine">Runs them.</param>
-/// <param name="isOfGroup">Whether this is a server of a Raft group. What its members load and forget is in their log, as data is.</param>
+/// <param name="isOfGroup">Whether this is a server of a Raft group. Loads and flushes of scripts are then in the log, as data is.</param>
 internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, bool isOfGroup)
 {
     public const CommandFlags RunFlags = CommandFlags.NoScript | CommandFlags.Stale | CommandFlags.SkipMonitor | CommandFlags.MayReplicate | CommandFlags.NoMandatoryKeys;
@@ -142,7 +142,10 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
         return script;
     }
 
-    /// <summary>Whether a script can be run; else the error is answered. One of a log or a snapshot is compiled only now, perhaps by another version.</summary>
+    /// <summary>
+    /// Whether a script can be run; else the error is answered. One of a log or a snapshot is compiled only now, perhaps by another
+    /// version.
+    /// </summary>
     private static bool IsCompiled(CommandContext context, Script script) => Compile(context, 1, text =>
     {
         _ = script.Prototype;
@@ -170,7 +173,7 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
 
     private void Load(CommandContext context)
     {
-        // What is in the log was accepted when it came there.
+        // A script from the log was accepted when it was logged.
         var isNew = false;
         if (Compile(context, 2, text => cache.Load(text, context.State.IsReplaying, out isNew)) is not { } script)
         {

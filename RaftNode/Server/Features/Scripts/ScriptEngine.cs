@@ -31,7 +31,10 @@ internal sealed class ScriptEngine
     private long _startedAt;
     private long _allocatedAtStart;
 
-    /// <summary>The memory in use before the script that runs, in bytes; null until it matters. To ask costs as much as a short script, and most end before.</summary>
+    /// <summary>
+    /// The memory in use before the script that runs, in bytes; null until it matters. To ask costs as much as a short script, and most end
+    /// before.
+    /// </summary>
     private long? _memoryAtStart;
 
     /// <summary>The time that the code of a library which runs now may take, in milliseconds; 0 while none does.</summary>
@@ -52,7 +55,6 @@ internal sealed class ScriptEngine
         _state.Globals.Metatable.IsReadOnly = true;
     }
 
-    /// <summary>The instance of Lua.</summary>
     public LuaState State => _state;
 
     /// <inheritdoc cref="ScriptCalls.Announce"/>
@@ -135,7 +137,7 @@ internal sealed class ScriptEngine
         }
     }
 
-    /// <summary>Why what says of itself what it does may not run, or null.</summary>
+    /// <summary>Returns the error that refuses a script because of its declared flags, or null.</summary>
     private string? ProblemOf(ScriptFlags flags, bool isReadOnly) =>
         !flags.HasFlag(ScriptFlags.Declared) || flags.HasFlag(ScriptFlags.NoWrites) ? null
         : isReadOnly ? "ERR Can not execute a script with write flag using *_ro command."
@@ -259,7 +261,7 @@ internal sealed class ScriptEngine
     {
         _memoryAtStart ??= GC.GetTotalMemory(forceFullCollection: false) - (GC.GetAllocatedBytesForCurrentThread() - _allocatedAtStart);
 
-        // What is not needed any more counts only until it was collected.
+        // Garbage counts only until it is collected.
         if (HasTakenTooMuch(isCollected: false) && HasTakenTooMuch(isCollected: true))
         {
             throw new ScriptException($"ERR the script was ended: it took more than {MaxMemoryBytes >> 20} MB of memory. What it has changed before stays");

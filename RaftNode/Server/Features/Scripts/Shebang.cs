@@ -24,7 +24,9 @@ internal enum ScriptFlags
     /// <summary>The script uses keys of several slots, as all may here.</summary>
     AllowCrossSlotKeys = 16,
 
-    /// <summary>The script has said which of these it has. One that says nothing may try anything, and is refused only what it may not.</summary>
+    /// <summary>
+    /// The script has said which of these it has. One that says nothing may try anything, and is refused only what it may not.
+    /// </summary>
     Declared = 32,
 }
 
@@ -34,7 +36,7 @@ internal static class Shebang
     private const string Engine = "#!lua";
     private const string FlagsOption = "flags=";
 
-    /// <summary>The names of all flags, in the order in which they are told.</summary>
+    /// <summary>The names of all flags, in the order in which they are listed.</summary>
     public static IReadOnlyList<(string Name, ScriptFlags Flag)> FlagNames { get; } =
     [
         ("no-writes", ScriptFlags.NoWrites),
@@ -65,7 +67,7 @@ internal static class Shebang
     /// <summary>Whether a script cannot write. A shebang that has the word anywhere but among its flags is refused.</summary>
     public static bool DeclaresNoWrites(ReadOnlySpan<byte> script) => LineOf(script).IndexOf("no-writes"u8) >= 0;
 
-    /// <summary>Reads it.</summary>
+    /// <summary>Parses the shebang of a script.</summary>
     /// <returns>The flags, and where the rest of the script begins: at the end of that line, so that lines keep their numbers.</returns>
     /// <exception cref="ScriptException">It names another engine, option or flag.</exception>
     public static (ScriptFlags Flags, int Start) Read(ReadOnlySpan<byte> script)

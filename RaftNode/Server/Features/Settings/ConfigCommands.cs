@@ -10,7 +10,7 @@ namespace RaftNode.Server.Features.Settings;
 
 /// <summary>CONFIG, from the table of settings. https://redis.io/docs/latest/commands/config-get/</summary>
 /// <param name="settings">The table.</param>
-/// <param name="server">Says who may change protected settings.</param>
+/// <param name="server">Decides which clients may change protected settings.</param>
 /// <param name="path">The redis.conf that the server was started with, or null.</param>
 /// <param name="resetStatistics">Sets all that INFO counts to nothing.</param>
 /// <param name="log">Takes what goes wrong with the file.</param>
@@ -145,7 +145,7 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
         Set(context, changes);
     }
 
-    /// <summary>All of them, whatever else is wrong with the request.</summary>
+    /// <summary>Hides all secrets, even in an invalid request.</summary>
     private void HideSecrets(CommandContext context)
     {
         for (var i = 2; i < context.Count; i += 2)
@@ -194,8 +194,8 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
         context.Reply.WriteOk();
     }
 
-    /// <summary>Sets what was set back to what it was before.</summary>
-    /// <returns>The text that the client is to be told of that: something where it failed, which leaves a setting as the client wanted it.</returns>
+    /// <summary>Restores the previous values of the changed settings.</summary>
+    /// <returns>The error for the client if that failed, which leaves a setting at the value that the client asked for.</returns>
     private string SetBack(Stack<(Setting Setting, string Before)> done)
     {
         var failures = new StringBuilder();

@@ -18,7 +18,7 @@ internal sealed class SlowlogFeature : Feature
     {
         Commands = CommandGroup.Server.Of(new SlowlogCommands(_commands).Rows),
 
-        // What an append-only log has executed by then is no work of clients.
+        // Commands replayed from the append-only log do not count as work of clients.
         Open = () => server.Meter.TookLong = _commands.Add,
     };
 }

@@ -4,7 +4,7 @@ using RaftNode.Server.Telemetry;
 
 namespace RaftNode.Server.Features.Tracing;
 
-/// <summary>Tells traces of some commands, and of those that belong to a trace of their client's.</summary>
+/// <summary>Traces a sample of the commands, and those that belong to a client's trace.</summary>
 internal sealed class TracingFeature : Feature
 {
     public override IEnumerable<Setting> Settings(ServerConfiguration configuration) =>

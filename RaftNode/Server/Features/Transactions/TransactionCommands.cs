@@ -97,7 +97,7 @@ internal sealed class TransactionCommands(WatchedKeys watched, ServerParts serve
             watched.Watch(session, context.Database, context[i]);
         }
 
-        // Changes count from now on: whoever then reads on another member of a group has to see all that was changed before.
+        // Changes count from now on: a later read on another member of a group has to see all that was changed before.
         session.TellsOfData = true;
         context.Reply.WriteOk();
     }

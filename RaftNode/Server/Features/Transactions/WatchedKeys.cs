@@ -5,8 +5,10 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Server.Features.Transactions;
 
-/// <summary>The keys that clients watch, so that EXEC runs only if nobody changed them. https://redis.io/docs/latest/commands/watch/</summary>
-/// <param name="news">Tells what becomes of keys, while anybody watches one.</param>
+/// <summary>
+/// The keys that clients watch, so that EXEC runs only if they are unchanged. https://redis.io/docs/latest/commands/watch/
+/// </summary>
+/// <param name="news">The source of key events while a key is watched.</param>
 internal sealed class WatchedKeys(KeyNews news) : IKeyObserver
 {
     private static readonly List<Mark> NoMarks = [];
@@ -72,7 +74,7 @@ internal sealed class WatchedKeys(KeyNews news) : IKeyObserver
         }
     }
 
-    /// <summary>A key was changed: whoever watches it gets no EXEC.</summary>
+    /// <summary>Makes EXEC fail for the clients that watch a changed key.</summary>
     public void Changed(Keyspace keyspace, ReadOnlySpan<byte> key)
     {
         foreach (var watch in MarksOf(keyspace, key))
@@ -81,7 +83,7 @@ internal sealed class WatchedKeys(KeyNews news) : IKeyObserver
         }
     }
 
-    /// <summary>A key is removed since its time is over, which is a change for those who found it here.</summary>
+    /// <summary>The removal of an expired key is a change for the clients that began to watch it while it was live.</summary>
     public void Expired(Keyspace keyspace, ReadOnlySpan<byte> key)
     {
         foreach (var watch in MarksOf(keyspace, key))
@@ -128,7 +130,7 @@ internal sealed class WatchedKeys(KeyNews news) : IKeyObserver
         /// <summary>Whether the key is here and its time was over before it was watched: it counts as missing then.</summary>
         public bool IsExpired { get; set; }
 
-        /// <summary>Without anybody writing to it the key is about to be something else. From missing to missing nothing changes.</summary>
+        /// <summary>The key is about to be replaced without a write to it. From missing to missing nothing changes.</summary>
         public void Become(KeyPresence before, KeyPresence after)
         {
             if ((IsExpired || before == KeyPresence.Missing) && after != KeyPresence.Live)

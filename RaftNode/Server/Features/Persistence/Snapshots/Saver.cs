@@ -18,20 +18,19 @@ internal sealed class Saver(SnapshotTaker taker, DatabaseFile file, SnapshotSett
     private long _triedAt;
     private long? _beganAt;
 
-    /// <summary>Is told whenever all data was saved.</summary>
+    /// <summary>Called after each save of all data.</summary>
     public Action Saved { get; set; } = static () => { };
 
     /// <summary>Whether a save in the background is under way. The taker may be used for something else meanwhile.</summary>
     public bool IsSaving => _beganAt is not null;
 
-    /// <summary>Why writes are refused, or null.</summary>
+    /// <summary>The reason for refusing writes, or null.</summary>
     public string? WriteProblem => _status.HasSucceeded || !settings.StopsWritesOnError || settings.Rules.All.Count == 0
         ? null
         : "MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk. Commands that may modify the data set "
         + "are disabled, because this instance is configured to report errors during writes if RDB snapshotting fails "
         + "(stop-writes-on-bgsave-error option). Please check the Redis logs for details about the RDB error.";
 
-    /// <summary>The status of saving.</summary>
     public SaveStatus Status
     {
         get

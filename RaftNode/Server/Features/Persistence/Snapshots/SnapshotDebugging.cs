@@ -5,7 +5,7 @@ using RaftNode.Persistence.Rdb;
 
 namespace RaftNode.Server.Features.Persistence.Snapshots;
 
-/// <summary>DEBUG RELOAD: whether what a file has is what the server has.</summary>
+/// <summary>DEBUG RELOAD, which checks that a saved file reproduces the data.</summary>
 internal sealed class SnapshotDebugging(Saver saver, ILogger log)
 {
     private const int FirstOption = 2;

@@ -5,21 +5,25 @@ using RaftNode.Persistence.Files;
 
 namespace RaftNode.Server.Features.Persistence.Snapshots;
 
-/// <summary>The names of files that are being written; the names begin as Redis's do, so that whoever cleans up after a crash knows them.</summary>
+/// <summary>
+/// The names of files that are being written; the names begin as Redis's do, so that a clean-up after a crash recognizes them.
+/// </summary>
 internal static class TemporaryFiles
 {
     private const string Prefix = "temp-";
     private const string Suffix = ".rdb";
 
-    /// <summary>Of what is written while nothing else is done.</summary>
+    /// <summary>The name of a file written in the foreground.</summary>
     public static string Name => $"{Prefix}{Environment.ProcessId}{Suffix}";
 
-    /// <summary>Of what is written in the background: the last one may still be being removed.</summary>
+    /// <summary>The name of a file written in the background. The previous one may still be being removed.</summary>
     public static string NameOf(int number) => $"{Prefix}{Environment.ProcessId}-{number}{Suffix}";
 
     /// <summary>Removes what servers have left in a folder that were killed.</summary>
     /// <param name="folder">The folder.</param>
-    /// <param name="dataNames">The names of files of data, which may look like temporary ones: these and what has more after a dot stay.</param>
+    /// <param name="dataNames">
+    /// The names of files of data, which may look like temporary ones: these and what has more after a dot stay.
+    /// </param>
     /// <param name="log">Takes what is removed.</param>
     /// <exception cref="IOException">The folder cannot be read or written.</exception>
     public static void Remove(string folder, IReadOnlyList<string> dataNames, ILogger log)

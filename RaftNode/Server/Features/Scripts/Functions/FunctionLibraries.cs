@@ -27,7 +27,7 @@ internal sealed class FunctionLibraries
     /// <summary>Makes them.</summary>
     /// <param name="engine">Runs them, and nothing else.</param>
     /// <param name="texts">The texts of the libraries, which are kept with the data.</param>
-    /// <param name="log">Is told of those that cannot be loaded.</param>
+    /// <param name="log">Receives the libraries that cannot be loaded.</param>
     public FunctionLibraries(ScriptEngine engine, ProgramTexts texts, ILogger log)
     {
         (_engine, _texts, _log) = (engine, texts, log);
@@ -57,7 +57,7 @@ internal sealed class FunctionLibraries
     /// <summary>Adds a library.</summary>
     /// <param name="text">Its text.</param>
     /// <param name="replaces">Whether it may take the place of one of its name.</param>
-    /// <exception cref="ScriptException">It is none, or there is something of its name.</exception>
+    /// <exception cref="ScriptException">The library is invalid, or a name is taken.</exception>
     public FunctionLibrary Load(byte[] text, bool replaces)
     {
         DemandRoom(text.Length);
@@ -66,7 +66,10 @@ internal sealed class FunctionLibraries
         return library;
     }
 
-    /// <summary>Takes a library that a log has, in place of one of its name. Its code has run where it was loaded, and runs here when its functions are asked for.</summary>
+    /// <summary>
+    /// Takes a library that a log has, in place of one of its name. Its code has run where it was loaded, and runs here when its functions
+    /// are asked for.
+    /// </summary>
     public void Keep(byte[] text)
     {
         if (NameOf(text) is { } name && TextOf(name) is { } former)
@@ -81,7 +84,7 @@ internal sealed class FunctionLibraries
     /// <param name="texts">Their texts.</param>
     /// <param name="replaces">Whether they may take the place of those of their names.</param>
     /// <param name="clears">Whether all others go.</param>
-    /// <exception cref="ScriptException">One is none, or there is something of its name.</exception>
+    /// <exception cref="ScriptException">A library is invalid, or a name is taken.</exception>
     public void Restore(IReadOnlyList<byte[]> texts, bool replaces, bool clears)
     {
         DemandRoom(texts.Sum(static text => (long)text.Length));

@@ -3,7 +3,10 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Server.Features.Scripts.Functions;
 
-/// <summary>Reads what <c>redis.register_function</c> is given: a name and a function, or a table that names them. https://redis.io/docs/latest/develop/programmability/functions-intro/</summary>
+/// <summary>
+/// Reads what <c>redis.register_function</c> is given: a name and a function, or a table that names them.
+/// https://redis.io/docs/latest/develop/programmability/functions-intro/
+/// </summary>
 internal static class FunctionRegistration
 {
     /// <summary>The function that a call registers.</summary>

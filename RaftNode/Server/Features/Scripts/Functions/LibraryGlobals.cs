@@ -5,8 +5,8 @@ using RaftNode.Lua.Values;
 namespace RaftNode.Server.Features.Scripts.Functions;
 
 /// <summary>
-/// The global variables of libraries. While the code of one runs there is little more than <c>redis.register_function</c>; its functions find later what every
-/// script has.
+/// The global variables of libraries. While the code of one runs there is little more than <c>redis.register_function</c>; its functions
+/// find later what every script has.
 /// </summary>
 internal sealed class LibraryGlobals
 {

@@ -7,7 +7,7 @@ internal static class LibraryListing
 {
     private const string Engine = "LUA";
 
-    /// <summary>Tells of libraries.</summary>
+    /// <summary>Lists libraries.</summary>
     public static void Write(RespWriter reply, IReadOnlyCollection<FunctionLibrary> libraries, bool hasCode)
     {
         reply.WriteArrayHeader(libraries.Count);
@@ -31,7 +31,7 @@ internal static class LibraryListing
         }
     }
 
-    /// <summary>Tells how many there are. None is running: nobody is served meanwhile.</summary>
+    /// <summary>Writes the counts. No function is shown as running, since a running one blocks all clients.</summary>
     public static void WriteStatistics(RespWriter reply, LibrarySet libraries)
     {
         reply.WriteMapHeader(2);
