@@ -151,8 +151,21 @@ internal sealed class ConnectionCommands(ServerParts server)
         return isRight;
     }
 
+    /// <summary>Hides the credentials of HELLO before any check: MONITOR and SLOWLOG show a refused request too.</summary>
+    private static void HideCredentials(CommandContext context)
+    {
+        for (var i = 1; i < context.Count; i++)
+        {
+            if (context.Is(i, "AUTH"u8))
+            {
+                context.Hidden.AddRange([i + 1, i + 2]);
+            }
+        }
+    }
+
     private void Hello(CommandContext context)
     {
+        HideCredentials(context);
         long version = 0;
         if (context.Count > 1)
         {
@@ -173,7 +186,6 @@ internal sealed class ConnectionCommands(ServerParts server)
         {
             if (context.Is(i, "AUTH"u8) && i + 2 < context.Count)
             {
-                context.Hidden.AddRange([i + 1, i + 2]);
                 if (!TryAuthenticate(context, context[i + 1], context[i + 2]))
                 {
                     return;

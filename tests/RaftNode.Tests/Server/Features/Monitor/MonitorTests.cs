@@ -33,6 +33,29 @@ public sealed class MonitorTests
         AssertShown(monitor, @"0 127\S+", "PING");
     }
 
+    [Theory]
+    [InlineData("HELLO 2 AUTH default secret")]
+    [InlineData("HELLO 4 AUTH default secret")]
+    [InlineData("HELLO AUTH default secret")]
+    [InlineData("HELLO 2 auth secret")]
+    [InlineData("HELLO 2 SETNAME 'my app' AUTH default secret")]
+    public void The_password_of_HELLO_is_hidden_even_if_the_request_is_refused(string request)
+    {
+        using var server = new InProcessServer();
+        using var client = server.Connect();
+        using var monitor = server.Connect();
+        client.Ask("CONFIG SET slowlog-log-slower-than 0");
+        monitor.Ask("MONITOR");
+
+        client.Ask(request);
+
+        Assert.All([monitor.Receive().ToString(), client.Ask("SLOWLOG GET 1").ToString()], shown =>
+        {
+            Assert.Contains("(redacted)", shown, StringComparison.Ordinal);
+            Assert.DoesNotContain("secret", shown, StringComparison.Ordinal);
+        });
+    }
+
     [Fact]
     public async Task A_follower_shows_a_forwarded_command_counts_its_client_as_blocked_and_names_the_log_as_a_source()
     {
