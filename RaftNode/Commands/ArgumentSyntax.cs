@@ -31,7 +31,9 @@ internal sealed class ArgumentSyntax
     {
         var syntax = new ArgumentSyntax(text);
         var arguments = syntax.Sequence();
-        return syntax._at == syntax._words.Length ? arguments : throw new FormatException($"'{syntax._words[syntax._at]}' does not fit in: {text}");
+        return syntax._at == syntax._words.Length
+            ? arguments
+            : throw new FormatException($"'{syntax._words[syntax._at]}' does not fit in: {text}");
     }
 
     private List<CommandArgument> Sequence()

@@ -86,7 +86,8 @@ internal sealed class CommandContext(
     /// <summary>Whether the client waits, and has no reply yet.</summary>
     public bool HasBlocked { get; private set; }
 
-    public void Begin(Command command, in RespRequest request, IClient client, RespWriter reply, bool mayBlock = true, byte[]? readyKey = null)
+    public void Begin(
+        Command command, in RespRequest request, IClient client, RespWriter reply, bool mayBlock = true, byte[]? readyKey = null)
     {
         _request = request;
         Command = command;
@@ -140,7 +141,9 @@ internal sealed class CommandContext(
         HasBlocked = true;
         if (ReadyKey is null)
         {
-            host.Block(Client, Database, new BlockedRequest(Command, request ?? _request.Copy(), type, firstKey, keyCount, deadline) { ConsumerGroup = group });
+            host.Block(
+                Client, Database,
+                new BlockedRequest(Command, request ?? _request.Copy(), type, firstKey, keyCount, deadline) { ConsumerGroup = group });
         }
     }
 

@@ -17,7 +17,9 @@ internal static class CommandFamilies
 {
     public static IEnumerable<Command> Rows(RdbSettings rdb) =>
     [
-        .. CommandGroup.String.Of(StringCommands.Rows, CounterCommands.Rows, SubstringCommands.Rows, LcsCommand.Rows, ComparisonCommands.Rows, IncrexCommand.Rows, MsetexCommand.Rows),
+        .. CommandGroup.String.Of(
+            StringCommands.Rows, CounterCommands.Rows, SubstringCommands.Rows, LcsCommand.Rows, ComparisonCommands.Rows, IncrexCommand.Rows,
+            MsetexCommand.Rows),
         .. CommandGroup.Bitmap.Of(BitmapCommands.Rows, BitopCommand.Rows, BitfieldCommands.Rows),
         .. CommandGroup.Geo.Of(GeoCommands.Rows, GeoSearchCommands.Rows),
         .. CommandGroup.Hash.Of(HashCommands.Rows, FieldTimeCommands.Rows),
@@ -26,7 +28,9 @@ internal static class CommandFamilies
         .. CommandGroup.Set.Of(SetCommands.Rows, SetAlgebraCommands.Rows),
         .. CommandGroup.SortedSet.Of(SortedSetCommands.Rows, AddCommands.Rows, RangeCommands.Rows, PopCommands.Rows, AlgebraCommands.Rows),
         .. CommandGroup.Stream.Of(
-            StreamCommands.Rows, ReadCommands.Rows, GroupCommands.Rows, GroupReadCommands.Rows, PendingCommands.Rows, ClaimCommands.Rows, InfoCommands.Rows),
-        .. CommandGroup.Generic.Of(KeyCommands.Rows, ObjectCommands.Rows, ExpiryCommands.Rows, SortCommands.Rows, new DumpCommands(rdb).Rows),
+            StreamCommands.Rows, ReadCommands.Rows, GroupCommands.Rows, GroupReadCommands.Rows, PendingCommands.Rows, ClaimCommands.Rows,
+            InfoCommands.Rows),
+        .. CommandGroup.Generic.Of(
+            KeyCommands.Rows, ObjectCommands.Rows, ExpiryCommands.Rows, SortCommands.Rows, new DumpCommands(rdb).Rows),
     ];
 }

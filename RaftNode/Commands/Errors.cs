@@ -17,7 +17,8 @@ internal static class Errors
 
     public static ReadOnlySpan<byte> NotAnInt32 => "ERR value is out of range, value must between -2147483648 and 2147483647"u8;
 
-    public static ReadOnlySpan<byte> NotACount => "ERR value is out of range, value must between -9223372036854775807 and 9223372036854775807"u8;
+    public static ReadOnlySpan<byte> NotACount =>
+        "ERR value is out of range, value must between -9223372036854775807 and 9223372036854775807"u8;
 
     public static ReadOnlySpan<byte> NotAFloat => "ERR value is not a valid float"u8;
 
@@ -60,7 +61,8 @@ internal static class Errors
         $"ERR Can't execute '{command}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context";
 
     public static string SubcommandSyntax(ReadOnlySpan<byte> given, Command command) =>
-        $"ERR unknown subcommand or wrong number of arguments for '{Repeated(given, MaxRepeatedBytes)}'. Try {command.Name.Split('|')[0].ToUpperInvariant()} HELP.";
+        $"ERR unknown subcommand or wrong number of arguments for '{Repeated(given, MaxRepeatedBytes)}'. "
+        + $"Try {command.Name.Split('|')[0].ToUpperInvariant()} HELP.";
 
     /// <summary>The most bytes that an error repeats of an unknown command's name, and of its arguments, as in Redis.</summary>
     private const int MaxRepeatedBytes = 128;

@@ -48,7 +48,8 @@ internal sealed record KeyRange
     /// <summary>Returns the range of the keys after the argument at a position, which says how many they are.</summary>
     public static KeyRange CountedAt(int start) => new() { Start = start, IsCounted = true };
 
-    public static KeyRange After(string keyword, int searchFrom, int last = 0) => new() { Keyword = keyword, SearchFrom = searchFrom, Last = last };
+    public static KeyRange After(string keyword, int searchFrom, int last = 0) =>
+        new() { Keyword = keyword, SearchFrom = searchFrom, Last = last };
 
     public static KeyRange Unknown(string note, KeyUse use) => new() { IsUnknown = true, Note = note, Use = use };
 
@@ -65,7 +66,10 @@ internal sealed record KeyRange
         int last;
         if (IsCounted)
         {
-            if (first >= request.Count || !StringValues.TryParseInteger(request[first], out var count) || count < 0 || count > request.Count)
+            if (first >= request.Count
+                || !StringValues.TryParseInteger(request[first], out var count)
+                || count < 0
+                || count > request.Count)
             {
                 return false;
             }

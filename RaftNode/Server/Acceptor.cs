@@ -11,7 +11,8 @@ namespace RaftNode.Server;
 
 /// <summary>Lets clients in, and turns those away that may not come in.</summary>
 internal sealed class Acceptor(
-    INetwork network, IPoller poller, SessionTable sessions, ServerSettings settings, ServerStatistics statistics, StoreState state, ILogger log) : IDisposable
+    INetwork network, IPoller poller, SessionTable sessions, ServerSettings settings, ServerStatistics statistics, StoreState state,
+    ILogger log) : IDisposable
 {
     /// <summary>Accepted in one round, so that a storm of connections does not hold up those that are here.</summary>
     private const int MaxAccepts = 1000;
@@ -26,7 +27,15 @@ internal sealed class Acceptor(
     private static ReadOnlySpan<byte> TooMany => "-ERR max number of clients reached\r\n"u8;
 
     private static ReadOnlySpan<byte> Protected =>
-        "-DENIED Redis is running in protected mode because protected mode is enabled and no password is set for the default user. In this mode connections are only accepted from the loopback interface. If you want to connect from external computers to Redis you may adopt one of the following solutions: 1) Just disable protected mode sending the command 'CONFIG SET protected-mode no' from the loopback interface by connecting to Redis from the same host the server is running, however MAKE SURE Redis is not publicly accessible from internet if you do so. Use CONFIG REWRITE to make this change permanent. 2) Alternatively you can just disable the protected mode by editing the Redis configuration file, and setting the protected mode option to 'no', and then restarting the server. 3) If you started the server manually just for testing, restart it with the '--protected-mode no' option. 4) Setup a an authentication password for the default user. NOTE: You only need to do one of the above things in order for the server to start accepting connections from the outside.\r\n"u8;
+        "-DENIED Redis is running in protected mode because protected mode is enabled and no password is set for the default user. In "u8
+        + "this mode connections are only accepted from the loopback interface. If you want to connect from external computers to Redis "u8
+        + "you may adopt one of the following solutions: 1) Just disable protected mode sending the command 'CONFIG SET protected-mode "u8
+        + "no' from the loopback interface by connecting to Redis from the same host the server is running, however MAKE SURE Redis is "u8
+        + "not publicly accessible from internet if you do so. Use CONFIG REWRITE to make this change permanent. 2) Alternatively you "u8
+        + "can just disable the protected mode by editing the Redis configuration file, and setting the protected mode option to 'no', "u8
+        + "and then restarting the server. 3) If you started the server manually just for testing, restart it with the "u8
+        + "'--protected-mode no' option. 4) Setup a an authentication password for the default user. NOTE: You only need to do one of "u8
+        + "the above things in order for the server to start accepting connections from the outside.\r\n"u8;
 
     /// <summary>Accepts connections where the settings say, from the next round on.</summary>
     /// <exception cref="IOException">The port is in use, or the address is not this machine's.</exception>
@@ -39,14 +48,17 @@ internal sealed class Acceptor(
         catch (SocketException problem)
         {
             throw new IOException(
-                $"Nobody can be served on port {settings.Port} of {string.Join(", ", settings.Bind.Select(address => address.Address))}: {problem.Message}. "
+                $"The server cannot listen on port {settings.Port} of "
+                + $"{string.Join(", ", settings.Bind.Select(address => address.Address))}: {problem.Message}. "
                 + "Set another port (--port) or other addresses (--bind), or end the program that has it.",
                 problem);
         }
 
         if (settings.UnixSocket.Length > 0)
         {
-            Add(network.Accepting(ListeningSocket.OfUnix(settings.UnixSocket, settings.UnixSocketMode, settings.Backlog), settings.UnixSocket));
+            Add(
+                network.Accepting(
+                    ListeningSocket.OfUnix(settings.UnixSocket, settings.UnixSocketMode, settings.Backlog), settings.UnixSocket));
         }
     }
 
@@ -130,10 +142,12 @@ internal sealed class Acceptor(
         {
             try
             {
-                opened.Add(Add(network.Accepting(ListeningSocket.OfTcp(new IPEndPoint(address.Address, port), settings.Backlog), path: null)));
+                opened.Add(
+                    Add(network.Accepting(ListeningSocket.OfTcp(new IPEndPoint(address.Address, port), settings.Backlog), path: null)));
             }
             catch (SocketException problem) when (address.IsOptional
-                && problem.SocketErrorCode is SocketError.AddressNotAvailable or SocketError.AddressFamilyNotSupported or SocketError.ProtocolNotSupported)
+                && problem.SocketErrorCode is SocketError.AddressNotAvailable or SocketError.AddressFamilyNotSupported
+                    or SocketError.ProtocolNotSupported)
             {
                 log.AddressNotAvailable(address.Address);
             }

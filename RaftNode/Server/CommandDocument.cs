@@ -14,7 +14,7 @@ internal static class CommandDocument
 
         This file is written by `dotnet run --project RaftNode -- --document-commands > docs/commands.md`, from the same table that
         dispatches commands and that COMMAND answers; a test says when it is stale. Replies and errors are those of redis-server 7.0.15,
-        byte for byte: `tests/Conformance.Tests` holds the commands to that. What differs on purpose is listed here with its reason.
+        byte for byte: `tests/Conformance.Tests` holds the commands to that. Deliberate differences are listed here with their reasons.
         Commands that are not listed are unknown, as a misspelt one is: those of ACL users, modules, client
         tracking, replication (but for WAIT), and of Redis Cluster what a single shard has no use for.
 
@@ -42,7 +42,9 @@ internal static class CommandDocument
         WriteDifferences(text, table);
         foreach (var group in table.All.GroupBy(command => command.Group!.Name).OrderBy(group => group.Key, StringComparer.Ordinal))
         {
-            text.Append(CultureInfo.InvariantCulture, $"\n## {Title(group.Key)}\n\n| command | since | time | what it does |\n| --- | --- | --- | --- |\n");
+            text.Append(
+                CultureInfo.InvariantCulture,
+                $"\n## {Title(group.Key)}\n\n| command | since | time | what it does |\n| --- | --- | --- | --- |\n");
             foreach (var command in group.OrderBy(command => command.Name, StringComparer.Ordinal))
             {
                 WriteRows(text, command);
@@ -55,7 +57,9 @@ internal static class CommandDocument
     private static void WriteDifferences(StringBuilder text, CommandTable table)
     {
         text.Append("\n## Differences from redis-server\n\n");
-        foreach (var command in table.All.SelectMany(Whole).Where(command => command.Difference is not null).OrderBy(command => command.Name, StringComparer.Ordinal))
+        foreach (var command in table.All.SelectMany(Whole)
+            .Where(command => command.Difference is not null)
+            .OrderBy(command => command.Name, StringComparer.Ordinal))
         {
             text.Append(CultureInfo.InvariantCulture, $"- `{NameOf(command)}`: {command.Difference}\n");
         }
@@ -76,7 +80,8 @@ internal static class CommandDocument
 
     private static void WriteRow(StringBuilder text, Command command) => text.Append(
         CultureInfo.InvariantCulture,
-        $"| {Code($"{NameOf(command)} {command.Arguments}".TrimEnd())} | {command.Since} | {Escaped(command.Complexity)} | {Escaped(command.Summary)} |\n");
+        $"| {Code($"{NameOf(command)} {command.Arguments}".TrimEnd())} | {command.Since} | {Escaped(command.Complexity)} "
+        + $"| {Escaped(command.Summary)} |\n");
 
     private static IEnumerable<Command> Whole(Command command) => command.Subcommands.Prepend(command);
 

@@ -49,7 +49,9 @@ internal static class HealthCheck
 
     private static Socket Connect(ServerSettings settings)
     {
-        EndPoint endpoint = settings.Port > 0 ? new IPEndPoint(AddressOf(settings), settings.Port) : new UnixDomainSocketEndPoint(settings.UnixSocket);
+        EndPoint endpoint = settings.Port > 0
+            ? new IPEndPoint(AddressOf(settings), settings.Port)
+            : new UnixDomainSocketEndPoint(settings.UnixSocket);
         var socket = settings.Port > 0
             ? new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp)
             : new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);

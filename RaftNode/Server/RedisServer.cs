@@ -74,7 +74,8 @@ internal sealed class RedisServer : IDisposable
         _acceptor.Listen();
         _server.Settings.Moving = _acceptor.Move;
         Metrics.Phase = ServerPhase.Serving;
-        _server.Log.Ready(_server.Configuration, _server.Databases.Sum(database => (long)database.Count), _server.Time.GetElapsedTime(start));
+        _server.Log.Ready(
+            _server.Configuration, _server.Databases.Sum(database => (long)database.Count), _server.Time.GetElapsedTime(start));
     }
 
     /// <summary>

@@ -29,7 +29,8 @@ internal sealed class ServerParts
         Held = new HeldReplies(Outputs, Time);
         Blocked = new BlockedClients(Outputs, Holds);
         News = new KeyNews(Settings);
-        State = new StoreState(new StoreEvents(News, Blocked, Propagation, Statistics, Reclaimer)) { Now = Time.GetUtcNow().ToUnixTimeMilliseconds() };
+        State = new StoreState(
+            new StoreEvents(News, Blocked, Propagation, Statistics, Reclaimer)) { Now = Time.GetUtcNow().ToUnixTimeMilliseconds() };
         Databases = [.. Enumerable.Range(0, Settings.Databases).Select(number => new Keyspace(State, number))];
         Expiry = new ExpiryCycle(Databases);
         Snapshots = new SnapshotTaker(State, Databases, Configuration.Rdb, Time, Poller.Wake, machine.SnapshotThread);
@@ -132,7 +133,8 @@ internal sealed class ServerParts
     /// <summary>Takes what all features offer, which have joined. With that there is all that their commands need.</summary>
     public void Complete(IReadOnlyList<Offer> features)
     {
-        Commands = new CommandTable([.. CommandFamilies.Rows(Configuration.Rdb), .. features.SelectMany(feature => feature.Commands)]).Without(Settings.RemovedCommands);
+        Commands = new CommandTable([.. CommandFamilies.Rows(Configuration.Rdb), .. features.SelectMany(feature => feature.Commands)])
+            .Without(Settings.RemovedCommands);
         Debugging = [.. features.SelectMany(feature => feature.Debugging)];
         Info = [.. features.SelectMany(feature => feature.Info)];
         _forget = [.. features.Select(feature => feature.Forget).OfType<Action<Session>>()];

@@ -91,7 +91,10 @@ internal ref struct BitFieldOperations(CommandContext context)
     {
         var type = context[index];
         var isSigned = type is [(byte)'i', ..];
-        if (type is not [(byte)'i' or (byte)'u', .. var digits] || !StringValues.TryParseInteger(digits, out var bits) || bits < 1 || bits > (isSigned ? 64 : 63))
+        if (type is not [(byte)'i' or (byte)'u', .. var digits]
+            || !StringValues.TryParseInteger(digits, out var bits)
+            || bits < 1
+            || bits > (isSigned ? 64 : 63))
         {
             context.Fail("ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported but i64 is."u8);
             return false;

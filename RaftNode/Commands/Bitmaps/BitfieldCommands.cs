@@ -12,12 +12,15 @@ internal static class BitfieldCommands
 
     public static IEnumerable<Command> Rows { get; } =
     [
-        new("bitfield", -2, CommandFlags.Write | CommandFlags.DenyOutOfMemory, KeySpecification.One.For(Writes | KeyUse.VariableFlags) with { Finder = FindKey }, context => Execute(context, mayWrite: true))
+        new("bitfield", -2, CommandFlags.Write | CommandFlags.DenyOutOfMemory,
+            KeySpecification.One.For(Writes | KeyUse.VariableFlags) with { Finder = FindKey }, context => Execute(context, mayWrite: true))
         {
             Summary = "Perform arbitrary bitfield integer operations on strings", Since = "3.2.0", Complexity = "O(1) for each operation",
-            Arguments = "key [GET (encoding offset:integer) | ([OVERFLOW (WRAP | SAT | FAIL)] (SET (encoding offset:integer value:integer) | INCRBY (encoding offset:integer increment:integer)))]...",
+            Arguments = "key [GET (encoding offset:integer) | ([OVERFLOW (WRAP | SAT "
+                + "| FAIL)] (SET (encoding offset:integer value:integer) | INCRBY (encoding offset:integer increment:integer)))]...",
         },
-        new("bitfield_ro", -2, CommandFlags.ReadOnly | CommandFlags.Fast, KeySpecification.One, context => Execute(context, mayWrite: false))
+        new("bitfield_ro", -2, CommandFlags.ReadOnly | CommandFlags.Fast, KeySpecification.One,
+            context => Execute(context, mayWrite: false))
         {
             Summary = "Perform arbitrary bitfield integer operations on strings. Read-only variant of BITFIELD",
             Since = "6.0.0",

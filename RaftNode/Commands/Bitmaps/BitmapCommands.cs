@@ -26,9 +26,11 @@ internal static class BitmapCommands
             Summary = "Returns the bit value at offset in the string value stored at key", Since = "2.2.0", Complexity = "O(1)",
             Arguments = "key offset:integer",
         },
-        new("setbit", 4, CommandFlags.Write | CommandFlags.DenyOutOfMemory, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), SetBit)
+        new("setbit", 4, CommandFlags.Write | CommandFlags.DenyOutOfMemory,
+            KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), SetBit)
         {
-            Summary = "Sets or clears the bit at offset in the string value stored at key", Since = "2.2.0", Complexity = "O(1) beside the length of the value",
+            Summary = "Sets or clears the bit at offset in the string value stored at key", Since = "2.2.0",
+            Complexity = "O(1) beside the length of the value",
             Arguments = "key offset:integer value:integer",
         },
     ];
@@ -176,7 +178,9 @@ internal static class BitmapCommands
         }
 
         var end = -1L;
-        if (!context.TryReadInteger(3, out var start) || !TryReadUnit(context, 5, out var isInBits) || (context.Count > 4 && !context.TryReadInteger(4, out end)))
+        if (!context.TryReadInteger(3, out var start)
+            || !TryReadUnit(context, 5, out var isInBits)
+            || (context.Count > 4 && !context.TryReadInteger(4, out end)))
         {
             return false;
         }

@@ -14,7 +14,8 @@ internal static class BitopCommand
 
     public static IEnumerable<Command> Rows { get; } =
     [
-        new("bitop", -4, CommandFlags.Write | CommandFlags.DenyOutOfMemory, Keys.For(KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access), Combine)
+        new("bitop", -4, CommandFlags.Write | CommandFlags.DenyOutOfMemory,
+            Keys.For(KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access), Combine)
         {
             Summary = "Perform bitwise operations between strings", Since = "2.6.0", Complexity = "O(N) of all strings",
             Arguments = "operation destkey:key key...",

@@ -8,7 +8,8 @@ namespace RaftNode.Commands.Blocking;
 internal readonly record struct ManyPop(int FirstKey, int KeyCount, bool IsFirst, long Count)
 {
     /// <summary>Reads it from where the number of keys stands, or answers the error.</summary>
-    public static bool TryRead(CommandContext context, int start, ReadOnlySpan<byte> firstWord, ReadOnlySpan<byte> secondWord, out ManyPop pop)
+    public static bool TryRead(
+        CommandContext context, int start, ReadOnlySpan<byte> firstWord, ReadOnlySpan<byte> secondWord, out ManyPop pop)
     {
         pop = default;
         if (!context.TryReadAtLeast(start, 1, "ERR numkeys should be greater than 0"u8, out var keys))

@@ -85,7 +85,8 @@ internal static class ElementPicks
     }
 
     private static void WriteHeader(CommandContext context, long count, ValueWriter? write) =>
-        context.Reply.WriteArrayHeader((int)Math.Min(int.MaxValue, write is not null && context.Client.Version == RespVersion.Resp2 ? 2 * count : count));
+        context.Reply.WriteArrayHeader(
+            (int)Math.Min(int.MaxValue, write is not null && context.Client.Version == RespVersion.Resp2 ? 2 * count : count));
 
     private static void Write(CommandContext context, ReadOnlySpan<byte> name, ReadOnlySpan<byte> value, ValueWriter? write)
     {

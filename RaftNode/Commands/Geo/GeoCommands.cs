@@ -22,7 +22,8 @@ internal static class GeoCommands
 
     public static IEnumerable<Command> Rows { get; } =
     [
-        new("geoadd", -5, CommandFlags.Write | CommandFlags.DenyOutOfMemory, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Update), Add)
+        new("geoadd", -5, CommandFlags.Write | CommandFlags.DenyOutOfMemory, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Update),
+            Add)
         {
             Summary = "Add one or more geospatial items in the geospatial index represented using a sorted set",
             Since = "3.2.0",
@@ -36,12 +37,14 @@ internal static class GeoCommands
         },
         new("geohash", -2, CommandFlags.ReadOnly, KeySpecification.One, GetHashes)
         {
-            Summary = "Returns members of a geospatial index as standard geohash strings", Since = "3.2.0", Complexity = "O(N) of the members",
+            Summary = "Returns members of a geospatial index as standard geohash strings", Since = "3.2.0",
+            Complexity = "O(N) of the members",
             Arguments = "key member...",
         },
         new("geopos", -2, CommandFlags.ReadOnly, KeySpecification.One, GetPoints)
         {
-            Summary = "Returns longitude and latitude of members of a geospatial index", Since = "3.2.0", Complexity = "O(N) of the members",
+            Summary = "Returns longitude and latitude of members of a geospatial index", Since = "3.2.0",
+            Complexity = "O(N) of the members",
             Arguments = "key member...",
         },
     ];
@@ -106,7 +109,8 @@ internal static class GeoCommands
             return;
         }
 
-        if ((context.Count == 5 && !GeoUnits.TryReadUnit(context, 4, out metres)) || !ElementCommands.TryFind(context, context[1], out ZsetValue? found))
+        if ((context.Count == 5 && !GeoUnits.TryReadUnit(context, 4, out metres))
+            || !ElementCommands.TryFind(context, context[1], out ZsetValue? found))
         {
             return;
         }

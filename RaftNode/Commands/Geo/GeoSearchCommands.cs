@@ -13,7 +13,8 @@ internal static class GeoSearchCommands
     private const KeyUse Replaces = KeyUse.Overwrite | KeyUse.Update;
     private const string Complexity = "O(N+log(M)) of the members around and of all";
     private const string Unit = "(M | KM | FT | MI)";
-    private const string Shape = $"(FROMMEMBER member | FROMLONLAT (longitude:double latitude:double)) ((BYRADIUS radius:double {Unit}) | (BYBOX width:double height:double {Unit}))";
+    private const string Shape = $"(FROMMEMBER member | FROMLONLAT (longitude:double latitude:double)) ((BYRADIUS radius:double {Unit}) "
+        + $"| (BYBOX width:double height:double {Unit}))";
     private const string With = "[WITHCOORD] [WITHDIST] [WITHHASH]";
     private const string Count = "[COUNT count:integer [ANY]]";
     private const string Order = "[ASC | DESC]";
@@ -30,7 +31,8 @@ internal static class GeoSearchCommands
             Complexity = Complexity,
             Arguments = $"{Point} {Store}",
         },
-        new("georadius_ro", -6, CommandFlags.ReadOnly, KeySpecification.One, context => Search(context, GeoSearchForm.Point, mayStore: false))
+        new("georadius_ro", -6, CommandFlags.ReadOnly, KeySpecification.One,
+            context => Search(context, GeoSearchForm.Point, mayStore: false))
         {
             Summary = "A read-only variant for GEORADIUS", Since = "3.2.10", Complexity = Complexity,
             Arguments = Point,
@@ -42,7 +44,8 @@ internal static class GeoSearchCommands
             Complexity = Complexity,
             Arguments = $"{Member} {Store}",
         },
-        new("georadiusbymember_ro", -5, CommandFlags.ReadOnly, KeySpecification.One, context => Search(context, GeoSearchForm.Member, mayStore: false))
+        new("georadiusbymember_ro", -5, CommandFlags.ReadOnly, KeySpecification.One,
+            context => Search(context, GeoSearchForm.Member, mayStore: false))
         {
             Summary = "A read-only variant for GEORADIUSBYMEMBER", Since = "3.2.10", Complexity = Complexity,
             Arguments = Member,
@@ -54,9 +57,11 @@ internal static class GeoSearchCommands
             Complexity = Complexity,
             Arguments = $"key {Shape} {Order} {Count} {With}",
         },
-        new("geosearchstore", -8, Write, KeySpecification.Two.For(Replaces, Reads), context => Search(context, GeoSearchForm.Words, mayStore: true))
+        new("geosearchstore", -8, Write, KeySpecification.Two.For(Replaces, Reads),
+            context => Search(context, GeoSearchForm.Words, mayStore: true))
         {
-            Summary = "Query a sorted set representing a geospatial index to fetch members inside an area of a box or a circle, and store the result in another key",
+            Summary = "Query a sorted set representing a geospatial index to fetch members inside an area of a box or a circle, "
+                + "and store the result in another key",
             Since = "6.2.0",
             Complexity = Complexity,
             Arguments = $"destination:key source:key {Shape} {Order} {Count} [STOREDIST]",
@@ -69,7 +74,8 @@ internal static class GeoSearchCommands
     private static void Search(CommandContext context, GeoSearchForm form, bool mayStore)
     {
         var source = context[form == GeoSearchForm.Words && mayStore ? 2 : 1];
-        if (!ElementCommands.TryFind(context, source, out ZsetValue? zset, isRead: true) || !GeoSearchOptions.TryRead(context, form, mayStore, zset, out var options))
+        if (!ElementCommands.TryFind(context, source, out ZsetValue? zset, isRead: true)
+            || !GeoSearchOptions.TryRead(context, form, mayStore, zset, out var options))
         {
             return;
         }

@@ -258,7 +258,9 @@ internal sealed class GeoSearchOptions
         var isSearch = _form == GeoSearchForm.Words;
         if (Target > 0 && (WithDistance || WithHash || WithPoint))
         {
-            _context.Fail($"ERR {(isSearch ? "GEOSEARCHSTORE" : "STORE option in GEORADIUS")} is not compatible with WITHDIST, WITHHASH and WITHCOORD options");
+            _context.Fail(
+                $"ERR {(isSearch ? "GEOSEARCHSTORE" : "STORE option in GEORADIUS")} is not compatible with WITHDIST, "
+                + "WITHHASH and WITHCOORD options");
         }
         else if (isSearch && !_hasCenter)
         {

@@ -22,7 +22,9 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
     public bool Contains(GeoPoint point, out double distance)
     {
         distance = 0;
-        if (IsBox && (point.LatitudeDistanceTo(Center) > HalfHeight || point.DistanceTo(new GeoPoint(Center.Longitude, point.Latitude)) > HalfWidth))
+        if (IsBox
+            && (point.LatitudeDistanceTo(Center) > HalfHeight
+                || point.DistanceTo(new GeoPoint(Center.Longitude, point.Latitude)) > HalfWidth))
         {
             return false;
         }

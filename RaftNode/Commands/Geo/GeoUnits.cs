@@ -25,7 +25,8 @@ internal static class GeoUnits
     public static bool TryReadPoint(CommandContext context, int index, out GeoPoint point)
     {
         point = default;
-        if (!TryReadNumber(context, index, Errors.NotAFloat, out var longitude) || !TryReadNumber(context, index + 1, Errors.NotAFloat, out var latitude))
+        if (!TryReadNumber(context, index, Errors.NotAFloat, out var longitude)
+            || !TryReadNumber(context, index + 1, Errors.NotAFloat, out var latitude))
         {
             return false;
         }

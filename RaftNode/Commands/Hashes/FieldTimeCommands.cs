@@ -96,7 +96,8 @@ internal static class FieldTimeCommands
 
     private static void Answer(CommandContext context, Func<long, long> answer)
     {
-        if (!ElementCommands.TryFind(context, context[1], out HashValue? hash) || !TryReadFields(context, 2, "ERR Number of fields must be a positive integer"u8, out var first))
+        if (!ElementCommands.TryFind(context, context[1], out HashValue? hash)
+            || !TryReadFields(context, 2, "ERR Number of fields must be a positive integer"u8, out var first))
         {
             return;
         }
@@ -104,13 +105,17 @@ internal static class FieldTimeCommands
         context.Reply.WriteArrayHeader(context.Count - first);
         for (var i = first; i < context.Count; i++)
         {
-            context.Reply.WriteInteger(hash is not { } here || !here.Contains(context[i]) ? NoField : here.EndOf(context[i]) is > 0 and var endsAt ? answer(endsAt) : NoTime);
+            context.Reply.WriteInteger(
+                hash is not { } here || !here.Contains(context[i]) ? NoField
+                    : here.EndOf(context[i]) is > 0 and var endsAt ? answer(endsAt)
+                    : NoTime);
         }
     }
 
     private static void Persist(CommandContext context)
     {
-        if (!ElementCommands.TryFind(context, context[1], out HashValue? hash) || !TryReadFields(context, 2, "ERR Number of fields must be a positive integer"u8, out var first))
+        if (!ElementCommands.TryFind(context, context[1], out HashValue? hash)
+            || !TryReadFields(context, 2, "ERR Number of fields must be a positive integer"u8, out var first))
         {
             return;
         }
@@ -143,7 +148,8 @@ internal static class FieldTimeCommands
 
     private static void Expire(CommandContext context, bool isSeconds, bool isRelative)
     {
-        if (!ElementCommands.TryFind(context, context[1], out HashValue? found) || !TryReadTime(context, isSeconds, isRelative, out var endsAt))
+        if (!ElementCommands.TryFind(context, context[1], out HashValue? found)
+            || !TryReadTime(context, isSeconds, isRelative, out var endsAt))
         {
             return;
         }

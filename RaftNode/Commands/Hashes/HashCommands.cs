@@ -14,7 +14,8 @@ internal static class HashCommands
 
     public static IEnumerable<Command> Rows { get; } =
     [
-        new("hdel", -3, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete), context => ElementCommands.Remove<HashValue>(context, KeyEvents.Hash, "hdel"u8))
+        new("hdel", -3, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete),
+            context => ElementCommands.Remove<HashValue>(context, KeyEvents.Hash, "hdel"u8))
         {
             Summary = "Delete one or more hash fields", Since = "2.0.0", Complexity = "O(N) of the fields",
             Arguments = "key field...",
@@ -74,7 +75,8 @@ internal static class HashCommands
         },
         new("hscan", -3, CommandFlags.ReadOnly, KeySpecification.One, ElementCommands.Scan<HashValue>)
         {
-            Summary = "Incrementally iterate hash fields and associated values", Since = "2.8.0", Complexity = "O(1) for every call, O(N) for all",
+            Summary = "Incrementally iterate hash fields and associated values", Since = "2.8.0",
+            Complexity = "O(1) for every call, O(N) for all",
             Arguments = "key cursor:integer [MATCH pattern:pattern] [COUNT count:integer]",
             Tips = ["nondeterministic_output"],
         },

@@ -14,14 +14,16 @@ internal static class HyperLogLogCommands
             Summary = "Adds the specified elements to the specified HyperLogLog", Since = "2.8.9", Complexity = "O(1) for each element",
             Arguments = "key [element]...",
         },
-        new("pfcount", -2, CommandFlags.ReadOnly | CommandFlags.MayReplicate, KeySpecification.All.For(KeyUse.ReadWrite | KeyUse.Access), Count)
+        new("pfcount", -2, CommandFlags.ReadOnly | CommandFlags.MayReplicate, KeySpecification.All.For(KeyUse.ReadWrite | KeyUse.Access),
+            Count)
         {
             Summary = "Return the approximated cardinality of the set(s) observed by the HyperLogLog at key(s)",
             Since = "2.8.9",
             Complexity = "O(1), O(N) of several keys",
             Arguments = "key...",
         },
-        new("pfmerge", -2, Write, KeySpecification.OneAndAll.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Insert, KeyUse.ReadOnly | KeyUse.Access), Merge)
+        new("pfmerge", -2, Write,
+            KeySpecification.OneAndAll.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Insert, KeyUse.ReadOnly | KeyUse.Access), Merge)
         {
             Summary = "Merge N different HyperLogLogs into a single one", Since = "2.8.9", Complexity = "O(N) of the keys",
             Arguments = "destkey:key sourcekey:key...",

@@ -10,7 +10,8 @@ internal static class HyperLogLogDebugging
 
     public static IEnumerable<Command> Rows { get; } =
     [
-        new("pfdebug", 3, CommandFlags.Write | CommandFlags.DenyOutOfMemory | CommandFlags.Admin, KeySpecification.Second.For(KeyUse.ReadWrite | KeyUse.Access), Look)
+        new("pfdebug", 3, CommandFlags.Write | CommandFlags.DenyOutOfMemory | CommandFlags.Admin,
+            KeySpecification.Second.For(KeyUse.ReadWrite | KeyUse.Access), Look)
         {
             Summary = "Internal commands for debugging HyperLogLog values", Since = "2.8.9", Complexity = "O(N) of the registers",
             Arguments = "subcommand key",

@@ -53,7 +53,8 @@ internal static class HyperLogLogSelfTest
             BinaryPrimitives.WriteInt64LittleEndian(element, count ^ seed);
             var hash = ElementHash.Of(element);
             DenseRegisters.Raise(dense, hash.Register, hash.Value);
-            isSparse = isSparse && SparseRegisters.Raise(sparse, ref length, hash.Register, hash.Value, sparseMaxBytes) != RegisterChange.NeedsDense;
+            isSparse = isSparse
+                && SparseRegisters.Raise(sparse, ref length, hash.Register, hash.Value, sparseMaxBytes) != RegisterChange.NeedsDense;
             if (count != checkpoint)
             {
                 continue;

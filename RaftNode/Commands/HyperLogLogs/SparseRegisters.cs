@@ -149,7 +149,11 @@ internal static class SparseRegisters
         for (var i = 0; i < MergedRuns && at < length; i++)
         {
             var (value, count, bytes) = RunAt(buffer[..length], at);
-            if (value > 0 && at + 1 < length && RunAt(buffer[..length], at + 1) is var next && next.Value == value && count + next.Count <= MaxValuesInRun)
+            if (value > 0
+                && at + 1 < length
+                && RunAt(buffer[..length], at + 1) is var next
+                && next.Value == value
+                && count + next.Count <= MaxValuesInRun)
             {
                 WriteRun(buffer[(at + 1)..], value, count + next.Count);
                 buffer[(at + 1)..length].CopyTo(buffer[at..]);

@@ -66,11 +66,13 @@ internal sealed class CommandCommands(Func<CommandTable> table)
         },
         new("command|help", 2, Flags, KeySpecification.None, static context => context.Reply.WriteHelp(Help))
         {
-            Summary = "Show helpful text about the different subcommands", Since = "5.0.0", Complexity = "O(1)", Categories = AclCategories.Connection,
+            Summary = "Show helpful text about the different subcommands", Since = "5.0.0", Complexity = "O(1)",
+            Categories = AclCategories.Connection,
         },
         new("command|info", -2, Flags, KeySpecification.None, AnswerInfo)
         {
-            Summary = "Get array of specific Redis command details, or all when no argument is given.", Since = "2.8.13", Complexity = "O(N) of the names",
+            Summary = "Get array of specific Redis command details, or all when no argument is given.", Since = "2.8.13",
+            Complexity = "O(N) of the names",
             Arguments = "[command-name...]", Categories = AclCategories.Connection, Tips = ["nondeterministic_output_order"],
         },
         new("command|list", -2, Flags, KeySpecification.None, AnswerList)
@@ -163,7 +165,8 @@ internal sealed class CommandCommands(Func<CommandTable> table)
             return;
         }
 
-        var names = table().All.SelectMany(command => command.Subcommands.Prepend(command)).Where(takes).Select(command => command.Name).ToArray();
+        var names =
+            table().All.SelectMany(command => command.Subcommands.Prepend(command)).Where(takes).Select(command => command.Name).ToArray();
         context.Reply.WriteArrayHeader(names.Length);
         foreach (var name in names)
         {

@@ -40,7 +40,11 @@ internal static class CommandWords
     ];
 
     private static readonly (AclCategories Category, string Word)[] Categories =
-        [.. Enum.GetValues<AclCategories>().Where(category => category != AclCategories.None).Select(category => (category, category.ToString().ToLowerInvariant()))];
+        [
+            .. Enum.GetValues<AclCategories>()
+            .Where(category => category != AclCategories.None)
+            .Select(category => (category, category.ToString().ToLowerInvariant())),
+        ];
 
     public static IReadOnlyList<string> OfFlags(Command command)
     {
@@ -56,7 +60,9 @@ internal static class CommandWords
 
     /// <summary>The category of a word without <c>@</c>, or null.</summary>
     public static AclCategories? CategoryOf(string word) =>
-        Array.Find(Categories, known => known.Word.Equals(word, StringComparison.OrdinalIgnoreCase)) is { Word: not null } found ? found.Category : null;
+        Array.Find(Categories, known => known.Word.Equals(word, StringComparison.OrdinalIgnoreCase)) is { Word: not null } found
+            ? found.Category
+            : null;
 
     public static string Of(ArgumentType type) => type switch
     {

@@ -18,13 +18,15 @@ internal sealed class DumpCommands(RdbSettings settings)
             Tips = ["nondeterministic_output"],
             Difference = "a value of more than 2 GB before it is compressed is an error: a payload is made in one piece.",
         },
-        new("restore", -4, CommandFlags.Write | CommandFlags.DenyOutOfMemory, KeySpecification.One.For(KeyUse.Overwrite | KeyUse.Update), Restore)
+        new("restore", -4, CommandFlags.Write | CommandFlags.DenyOutOfMemory, KeySpecification.One.For(KeyUse.Overwrite | KeyUse.Update),
+            Restore)
         {
             Summary = "Create a key using the provided serialized value, previously obtained using DUMP.", Since = "2.6.0",
             Complexity = "O(1) to create the key and O(N) of the elements and their size, O(N*log(N)) for sorted sets",
             Arguments = "key ttl:integer serialized-value [REPLACE] [ABSTTL] [IDLETIME seconds:integer] [FREQ frequency:integer]",
             Categories = AclCategories.Dangerous | AclCategories.Keyspace,
-            Difference = "a string of more than 1008 MB, which may be a listpack, is bad data: a key and a value of this length are one block of memory.",
+            Difference = "a string of more than 1008 MB, which may be a listpack, is bad data: "
+                + "a key and a value of this length are one block of memory.",
         },
     ];
 
@@ -196,7 +198,8 @@ internal sealed class DumpCommands(RdbSettings settings)
             }
             else if (hasMore && options.IdleSeconds is null && context.Is(i, "FREQ"u8))
             {
-                if (!TryRead(context, ++i, KeyUses.MostFrequency, "ERR Invalid FREQ value, must be >= 0 and <= 255"u8, out options.Frequency))
+                if (!TryRead(
+                    context, ++i, KeyUses.MostFrequency, "ERR Invalid FREQ value, must be >= 0 and <= 255"u8, out options.Frequency))
                 {
                     return false;
                 }

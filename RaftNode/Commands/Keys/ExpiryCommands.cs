@@ -57,7 +57,8 @@ internal static class ExpiryCommands
             Arguments = "key",
             Tips = ["nondeterministic_output"],
         },
-        new("ttl", 2, Read, KeySpecification.One, context => Answer(context, entry => InSeconds(Math.Max(0, entry.ExpiresAt - context.Now))))
+        new("ttl", 2, Read, KeySpecification.One,
+            context => Answer(context, entry => InSeconds(Math.Max(0, entry.ExpiresAt - context.Now))))
         {
             Summary = "Get the time to live for a key in seconds", Since = "1.0.0", Complexity = "O(1)",
             Arguments = "key",

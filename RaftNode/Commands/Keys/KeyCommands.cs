@@ -15,7 +15,8 @@ internal static class KeyCommands
 
     public static IEnumerable<Command> Rows { get; } =
     [
-        new("copy", -3, CommandFlags.Write | CommandFlags.DenyOutOfMemory, KeySpecification.Two.For(KeyUse.ReadOnly | KeyUse.Access, KeyUse.Overwrite | KeyUse.Update), Copy)
+        new("copy", -3, CommandFlags.Write | CommandFlags.DenyOutOfMemory,
+            KeySpecification.Two.For(KeyUse.ReadOnly | KeyUse.Access, KeyUse.Overwrite | KeyUse.Update), Copy)
         {
             Summary = "Copy a key", Since = "6.2.0", Complexity = "O(N) of the elements of a collection; O(1) for a string",
             Arguments = "source:key destination:key [DB destination-db:integer] [REPLACE]",
@@ -23,7 +24,8 @@ internal static class KeyCommands
         new("dbsize", 1, Read, KeySpecification.None, context => context.Reply.WriteInteger(context.Database.Count))
         {
             Summary = "Return the number of keys in the selected database", Since = "1.0.0", Complexity = "O(1)",
-            Group = CommandGroup.Server, Categories = AclCategories.Keyspace, Tips = ["request_policy:all_shards", "response_policy:agg_sum"],
+            Group = CommandGroup.Server, Categories = AclCategories.Keyspace,
+            Tips = ["request_policy:all_shards", "response_policy:agg_sum"],
         },
         new("del", -2, CommandFlags.Write, KeySpecification.All.For(KeyUse.Remove | KeyUse.Delete), Delete)
         {
@@ -41,21 +43,25 @@ internal static class KeyCommands
         {
             Summary = "Remove all keys from all databases", Since = "1.0.0", Complexity = FlushComplexity,
             Arguments = "[ASYNC | SYNC]",
-            Group = CommandGroup.Server, Categories = AclCategories.Dangerous | AclCategories.Keyspace, Tips = ["request_policy:all_shards", "response_policy:all_succeeded"],
+            Group = CommandGroup.Server, Categories = AclCategories.Dangerous | AclCategories.Keyspace,
+            Tips = ["request_policy:all_shards", "response_policy:all_succeeded"],
         },
         new("flushdb", -1, CommandFlags.Write, KeySpecification.None, context => Flush(context, [context.Database]))
         {
             Summary = "Remove all keys from the current database", Since = "1.0.0", Complexity = FlushComplexity,
             Arguments = "[ASYNC | SYNC]",
-            Group = CommandGroup.Server, Categories = AclCategories.Dangerous | AclCategories.Keyspace, Tips = ["request_policy:all_shards", "response_policy:all_succeeded"],
+            Group = CommandGroup.Server, Categories = AclCategories.Dangerous | AclCategories.Keyspace,
+            Tips = ["request_policy:all_shards", "response_policy:all_succeeded"],
         },
         new("keys", 2, CommandFlags.ReadOnly, KeySpecification.None, FindKeys)
         {
             Summary = "Find all keys matching the given pattern", Since = "1.0.0", Complexity = "O(N) of the keys of the database",
             Arguments = "pattern:pattern",
-            Categories = AclCategories.Dangerous | AclCategories.Keyspace, Tips = ["request_policy:all_shards", "nondeterministic_output_order"],
+            Categories = AclCategories.Dangerous | AclCategories.Keyspace,
+            Tips = ["request_policy:all_shards", "nondeterministic_output_order"],
         },
-        new("move", 3, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), Move)
+        new("move", 3, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update),
+            Move)
         {
             Summary = "Move a key to another database", Since = "1.0.0", Complexity = "O(1)",
             Arguments = "key db:integer",
@@ -65,12 +71,16 @@ internal static class KeyCommands
             Summary = "Return a random key from the keyspace", Since = "1.0.0", Complexity = "O(1)",
             Tips = ["request_policy:all_shards", "nondeterministic_output"],
         },
-        new("rename", 3, CommandFlags.Write, KeySpecification.Two.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete, KeyUse.Overwrite | KeyUse.Update), context => Rename(context, replaces: true))
+        new("rename", 3, CommandFlags.Write,
+            KeySpecification.Two.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete, KeyUse.Overwrite | KeyUse.Update),
+            context => Rename(context, replaces: true))
         {
             Summary = "Rename a key", Since = "1.0.0", Complexity = "O(1)",
             Arguments = "key newkey:key",
         },
-        new("renamenx", 3, CommandFlags.Write | CommandFlags.Fast, KeySpecification.Two.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete, KeyUse.Overwrite | KeyUse.Insert), context => Rename(context, replaces: false))
+        new("renamenx", 3, CommandFlags.Write | CommandFlags.Fast,
+            KeySpecification.Two.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete, KeyUse.Overwrite | KeyUse.Insert),
+            context => Rename(context, replaces: false))
         {
             Summary = "Rename a key, only if the new key does not exist", Since = "1.0.0", Complexity = "O(1)",
             Arguments = "key newkey:key",
@@ -343,7 +353,8 @@ internal static class KeyCommands
 
     private static void Scan(CommandContext context)
     {
-        if (!ScanOptions.TryReadCursor(context, 1, out var cursor) || !ScanOptions.TryRead(context, first: 2, hasType: true, out var options))
+        if (!ScanOptions.TryReadCursor(context, 1, out var cursor)
+            || !ScanOptions.TryRead(context, first: 2, hasType: true, out var options))
         {
             return;
         }

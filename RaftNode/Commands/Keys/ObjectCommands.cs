@@ -31,7 +31,8 @@ internal static class ObjectCommands
     [
         new("object", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
-            Summary = "A container for object introspection commands", Since = "2.2.3", Complexity = "depends on the subcommand", Subcommands = Subcommands,
+            Summary = "A container for object introspection commands", Since = "2.2.3", Complexity = "depends on the subcommand",
+            Subcommands = Subcommands,
             Categories = AclCategories.None,
         },
     ];
@@ -43,33 +44,42 @@ internal static class ObjectCommands
     /// Returns the number of references to a value that Redis would report. Where Redis keeps how each value is used, it shares none.
     /// </summary>
     public static int ReferencesOf(Entry entry, EvictionSettings eviction) =>
-        entry.Encoding == DataEncoding.Integer && entry.Number is >= 0 and < SharedNumbers && eviction is { IsByIdleTime: false, IsByFrequency: false } ? int.MaxValue : 1;
+        entry.Encoding == DataEncoding.Integer
+            && entry.Number is >= 0 and < SharedNumbers
+            && eviction is { IsByIdleTime: false, IsByFrequency: false }
+            ? int.MaxValue
+            : 1;
 
     private static IReadOnlyList<Command> Subcommands =>
     [
-        new("object|encoding", 3, CommandFlags.ReadOnly, KeySpecification.Second.For(KeyUse.ReadOnly), context => Answer(context, AnswerEncoding))
+        new("object|encoding", 3, CommandFlags.ReadOnly, KeySpecification.Second.For(KeyUse.ReadOnly),
+            context => Answer(context, AnswerEncoding))
         {
             Summary = "Inspect the internal encoding of a Redis object", Since = "2.2.3", Complexity = "O(1)",
             Arguments = "key",
             Tips = ["nondeterministic_output"],
         },
-        new("object|freq", 3, CommandFlags.ReadOnly, KeySpecification.Second.For(KeyUse.ReadOnly), context => Answer(context, AnswerFrequency))
+        new("object|freq", 3, CommandFlags.ReadOnly, KeySpecification.Second.For(KeyUse.ReadOnly),
+            context => Answer(context, AnswerFrequency))
         {
             Summary = "Get the logarithmic access frequency counter of a Redis object", Since = "4.0.0", Complexity = "O(1)",
             Arguments = "key",
             Tips = ["nondeterministic_output"],
         },
-        new("object|help", 2, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None, static context => context.Reply.WriteHelp(Help))
+        new("object|help", 2, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None,
+            static context => context.Reply.WriteHelp(Help))
         {
             Summary = "Show helpful text about the different subcommands", Since = "6.2.0", Complexity = "O(1)",
         },
-        new("object|idletime", 3, CommandFlags.ReadOnly, KeySpecification.Second.For(KeyUse.ReadOnly), context => Answer(context, AnswerIdleTime))
+        new("object|idletime", 3, CommandFlags.ReadOnly, KeySpecification.Second.For(KeyUse.ReadOnly),
+            context => Answer(context, AnswerIdleTime))
         {
             Summary = "Get the time since a Redis object was last accessed", Since = "2.2.3", Complexity = "O(1)",
             Arguments = "key",
             Tips = ["nondeterministic_output"],
         },
-        new("object|refcount", 3, CommandFlags.ReadOnly, KeySpecification.Second.For(KeyUse.ReadOnly), context => Answer(context, AnswerReferences))
+        new("object|refcount", 3, CommandFlags.ReadOnly, KeySpecification.Second.For(KeyUse.ReadOnly),
+            context => Answer(context, AnswerReferences))
         {
             Summary = "Get the number of references to the value of the key", Since = "2.2.3", Complexity = "O(1)",
             Arguments = "key",
@@ -101,7 +111,9 @@ internal static class ObjectCommands
         }
         else
         {
-            context.Fail("ERR An LFU maxmemory policy is not selected, access frequency not tracked. Please note that when switching between policies at runtime LRU and LFU data will take some time to adjust."u8);
+            context.Fail(
+                "ERR An LFU maxmemory policy is not selected, access frequency not tracked. "u8
+                + "Please note that when switching between policies at runtime LRU and LFU data will take some time to adjust."u8);
         }
     }
 
@@ -109,7 +121,9 @@ internal static class ObjectCommands
     {
         if (context.State.Uses.Settings.IsByFrequency)
         {
-            context.Fail("ERR An LFU maxmemory policy is selected, idle time not tracked. Please note that when switching between policies at runtime LRU and LFU data will take some time to adjust."u8);
+            context.Fail(
+                "ERR An LFU maxmemory policy is selected, idle time not tracked. "u8
+                + "Please note that when switching between policies at runtime LRU and LFU data will take some time to adjust."u8);
         }
         else
         {
@@ -117,5 +131,6 @@ internal static class ObjectCommands
         }
     }
 
-    private static void AnswerReferences(CommandContext context, Entry entry) => context.Reply.WriteInteger(ReferencesOf(entry, context.State.Uses.Settings));
+    private static void AnswerReferences(CommandContext context, Entry entry) =>
+        context.Reply.WriteInteger(ReferencesOf(entry, context.State.Uses.Settings));
 }

@@ -33,8 +33,10 @@ internal static class SortCommands
             Summary = "Sort the elements in a list, set or sorted set",
             Since = "1.0.0",
             Complexity = "O(N+M*log(M)) of the elements and of those answered",
-            Arguments = "key [BY pattern:pattern] [LIMIT (offset:integer count:integer)] [GET pattern:pattern]... [ASC | DESC] [ALPHA] [STORE destination:key]",
-            Difference = "STORE serves clients that wait for the list also where it replaces a value of another type; redis-server lets them go on waiting.",
+            Arguments = "key [BY pattern:pattern] [LIMIT (offset:integer count:integer)] [GET pattern:pattern]... [ASC | DESC] [ALPHA] "
+                + "[STORE destination:key]",
+            Difference = "STORE serves clients that wait for the list also where it replaces a value of another type; "
+                + "redis-server lets them go on waiting.",
             Categories = AclCategories.Dangerous | AclCategories.List | AclCategories.Set | AclCategories.SortedSet,
         },
         new("sort_ro", -2, CommandFlags.ReadOnly, ReadOnlyKeys, context => Sort(context, mayStore: false))
@@ -168,7 +170,8 @@ internal static class SortCommands
     {
         var sign = options.IsDescending ? -1 : 1;
         return options.IsAlphabetic
-            ? (left, right) => Compare(left.Weight, right.Weight) is var order && order != 0 ? sign * order : left.Index.CompareTo(right.Index)
+            ? (left, right) =>
+                Compare(left.Weight, right.Weight) is var order && order != 0 ? sign * order : left.Index.CompareTo(right.Index)
             : (left, right) => left.Score < right.Score ? -sign
                 : left.Score > right.Score ? sign
                 : Compare(left.Element, right.Element) is var order && order != 0 ? sign * order : left.Index.CompareTo(right.Index);
@@ -176,7 +179,9 @@ internal static class SortCommands
 
     /// <summary>Compares two strings by bytes; what is not there comes first.</summary>
     private static int Compare(byte[]? left, byte[]? right) =>
-        left is null || right is null ? (left is null ? 0 : 1) - (right is null ? 0 : 1) : Math.Sign(left.AsSpan().SequenceCompareTo(right));
+        left is null || right is null
+            ? (left is null ? 0 : 1) - (right is null ? 0 : 1)
+            : Math.Sign(left.AsSpan().SequenceCompareTo(right));
 
     /// <summary>Reads a number as the C library does: blanks may stand before it, and nothing is 0.</summary>
     private static bool TryReadScore(ReadOnlySpan<byte> text, out double score)

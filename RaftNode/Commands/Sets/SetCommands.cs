@@ -34,17 +34,20 @@ internal static class SetCommands
         },
         new("smismember", -3, Read, KeySpecification.One, ContainsMany)
         {
-            Summary = "Returns the membership associated with the given elements for a set", Since = "6.2.0", Complexity = "O(N) of the members",
+            Summary = "Returns the membership associated with the given elements for a set", Since = "6.2.0",
+            Complexity = "O(N) of the members",
             Arguments = "key member...",
         },
-        new("smove", 4, Write, KeySpecification.Two.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete, KeyUse.ReadWrite | KeyUse.Insert), Move)
+        new("smove", 4, Write, KeySpecification.Two.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete, KeyUse.ReadWrite | KeyUse.Insert),
+            Move)
         {
             Summary = "Move a member from one set to another", Since = "1.0.0", Complexity = "O(1)",
             Arguments = "source:key destination:key member",
         },
         new("spop", -2, Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete), Pop)
         {
-            Summary = "Remove and return one or multiple random members from a set", Since = "1.0.0", Complexity = "O(N) of the members answered",
+            Summary = "Remove and return one or multiple random members from a set", Since = "1.0.0",
+            Complexity = "O(N) of the members answered",
             Arguments = "key [count:integer]",
             Tips = ["nondeterministic_output"],
         },
@@ -54,7 +57,8 @@ internal static class SetCommands
             Arguments = "key [count:integer]",
             Tips = ["nondeterministic_output"],
         },
-        new("srem", -3, Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete), context => ElementCommands.Remove<SetValue>(context, KeyEvents.Set, "srem"u8))
+        new("srem", -3, Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete),
+            context => ElementCommands.Remove<SetValue>(context, KeyEvents.Set, "srem"u8))
         {
             Summary = "Remove one or more members from a set", Since = "1.0.0", Complexity = "O(N) of the members",
             Arguments = "key member...",
@@ -172,7 +176,8 @@ internal static class SetCommands
         }
 
         long count = 1;
-        if ((context.Count == 3 && !context.TryReadCount(2, out count)) || !ElementCommands.TryFind(context, context[1], out SetValue? found))
+        if ((context.Count == 3 && !context.TryReadCount(2, out count))
+            || !ElementCommands.TryFind(context, context[1], out SetValue? found))
         {
             return;
         }

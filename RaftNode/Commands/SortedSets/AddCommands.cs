@@ -21,7 +21,8 @@ internal static class AddCommands
             Complexity = "O(log(N)) of the sorted set for each member",
             Arguments = "key [NX | XX] [GT | LT] [CH] [INCR] (score:double member)...",
         },
-        new("zincrby", 4, Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), context => Add(context, increments: true))
+        new("zincrby", 4, Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update),
+            context => Add(context, increments: true))
         {
             Summary = "Increment the score of a member in a sorted set", Since = "1.2.0", Complexity = "O(log(N)) of the sorted set",
             Arguments = "key increment:integer member",
@@ -59,7 +60,8 @@ internal static class AddCommands
     /// <param name="found">The sorted set, or null where there is none.</param>
     /// <param name="scores">The scores.</param>
     /// <param name="wordsOfMember">The number of words that the request has for each member, which is the last of them.</param>
-    public static void Add(CommandContext context, in AddOptions options, ZsetValue? found, ReadOnlySpan<double> scores, int wordsOfMember = 2)
+    public static void Add(
+        CommandContext context, in AddOptions options, ZsetValue? found, ReadOnlySpan<double> scores, int wordsOfMember = 2)
     {
         var changes = default(AddedScores);
         if (found is not null || !options.OnlyExisting)
@@ -83,7 +85,8 @@ internal static class AddCommands
     }
 
     /// <summary>Sets one score, if the words say so. Answers the error, and false, when it would be no number.</summary>
-    private static bool TrySet(CommandContext context, in AddOptions options, ZsetValue zset, ReadOnlySpan<byte> member, double score, ref AddedScores changes)
+    private static bool TrySet(
+        CommandContext context, in AddOptions options, ZsetValue zset, ReadOnlySpan<byte> member, double score, ref AddedScores changes)
     {
         var place = zset.Find(member);
         if (!options.Takes(place))

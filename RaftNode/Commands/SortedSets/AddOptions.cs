@@ -61,7 +61,8 @@ internal readonly struct AddOptions
     public static AddOptions ReadGeo(CommandContext context)
     {
         var options = new AddOptions { First = 2 };
-        while (options.First < context.Count && (context.Is(options.First, "NX"u8) || context.Is(options.First, "XX"u8) || context.Is(options.First, "CH"u8)))
+        while (options.First < context.Count
+            && (context.Is(options.First, "NX"u8) || context.Is(options.First, "XX"u8) || context.Is(options.First, "CH"u8)))
         {
             options = options.With(context)!.Value with { First = options.First + 1 };
         }

@@ -23,9 +23,11 @@ internal static class AlgebraCommands
             Summary = "Subtract multiple sorted sets", Since = "6.2.0", Complexity = DifferenceComplexity,
             Arguments = "numkeys:integer key... [WITHSCORES]",
         },
-        new("zdiffstore", -4, Write, KeySpecification.OneAndCounted.For(KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access), context => Store(context, Difference, AlgebraWords.None, "zdiffstore"u8))
+        new("zdiffstore", -4, Write, KeySpecification.OneAndCounted.For(KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access),
+            context => Store(context, Difference, AlgebraWords.None, "zdiffstore"u8))
         {
-            Summary = "Subtract multiple sorted sets and store the resulting sorted set in a new key", Since = "6.2.0", Complexity = DifferenceComplexity,
+            Summary = "Subtract multiple sorted sets and store the resulting sorted set in a new key", Since = "6.2.0",
+            Complexity = DifferenceComplexity,
             Arguments = "destination:key numkeys:integer key...",
         },
         new("zinter", -3, CommandFlags.ReadOnly, KeySpecification.Counted, context => Answer(context, Intersection, Combining))
@@ -40,9 +42,11 @@ internal static class AlgebraCommands
             Complexity = "O(N*M) of the smallest sorted set and the number of sorted sets",
             Arguments = "numkeys:integer key... [LIMIT limit:integer]",
         },
-        new("zinterstore", -4, Write, KeySpecification.OneAndCounted.For(KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access), context => Store(context, Intersection, Combining, "zinterstore"u8))
+        new("zinterstore", -4, Write, KeySpecification.OneAndCounted.For(KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access),
+            context => Store(context, Intersection, Combining, "zinterstore"u8))
         {
-            Summary = "Intersect multiple sorted sets and store the resulting sorted set in a new key", Since = "2.0.0", Complexity = IntersectionComplexity,
+            Summary = "Intersect multiple sorted sets and store the resulting sorted set in a new key", Since = "2.0.0",
+            Complexity = IntersectionComplexity,
             Arguments = "destination:key numkeys:integer key... [WEIGHTS weight:integer...] [AGGREGATE (SUM | MIN | MAX)]",
         },
         new("zunion", -3, CommandFlags.ReadOnly, KeySpecification.Counted, context => Answer(context, Union, Combining))
@@ -50,9 +54,11 @@ internal static class AlgebraCommands
             Summary = "Add multiple sorted sets", Since = "6.2.0", Complexity = UnionComplexity,
             Arguments = "numkeys:integer key... [WEIGHTS weight:integer...] [AGGREGATE (SUM | MIN | MAX)] [WITHSCORES]",
         },
-        new("zunionstore", -4, Write, KeySpecification.OneAndCounted.For(KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access), context => Store(context, Union, Combining, "zunionstore"u8))
+        new("zunionstore", -4, Write, KeySpecification.OneAndCounted.For(KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access),
+            context => Store(context, Union, Combining, "zunionstore"u8))
         {
-            Summary = "Add multiple sorted sets and store the resulting sorted set in a new key", Since = "2.0.0", Complexity = UnionComplexity,
+            Summary = "Add multiple sorted sets and store the resulting sorted set in a new key", Since = "2.0.0",
+            Complexity = UnionComplexity,
             Arguments = "destination:key numkeys:integer key... [WEIGHTS weight:integer...] [AGGREGATE (SUM | MIN | MAX)]",
         },
     ];
@@ -96,7 +102,9 @@ internal static class AlgebraCommands
         var cursor = 0UL;
         do
         {
-            cursor = sources[0].Scan(cursor, ElementCommands.MembersAtOnce, (member, _) => count += TryCombine(sources, request.Aggregate, member, score: 0, out double _) ? 1 : 0);
+            cursor = sources[0].Scan(
+                cursor, ElementCommands.MembersAtOnce,
+                (member, _) => count += TryCombine(sources, request.Aggregate, member, score: 0, out double _) ? 1 : 0);
         }
         while (cursor != 0 && count < limit);
         context.Reply.WriteInteger(Math.Min(count, limit));
@@ -153,7 +161,8 @@ internal static class AlgebraCommands
     private static ScoredSource[] BySize(AlgebraRequest request) => [.. request.Sources.OrderBy(source => source.Count)];
 
     /// <summary>The scores of a member of the first source in all of them as one, if all have it.</summary>
-    private static bool TryCombine(ScoredSource[] sources, Aggregate aggregate, ReadOnlySpan<byte> member, double score, out double combined)
+    private static bool TryCombine(
+        ScoredSource[] sources, Aggregate aggregate, ReadOnlySpan<byte> member, double score, out double combined)
     {
         combined = NumberOr0(sources[0].Weight * score);
         for (var i = 1; i < sources.Length; i++)

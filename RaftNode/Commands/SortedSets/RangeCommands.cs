@@ -16,7 +16,8 @@ internal static class RangeCommands
     [
         new("zcount", 4, Read | CommandFlags.Fast, KeySpecification.One, context => Count(context, RangeKind.Score))
         {
-            Summary = "Count the members in a sorted set with scores within the given values", Since = "2.0.0", Complexity = "O(log(N)) of the sorted set",
+            Summary = "Count the members in a sorted set with scores within the given values", Since = "2.0.0",
+            Complexity = "O(log(N)) of the sorted set",
             Arguments = "key min:double max:double",
         },
         new("zlexcount", 4, Read | CommandFlags.Fast, KeySpecification.One, context => Count(context, RangeKind.Member))
@@ -41,29 +42,35 @@ internal static class RangeCommands
             Summary = "Return a range of members in a sorted set, by score", Since = "1.0.5", Complexity = Complexity,
             Arguments = "key min:double max:double [WITHSCORES] [LIMIT (offset:integer count:integer)]",
         },
-        new("zrangestore", -5, CommandFlags.Write | CommandFlags.DenyOutOfMemory, KeySpecification.Two.For(KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access), Store)
+        new("zrangestore", -5, CommandFlags.Write | CommandFlags.DenyOutOfMemory,
+            KeySpecification.Two.For(KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access), Store)
         {
             Summary = "Store a range of members from sorted set into another key", Since = "6.2.0", Complexity = Complexity,
             Arguments = "dst:key src:key min max [BYSCORE | BYLEX] [REV] [LIMIT (offset:integer count:integer)]",
         },
-        new("zremrangebylex", 4, CommandFlags.Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete), context => Remove(context, RangeKind.Member, "zremrangebylex"u8))
+        new("zremrangebylex", 4, CommandFlags.Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete),
+            context => Remove(context, RangeKind.Member, "zremrangebylex"u8))
         {
-            Summary = "Remove all members in a sorted set between the given lexicographical range", Since = "2.8.9", Complexity = Complexity,
+            Summary = "Remove all members in a sorted set between the given lexicographical range", Since = "2.8.9",
+            Complexity = Complexity,
             Arguments = "key min max",
         },
-        new("zremrangebyrank", 4, CommandFlags.Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete), context => Remove(context, RangeKind.Rank, "zremrangebyrank"u8))
+        new("zremrangebyrank", 4, CommandFlags.Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete),
+            context => Remove(context, RangeKind.Rank, "zremrangebyrank"u8))
         {
             Summary = "Remove all members in a sorted set within the given indexes", Since = "2.0.0", Complexity = Complexity,
             Arguments = "key start:integer stop:integer",
         },
-        new("zremrangebyscore", 4, CommandFlags.Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete), context => Remove(context, RangeKind.Score, "zremrangebyscore"u8))
+        new("zremrangebyscore", 4, CommandFlags.Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete),
+            context => Remove(context, RangeKind.Score, "zremrangebyscore"u8))
         {
             Summary = "Remove all members in a sorted set within the given scores", Since = "1.2.0", Complexity = Complexity,
             Arguments = "key min:double max:double",
         },
         new("zrevrange", -4, Read, KeySpecification.One, context => Answer(context, new(RangeKind.Rank, IsReverse: true)))
         {
-            Summary = "Return a range of members in a sorted set, by index, with scores ordered from high to low", Since = "1.2.0", Complexity = Complexity,
+            Summary = "Return a range of members in a sorted set, by index, with scores ordered from high to low", Since = "1.2.0",
+            Complexity = Complexity,
             Arguments = "key start:integer stop:integer [WITHSCORES]",
         },
         new("zrevrangebylex", -4, Read, KeySpecification.One, context => Answer(context, new(RangeKind.Member, IsReverse: true)))
@@ -75,14 +82,16 @@ internal static class RangeCommands
         },
         new("zrevrangebyscore", -4, Read, KeySpecification.One, context => Answer(context, new(RangeKind.Score, IsReverse: true)))
         {
-            Summary = "Return a range of members in a sorted set, by score, with scores ordered from high to low", Since = "2.2.0", Complexity = Complexity,
+            Summary = "Return a range of members in a sorted set, by score, with scores ordered from high to low", Since = "2.2.0",
+            Complexity = Complexity,
             Arguments = "key max:double min:double [WITHSCORES] [LIMIT (offset:integer count:integer)]",
         },
     ];
 
     private static void Count(CommandContext context, RangeKind kind)
     {
-        if (ZsetRange.TryRead(context, kind, from: 2, to: 3, out var range) && ElementCommands.TryFind(context, context[1], out ZsetValue? found))
+        if (ZsetRange.TryRead(context, kind, from: 2, to: 3, out var range)
+            && ElementCommands.TryFind(context, context[1], out ZsetValue? found))
         {
             context.Reply.WriteInteger(found is { } zset ? range.In(zset).Count : 0);
         }
@@ -144,7 +153,8 @@ internal static class RangeCommands
 
     /// <summary>Reads a request and finds the members that it wants, or answers the error.</summary>
     private static bool TryFind(
-        CommandContext context, int key, RangeOptions known, bool stores, out RangeOptions options, out ZsetValue? found, out RankRange range)
+        CommandContext context, int key, RangeOptions known, bool stores, out RangeOptions options, out ZsetValue? found,
+        out RankRange range)
     {
         found = null;
         range = RankRange.None;

@@ -18,7 +18,8 @@ internal static class SortedSetCommands
         },
         new("zmscore", -3, Read, KeySpecification.One, GetScores)
         {
-            Summary = "Get the score associated with the given members in a sorted set", Since = "6.2.0", Complexity = "O(N) of the members",
+            Summary = "Get the score associated with the given members in a sorted set", Since = "6.2.0",
+            Complexity = "O(N) of the members",
             Arguments = "key member...",
         },
         new("zrandmember", -2, CommandFlags.ReadOnly, KeySpecification.One, PickMembers)
@@ -34,7 +35,8 @@ internal static class SortedSetCommands
         },
         new("zrem", -3, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete), Remove)
         {
-            Summary = "Remove one or more members from a sorted set", Since = "1.2.0", Complexity = "O(log(N)) of the sorted set for each member",
+            Summary = "Remove one or more members from a sorted set", Since = "1.2.0",
+            Complexity = "O(log(N)) of the sorted set for each member",
             Arguments = "key member...",
         },
         new("zrevrank", 3, Read, KeySpecification.One, context => GetRank(context, isReverse: true))
@@ -46,7 +48,8 @@ internal static class SortedSetCommands
         },
         new("zscan", -3, CommandFlags.ReadOnly, KeySpecification.One, ElementCommands.Scan<ZsetValue>)
         {
-            Summary = "Incrementally iterate sorted sets elements and associated scores", Since = "2.8.0", Complexity = "O(1) for every call, O(N) for all",
+            Summary = "Incrementally iterate sorted sets elements and associated scores", Since = "2.8.0",
+            Complexity = "O(1) for every call, O(N) for all",
             Arguments = "key cursor:integer [MATCH pattern:pattern] [COUNT count:integer]",
             Tips = ["nondeterministic_output"],
         },

@@ -19,14 +19,17 @@ internal static class ClaimCommands
     [
         new("xautoclaim", -6, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete), ClaimIdle)
         {
-            Summary = "Give a consumer what others were given long ago and have not acknowledged", Since = "6.2.0", Complexity = "O(1) if COUNT is small",
+            Summary = "Give a consumer what others were given long ago and have not acknowledged", Since = "6.2.0",
+            Complexity = "O(1) if COUNT is small",
             Arguments = "key group consumer min-idle-time start [COUNT count:integer] [JUSTID]",
             Tips = ["nondeterministic_output"],
         },
         new("xclaim", -6, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Update), Claim)
         {
-            Summary = "Give a consumer entries that others were given and have not acknowledged", Since = "5.0.0", Complexity = "O(log(N)) of what is pending",
-            Arguments = "key group consumer min-idle-time id... [IDLE ms:integer] [TIME unix-time-milliseconds:time] [RETRYCOUNT count:integer] [FORCE] [JUSTID] [LASTID id]",
+            Summary = "Give a consumer entries that others were given and have not acknowledged", Since = "5.0.0",
+            Complexity = "O(log(N)) of what is pending",
+            Arguments = "key group consumer min-idle-time id... [IDLE ms:integer] [TIME unix-time-milliseconds:time] "
+                + "[RETRYCOUNT count:integer] [FORCE] [JUSTID] [LASTID id]",
             Tips = ["nondeterministic_output"],
         },
     ];
@@ -34,7 +37,8 @@ internal static class ClaimCommands
     private static void Claim(CommandContext context)
     {
         context.Propagation.Replace();
-        if (!GroupReplies.TryFind(context, context[1], context[2], out var stream, out var group, isRead: true) || !ClaimOptions.TryRead(context, out var options))
+        if (!GroupReplies.TryFind(context, context[1], context[2], out var stream, out var group, isRead: true)
+            || !ClaimOptions.TryRead(context, out var options))
         {
             return;
         }
@@ -75,7 +79,8 @@ internal static class ClaimCommands
     private static void ClaimIdle(CommandContext context)
     {
         context.Propagation.Replace();
-        if (!context.TryReadInteger(4, "ERR Invalid min-idle-time argument for XAUTOCLAIM"u8, out var idle) || !StreamIds.TryReadFirst(context, 5, out var first)
+        if (!context.TryReadInteger(4, "ERR Invalid min-idle-time argument for XAUTOCLAIM"u8, out var idle)
+            || !StreamIds.TryReadFirst(context, 5, out var first)
             || !TryReadOptions(context, out var count, out var answersIds)
             || !GroupReplies.TryFind(context, context[1], context[2], out var stream, out var group, isRead: true))
         {
@@ -114,7 +119,8 @@ internal static class ClaimCommands
         Propagate(context, group, claimed, gone);
     }
 
-    private static bool IsIdle(CommandContext context, PendingEntry entry, long leastIdle) => leastIdle <= 0 || context.Now - entry.DeliveredAt >= leastIdle;
+    private static bool IsIdle(CommandContext context, PendingEntry entry, long leastIdle) =>
+        leastIdle <= 0 || context.Now - entry.DeliveredAt >= leastIdle;
 
     private static void AnswerClaimed(CommandContext context, StreamValue stream, List<StreamId> claimed, bool answersIds)
     {

@@ -30,29 +30,34 @@ internal static class GroupCommands
     [
         new("xgroup", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
-            Summary = "A container for commands of groups of consumers", Since = "5.0.0", Complexity = "depends on the subcommand", Subcommands = Subcommands,
+            Summary = "A container for commands of groups of consumers", Since = "5.0.0", Complexity = "depends on the subcommand",
+            Subcommands = Subcommands,
             Categories = AclCategories.None,
         },
     ];
 
     private static ReadOnlySpan<byte> NeedsKey =>
-        "ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you may want to use the MKSTREAM option to create an empty stream automatically."u8;
+        "ERR The XGROUP subcommand requires the key to exist. "u8
+        + "Note that for CREATE you may want to use the MKSTREAM option to create an empty stream automatically."u8;
 
     private static IReadOnlyList<Command> Subcommands =>
     [
-        new("xgroup|create", -5, CommandFlags.Write | CommandFlags.DenyOutOfMemory, KeySpecification.Second.For(KeyUse.ReadWrite | KeyUse.Insert), Create)
+        new("xgroup|create", -5, CommandFlags.Write | CommandFlags.DenyOutOfMemory,
+            KeySpecification.Second.For(KeyUse.ReadWrite | KeyUse.Insert), Create)
         {
             Summary = "Create a group", Since = "5.0.0", Complexity = "O(1)",
             Arguments = "key groupname (id | $) [MKSTREAM] [ENTRIESREAD entries_read:integer]",
         },
-        new("xgroup|createconsumer", 5, CommandFlags.Write | CommandFlags.DenyOutOfMemory, KeySpecification.Second.For(KeyUse.ReadWrite | KeyUse.Insert), CreateConsumer)
+        new("xgroup|createconsumer", 5, CommandFlags.Write | CommandFlags.DenyOutOfMemory,
+            KeySpecification.Second.For(KeyUse.ReadWrite | KeyUse.Insert), CreateConsumer)
         {
             Summary = "Create a consumer of a group", Since = "6.2.0", Complexity = "O(1)",
             Arguments = "key groupname consumername",
         },
         new("xgroup|delconsumer", 5, CommandFlags.Write, KeySpecification.Second.For(KeyUse.ReadWrite | KeyUse.Delete), DeleteConsumer)
         {
-            Summary = "Remove a consumer of a group, and what is pending for it", Since = "5.0.0", Complexity = "O(N*log(M)) of its pending entries and of all",
+            Summary = "Remove a consumer of a group, and what is pending for it", Since = "5.0.0",
+            Complexity = "O(N*log(M)) of its pending entries and of all",
             Arguments = "key groupname consumername",
         },
         new("xgroup|destroy", 4, CommandFlags.Write, KeySpecification.Second.For(KeyUse.ReadWrite | KeyUse.Delete), Destroy)
@@ -60,7 +65,8 @@ internal static class GroupCommands
             Summary = "Remove a group", Since = "5.0.0", Complexity = "O(1)",
             Arguments = "key groupname",
         },
-        new("xgroup|help", 2, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None, static context => context.Reply.WriteHelp(Help))
+        new("xgroup|help", 2, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None,
+            static context => context.Reply.WriteHelp(Help))
         {
             Summary = "Show helpful text about the different subcommands", Since = "5.0.0", Complexity = "O(1)",
         },
@@ -73,7 +79,8 @@ internal static class GroupCommands
 
     private static void Create(CommandContext context)
     {
-        if (!TryReadOptions(context, mayCreate: true, out var creates, out var read) || !StreamReplies.TryFind(context, context[2], out var stream))
+        if (!TryReadOptions(context, mayCreate: true, out var creates, out var read)
+            || !StreamReplies.TryFind(context, context[2], out var stream))
         {
             return;
         }

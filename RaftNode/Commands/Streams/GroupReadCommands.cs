@@ -30,7 +30,9 @@ internal static class GroupReadCommands
             return;
         }
 
-        Span<StreamId> ids = options.KeyCount <= ReadCommands.StreamsOnStack ? stackalloc StreamId[ReadCommands.StreamsOnStack] : new StreamId[options.KeyCount];
+        Span<StreamId> ids = options.KeyCount <= ReadCommands.StreamsOnStack
+            ? stackalloc StreamId[ReadCommands.StreamsOnStack]
+            : new StreamId[options.KeyCount];
         ids = ids[..options.KeyCount];
         if (!TryReadIds(context, options, ids, out var ready))
         {
@@ -102,7 +104,8 @@ internal static class GroupReadCommands
             if (context[index] is [(byte)'$'])
             {
                 context.Fail(
-                    "ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID would just return an empty result set."u8);
+                    "ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by "u8
+                    + "specifying a proper ID, or use the > ID to get new messages. The $ ID would just return an empty result set."u8);
                 return false;
             }
 
@@ -124,7 +127,8 @@ internal static class GroupReadCommands
     /// <summary>
     /// A client that has waited is served from the key that became ready, or gets an error if its stream or group is gone.
     /// </summary>
-    private static bool TryFindGroup(CommandContext context, ReadOptions options, ReadOnlySpan<byte> key, out StreamValue stream, out StreamGroup group)
+    private static bool TryFindGroup(
+        CommandContext context, ReadOptions options, ReadOnlySpan<byte> key, out StreamValue stream, out StreamGroup group)
     {
         var name = context[options.GroupIndex];
         if (context.ReadyKey is null)
@@ -151,7 +155,8 @@ internal static class GroupReadCommands
         return true;
     }
 
-    private static bool IsAsked(CommandContext context, ReadOnlySpan<byte> key) => context.ReadyKey is not { } ready || key.SequenceEqual(ready);
+    private static bool IsAsked(CommandContext context, ReadOnlySpan<byte> key) =>
+        context.ReadyKey is not { } ready || key.SequenceEqual(ready);
 
     /// <summary>Whether there is an answer now: about what the consumer has already there always is.</summary>
     private static bool HasFor(StreamValue stream, StreamGroup group, StreamId id) => id != New || stream.LastPresentId() > group.LastId;
@@ -226,7 +231,8 @@ internal static class GroupReadCommands
 
     /// <summary>Answers entries that the consumer was given and has not acknowledged; of those that are gone the ids alone.</summary>
     private static void AnswerPending(
-        CommandContext context, long most, ReadOnlySpan<byte> key, StreamValue stream, StreamGroup group, StreamConsumer consumer, StreamId last)
+        CommandContext context, long most, ReadOnlySpan<byte> key, StreamValue stream, StreamGroup group, StreamConsumer consumer,
+        StreamId last)
     {
         var given = new List<StreamId>();
         var pending = new List<PendingEntry>();

@@ -14,7 +14,8 @@ internal static class GroupReplies
     /// <param name="errorEnd">The text at the end of the error.</param>
     /// <param name="isRead">Whether a command that changes data counts as one that reads the key.</param>
     public static bool TryFind(
-        CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> name, out StreamValue stream, out StreamGroup group, string errorEnd = "", bool isRead = false)
+        CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> name, out StreamValue stream, out StreamGroup group,
+        string errorEnd = "", bool isRead = false)
     {
         (stream, group) = (null!, null!);
         if (!StreamReplies.TryFind(context, key, out var found, isRead))
@@ -68,13 +69,17 @@ internal static class GroupReplies
     }
 
     /// <summary>Propagates the owner and delivery time of pending entries. Entries with the same delivery count share a request.</summary>
-    public static void PropagateClaims(CommandContext context, ReadOnlySpan<byte> key, StreamGroup group, StreamConsumer consumer, ReadOnlySpan<StreamId> ids)
+    public static void PropagateClaims(
+        CommandContext context, ReadOnlySpan<byte> key, StreamGroup group, StreamConsumer consumer, ReadOnlySpan<StreamId> ids)
     {
         while (!ids.IsEmpty)
         {
             var first = group.Pending.Find(ids[0]);
             var count = 1;
-            while (count < ids.Length && group.Pending.Find(ids[count]) is var next && next.Deliveries == first.Deliveries && next.DeliveredAt == first.DeliveredAt)
+            while (count < ids.Length
+                && group.Pending.Find(ids[count]) is var next
+                && next.Deliveries == first.Deliveries
+                && next.DeliveredAt == first.DeliveredAt)
             {
                 count++;
             }
@@ -98,7 +103,8 @@ internal static class GroupReplies
     }
 
     private static void PropagateClaim(
-        CommandContext context, ReadOnlySpan<byte> key, StreamGroup group, StreamConsumer consumer, ReadOnlySpan<StreamId> ids, PendingEntry entry)
+        CommandContext context, ReadOnlySpan<byte> key, StreamGroup group, StreamConsumer consumer, ReadOnlySpan<StreamId> ids,
+        PendingEntry entry)
     {
         var request = context.Propagation.Add(11 + ids.Length);
         request.WriteBulkString("XCLAIM"u8);

@@ -27,7 +27,8 @@ internal static class InfoCommands
     [
         new("xinfo", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
-            Summary = "A container for commands that tell of streams", Since = "5.0.0", Complexity = "depends on the subcommand", Subcommands = Subcommands,
+            Summary = "A container for commands that tell of streams", Since = "5.0.0", Complexity = "depends on the subcommand",
+            Subcommands = Subcommands,
             Categories = AclCategories.None,
         },
     ];
@@ -45,7 +46,8 @@ internal static class InfoCommands
             Summary = "List the groups of a stream", Since = "5.0.0", Complexity = "O(N) of the groups",
             Arguments = "key",
         },
-        new("xinfo|help", 2, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None, static context => context.Reply.WriteHelp(Help))
+        new("xinfo|help", 2, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None,
+            static context => context.Reply.WriteHelp(Help))
         {
             Summary = "Show helpful text about the different subcommands", Since = "5.0.0", Complexity = "O(1)",
         },

@@ -9,7 +9,8 @@ internal static class PendingCommands
     [
         new("xack", -4, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Update), Acknowledge)
         {
-            Summary = "Acknowledge entries that consumers of a group were given", Since = "5.0.0", Complexity = "O(N*log(M)) of the ids and of what is pending",
+            Summary = "Acknowledge entries that consumers of a group were given", Since = "5.0.0",
+            Complexity = "O(N*log(M)) of the ids and of what is pending",
             Arguments = "key group id...",
         },
         new("xpending", -3, CommandFlags.ReadOnly, KeySpecification.One, Answer)
@@ -60,7 +61,8 @@ internal static class PendingCommands
     private static void Answer(CommandContext context)
     {
         PendingRange range = default;
-        if ((context.Count > 3 && !PendingRange.TryRead(context, out range)) || !GroupReplies.TryFind(context, context[1], context[2], out _, out var group))
+        if ((context.Count > 3 && !PendingRange.TryRead(context, out range))
+            || !GroupReplies.TryFind(context, context[1], context[2], out _, out var group))
         {
             return;
         }

@@ -49,12 +49,17 @@ internal readonly struct PendingRange
         }
 
         var last = StreamId.Last;
-        if (!context.TryReadInteger(start + 2, out var count) || !StreamIds.TryReadFirst(context, start, out var first) || !StreamIds.TryReadLast(context, start + 1, out last))
+        if (!context.TryReadInteger(start + 2, out var count)
+            || !StreamIds.TryReadFirst(context, start, out var first)
+            || !StreamIds.TryReadLast(context, start + 1, out last))
         {
             return false;
         }
 
-        range = new PendingRange { First = first, Last = last, Count = count, LeastIdle = idle, ConsumerIndex = start + 3 < context.Count ? start + 3 : 0 };
+        range = new PendingRange
+        {
+            First = first, Last = last, Count = count, LeastIdle = idle, ConsumerIndex = start + 3 < context.Count ? start + 3 : 0,
+        };
         return true;
     }
 }

@@ -96,7 +96,8 @@ internal struct ReadOptions
         {
             FirstKey = index + 1;
             KeyCount = left / 2;
-            return left % 2 == 0 || Refuse(context, "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified."u8);
+            return left % 2 == 0
+                || Refuse(context, "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified."u8);
         }
 
         if (left > 1 && context.Is(index, "GROUP"u8))

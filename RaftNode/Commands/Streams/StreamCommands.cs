@@ -10,7 +10,8 @@ internal static class StreamCommands
 
     public static IEnumerable<Command> Rows { get; } =
     [
-        new("xadd", -5, CommandFlags.Write | CommandFlags.DenyOutOfMemory | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Update), Add)
+        new("xadd", -5, CommandFlags.Write | CommandFlags.DenyOutOfMemory | CommandFlags.Fast,
+            KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Update), Add)
         {
             Summary = "Append an entry to a stream", Since = "5.0.0", Complexity = "O(1), and O(N) of the entries that are trimmed",
             Arguments = $"key [NOMKSTREAM] [{TrimArguments}] (* | id) (field value)...",
@@ -33,10 +34,12 @@ internal static class StreamCommands
         },
         new("xrevrange", -4, CommandFlags.ReadOnly, KeySpecification.One, context => AnswerRange(context, isReverse: true))
         {
-            Summary = "Get the entries of a stream whose ids are in a range, the last one first", Since = "5.0.0", Complexity = "O(N) of the entries answered",
+            Summary = "Get the entries of a stream whose ids are in a range, the last one first", Since = "5.0.0",
+            Complexity = "O(N) of the entries answered",
             Arguments = "key end start [COUNT count:integer]",
         },
-        new("xsetid", -3, CommandFlags.Write | CommandFlags.DenyOutOfMemory | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Update), SetId)
+        new("xsetid", -3, CommandFlags.Write | CommandFlags.DenyOutOfMemory | CommandFlags.Fast,
+            KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Update), SetId)
         {
             Summary = "Set what a stream knows of its former entries; it is for logs", Since = "5.0.0", Complexity = "O(1)",
             Arguments = "key last-id [ENTRIESADDED entries_added:integer] [MAXDELETEDID max_deleted_entry_id]",
@@ -112,7 +115,9 @@ internal static class StreamCommands
         }
 
         // A time that the last entry has too gets the next number; after the highest one there is none.
-        id = options.HasSequence || given.Milliseconds != last.Milliseconds || last.Sequence == ulong.MaxValue ? given : last with { Sequence = last.Sequence + 1 };
+        id = options.HasSequence || given.Milliseconds != last.Milliseconds || last.Sequence == ulong.MaxValue
+            ? given
+            : last with { Sequence = last.Sequence + 1 };
         if (id > last)
         {
             return true;
@@ -219,7 +224,8 @@ internal static class StreamCommands
     private static void AnswerRange(CommandContext context, bool isReverse)
     {
         var last = StreamId.Last;
-        if (!StreamIds.TryReadFirst(context, isReverse ? 3 : 2, out var first) || !StreamIds.TryReadLast(context, isReverse ? 2 : 3, out last)
+        if (!StreamIds.TryReadFirst(context, isReverse ? 3 : 2, out var first)
+            || !StreamIds.TryReadLast(context, isReverse ? 2 : 3, out last)
             || !TryReadCount(context, out var count) || !StreamReplies.TryFind(context, context[1], out var stream))
         {
             return;

@@ -80,7 +80,8 @@ internal static class StreamIds
 
         var dash = text.IndexOf((byte)'-');
         var sequence = missingSequence;
-        if (!TryParseNumber(dash < 0 ? text : text[..dash], out var milliseconds) || (dash >= 0 && !TryParseNumber(text[(dash + 1)..], out sequence)))
+        if (!TryParseNumber(dash < 0 ? text : text[..dash], out var milliseconds)
+            || (dash >= 0 && !TryParseNumber(text[(dash + 1)..], out sequence)))
         {
             return false;
         }

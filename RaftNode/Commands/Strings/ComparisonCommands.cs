@@ -7,9 +7,11 @@ internal static class ComparisonCommands
 {
     public static IEnumerable<Command> Rows { get; } =
     [
-        new("delex", -2, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete | KeyUse.VariableFlags), Delete)
+        new("delex", -2, CommandFlags.Write | CommandFlags.Fast,
+            KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete | KeyUse.VariableFlags), Delete)
         {
-            Summary = "Remove a key if its value, or the digest of it, is or is not what is given", Since = "8.4.0", Complexity = "O(N) of the value",
+            Summary = "Remove a key if its value, or the digest of it, is or is not what is given", Since = "8.4.0",
+            Complexity = "O(N) of the value",
             Arguments = "key [IFEQ ifeq-value | IFNE ifne-value | IFDEQ ifdeq-digest | IFDNE ifdne-digest]",
         },
         new("digest", 2, CommandFlags.ReadOnly | CommandFlags.Fast, KeySpecification.One, GetDigest)

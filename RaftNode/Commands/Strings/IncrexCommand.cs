@@ -9,11 +9,14 @@ internal static class IncrexCommand
 {
     public static IEnumerable<Command> Rows { get; } =
     [
-        new("increx", -2, CommandFlags.Write | CommandFlags.DenyOutOfMemory | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), Increment)
+        new("increx", -2, CommandFlags.Write | CommandFlags.DenyOutOfMemory | CommandFlags.Fast,
+            KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), Increment)
         {
-            Summary = "Increment the numeric value of a key within bounds, and optionally set its expiration", Since = "8.8.0", Complexity = "O(1)",
+            Summary = "Increment the numeric value of a key within bounds, and optionally set its expiration", Since = "8.8.0",
+            Complexity = "O(1)",
             Arguments = "key [BYFLOAT increment:double | BYINT increment:integer] [LBOUND lowerbound] [UBOUND upperbound] [SATURATE] "
-                + "[EX seconds:integer | PX milliseconds:integer | EXAT unix-time-seconds:time | PXAT unix-time-milliseconds:time | PERSIST] [ENX]",
+                + "[EX seconds:integer | PX milliseconds:integer | EXAT unix-time-seconds:time | PXAT unix-time-milliseconds:time "
+                + "| PERSIST] [ENX]",
         },
     ];
 
@@ -37,10 +40,13 @@ internal static class IncrexCommand
     private static void IncrementInteger(CommandContext context, IncrexOptions options)
     {
         var (by, lower, upper) = (1L, long.MinValue, long.MaxValue);
-        if ((options.Increment > 0 && !context.TryReadInteger(options.Increment, "ERR Increment is not an integer or out of range"u8, out by))
+        if ((options.Increment > 0
+                && !context.TryReadInteger(options.Increment, "ERR Increment is not an integer or out of range"u8, out by))
             || (options.Lower > 0 && !context.TryReadInteger(options.Lower, "ERR LBOUND is not an integer or out of range"u8, out lower))
             || (options.Upper > 0 && !context.TryReadInteger(options.Upper, "ERR UBOUND is not an integer or out of range"u8, out upper))
-            || !AreBounds(context, lower <= upper) || !options.TryReadExpiry(context, out var expiresAt) || !TryLocate(context, out var place))
+            || !AreBounds(context, lower <= upper)
+            || !options.TryReadExpiry(context, out var expiresAt)
+            || !TryLocate(context, out var place))
         {
             return;
         }
@@ -80,7 +86,9 @@ internal static class IncrexCommand
             || !IsFinite(context, by, "ERR BYFLOAT increment cannot be Infinity"u8)
             || !TryReadFloat(context, options.Lower, "ERR LBOUND is not a valid float"u8, ref lower)
             || !TryReadFloat(context, options.Upper, "ERR UBOUND is not a valid float"u8, ref upper)
-            || !AreBounds(context, !lower.IsAbove(upper)) || !options.TryReadExpiry(context, out var expiresAt) || !TryLocate(context, out var place))
+            || !AreBounds(context, !lower.IsAbove(upper))
+            || !options.TryReadExpiry(context, out var expiresAt)
+            || !TryLocate(context, out var place))
         {
             return;
         }

@@ -13,8 +13,10 @@ internal static class MsetexCommand
     [
         new("msetex", -4, CommandFlags.Write | CommandFlags.DenyOutOfMemory, Keys.For(KeyUse.Overwrite | KeyUse.Update), SetMany)
         {
-            Summary = "Set multiple keys to multiple values, and optionally their expiration", Since = "8.4.0", Complexity = "O(N) of the keys",
-            Arguments = "numkeys:integer (key value)... [NX | XX] [EX seconds:integer | PX milliseconds:integer | EXAT unix-time-seconds:time | PXAT unix-time-milliseconds:time | KEEPTTL]",
+            Summary = "Set multiple keys to multiple values, and optionally their expiration", Since = "8.4.0",
+            Complexity = "O(N) of the keys",
+            Arguments = "numkeys:integer (key value)... [NX | XX] [EX seconds:integer | PX milliseconds:integer "
+                + "| EXAT unix-time-seconds:time | PXAT unix-time-milliseconds:time | KEEPTTL]",
         },
     ];
 

@@ -42,14 +42,16 @@ internal readonly record struct SetOptions
         TryRead(context, first: 3, Words.KeepTtl | Words.Presence | Words.Get | Words.Comparison, out options);
 
     /// <summary>Reads the words of GETEX.</summary>
-    public static bool TryReadGetEx(CommandContext context, out SetOptions options) => TryRead(context, first: 2, Words.Persist, out options);
+    public static bool TryReadGetEx(CommandContext context, out SetOptions options) =>
+        TryRead(context, first: 2, Words.Persist, out options);
 
     /// <summary>Reads the words of MSETEX, which follow its keys and values.</summary>
     public static bool TryReadSetMany(CommandContext context, int first, out SetOptions options) =>
         TryRead(context, first, Words.KeepTtl | Words.Presence, out options);
 
     /// <summary>The time at which the key is to end, in milliseconds of Unix time, 0 for none; or the error is answered.</summary>
-    public bool TryReadExpiry(CommandContext context, out long expiresAt) => ExpiryWords.TryReadTime(context, ExpiryIndex, Unit, out expiresAt);
+    public bool TryReadExpiry(CommandContext context, out long expiresAt) =>
+        ExpiryWords.TryReadTime(context, ExpiryIndex, Unit, out expiresAt);
 
     private static bool TryRead(CommandContext context, int first, Words words, out SetOptions options)
     {

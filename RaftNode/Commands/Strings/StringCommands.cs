@@ -18,15 +18,18 @@ internal static class StringCommands
             Summary = "Get the value of a key", Since = "1.0.0", Complexity = "O(1)",
             Arguments = "key",
         },
-        new("getdel", 2, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete), GetAndDelete)
+        new("getdel", 2, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete),
+            GetAndDelete)
         {
             Summary = "Get the value of a key and delete the key", Since = "6.2.0", Complexity = "O(1)",
             Arguments = "key",
         },
-        new("getex", -2, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), GetAndExpire)
+        new("getex", -2, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update),
+            GetAndExpire)
         {
             Summary = "Get the value of a key and optionally set its expiration", Since = "6.2.0", Complexity = "O(1)",
-            Arguments = "key [EX seconds:integer | PX milliseconds:integer | EXAT unix-time-seconds:time | PXAT unix-time-milliseconds:time | PERSIST]",
+            Arguments = "key [EX seconds:integer | PX milliseconds:integer | EXAT unix-time-seconds:time "
+                + "| PXAT unix-time-milliseconds:time | PERSIST]",
         },
         new("getset", 3, FastWrite, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), GetAndSet)
         {
@@ -47,22 +50,31 @@ internal static class StringCommands
         },
         new("msetnx", -3, Write, KeySpecification.Pairs.For(KeyUse.Overwrite | KeyUse.Insert), SetManyIfAbsent)
         {
-            Summary = "Set multiple keys to multiple values, only if none of the keys exist", Since = "1.0.1", Complexity = "O(N) of the keys",
+            Summary = "Set multiple keys to multiple values, only if none of the keys exist", Since = "1.0.1",
+            Complexity = "O(N) of the keys",
             Arguments = "(key value)...",
             Tips = ["request_policy:multi_shard", "response_policy:agg_min"],
         },
-        new("psetex", 4, Write, KeySpecification.One.For(KeyUse.Overwrite | KeyUse.Update), context => SetWithExpiry(context, isSeconds: false))
+        new("psetex", 4, Write, KeySpecification.One.For(KeyUse.Overwrite | KeyUse.Update),
+            context => SetWithExpiry(context, isSeconds: false))
         {
             Summary = "Set the value and expiration in milliseconds of a key", Since = "2.6.0", Complexity = "O(1)",
             Arguments = "key milliseconds:integer value",
         },
-        new("set", -3, Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update | KeyUse.VariableFlags) with { Finder = FindKeyOfSet }, Set)
+        new("set", -3, Write,
+            KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update | KeyUse.VariableFlags) with
+            {
+                Finder = FindKeyOfSet,
+            },
+            Set)
         {
             Summary = "Set the string value of a key", Since = "1.0.0", Complexity = "O(1)",
-            Arguments = "key value [NX | XX] [GET] [EX seconds:integer | PX milliseconds:integer | EXAT unix-time-seconds:time | PXAT unix-time-milliseconds:time | KEEPTTL]",
+            Arguments = "key value [NX | XX] [GET] [EX seconds:integer | PX milliseconds:integer | EXAT unix-time-seconds:time "
+                + "| PXAT unix-time-milliseconds:time | KEEPTTL]",
             Difference = "also knows the conditions IFEQ, IFNE, IFDEQ and IFDNE, as Redis 8.4 does",
         },
-        new("setex", 4, Write, KeySpecification.One.For(KeyUse.Overwrite | KeyUse.Update), context => SetWithExpiry(context, isSeconds: true))
+        new("setex", 4, Write, KeySpecification.One.For(KeyUse.Overwrite | KeyUse.Update),
+            context => SetWithExpiry(context, isSeconds: true))
         {
             Summary = "Set the value and expiration of a key", Since = "2.0.0", Complexity = "O(1)",
             Arguments = "key seconds:integer value",
@@ -80,7 +92,8 @@ internal static class StringCommands
         var reads = false;
         for (var i = 3; i < request.Count && !reads; i++)
         {
-            reads = Ascii.EqualsIgnoreCase(request[i], "GET"u8) || (request[i].Length is 4 or 5 && Ascii.EqualsIgnoreCase(request[i][..2], "IF"u8));
+            reads = Ascii.EqualsIgnoreCase(request[i], "GET"u8)
+                || (request[i].Length is 4 or 5 && Ascii.EqualsIgnoreCase(request[i][..2], "IF"u8));
         }
 
         found.Add(new KeyPosition(1, reads ? KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update : KeyUse.Overwrite | KeyUse.Update));
@@ -268,7 +281,8 @@ internal static class StringCommands
 
     private static void GetAndExpire(CommandContext context)
     {
-        if (!SetOptions.TryReadGetEx(context, out var options) || !context.TryFind(context[1], DataType.String, out var entry, isRead: true))
+        if (!SetOptions.TryReadGetEx(context, out var options)
+            || !context.TryFind(context[1], DataType.String, out var entry, isRead: true))
         {
             return;
         }
@@ -328,7 +342,8 @@ internal static class StringCommands
         }
     }
 
-    private static void Store(CommandContext context, in KeyPlace place, ReadOnlySpan<byte> value, bool keepExpiry = false, long expiresAt = 0)
+    private static void Store(
+        CommandContext context, in KeyPlace place, ReadOnlySpan<byte> value, bool keepExpiry = false, long expiresAt = 0)
     {
         var entry = context.Database.SetString(place, context[1], value, keepExpiry);
         context.Changed(context[1], KeyEvents.String, "set"u8);

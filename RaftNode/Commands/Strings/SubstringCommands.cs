@@ -22,7 +22,8 @@ internal static class SubstringCommands
         },
         new("setrange", 4, Write, KeySpecification.One, SetRange)
         {
-            Summary = "Overwrite part of a string at key starting at the specified offset", Since = "2.2.0", Complexity = "O(1) beside the length of the value",
+            Summary = "Overwrite part of a string at key starting at the specified offset", Since = "2.2.0",
+            Complexity = "O(1) beside the length of the value",
             Arguments = "key offset:integer value",
         },
         new("strlen", 2, CommandFlags.ReadOnly | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadOnly), Length)

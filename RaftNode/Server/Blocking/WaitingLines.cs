@@ -114,7 +114,10 @@ internal sealed class WaitingLines
     }
 
     private WaitedKey? Find(Keyspace keyspace, ReadOnlySpan<byte> name) =>
-        _databases.TryGetValue(keyspace.Number, out var keys) && keys.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(name, out var key) ? key : null;
+        _databases.TryGetValue(keyspace.Number, out var keys)
+            && keys.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(name, out var key)
+            ? key
+            : null;
 
     private bool TryTakeReady()
     {

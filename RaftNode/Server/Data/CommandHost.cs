@@ -26,7 +26,8 @@ internal sealed class CommandHost(ServerParts server) : ICommandHost
 
     public void DataCleared(long changes) => server.Storage.DataCleared(changes);
 
-    public void Block(IClient client, Keyspace keyspace, BlockedRequest request) => server.Blocked.Block((Session)client, keyspace, request);
+    public void Block(IClient client, Keyspace keyspace, BlockedRequest request) =>
+        server.Blocked.Block((Session)client, keyspace, request);
 
     public bool TryAnswerInPieces(IClient client, RespWriter reply, Entry entry) =>
         server.Outputs.TryAnswerInPieces((Session)client, reply, entry, server.State.OpenStrings);

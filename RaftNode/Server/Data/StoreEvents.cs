@@ -5,7 +5,9 @@ using RaftNode.Store.Keys;
 namespace RaftNode.Server.Data;
 
 /// <summary>The server's reactions to the events of the store.</summary>
-internal sealed class StoreEvents(KeyNews news, BlockedClients blocked, Propagation propagation, ServerStatistics statistics, Reclaimer reclaimer) : IStoreObserver
+internal sealed class StoreEvents(
+    KeyNews news, BlockedClients blocked, Propagation propagation, ServerStatistics statistics, Reclaimer reclaimer)
+    : IStoreObserver
 {
     public void Expired(Keyspace keyspace, ReadOnlySpan<byte> key)
     {

@@ -15,7 +15,8 @@ internal sealed record HttpAnswer(string Status, string ContentType, string Body
 
     public static HttpAnswer NotFound { get; } = new("404 Not Found", Plain, "There are /metrics and /health.\n");
 
-    public static HttpAnswer MethodNotAllowed { get; } = new("405 Method Not Allowed", Plain, "GET and HEAD are all that is answered.\n") { Header = "Allow: GET, HEAD\r\n" };
+    public static HttpAnswer MethodNotAllowed { get; } =
+        new("405 Method Not Allowed", Plain, "GET and HEAD are all that is answered.\n") { Header = "Allow: GET, HEAD\r\n" };
 
     public static HttpAnswer HeadTooLarge { get; } = new("431 Request Header Fields Too Large", Plain, "The headers are too long.\n");
 
@@ -28,7 +29,8 @@ internal sealed record HttpAnswer(string Status, string ContentType, string Body
     {
         var body = Encoding.UTF8.GetBytes(Body);
         var head = Encoding.ASCII.GetBytes(
-            $"HTTP/1.1 {Status}\r\nContent-Type: {ContentType}\r\nContent-Length: {body.Length}\r\nCache-Control: no-store\r\n{Header}Connection: close\r\n\r\n");
+            $"HTTP/1.1 {Status}\r\nContent-Type: {ContentType}\r\nContent-Length: {body.Length}\r\nCache-Control: "
+            + $"no-store\r\n{Header}Connection: close\r\n\r\n");
         return isHead ? head : [.. head, .. body];
     }
 }

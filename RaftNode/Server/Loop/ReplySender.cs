@@ -48,6 +48,7 @@ internal sealed class ReplySender(ServerParts server)
     {
         var start = _latency.Start();
         server.Storage.BeforeReplies();
-        _latency.End(server.Configuration.Aof.Sync == AofSync.Always ? LatencyMonitor.LogSync : LatencyMonitor.LogWrite, start, server.State.Now);
+        _latency.End(
+            server.Configuration.Aof.Sync == AofSync.Always ? LatencyMonitor.LogSync : LatencyMonitor.LogWrite, start, server.State.Now);
     }
 }

@@ -30,7 +30,7 @@ internal sealed class SocketWait(IPoller poller, ServerSettings settings, TimePr
             count = poller.Wait(ready, milliseconds);
         }
 
-        // Polling that found nothing is skipped the next time.
+        // After a wait beyond the limit, the next wait sleeps without polling.
         _isBusy = time.GetElapsedTime(start) <= limit;
         return count;
     }

@@ -7,7 +7,8 @@ namespace RaftNode.Server.Metering;
 /// <summary>
 /// Measures commands. Of several in a row the end of one is the beginning of the next, so that each costs one look at the clock.
 /// </summary>
-internal sealed class CommandMeter(SlowThreshold slow, LatencySettings latency, LatencyMonitor monitor, ServerStatistics statistics, CommandSpans spans)
+internal sealed class CommandMeter(
+    SlowThreshold slow, LatencySettings latency, LatencyMonitor monitor, ServerStatistics statistics, CommandSpans spans)
 {
     private static readonly double NanosecondsInTick = 1e9 / Stopwatch.Frequency;
 

@@ -13,7 +13,8 @@ internal sealed class LatencySettings
     public IReadOnlyList<double> Percentiles { get; set; } = [50, 99, 99.9];
 
     /// <summary>The percentiles as CONFIG GET answers them.</summary>
-    public string PercentilesText => string.Join(' ', Percentiles.Select(percentile => percentile.ToString("0.######", CultureInfo.InvariantCulture)));
+    public string PercentilesText =>
+        string.Join(' ', Percentiles.Select(percentile => percentile.ToString("0.######", CultureInfo.InvariantCulture)));
 
     /// <summary>Reads percentiles.</summary>
     /// <exception cref="SettingException">They are no numbers from 0 to 100.</exception>

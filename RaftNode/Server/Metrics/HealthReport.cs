@@ -16,7 +16,8 @@ internal sealed record HealthReport(string Status, string? Problem)
     public static HealthReport Of(ServerPhase phase, ServerMetrics? metrics) => (phase, metrics) switch
     {
         (ServerPhase.Loading, _) => new HealthReport("loading", "the data is being loaded"),
-        (_, null) => new HealthReport("busy", "the thread that executes commands has not answered: a command takes long, or the disk is slow"),
+        (_, null) =>
+            new HealthReport("busy", "the thread that executes commands has not answered: a command takes long, or the disk is slow"),
         (_, { WriteProblem: { } problem }) => new HealthReport("unwritable", problem),
         _ => new HealthReport("ok", Problem: null),
     };

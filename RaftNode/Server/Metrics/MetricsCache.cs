@@ -11,7 +11,7 @@ internal sealed class MetricsCache(TimeProvider time, Action wake)
     /// <summary>Requests within this time get the same metrics, so that scraping cannot keep the server busy.</summary>
     private static readonly TimeSpan Freshness = TimeSpan.FromMilliseconds(100);
 
-    private volatile Action? _told;
+    private volatile Action? _published;
     private volatile Dated? _latest;
     private volatile bool _isWanted;
     private volatile ServerPhase _phase = ServerPhase.Loading;
@@ -44,17 +44,17 @@ internal sealed class MetricsCache(TimeProvider time, Action wake)
     }
 
     /// <summary>Registers a callback for new metrics, which runs on the event loop. To be called before the loop starts.</summary>
-    public void Follow(Action told) => _told += told;
+    public void Follow(Action published) => _published += published;
 
     /// <summary>Ends that. To be called when that thread has ended.</summary>
-    public void Unfollow(Action told) => _told -= told;
+    public void Unfollow(Action published) => _published -= published;
 
     /// <summary>Makes new metrics available to readers.</summary>
     public void Publish(ServerMetrics metrics)
     {
         _isWanted = false;
         _latest = new Dated(metrics, time.GetTimestamp());
-        _told?.Invoke();
+        _published?.Invoke();
     }
 }
 

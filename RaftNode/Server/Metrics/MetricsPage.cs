@@ -31,10 +31,13 @@ internal sealed class MetricsPage(MetricsCache cache, TimeProvider time, Func<lo
     private void AddProcess(PrometheusText text)
     {
         text.Add("process_start_time_seconds", MetricKind.Gauge, "When the process started, in Unix time.", _startedAt);
-        text.Add("process_resident_memory_bytes", MetricKind.Gauge, "Memory of the machine that the process holds.", Environment.WorkingSet);
+        text.Add(
+            "process_resident_memory_bytes", MetricKind.Gauge, "Memory of the machine that the process holds.", Environment.WorkingSet);
         if (OperatingSystem.IsLinux() || OperatingSystem.IsWindows() || OperatingSystem.IsMacOS())
         {
-            text.Add("process_cpu_seconds_total", MetricKind.Counter, "Time of the processors that the process has used.", Environment.CpuUsage.TotalTime.TotalSeconds);
+            text.Add(
+                "process_cpu_seconds_total", MetricKind.Counter, "Time of the processors that the process has used.",
+                Environment.CpuUsage.TotalTime.TotalSeconds);
         }
     }
 }

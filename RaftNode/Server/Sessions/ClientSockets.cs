@@ -131,7 +131,9 @@ internal sealed class ClientSockets(ServerParts server)
     public void Watch(Session session)
     {
         var isFull = session.Holds != Hold.None && session.Reader.UnreadBytes > MostWaitingBytes;
-        var reads = session.ClosesAfterReply || session.EndsWhenServed || session.Holds.HasFlag(Hold.Output) || isFull ? Readiness.None : Readiness.Read;
+        var reads = session.ClosesAfterReply || session.EndsWhenServed || session.Holds.HasFlag(Hold.Output) || isFull
+            ? Readiness.None
+            : Readiness.Read;
         var wanted = session.IsWriteBlocked ? reads | Readiness.Write : reads;
         if (wanted != session.Watched)
         {

@@ -150,7 +150,9 @@ internal sealed class Inputs(ServerParts server)
     /// <summary>Reads a request within the limits of this moment: AUTH and CONFIG SET change them for the request that follows.</summary>
     private bool TryRead(Session session, out RespRequest request)
     {
-        session.Reader.Limits = _settings.Password.Length == 0 || session.IsAuthenticated ? _settings.RequestLimits : RequestLimits.BeforePassword;
+        session.Reader.Limits = _settings.Password.Length == 0 || session.IsAuthenticated
+            ? _settings.RequestLimits
+            : RequestLimits.BeforePassword;
         return session.Reader.TryRead(out request);
     }
 

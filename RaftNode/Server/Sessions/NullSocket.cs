@@ -7,7 +7,7 @@ internal sealed class NullSocket : INetworkSocket
 {
     public static NullSocket Instance { get; } = new();
 
-    public int Descriptor => throw new InvalidOperationException("Nobody is connected.");
+    public int Descriptor => throw new InvalidOperationException("The session has no connection.");
 
     public string RemoteAddress => "";
 

@@ -62,7 +62,9 @@ internal sealed class Outputs(ServerSettings settings, ServerStatistics statisti
     /// <returns>Whether it does; else the reply is to be written as a whole.</returns>
     public bool TryAnswerInPieces(Session session, RespWriter reply, Entry entry, OpenStrings open)
     {
-        if (entry.ValueLength < LongReply.LeastBytes || reply != session.Output || settings.OutputLimits[session.Class].IsOverHard(session.OutputBytes + entry.ValueLength))
+        if (entry.ValueLength < LongReply.LeastBytes
+            || reply != session.Output
+            || settings.OutputLimits[session.Class].IsOverHard(session.OutputBytes + entry.ValueLength))
         {
             return false;
         }

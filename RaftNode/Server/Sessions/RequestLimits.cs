@@ -6,5 +6,6 @@ namespace RaftNode.Server.Sessions;
 internal static class RequestLimits
 {
     /// <summary>An unauthenticated client can send no more than AUTH and HELLO need.</summary>
-    public static RespLimits BeforePassword { get; } = new() { MaxAggregateItems = 10, MaxBulkBytes = 16384, ExcessName = "unauthenticated" };
+    public static RespLimits BeforePassword { get; } =
+        new() { MaxAggregateItems = 10, MaxBulkBytes = 16384, ExcessName = "unauthenticated" };
 }

@@ -62,7 +62,7 @@ internal sealed class CommandSpans(SpanSettings settings, TimeProvider time)
         var session = (Session)context.Client;
         if (session.Span is { } traced)
         {
-            // That one records it as well, and lasts until the reply may be sent.
+            // The span of the traced request covers the command, and lasts until the reply may be sent.
             traced.SetTag(SpanAttributes.IsSlow, isSlow);
             return;
         }
@@ -75,7 +75,8 @@ internal sealed class CommandSpans(SpanSettings settings, TimeProvider time)
 
         left--;
         var end = time.GetUtcNow();
-        using var span = Spans.Begin(SpanAttributes.NameOf(command.Name), ActivityKind.Server, parent: default, start: end - Span(nanoseconds));
+        using var span =
+            Spans.Begin(SpanAttributes.NameOf(command.Name), ActivityKind.Server, parent: default, start: end - Span(nanoseconds));
         if (span is { IsAllDataRequested: true })
         {
             SpanAttributes.Describe(span, command.Name, session);

@@ -49,18 +49,24 @@ internal sealed class ServerMeter : IDisposable
                 _meter.CreateObservableGauge(name, () => Read(gauge), gauge.Unit.Symbol, gauge.Help);
                 break;
             case DurationMetric durations:
-                _meter.CreateObservableCounter($"{name}.count", () => Read(durations, static times => times.Count), "{time}", durations.Help);
-                _meter.CreateObservableCounter($"{name}.sum", () => Read(durations, static times => times.Seconds), durations.Unit.Symbol, durations.Help);
+                _meter.CreateObservableCounter(
+                    $"{name}.count", () => Read(durations, static times => times.Count), "{time}", durations.Help);
+                _meter.CreateObservableCounter(
+                    $"{name}.sum", () => Read(durations, static times => times.Seconds), durations.Unit.Symbol, durations.Help);
                 _meter.CreateObservableGauge($"{name}.quantile", () => ReadQuantiles(durations), durations.Unit.Symbol, durations.Help);
                 break;
         }
     }
 
     private IEnumerable<Measurement<double>> Read(NumberMetric metric) =>
-        Metrics() is { } metrics ? metric.Read(metrics).Select(value => new Measurement<double>(value.Value, Tags(metric, value.Label))) : [];
+        Metrics() is { } metrics
+            ? metric.Read(metrics).Select(value => new Measurement<double>(value.Value, Tags(metric, value.Label)))
+            : [];
 
     private IEnumerable<Measurement<double>> Read(DurationMetric metric, Func<DurationMetrics, double> read) =>
-        Metrics() is { } metrics ? metric.Read(metrics).Select(value => new Measurement<double>(read(value.Durations), Tags(metric, value.Label))) : [];
+        Metrics() is { } metrics
+            ? metric.Read(metrics).Select(value => new Measurement<double>(read(value.Durations), Tags(metric, value.Label)))
+            : [];
 
     private IEnumerable<Measurement<double>> ReadQuantiles(DurationMetric metric) =>
         Metrics() is { } metrics

@@ -78,7 +78,8 @@ internal sealed class TelemetryExport : IDisposable
 
     private static bool IsSent(string signal) => (Variable(signal, "ENDPOINT") ?? Variable(EndpointVariable)) is not null;
 
-    private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is { } value && !string.IsNullOrWhiteSpace(value) ? value : null;
+    private static string? Variable(string name) =>
+        Environment.GetEnvironmentVariable(name) is { } value && !string.IsNullOrWhiteSpace(value) ? value : null;
 
     /// <summary>
     /// The exporter reads the variables for all signals by itself, and none of those for one. Values that it would not understand there are

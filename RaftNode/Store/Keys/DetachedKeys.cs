@@ -39,7 +39,9 @@ internal sealed class DetachedKeys : IStoredObject
             cursor = entries.Scan(cursor, sampled);
         }
 
-        return sampled.Count == 0 ? 0 : (long)(sampled.Average(block => Keyspace.BytesTaken(new Entry(block), objects, samples)) * entries.Count);
+        return sampled.Count == 0
+            ? 0
+            : (long)(sampled.Average(block => Keyspace.BytesTaken(new Entry(block), objects, samples)) * entries.Count);
     }
 
     public void Free()

@@ -40,15 +40,20 @@ internal sealed class KeyUses(EvictionSettings settings, Random random)
     /// <param name="frequency">The frequency of its use; null where that is not known.</param>
     /// <param name="now">The time, in milliseconds of Unix time.</param>
     public uint Restored(long? idleSeconds, int? frequency, long now) =>
-        settings.IsByFrequency ? WithFrequency(frequency ?? FirstFrequency, now) : Seconds(now - (Math.Min(idleSeconds ?? 0, MostIdleSeconds) * 1000));
+        settings.IsByFrequency
+            ? WithFrequency(frequency ?? FirstFrequency, now)
+            : Seconds(now - (Math.Min(idleSeconds ?? 0, MostIdleSeconds) * 1000));
 
     /// <summary>Returns the time for which a key has not been used.</summary>
-    public static long IdleSecondsOf(uint use, long now) => HasFrequency(use) ? MinutesSince(use, now) * SecondsInMinute : SecondsSince(use, now);
+    public static long IdleSecondsOf(uint use, long now) =>
+        HasFrequency(use) ? MinutesSince(use, now) * SecondsInMinute : SecondsSince(use, now);
 
     /// <summary>Returns the frequency of a key's use, from 0 to 255. It falls with time.</summary>
     public int FrequencyOf(uint use, long now)
     {
-        var (last, minutes) = HasFrequency(use) ? ((int)(use & MostFrequency), MinutesSince(use, now)) : (FirstFrequency, SecondsSince(use, now) / SecondsInMinute);
+        var (last, minutes) = HasFrequency(use)
+            ? ((int)(use & MostFrequency), MinutesSince(use, now))
+            : (FirstFrequency, SecondsSince(use, now) / SecondsInMinute);
         return settings.DecayMinutes == 0 ? last : (int)Math.Max(0, last - (minutes / settings.DecayMinutes));
     }
 

@@ -44,7 +44,8 @@ internal sealed partial class Keyspace
     }
 
     /// <summary>Stores a value that is a block of its own, replacing any old value.</summary>
-    public Entry SetBlock(in KeyPlace place, ReadOnlySpan<byte> key, DataType type, DataEncoding encoding, Address block, bool keepExpiry = false)
+    public Entry SetBlock(
+        in KeyPlace place, ReadOnlySpan<byte> key, DataType type, DataEncoding encoding, Address block, bool keepExpiry = false)
     {
         var entry = SetValue(place, key, type, encoding, sizeof(long), keepExpiry);
         entry.ValueBlock = block;
@@ -52,7 +53,8 @@ internal sealed partial class Keyspace
     }
 
     /// <summary>Stores a large value, replacing any old value.</summary>
-    public Entry SetObject(in KeyPlace place, ReadOnlySpan<byte> key, DataType type, DataEncoding encoding, IStoredValue value, bool keepExpiry = false)
+    public Entry SetObject(
+        in KeyPlace place, ReadOnlySpan<byte> key, DataType type, DataEncoding encoding, IStoredValue value, bool keepExpiry = false)
     {
         var entry = SetValue(place, key, type, encoding, sizeof(long), keepExpiry);
         entry.ObjectNumber = state.Objects.Add(value);
@@ -78,7 +80,9 @@ internal sealed partial class Keyspace
     }
 
     /// <summary>Makes room for a value under a key, in the block that is there where it can.</summary>
-    private Entry SetValue(in KeyPlace place, ReadOnlySpan<byte> key, DataType type, DataEncoding encoding, int length, bool keepExpiry, Address ahead = default)
+    private Entry SetValue(
+        in KeyPlace place, ReadOnlySpan<byte> key, DataType type, DataEncoding encoding, int length, bool keepExpiry,
+        Address ahead = default)
     {
         var entry = place.Entry;
         if (entry.IsNone)

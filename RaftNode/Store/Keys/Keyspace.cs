@@ -137,7 +137,8 @@ internal sealed partial class Keyspace(StoreState state, int number)
 
     /// <summary>Whether the time of an entry is over, or that of each of its elements.</summary>
     public bool HasExpired(Entry entry) =>
-        IsOver(entry) || (entry.Encoding == DataEncoding.TableWithTimes && state.IsOver(((ITimedValue)state.Objects[entry.ObjectNumber]).LastEnd));
+        IsOver(entry)
+            || (entry.Encoding == DataEncoding.TableWithTimes && state.IsOver(((ITimedValue)state.Objects[entry.ObjectNumber]).LastEnd));
 
     /// <summary>Whether a key is here. It is not used by that, and stays where its time is over.</summary>
     public KeyPresence PresenceOf(ReadOnlySpan<byte> key)

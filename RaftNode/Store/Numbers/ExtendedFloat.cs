@@ -47,7 +47,8 @@ internal readonly record struct ExtendedFloat(BigInteger Fraction, int Exponent)
     public static ExtendedFloat operator +(ExtendedFloat left, ExtendedFloat right)
     {
         var exponent = Math.Min(left.Exponent, right.Exponent);
-        return Rounded((left.Fraction << (left.Exponent - exponent)) + (right.Fraction << (right.Exponent - exponent)), BigInteger.One, exponent);
+        return Rounded(
+            (left.Fraction << (left.Exponent - exponent)) + (right.Fraction << (right.Exponent - exponent)), BigInteger.One, exponent);
     }
 
     public static ExtendedFloat operator *(ExtendedFloat left, int right) => Rounded(left.Fraction * right, BigInteger.One, left.Exponent);

@@ -51,7 +51,9 @@ internal readonly record struct Intset(Address Block)
 
         var width = BinaryPrimitives.ReadInt32LittleEndian(bytes);
         var count = BinaryPrimitives.ReadInt32LittleEndian(bytes[sizeof(int)..]);
-        if (width is not (sizeof(short) or sizeof(int) or sizeof(long)) || count <= 0 || bytes.Length != HeaderBytes + ((long)count * width))
+        if (width is not (sizeof(short) or sizeof(int) or sizeof(long))
+            || count <= 0
+            || bytes.Length != HeaderBytes + ((long)count * width))
         {
             return false;
         }

@@ -89,7 +89,8 @@ internal struct StreamNode
     }
 
     /// <summary>Takes over a listpack that is a node. A listpack from outside has to be validated first.</summary>
-    public static StreamNode From(StreamId id, Listpack listpack) => new() { Id = id, Block = listpack.Block, _capacity = listpack.TotalBytes };
+    public static StreamNode From(StreamId id, Listpack listpack) =>
+        new() { Id = id, Block = listpack.Block, _capacity = listpack.TotalBytes };
 
     /// <summary>The same entries in memory of their own.</summary>
     public readonly StreamNode Copy() => From(Id, Listpack.From(Listpack.Bytes));
@@ -155,7 +156,8 @@ internal struct StreamNode
     /// <summary>The most bytes that an entry takes, in a node of its own.</summary>
     /// <param name="fieldCount">The number of its fields.</param>
     /// <param name="bytes">The length of its fields and values together.</param>
-    public static long MostBytesOf(int fieldCount, long bytes) => bytes + (((2L * fieldCount) + (2 * (HeadElements + 1))) * ListpackEntry.MaxOverheadBytes);
+    public static long MostBytesOf(int fieldCount, long bytes) =>
+        bytes + (((2L * fieldCount) + (2 * (HeadElements + 1))) * ListpackEntry.MaxOverheadBytes);
 
     /// <summary>
     /// Whether an entry may be added whose fields and values are so long. It is Redis's rule, so that nodes are as long as there.

@@ -221,7 +221,8 @@ internal sealed class StreamValue : IStoredValue
             bytes += Nodes[i].BytesTaken;
         }
 
-        return Nodes.BytesTaken + (looked == 0 ? 0 : (long)((double)bytes / looked * Nodes.Count)) + Groups.All.Sum(group => group.BytesTaken(samples));
+        return Nodes.BytesTaken + (looked == 0 ? 0 : (long)((double)bytes / looked * Nodes.Count))
+            + Groups.All.Sum(group => group.BytesTaken(samples));
     }
 
     public void Free()

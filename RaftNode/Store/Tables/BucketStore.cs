@@ -18,7 +18,8 @@ internal sealed unsafe class BucketStore
     public int Count { get; private set; }
 
     /// <summary>The memory that all buckets take, in bytes, spare ones too.</summary>
-    public long Bytes => (_firstCapacity * (long)Bucket.Bytes) + (Math.Max(0, (Count - 1) >> SegmentBits) * (long)SegmentBuckets * Bucket.Bytes);
+    public long Bytes =>
+        (_firstCapacity * (long)Bucket.Bytes) + (Math.Max(0, (Count - 1) >> SegmentBits) * (long)SegmentBuckets * Bucket.Bytes);
 
     public Bucket* this[int number] => (Bucket*)_segments[number >> SegmentBits] + (number & SegmentMask);
 

@@ -235,7 +235,8 @@ internal sealed unsafe class RankTree<TLayout>
             var position = Search(node, score, key, passesEqual: false);
             if (position == node->Count || node->Block(position) != block)
             {
-                throw new InvalidOperationException("A block is not in the tree that it was to be taken from: this is a defect of the store.");
+                throw new InvalidOperationException(
+                    "A block is not in the tree that it was to be taken from: this is a defect of the store.");
             }
 
             node->Remove(position);

@@ -47,7 +47,10 @@ internal static class SipHash
         return v0 ^ v1 ^ v2 ^ v3;
     }
 
-    private static ulong DrawKey() => AppContext.GetData(KeyName) is ulong key ? key : BinaryPrimitives.ReadUInt64LittleEndian(RandomNumberGenerator.GetBytes(sizeof(ulong)));
+    private static ulong DrawKey() =>
+        AppContext.GetData(KeyName) is ulong key
+            ? key
+            : BinaryPrimitives.ReadUInt64LittleEndian(RandomNumberGenerator.GetBytes(sizeof(ulong)));
 
     private static ulong LastWord(ReadOnlySpan<byte> rest)
     {

@@ -36,7 +36,8 @@ internal sealed class FieldTable : IStoredTable, ITimedValue
 
     public long FirstEnd => _times is { Count: > 0 } times ? (long)times.At(0).Score : long.MaxValue;
 
-    public long LastEnd => _times is { Count: > 0 } times && times.Count == _index.Count ? (long)times.At(times.Count - 1).Score : long.MaxValue;
+    public long LastEnd =>
+        _times is { Count: > 0 } times && times.Count == _index.Count ? (long)times.At(times.Count - 1).Score : long.MaxValue;
 
     public static ReadOnlySpan<byte> FieldOf(Address block) => FieldLayout.KeyOf(block);
 
@@ -55,7 +56,12 @@ internal sealed class FieldTable : IStoredTable, ITimedValue
 
     /// <summary>Returns the time at which a field ends, in milliseconds of Unix time; 0 for one that stays.</summary>
     public long EndOf(ReadOnlySpan<byte> field) =>
-        _times is { } times && times.Find(field, out _) is { IsNone: false } block && (long)RankedSet.ScoreOf(block) is var end && end > HiddenUntil ? end : 0;
+        _times is { } times
+            && times.Find(field, out _) is { IsNone: false } block
+            && (long)RankedSet.ScoreOf(block) is var end
+            && end > HiddenUntil
+            ? end
+            : 0;
 
     /// <summary>Sets when a field ends, which is here; 0 for never.</summary>
     public void SetEnd(ReadOnlySpan<byte> field, long endsAt)
@@ -166,7 +172,8 @@ internal sealed class FieldTable : IStoredTable, ITimedValue
         return copy;
     }
 
-    public long BytesTaken(long samples) => _index.Bytes + SampledBytes.Of(_index.Scan, Count, samples, BytesOf) + (_times?.BytesTaken(samples) ?? 0);
+    public long BytesTaken(long samples) =>
+        _index.Bytes + SampledBytes.Of(_index.Scan, Count, samples, BytesOf) + (_times?.BytesTaken(samples) ?? 0);
 
     public void Free()
     {

@@ -174,7 +174,8 @@ internal readonly struct HashValue(Entry entry, ObjectStore objects) : IElementV
     }
 
     private bool IsSmallWith(int fieldBytes, int valueBytes, StoreSettings settings) =>
-        Math.Max(fieldBytes, valueBytes) <= settings.HashMaxListpackValue && (long)Small.TotalBytes + fieldBytes + valueBytes <= settings.MaxPackedBytes;
+        Math.Max(fieldBytes, valueBytes) <= settings.HashMaxListpackValue
+            && (long)Small.TotalBytes + fieldBytes + valueBytes <= settings.MaxPackedBytes;
 
     private void ForEachSmall(ElementAction action)
     {

@@ -155,7 +155,8 @@ internal readonly struct ZsetValue(Entry entry, ObjectStore objects) : IElementV
     public int CountBelow(double score, bool orEqual) => IsSmall ? Small.CountBelow(score, orEqual) : Large.CountBelow(score, orEqual);
 
     /// <summary>Counts the members that come before one, or are it, where all scores are equal.</summary>
-    public int CountBelow(ReadOnlySpan<byte> member, bool orEqual) => IsSmall ? Small.CountBelow(member, orEqual) : Large.CountBelow(member, orEqual);
+    public int CountBelow(ReadOnlySpan<byte> member, bool orEqual) =>
+        IsSmall ? Small.CountBelow(member, orEqual) : Large.CountBelow(member, orEqual);
 
     /// <summary>Walks over all members in their order.</summary>
     public ZsetCursor Walk() => Walk(new RankRange(0, Count));

@@ -15,7 +15,7 @@ public sealed class StartErrorTests
 
         var refused = await Assert.ThrowsAsync<InvalidOperationException>(() => RaftNodeProcess.StartAsync("--port", $"{port}"));
 
-        Assert.Contains($"Nobody can be served on port {port} of 127.0.0.1", refused.Message, StringComparison.Ordinal);
+        Assert.Contains($"The server cannot listen on port {port} of 127.0.0.1", refused.Message, StringComparison.Ordinal);
         Assert.Contains("--port", refused.Message, StringComparison.Ordinal);
     }
 

@@ -66,7 +66,8 @@ internal sealed class ClientCommands(ServerParts server, ClientPause pause)
     [
         new("client", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
-            Summary = "A container for client connection commands", Since = "2.4.0", Complexity = "depends on the subcommand", Subcommands = Subcommands,
+            Summary = "A container for client connection commands", Since = "2.4.0", Complexity = "depends on the subcommand",
+            Subcommands = Subcommands,
             Categories = AclCategories.None,
         },
     ];
@@ -81,7 +82,8 @@ internal sealed class ClientCommands(ServerParts server, ClientPause pause)
         {
             Summary = "Get tracking notifications redirection client ID if any", Since = "6.0.0", Complexity = "O(1)",
         },
-        new("client|help", 2, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None, static context => context.Reply.WriteHelp(Help))
+        new("client|help", 2, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None,
+            static context => context.Reply.WriteHelp(Help))
         {
             Summary = "Show helpful text about the different subcommands", Since = "5.0.0", Complexity = "O(1)",
             Difference = "does not name CACHING and TRACKING, which are not there",
@@ -98,7 +100,8 @@ internal sealed class ClientCommands(ServerParts server, ClientPause pause)
         new("client|kill", -3, AdminFlags, KeySpecification.None, Kill)
         {
             Summary = "Kill the connection of a client", Since = "2.4.0", Complexity = "O(N) of the clients",
-            Arguments = "(ip-port | ([ID client-id:integer] | [TYPE (NORMAL | MASTER | SLAVE | REPLICA | PUBSUB)] | [USER username] | [ADDR ip-port] | [LADDR ip-port] | [SKIPME yes/no])...)",
+            Arguments = "(ip-port | ([ID client-id:integer] | [TYPE (NORMAL | MASTER | SLAVE | REPLICA | PUBSUB)] | [USER username] | "
+                + "[ADDR ip-port] | [LADDR ip-port] | [SKIPME yes/no])...)",
         },
         new("client|list", -2, AdminFlags, KeySpecification.None, List)
         {
@@ -130,11 +133,13 @@ internal sealed class ClientCommands(ServerParts server, ClientPause pause)
         },
         new("client|trackinginfo", 2, Flags, KeySpecification.None, AnswerTracking)
         {
-            Summary = "Return information about server assisted client side caching for the current connection", Since = "6.2.0", Complexity = "O(1)",
+            Summary = "Return information about server assisted client side caching for the current connection", Since = "6.2.0",
+            Complexity = "O(1)",
         },
         new("client|unblock", -3, AdminFlags, KeySpecification.None, Unblock)
         {
-            Summary = "Unblock a client blocked in a blocking command from a different connection", Since = "5.0.0", Complexity = "O(log N) of the clients",
+            Summary = "Unblock a client blocked in a blocking command from a different connection", Since = "5.0.0",
+            Complexity = "O(log N) of the clients",
             Arguments = "client-id:integer [TIMEOUT | ERROR]",
         },
         new("client|unpause", 2, AdminFlags, KeySpecification.None, Unpause)

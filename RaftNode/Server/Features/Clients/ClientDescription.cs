@@ -29,13 +29,16 @@ internal sealed class ClientDescription(ServerParts server)
         var queued = session.Transaction?.Bytes ?? 0;
         var (channels, patterns, shardChannels) = server.Publisher.CountsOf(session);
         return $"id={session.Id} addr={session.Socket.RemoteAddress} laddr={session.Socket.LocalAddress} fd={session.Socket.Descriptor}"
-            + $" name={session.Name} age={Seconds(now - session.ConnectedAt)} idle={Seconds(now - session.ActiveAt)} flags={FlagsOf(session)}"
+            + $" name={session.Name} age={Seconds(now - session.ConnectedAt)} idle={Seconds(now - session.ActiveAt)} "
+            + $"flags={FlagsOf(session)}"
             + $" db={session.Database} sub={channels} psub={patterns}"
             + $" ssub={shardChannels} multi={session.Transaction?.Requests.Count ?? -1}"
             + $" qbuf={unread} qbuf-free={Math.Max(0, input - unread)} argv-mem={running + waiting} multi-mem={queued}"
-            + $" rbs={output} rbp={session.OutputBytes} obl={session.OutputBytes - session.QueuedBytes} oll={(session.QueuedBytes > 0 ? 1 : 0)}"
+            + $" rbs={output} rbp={session.OutputBytes} obl={session.OutputBytes - session.QueuedBytes} "
+            + $"oll={(session.QueuedBytes > 0 ? 1 : 0)}"
             + $" omem={session.QueuedBytes} tot-mem={input + output + queued + waiting}"
-            + $" events={EventsOf(session)} cmd={session.LastCommand} user=default redir=-1 resp={(session.Version == RespVersion.Resp3 ? 3 : 2)}";
+            + $" events={EventsOf(session)} cmd={session.LastCommand} user=default redir=-1 "
+            + $"resp={(session.Version == RespVersion.Resp3 ? 3 : 2)}";
     }
 
     /// <summary>Returns the length of a request as clients send it.</summary>

@@ -17,12 +17,14 @@ internal sealed class ConnectionCommands(ServerParts server)
 
     public IEnumerable<Command> Rows =>
     [
-        new("auth", -2, Flags | CommandFlags.Stale | CommandFlags.NoAuthentication | CommandFlags.AllowBusy, KeySpecification.None, Authenticate)
+        new("auth", -2, Flags | CommandFlags.Stale | CommandFlags.NoAuthentication | CommandFlags.AllowBusy, KeySpecification.None,
+            Authenticate)
         {
             Summary = "Authenticate to the server", Since = "1.0.0", Complexity = "O(1)",
             Arguments = "[username] password",
         },
-        new("echo", 2, CommandFlags.Loading | CommandFlags.Stale | CommandFlags.Fast, KeySpecification.None, context => context.Reply.WriteBulkString(context[1]))
+        new("echo", 2, CommandFlags.Loading | CommandFlags.Stale | CommandFlags.Fast, KeySpecification.None,
+            context => context.Reply.WriteBulkString(context[1]))
         {
             Summary = "Echo the given string", Since = "1.0.0", Complexity = "O(1)",
             Arguments = "message",
@@ -31,7 +33,8 @@ internal sealed class ConnectionCommands(ServerParts server)
         {
             Summary = "Handshake with Redis", Since = "6.0.0", Complexity = "O(1)",
             Arguments = "[protover:integer [AUTH (username password)] [SETNAME clientname]]",
-            Difference = $"{ClientNames.Difference}. It names a module `{ServerVersion.Module}`, by which clients know that they may send RAFT.TRACE",
+            Difference = $"{ClientNames.Difference}. It names a module `{ServerVersion.Module}`, "
+                + "by which clients know that they may send RAFT.TRACE",
         },
         new("ping", -1, CommandFlags.Fast | CommandFlags.WhileSubscribed, KeySpecification.None, Ping)
         {
@@ -43,7 +46,8 @@ internal sealed class ConnectionCommands(ServerParts server)
         {
             Summary = "Close the connection", Since = "1.0.0", Complexity = "O(1)",
         },
-        new("reset", 1, OpenFlags | CommandFlags.Stale | CommandFlags.AllowBusy | CommandFlags.WhileSubscribed, KeySpecification.None, Reset)
+        new("reset", 1, OpenFlags | CommandFlags.Stale | CommandFlags.AllowBusy | CommandFlags.WhileSubscribed, KeySpecification.None,
+            Reset)
         {
             Summary = "Reset the connection", Since = "6.2.0", Complexity = "O(1)",
         },
@@ -126,7 +130,8 @@ internal sealed class ConnectionCommands(ServerParts server)
         else if (context.Count == 2 && server.Settings.Password.Length == 0)
         {
             context.Fail(
-                "ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?"u8);
+                "ERR AUTH <password> called without any password configured for the default user. "u8
+                + "Are you sure your configuration is correct?"u8);
         }
         else if (TryAuthenticate(context, context.Count == 3 ? context[1] : "default"u8, context[context.Count - 1]))
         {
@@ -213,7 +218,8 @@ internal sealed class ConnectionCommands(ServerParts server)
         if (server.Settings.Password.Length > 0 && !session.IsAuthenticated)
         {
             context.Fail(
-                "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH <user> <pass> option can be used to authenticate the client and select the RESP protocol version at the same time"u8);
+                "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH <user> <pass> "u8
+                + "option can be used to authenticate the client and select the RESP protocol version at the same time"u8);
             return;
         }
 

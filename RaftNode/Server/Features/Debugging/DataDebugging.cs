@@ -32,7 +32,9 @@ internal sealed class DataDebugging(IReadOnlyList<Keyspace> databases, StoreStat
             "DIGEST-VALUE", 2, int.MaxValue,
             ["DIGEST-VALUE <key> [<key> ...]", "    Output a hex signature of the values of all the specified keys."],
             AnswerDigests),
-        new("HTSTATS", 3, 3, ["HTSTATS <dbid>", "    Return hash table statistics of the specified Redis database."], AnswerTableStatistics),
+        new(
+            "HTSTATS", 3, 3, ["HTSTATS <dbid>", "    Return hash table statistics of the specified Redis database."],
+            AnswerTableStatistics),
         new("LISTPACK", 3, 3, ["LISTPACK <key>", "    Show low level info about the listpack encoding of <key> in the log."], ShowListpack),
         new("OBJECT", 3, 3, ["OBJECT <key>", "    Show low level info about `key` and associated value."], AnswerObject),
         new(
@@ -131,8 +133,10 @@ internal sealed class DataDebugging(IReadOnlyList<Keyspace> databases, StoreStat
             context,
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"Value at:0x{entry.Block.Value:x} refcount:{ObjectCommands.ReferencesOf(entry, state.Uses.Settings)} encoding:{Encoding.ASCII.GetString(EncodingNames.NameOf(entry))} "
-                + $"serializedlength:{length} lru:{entry.Access & AccessMask} lru_seconds_idle:{ObjectCommands.IdleSecondsOf(entry, context)}{Nodes(context, entry)}"));
+                $"Value at:0x{entry.Block.Value:x} refcount:{ObjectCommands.ReferencesOf(entry, state.Uses.Settings)} "
+                + $"encoding:{Encoding.ASCII.GetString(EncodingNames.NameOf(entry))} "
+                + $"serializedlength:{length} lru:{entry.Access & AccessMask} "
+                + $"lru_seconds_idle:{ObjectCommands.IdleSecondsOf(entry, context)}{Nodes(context, entry)}"));
     }
 
     private string Nodes(CommandContext context, Entry entry)
@@ -145,7 +149,8 @@ internal sealed class DataDebugging(IReadOnlyList<Keyspace> databases, StoreStat
         var list = new ListValue(entry, state.Objects);
         return string.Create(
             CultureInfo.InvariantCulture,
-            $" ql_nodes:{list.NodeCount} ql_avg_node:{(double)list.Count / list.NodeCount:F2} ql_listpack_max:{context.Settings.ListMaxListpackSize}"
+            $" ql_nodes:{list.NodeCount} ql_avg_node:{(double)list.Count / list.NodeCount:F2} "
+            + $"ql_listpack_max:{context.Settings.ListMaxListpackSize}"
             + $" ql_compressed:0 ql_uncompressed_size:{list.NodeBytes}");
     }
 

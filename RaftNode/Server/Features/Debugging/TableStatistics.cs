@@ -33,7 +33,8 @@ internal static class TableStatistics
             """);
         foreach (var group in lengths.GroupBy(length => length).OrderBy(group => group.Key))
         {
-            text.Append(CultureInfo.InvariantCulture, $"   {group.Key}: {group.Count()} ({100.0 * group.Count() / index.BucketCount:F2}%)\n");
+            text.Append(
+                CultureInfo.InvariantCulture, $"   {group.Key}: {group.Count()} ({100.0 * group.Count() / index.BucketCount:F2}%)\n");
         }
 
         return text.ToString();

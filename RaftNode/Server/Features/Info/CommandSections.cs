@@ -22,7 +22,9 @@ internal sealed class CommandSections(ServerParts server)
         where statistics.Calls > 0 || statistics.Rejected > 0 || statistics.Failed > 0
         select ($"cmdstat_{command.Name}", (object)string.Create(
             CultureInfo.InvariantCulture,
-            $"calls={statistics.Calls},usec={statistics.Nanoseconds / 1000},usec_per_call={(statistics.Calls == 0 ? 0 : statistics.Nanoseconds / 1000.0 / statistics.Calls):F2},rejected_calls={statistics.Rejected},failed_calls={statistics.Failed}"));
+            $"calls={statistics.Calls},usec={statistics.Nanoseconds / 1000},"
+            + $"usec_per_call={(statistics.Calls == 0 ? 0 : statistics.Nanoseconds / 1000.0 / statistics.Calls):F2},"
+            + $"rejected_calls={statistics.Rejected},failed_calls={statistics.Failed}"));
 
     private IEnumerable<(string, object)> Errors() =>
         server.Errors.ByCode

@@ -10,7 +10,8 @@ internal sealed class InfoCommand(ServerParts server)
     /// <summary>The sections in Redis's order; further ones follow.</summary>
     private static readonly string[] Order =
     [
-        "Server", "Clients", "Memory", "Persistence", "Stats", "Replication", "CPU", "Modules", "Commandstats", "Errorstats", "Latencystats", "Raft", "Cluster", "Keyspace",
+        "Server", "Clients", "Memory", "Persistence", "Stats", "Replication", "CPU", "Modules", "Commandstats", "Errorstats",
+        "Latencystats", "Raft", "Cluster", "Keyspace",
     ];
 
     public IEnumerable<Command> Rows =>
@@ -21,14 +22,16 @@ internal sealed class InfoCommand(ServerParts server)
             Difference = "has no lines about the program that redis-server is, such as its compiler and its allocator's figures. "
                 + "Absent features, such as forks and client tracking, count 0",
             Arguments = "[section...]",
-            Categories = AclCategories.Dangerous, Tips = ["nondeterministic_output", "request_policy:all_shards", "response_policy:special"],
+            Categories = AclCategories.Dangerous,
+            Tips = ["nondeterministic_output", "request_policy:all_shards", "response_policy:special"],
         },
     ];
 
     /// <summary>The text of the sections of some names; <c>default</c>, <c>all</c> and <c>everything</c> mean several.</summary>
     public string TextOf(IReadOnlyCollection<string> names)
     {
-        var hasAll = names.Contains("all", StringComparer.OrdinalIgnoreCase) || names.Contains("everything", StringComparer.OrdinalIgnoreCase);
+        var hasAll = names.Contains("all", StringComparer.OrdinalIgnoreCase)
+            || names.Contains("everything", StringComparer.OrdinalIgnoreCase);
         var hasUsual = names.Count == 0 || names.Contains("default", StringComparer.OrdinalIgnoreCase);
         var text = new StringBuilder();
         foreach (var section in Sections())

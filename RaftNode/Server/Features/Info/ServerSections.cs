@@ -127,7 +127,9 @@ internal sealed class ServerSections(ServerParts server)
     private IEnumerable<(string, object)> Keyspaces() =>
         from database in server.Databases
         where database.Count > 0
-        select ($"db{database.Number}", (object)$"keys={database.Count},expires={database.ExpiringCount},avg_ttl={database.AverageMillisecondsLeft}");
+        select (
+            $"db{database.Number}",
+            (object)$"keys={database.Count},expires={database.ExpiringCount},avg_ttl={database.AverageMillisecondsLeft}");
 
     private static string Seconds(TimeSpan time) => time.TotalSeconds.ToString("F6", CultureInfo.InvariantCulture);
 

@@ -36,7 +36,8 @@ internal sealed class LatencyCommands(LatencyMonitor monitor, SlowThreshold slow
     [
         new("latency", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
-            Summary = "A container for latency diagnostics commands", Since = "2.8.13", Complexity = "depends on the subcommand", Subcommands = Subcommands,
+            Summary = "A container for latency diagnostics commands", Since = "2.8.13", Complexity = "depends on the subcommand",
+            Subcommands = Subcommands,
         },
     ];
 
@@ -54,13 +55,15 @@ internal sealed class LatencyCommands(LatencyMonitor monitor, SlowThreshold slow
             Arguments = "event",
             Tips = Tips,
         },
-        new("latency|help", 2, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None, static context => context.Reply.WriteHelp(Help))
+        new("latency|help", 2, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None,
+            static context => context.Reply.WriteHelp(Help))
         {
             Summary = "Show helpful text about the different subcommands.", Since = "2.8.13", Complexity = "O(1)",
         },
         new("latency|histogram", -2, Flags, KeySpecification.None, AnswerHistograms)
         {
-            Summary = "Return the cumulative distribution of latencies of a subset of commands or all.", Since = "7.0.0", Complexity = "O(N) of the commands",
+            Summary = "Return the cumulative distribution of latencies of a subset of commands or all.", Since = "7.0.0",
+            Complexity = "O(N) of the commands",
             Arguments = "[command...]",
             Tips = Tips,
         },
@@ -73,7 +76,8 @@ internal sealed class LatencyCommands(LatencyMonitor monitor, SlowThreshold slow
         new("latency|latest", 2, Flags, KeySpecification.None, AnswerLatest)
         {
             Summary = "Return the latest latency samples for all events.", Since = "2.8.13", Complexity = "O(1)",
-            Difference = "the events are command, fast-command, expire-cycle, eviction-cycle, eviction-del, aof-write, aof-fsync-always, and snapshot where redis-server has fork",
+            Difference = "the events are command, fast-command, expire-cycle, eviction-cycle, eviction-del, aof-write, "
+                + "aof-fsync-always, and snapshot where redis-server has fork",
             Tips = Tips,
         },
         new("latency|reset", -2, Flags, KeySpecification.None, Reset)
@@ -86,7 +90,8 @@ internal sealed class LatencyCommands(LatencyMonitor monitor, SlowThreshold slow
 
     private static string Text(CommandContext context, int index) => Errors.Repeated(context[index]);
 
-    private static void AnswerText(CommandContext context, string text) => context.Reply.WriteVerbatimString(Encoding.UTF8.GetBytes("txt:" + text));
+    private static void AnswerText(CommandContext context, string text) =>
+        context.Reply.WriteVerbatimString(Encoding.UTF8.GetBytes("txt:" + text));
 
     private void AnswerReport(CommandContext context) => AnswerText(context, LatencyDoctor.ReportOf(monitor, slow, context.Now / 1000));
 

@@ -9,14 +9,20 @@ internal static class LatencyDoctor
 {
     private static readonly (string Name, string Advice)[] Advices =
     [
-        (LatencyMonitor.Command, "Look at SLOWLOG GET for the commands that took long: large values read or written as a whole, KEYS, SORT. Ask for parts of them (SCAN, ranges), or split the values."),
-        (LatencyMonitor.FastCommand, "Commands that take microseconds were held up by the machine: too little processor time for this process, swapping, or very long strings. `redis-cli --intrinsic-latency 100` on this machine tells what it can do."),
+        (LatencyMonitor.Command, "Look at SLOWLOG GET for the commands that took long: large values read or written as a whole, KEYS, "
+            + "SORT. Ask for parts of them (SCAN, ranges), or split the values."),
+        (LatencyMonitor.FastCommand, "Commands that take microseconds were held up by the machine: too little processor time for this "
+            + "process, swapping, or very long strings. `redis-cli --intrinsic-latency 100` on this machine tells what it can do."),
         (LatencyMonitor.ExpireCycle, "Many keys ended at once. Spread their times to live."),
-        (LatencyMonitor.EvictionCycle, "Keys had to make room for others. A lower maxmemory-eviction-tenacity has clients wait for less of it at a time; a higher maxmemory needs less of it."),
+        (LatencyMonitor.EvictionCycle, "Keys had to make room for others. "
+            + "A lower maxmemory-eviction-tenacity has clients wait for less of it at a time; a higher maxmemory needs less of it."),
         (LatencyMonitor.EvictionDelete, "A key that made room was large. Split the values."),
-        (LatencyMonitor.Snapshot, "A snapshot was being taken and had to copy something large that changed meanwhile. Split very long strings, or save when less is written."),
-        (LatencyMonitor.LogWrite, "Writing the append-only log took long: the disk has other work, or is far away. Use a local disk, and consider `no-appendfsync-on-rewrite yes`."),
-        (LatencyMonitor.LogSync, "With `appendfsync always` every round of commands waits for the disk. `everysec` does not; a faster disk waits less."),
+        (LatencyMonitor.Snapshot, "A snapshot was being taken and had to copy something large that changed meanwhile. "
+            + "Split very long strings, or save when less is written."),
+        (LatencyMonitor.LogWrite, "Writing the append-only log took long: the disk has other work, or is far away. Use a local disk, "
+            + "and consider `no-appendfsync-on-rewrite yes`."),
+        (LatencyMonitor.LogSync, "With `appendfsync always` every round of commands waits for the disk. `everysec` does not; "
+            + "a faster disk waits less."),
     ];
 
     public static string ReportOf(LatencyMonitor monitor, SlowThreshold slow, long now)
@@ -24,11 +30,12 @@ internal static class LatencyDoctor
         if (monitor.Events.Count == 0)
         {
             return monitor.ThresholdMilliseconds == 0
-                ? "Latency is not monitored. CONFIG SET latency-monitor-threshold <milliseconds> turns it on: what takes as long is kept then.\n"
+                ? "Latency is not monitored. CONFIG SET latency-monitor-threshold <milliseconds> turns it on: "
+                    + "what takes as long is kept then.\n"
                 : $"Nothing has taken {monitor.ThresholdMilliseconds} ms or more so far.\n";
         }
 
-        var report = new StringBuilder("What held clients up:\n\n");
+        var report = new StringBuilder("Events that held clients up:\n\n");
         var number = 0;
         foreach (var (name, events) in monitor.Events)
         {
@@ -43,7 +50,10 @@ internal static class LatencyDoctor
 
         if (monitor.Events.ContainsKey(LatencyMonitor.Command) && !IsWrittenDown(slow, monitor.ThresholdMilliseconds * 1000))
         {
-            report.Append(CultureInfo.InvariantCulture, $"- SLOWLOG does not have all of these commands: CONFIG SET slowlog-log-slower-than {monitor.ThresholdMilliseconds * 1000}.\n");
+            report.Append(
+                CultureInfo.InvariantCulture,
+                $"- SLOWLOG does not have all of these commands: "
+                + $"CONFIG SET slowlog-log-slower-than {monitor.ThresholdMilliseconds * 1000}.\n");
         }
 
         return report.ToString();
@@ -57,7 +67,8 @@ internal static class LatencyDoctor
         var period = (double)Math.Max(1, now - samples[0].Seconds) / samples.Count;
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{samples.Count} latency spikes (average {average}ms, mean deviation {deviation}ms, period {period:F2} sec). Worst all time event {events.WorstMilliseconds}ms.");
+            $"{samples.Count} latency spikes (average {average}ms, mean deviation {deviation}ms, period {period:F2} sec). "
+            + $"Worst all time event {events.WorstMilliseconds}ms.");
     }
 
     private static bool IsWrittenDown(SlowThreshold slow, long microseconds) => slow.Microseconds >= 0 && slow.Microseconds <= microseconds;

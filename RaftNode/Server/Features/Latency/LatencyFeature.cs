@@ -12,9 +12,13 @@ internal sealed class LatencyFeature : Feature
         var (monitor, latency) = (configuration.LatencyMonitor, configuration.Latency);
         return
         [
-            Setting.Number("latency-monitor-threshold", () => monitor.ThresholdMilliseconds, value => monitor.ThresholdMilliseconds = value, 0, long.MaxValue),
+            Setting.Number(
+                "latency-monitor-threshold", () => monitor.ThresholdMilliseconds, value => monitor.ThresholdMilliseconds = value, 0,
+                long.MaxValue),
             Setting.Flag("latency-tracking", () => latency.Tracks, value => latency.Tracks = value),
-            Setting.OfWords("latency-tracking-info-percentiles", () => latency.PercentilesText, LatencySettings.Parse, value => latency.Percentiles = value),
+            Setting.OfWords(
+                "latency-tracking-info-percentiles", () => latency.PercentilesText, LatencySettings.Parse,
+                value => latency.Percentiles = value),
         ];
     }
 

@@ -33,19 +33,22 @@ internal sealed class MemoryCommands(ServerParts server)
     [
         new("memory", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
-            Summary = "A container for memory diagnostics commands", Since = "4.0.0", Complexity = "depends on the subcommand", Subcommands = Subcommands,
+            Summary = "A container for memory diagnostics commands", Since = "4.0.0", Complexity = "depends on the subcommand",
+            Subcommands = Subcommands,
         },
     ];
 
     private IReadOnlyList<Command> Subcommands =>
     [
-        new("memory|doctor", 2, CommandFlags.None, KeySpecification.None, context => AnswerText(context, MemoryDoctor.ReportOf(MemoryReport.Of(server))))
+        new("memory|doctor", 2, CommandFlags.None, KeySpecification.None,
+            context => AnswerText(context, MemoryDoctor.ReportOf(MemoryReport.Of(server))))
         {
             Summary = "Outputs memory problems report", Since = "4.0.0", Complexity = "O(N) of the clients",
             Difference = "says what it finds in words of its own",
             Tips = ["nondeterministic_output", "request_policy:all_shards", "response_policy:special"],
         },
-        new("memory|help", 2, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None, static context => context.Reply.WriteHelp(Help))
+        new("memory|help", 2, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None,
+            static context => context.Reply.WriteHelp(Help))
         {
             Summary = "Show helpful text about the different subcommands", Since = "4.0.0", Complexity = "O(1)",
         },
@@ -57,7 +60,8 @@ internal sealed class MemoryCommands(ServerParts server)
         },
         new("memory|purge", 2, CommandFlags.None, KeySpecification.None, Purge)
         {
-            Summary = "Ask the allocator to release memory", Since = "4.0.0", Complexity = "depends on how much memory is allocated, could be slow",
+            Summary = "Ask the allocator to release memory", Since = "4.0.0",
+            Complexity = "depends on how much memory is allocated, could be slow",
             Tips = ["request_policy:all_shards", "response_policy:all_succeeded"],
         },
         new("memory|stats", 2, CommandFlags.None, KeySpecification.None, AnswerStatistics)
@@ -107,7 +111,8 @@ internal sealed class MemoryCommands(ServerParts server)
         }
     }
 
-    private static void AnswerText(CommandContext context, string text) => context.Reply.WriteVerbatimString(Encoding.UTF8.GetBytes("txt:" + text));
+    private static void AnswerText(CommandContext context, string text) =>
+        context.Reply.WriteVerbatimString(Encoding.UTF8.GetBytes("txt:" + text));
 
     private void Purge(CommandContext context)
     {
@@ -118,13 +123,15 @@ internal sealed class MemoryCommands(ServerParts server)
     private string AllocatorReport()
     {
         var managed = GC.GetGCMemoryInfo(GCKind.Any);
+        var (heap, gaps, committed) = (managed.HeapSizeBytes, managed.FragmentedBytes, managed.TotalCommittedBytes);
+        var collections = string.Join(", ", GC.CollectionCount(0), GC.CollectionCount(1), GC.CollectionCount(2));
         return string.Create(
             CultureInfo.InvariantCulture,
             $"""
             data, in blocks of the C library: {UsedMemory.DataBytes} bytes
             everything else, after the last collection: {server.Memory.ManagedBytes} bytes
-            heap of the garbage collector: {managed.HeapSizeBytes} bytes, {managed.FragmentedBytes} of them between objects, {managed.TotalCommittedBytes} committed
-            collections of generation 0, 1, 2: {GC.CollectionCount(0)}, {GC.CollectionCount(1)}, {GC.CollectionCount(2)}, pauses {GC.GetTotalPauseDuration().TotalMilliseconds:F1} ms altogether
+            heap of the garbage collector: {heap} bytes, {gaps} of them between objects, {committed} committed
+            collections of generation 0, 1, 2: {collections}, pauses {GC.GetTotalPauseDuration().TotalMilliseconds:F1} ms altogether
 
             """);
     }
@@ -174,7 +181,12 @@ internal sealed class MemoryCommands(ServerParts server)
         {
             context.Reply.WriteBulkString($"db.{number}");
             context.Reply.WriteMapHeader(3);
-            Answer(context, [("overhead.hashtable.main", keysBytes), ("overhead.hashtable.expires", expiringBytes), ("overhead.hashtable.slot-to-keys", 0L)]);
+            Answer(
+                context,
+                [
+                    ("overhead.hashtable.main", keysBytes), ("overhead.hashtable.expires", expiringBytes),
+                    ("overhead.hashtable.slot-to-keys", 0L),
+                ]);
         }
 
         Answer(context, last);

@@ -28,29 +28,34 @@ internal static class MemoryDoctor
         var findings = Findings(now).ToList();
         return findings.Count == 0
             ? "Nothing about the memory in use looks wrong.\n"
-            : $"What looks odd about the memory in use:\n\n{string.Concat(findings.Select(finding => $" * {finding}\n\n"))}";
+            : $"Findings about the memory in use:\n\n{string.Concat(findings.Select(finding => $" * {finding}\n\n"))}";
     }
 
     private static IEnumerable<string> Findings(MemoryReport now)
     {
         if (now.LimitBytes > 0 && now.UsedBytes > now.LimitBytes)
         {
-            yield return Text($"Limit: {now.UsedBytes} bytes are in use, and maxmemory allows {now.LimitBytes}. Commands that need more are refused unless keys make room for them: maxmemory-policy says which ones may.");
+            yield return Text($"Limit: {now.UsedBytes} bytes are in use, and maxmemory allows {now.LimitBytes}. ")
+                + "Commands that need more are refused unless keys make room for them: maxmemory-policy says which ones may.";
         }
 
         if (now.PeakBytes > now.UsedBytes * MostPeakRatio)
         {
-            yield return Text($"Peak: {now.PeakBytes} bytes were in use once, {now.UsedBytes} are now. What was freed may still belong to the process; MEMORY PURGE gives back what can be, and new data uses the rest.");
+            yield return Text($"Peak: {now.PeakBytes} bytes were in use once, {now.UsedBytes} are now. ")
+                + "Freed memory may still belong to the process; MEMORY PURGE gives back what can be, and new data uses the rest.";
         }
 
         if (now.FragmentationRatio > MostFragmentationRatio && now.FragmentationBytes > LeastFragmentationBytes)
         {
-            yield return Text($"Fragmentation: the process has {now.FragmentationRatio:F2} times the memory that is in use, {now.FragmentationBytes} bytes more. After a peak that is to be expected; else the lengths of values change a lot, and a restart packs them anew.");
+            yield return Text($"Fragmentation: the process has {now.FragmentationRatio:F2} times the memory that is in use, ")
+                + Text($"{now.FragmentationBytes} bytes more. ")
+                + "After a peak that is to be expected; else the lengths of values change a lot, and a restart packs them anew.";
         }
 
         if (now.Clients > 0 && now.ClientBytes / now.Clients > MostBytesPerClient)
         {
-            yield return Text($"Clients: their requests and replies take {now.ClientBytes / now.Clients} bytes each on average. CLIENT LIST tells whose they are: subscribers that do not read what is published, or long pipelines.");
+            yield return Text($"Clients: their requests and replies take {now.ClientBytes / now.Clients} bytes each on average. ")
+                + "CLIENT LIST tells whose they are: subscribers that do not read what is published, or long pipelines.";
         }
     }
 

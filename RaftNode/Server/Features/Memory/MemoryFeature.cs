@@ -33,7 +33,8 @@ internal sealed class MemoryFeature : Feature
         Setting.Number("lfu-decay-time", () => _settings.DecayMinutes, value => _settings.DecayMinutes = (int)value, 0, int.MaxValue),
         Setting.Number("lfu-log-factor", () => _settings.LogFactor, value => _settings.LogFactor = (int)value, 0, int.MaxValue),
         Setting.Memory("maxmemory", () => configuration.Server.MaxMemory, value => Limit(configuration.Server, value)),
-        Setting.Number("maxmemory-eviction-tenacity", () => _effort.Tenacity, value => _effort.Tenacity = (int)value, 0, EvictionEffort.Most),
+        Setting.Number(
+            "maxmemory-eviction-tenacity", () => _effort.Tenacity, value => _effort.Tenacity = (int)value, 0, EvictionEffort.Most),
         Setting.Choice("maxmemory-policy", Policies, () => _settings.Policy, value => _settings.Policy = value),
         Setting.Number("maxmemory-samples", () => _settings.Samples, value => _settings.Samples = (int)value, 1, int.MaxValue),
     ];
@@ -60,7 +61,8 @@ internal sealed class MemoryFeature : Feature
     /// </summary>
     private static long? PassingBytes(ServerParts server) => server.Snapshots.IsRunning
         ? null
-        : server.Storage.Log.PendingBytes + server.Replication.LogBytes + server.Sessions.All.Where(static session => session.IsHeld).Sum(static session => session.OutputBytes);
+        : server.Storage.Log.PendingBytes + server.Replication.LogBytes
+            + server.Sessions.All.Where(static session => session.IsHeld).Sum(static session => session.OutputBytes);
 
     private void Limit(ServerSettings server, long bytes)
     {

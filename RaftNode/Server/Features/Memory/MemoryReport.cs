@@ -29,7 +29,8 @@ internal sealed record MemoryReport
     public required long Keys { get; init; }
 
     /// <summary>All that is not keys and values.</summary>
-    public long OverheadBytes => Math.Min(UsedBytes, StartupBytes + ClientBytes + LogBytes + Databases.Sum(database => database.KeysBytes + database.ExpiringBytes));
+    public long OverheadBytes =>
+        Math.Min(UsedBytes, StartupBytes + ClientBytes + LogBytes + Databases.Sum(database => database.KeysBytes + database.ExpiringBytes));
 
     public long DatasetBytes => UsedBytes - OverheadBytes;
 
@@ -57,10 +58,15 @@ internal sealed record MemoryReport
             StartupBytes = memory.StartupBytes,
             LimitBytes = server.Settings.MaxMemory,
             ResidentBytes = Environment.WorkingSet,
-            ClientBytes = sessions.All.Sum(session => (long)session.Reader.BufferBytes + (session.Output?.BufferBytes ?? 0) + (session.Transaction?.Bytes ?? 0)),
+            ClientBytes = sessions.All.Sum(
+                session => (long)session.Reader.BufferBytes + (session.Output?.BufferBytes ?? 0) + (session.Transaction?.Bytes ?? 0)),
             Clients = sessions.Count,
             LogBytes = server.Storage.Log.PendingBytes,
-            Databases = [.. from database in databases where database.Count > 0 select (database.Number, database.KeysIndexBytes, database.ExpiringIndexBytes)],
+            Databases =
+            [
+                .. from database in databases where database.Count > 0
+                   select (database.Number, database.KeysIndexBytes, database.ExpiringIndexBytes),
+            ],
             Keys = databases.Sum(database => (long)database.Count),
         };
     }

@@ -8,9 +8,11 @@ internal sealed class MonitorCommand(Monitors monitors)
 {
     public IEnumerable<Command> Rows =>
     [
-        new("monitor", 1, CommandFlags.Admin | CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None, Begin)
+        new("monitor", 1, CommandFlags.Admin | CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None,
+            Begin)
         {
-            Summary = "Listen for all requests received by the server in real time", Since = "1.0.0", Complexity = "O(N) of what others ask for",
+            Summary = "Listen for all requests received by the server in real time", Since = "1.0.0",
+            Complexity = "O(N) of what others ask for",
             Difference = "a follower shows the commands of its own clients, and the changes from the log with the source `raft:0`. "
                 + "Only the member that runs a script marks its commands `lua`",
         },

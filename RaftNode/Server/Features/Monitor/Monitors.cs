@@ -15,7 +15,9 @@ internal sealed class Monitors(ServerParts server) : Guard
     private readonly ArrayBufferWriter<byte> _line = new();
 
     public override string? ProblemOf(Session session, Command command, in RespRequest request) =>
-        session.IsMonitor && (Transaction.FlagsOf(session, command) & CommandUse.OfData) != CommandFlags.None ? Errors.NotForMonitors : null;
+        session.IsMonitor && (Transaction.FlagsOf(session, command) & CommandUse.OfData) != CommandFlags.None
+            ? Errors.NotForMonitors
+            : null;
 
     /// <summary>Shows a client everything from now on.</summary>
     public void Add(Session session)
@@ -54,7 +56,9 @@ internal sealed class Monitors(ServerParts server) : Guard
         _line.Clear();
         var microseconds = (server.Time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
         var source = SourceOf(session);
-        Write(string.Create(CultureInfo.InvariantCulture, $"{microseconds / 1_000_000}.{microseconds % 1_000_000:D6} [{session.Database} {source}]"));
+        Write(
+            string.Create(
+                CultureInfo.InvariantCulture, $"{microseconds / 1_000_000}.{microseconds % 1_000_000:D6} [{session.Database} {source}]"));
         for (var i = 0; i < request.Count; i++)
         {
             Write(" ");

@@ -20,7 +20,8 @@ internal sealed class FileStorage : IStorage
         var file = new DatabaseFile(server.Databases, state, _configuration.Store, _configuration.Rdb, _configuration.Snapshots, time, log);
         Saver = new Saver(server.Snapshots, file, _configuration.Snapshots, state, log);
         AppendOnlyLog = new AppendOnlyLog(
-            _configuration, new AofReplay(server), new BaseFiles(_configuration, file, time), Saver, server.Snapshots, server.Propagation, state, time, log);
+            _configuration, new AofReplay(server), new BaseFiles(_configuration, file, time), Saver, server.Snapshots, server.Propagation,
+            state, time, log);
         Shutdown = new ServerShutdown(server, Saver, AppendOnlyLog);
         _formerData = new FormerData(_configuration, server.Databases, server.State, Saver, AppendOnlyLog);
     }
@@ -79,7 +80,8 @@ internal sealed class FileStorage : IStorage
 
     private void Load()
     {
-        TemporaryFiles.Remove(_configuration.Snapshots.Folder, [_configuration.Snapshots.FileName, _configuration.Aof.FileName], _server.Log);
+        TemporaryFiles.Remove(
+            _configuration.Snapshots.Folder, [_configuration.Snapshots.FileName, _configuration.Aof.FileName], _server.Log);
         if (_configuration.Aof.IsOn)
         {
             AppendOnlyLog.Start();
@@ -98,7 +100,8 @@ internal sealed class FileStorage : IStorage
     {
         if (_configuration.Aof.IsOn)
         {
-            throw new ConfigurationException("appendonly yes has no place beside raft.enabled yes: the log of the group keeps the data. Leave one of them out");
+            throw new ConfigurationException(
+                "appendonly yes has no place beside raft.enabled yes: the log of the group keeps the data. Leave one of them out");
         }
 
         _formerData.CheckNewMember();

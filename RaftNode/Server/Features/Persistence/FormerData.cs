@@ -11,7 +11,8 @@ namespace RaftNode.Server.Features.Persistence;
 /// Data that a server has left in the folder which was a member of a Raft group where this one is not, or the other way round. To begin
 /// with nothing beside it would look as if it were lost, so the start is refused.
 /// </summary>
-internal sealed class FormerData(ServerConfiguration configuration, IReadOnlyList<Keyspace> databases, StoreState state, Saver saver, AppendOnlyLog log)
+internal sealed class FormerData(
+    ServerConfiguration configuration, IReadOnlyList<Keyspace> databases, StoreState state, Saver saver, AppendOnlyLog log)
 {
     private bool IsOfMember => File.Exists(Path.Combine(configuration.Snapshots.Folder, configuration.Group.FolderName, IdentityFile.Name));
 
@@ -24,7 +25,8 @@ internal sealed class FormerData(ServerConfiguration configuration, IReadOnlyLis
         if (IsEmpty && IsOfMember)
         {
             throw new ConfigurationException(
-                $"{configuration.Snapshots.Folder} has the data of a member of a Raft group, in the folder {configuration.Group.FolderName}, and raft.enabled is no. "
+                $"{configuration.Snapshots.Folder} has the data of a member of a Raft group, "
+                + $"in the folder {configuration.Group.FolderName}, and raft.enabled is no. "
                 + "Start the server with --raft.enabled yes to go on as that member, or with another folder (--dir)");
         }
     }
@@ -40,8 +42,10 @@ internal sealed class FormerData(ServerConfiguration configuration, IReadOnlyLis
         }
 
         throw new ConfigurationException(
-            $"{configuration.Snapshots.Folder} has the data of a server that was in no Raft group ({(log.IsThere ? configuration.Aof.FileName : configuration.Snapshots.FileName)}), "
-            + "and a new member of a group begins without any. Start the server with another folder (--dir); docs/raftnode.md says how the data comes into the group");
+            $"{configuration.Snapshots.Folder} has the data of a server that was in no Raft group "
+            + $"({(log.IsThere ? configuration.Aof.FileName : configuration.Snapshots.FileName)}), "
+            + "and a new member of a group begins without any. Start the server with another folder (--dir); "
+            + "docs/raftnode.md says how the data comes into the group");
     }
 
     /// <summary>An empty snapshot does not count as data: an unused server leaves one.</summary>

@@ -18,7 +18,8 @@ internal sealed class PersistenceFeature : Feature
         server.Storage = storage;
         return new Offer
         {
-            Commands = CommandGroup.Server.Of(new SnapshotCommands(saver, server.Snapshots).Rows, new AofCommands(log).Rows, new ShutdownCommand(storage.Shutdown).Rows),
+            Commands = CommandGroup.Server.Of(
+                new SnapshotCommands(saver, server.Snapshots).Rows, new AofCommands(log).Rows, new ShutdownCommand(storage.Shutdown).Rows),
             Debugging = [.. new SnapshotDebugging(saver, server.Log).Subcommands, .. new AofDebugging(log, server.Log).Subcommands],
             Info = [new PersistenceSection(saver, server.Snapshots.Progress, log).Section],
             Open = storage.Open,

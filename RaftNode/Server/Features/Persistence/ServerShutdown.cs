@@ -5,7 +5,7 @@ using RaftNode.Server.Features.Persistence.Snapshots;
 namespace RaftNode.Server.Features.Persistence;
 
 /// <summary>Ends the server in order: by SHUTDOWN or by a signal.</summary>
-/// <param name="server">Called when the shutdown is complete.</param>
+/// <param name="server">The server to end.</param>
 /// <param name="saver">Saves the data.</param>
 /// <param name="log">The append-only log; while it is being begun it is of no use, since its first base is not whole.</param>
 internal sealed class ServerShutdown(ServerParts server, Saver saver, AppendOnlyLog log)

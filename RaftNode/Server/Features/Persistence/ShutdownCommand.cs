@@ -6,7 +6,8 @@ namespace RaftNode.Server.Features.Persistence;
 internal sealed class ShutdownCommand(ServerShutdown shutdown)
 {
     private const CommandFlags Flags =
-        CommandFlags.Admin | CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale | CommandFlags.NoMulti | CommandFlags.AllowBusy;
+        CommandFlags.Admin | CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale | CommandFlags.NoMulti
+        | CommandFlags.AllowBusy;
 
     public IEnumerable<Command> Rows =>
     [

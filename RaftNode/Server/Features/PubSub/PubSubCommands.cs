@@ -37,46 +37,58 @@ internal sealed class PubSubCommands(Publisher publisher, Outputs outputs, bool 
 
     public IEnumerable<Command> Rows =>
     [
-        new("psubscribe", -2, Subscribing | CommandFlags.Stale, KeySpecification.None, context => Subscribe(context, publisher.Patterns, "psubscribe"u8, publisher.CountOf))
+        new("psubscribe", -2, Subscribing | CommandFlags.Stale, KeySpecification.None,
+            context => Subscribe(context, publisher.Patterns, "psubscribe"u8, publisher.CountOf))
         {
-            Summary = "Listen for messages published to channels matching the given patterns", Since = "2.0.0", Complexity = "O(N) of the patterns",
+            Summary = "Listen for messages published to channels matching the given patterns", Since = "2.0.0",
+            Complexity = "O(N) of the patterns",
             Arguments = "(pattern:pattern)...",
         },
-        new("publish", 3, Flags | CommandFlags.Stale | CommandFlags.Fast | CommandFlags.MayReplicate, KeySpecification.None, context => Publish(context, publisher.Publish))
+        new("publish", 3, Flags | CommandFlags.Stale | CommandFlags.Fast | CommandFlags.MayReplicate, KeySpecification.None,
+            context => Publish(context, publisher.Publish))
         {
             Summary = "Post a message to a channel", Since = "2.0.0", Complexity = "O(N+M) of the subscribers and of all patterns",
             Arguments = "channel message",
         },
         new("pubsub", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
-            Summary = "A container for Pub/Sub commands", Since = "2.8.0", Complexity = "depends on the subcommand", Subcommands = Subcommands,
+            Summary = "A container for Pub/Sub commands", Since = "2.8.0", Complexity = "depends on the subcommand",
+            Subcommands = Subcommands,
         },
-        new("punsubscribe", -1, Subscribing | CommandFlags.Stale, KeySpecification.None, context => Unsubscribe(context, publisher.Patterns, "punsubscribe"u8, publisher.CountOf))
+        new("punsubscribe", -1, Subscribing | CommandFlags.Stale, KeySpecification.None,
+            context => Unsubscribe(context, publisher.Patterns, "punsubscribe"u8, publisher.CountOf))
         {
-            Summary = "Stop listening for messages posted to channels matching the given patterns", Since = "2.0.0", Complexity = "O(N) of the patterns",
+            Summary = "Stop listening for messages posted to channels matching the given patterns", Since = "2.0.0",
+            Complexity = "O(N) of the patterns",
             Arguments = "[pattern:pattern...]",
         },
-        new("spublish", 3, Flags | CommandFlags.Stale | CommandFlags.Fast | CommandFlags.MayReplicate, KeySpecification.One.For(KeyUse.NotKey), context => Publish(context, publisher.PublishToShard))
+        new("spublish", 3, Flags | CommandFlags.Stale | CommandFlags.Fast | CommandFlags.MayReplicate,
+            KeySpecification.One.For(KeyUse.NotKey), context => Publish(context, publisher.PublishToShard))
         {
             Summary = "Post a message to a shard channel", Since = "7.0.0", Complexity = "O(N) of the subscribers",
             Arguments = "shardchannel message",
         },
-        new("ssubscribe", -2, Subscribing | CommandFlags.Stale, KeySpecification.All.For(KeyUse.NotKey), context => Subscribe(context, publisher.ShardChannels, "ssubscribe"u8, publisher.ShardChannels.CountOf))
+        new("ssubscribe", -2, Subscribing | CommandFlags.Stale, KeySpecification.All.For(KeyUse.NotKey),
+            context => Subscribe(context, publisher.ShardChannels, "ssubscribe"u8, publisher.ShardChannels.CountOf))
         {
             Summary = "Listen for messages published to the given shard channels", Since = "7.0.0", Complexity = "O(N) of the channels",
             Arguments = "shardchannel...",
         },
-        new("subscribe", -2, Subscribing | CommandFlags.Stale, KeySpecification.None, context => Subscribe(context, publisher.Channels, "subscribe"u8, publisher.CountOf))
+        new("subscribe", -2, Subscribing | CommandFlags.Stale, KeySpecification.None,
+            context => Subscribe(context, publisher.Channels, "subscribe"u8, publisher.CountOf))
         {
             Summary = "Listen for messages published to the given channels", Since = "2.0.0", Complexity = "O(N) of the channels",
             Arguments = "channel...",
         },
-        new("sunsubscribe", -1, Subscribing | CommandFlags.Stale, KeySpecification.All.For(KeyUse.NotKey), context => Unsubscribe(context, publisher.ShardChannels, "sunsubscribe"u8, publisher.ShardChannels.CountOf))
+        new("sunsubscribe", -1, Subscribing | CommandFlags.Stale, KeySpecification.All.For(KeyUse.NotKey),
+            context => Unsubscribe(context, publisher.ShardChannels, "sunsubscribe"u8, publisher.ShardChannels.CountOf))
         {
-            Summary = "Stop listening for messages posted to the given shard channels", Since = "7.0.0", Complexity = "O(N) of the channels",
+            Summary = "Stop listening for messages posted to the given shard channels", Since = "7.0.0",
+            Complexity = "O(N) of the channels",
             Arguments = "[shardchannel...]",
         },
-        new("unsubscribe", -1, Subscribing | CommandFlags.Stale, KeySpecification.None, context => Unsubscribe(context, publisher.Channels, "unsubscribe"u8, publisher.CountOf))
+        new("unsubscribe", -1, Subscribing | CommandFlags.Stale, KeySpecification.None,
+            context => Unsubscribe(context, publisher.Channels, "unsubscribe"u8, publisher.CountOf))
         {
             Summary = "Stop listening for messages posted to the given channels", Since = "2.0.0", Complexity = "O(N) of the channels",
             Arguments = "[channel...]",
@@ -90,11 +102,13 @@ internal sealed class PubSubCommands(Publisher publisher, Outputs outputs, bool 
             Summary = "List active channels", Since = "2.8.0", Complexity = "O(N) of all channels",
             Arguments = "[pattern:pattern]",
         },
-        new("pubsub|help", 2, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None, static context => context.Reply.WriteHelp(Help))
+        new("pubsub|help", 2, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None,
+            static context => context.Reply.WriteHelp(Help))
         {
             Summary = "Show helpful text about the different subcommands", Since = "6.2.0", Complexity = "O(1)",
         },
-        new("pubsub|numpat", 2, Flags | CommandFlags.Stale, KeySpecification.None, context => context.Reply.WriteInteger(publisher.Patterns.Names.Count))
+        new("pubsub|numpat", 2, Flags | CommandFlags.Stale, KeySpecification.None,
+            context => context.Reply.WriteInteger(publisher.Patterns.Names.Count))
         {
             Summary = "Get the count of unique patterns pattern subscriptions", Since = "2.8.0", Complexity = "O(1)",
         },
@@ -103,12 +117,14 @@ internal sealed class PubSubCommands(Publisher publisher, Outputs outputs, bool 
             Summary = "Get the count of subscribers for channels", Since = "2.8.0", Complexity = "O(N) of the channels",
             Arguments = "[channel...]",
         },
-        new("pubsub|shardchannels", -2, Flags | CommandFlags.Stale, KeySpecification.None, context => AnswerNames(context, publisher.ShardChannels))
+        new("pubsub|shardchannels", -2, Flags | CommandFlags.Stale, KeySpecification.None,
+            context => AnswerNames(context, publisher.ShardChannels))
         {
             Summary = "List active shard channels", Since = "7.0.0", Complexity = "O(N) of all shard channels",
             Arguments = "[pattern:pattern]",
         },
-        new("pubsub|shardnumsub", -2, Flags | CommandFlags.Stale, KeySpecification.None, context => AnswerCounts(context, publisher.ShardChannels))
+        new("pubsub|shardnumsub", -2, Flags | CommandFlags.Stale, KeySpecification.None,
+            context => AnswerCounts(context, publisher.ShardChannels))
         {
             Summary = "Get the count of subscribers for shard channels", Since = "7.0.0", Complexity = "O(N) of the channels",
             Arguments = "[shardchannel...]",

@@ -9,7 +9,8 @@ internal sealed class PubSubFeature : Feature
     public override IEnumerable<Setting> Settings(ServerConfiguration configuration) =>
     [
         Setting.Of(
-            "notify-keyspace-events", () => KeyspaceNotifications.Format(configuration.Server.NotifyKeyspaceEvents), Events, value => configuration.Server.NotifyKeyspaceEvents = value),
+            "notify-keyspace-events", () => KeyspaceNotifications.Format(configuration.Server.NotifyKeyspaceEvents), Events,
+            value => configuration.Server.NotifyKeyspaceEvents = value),
     ];
 
     public override Offer Join(ServerParts server)

@@ -102,7 +102,9 @@ internal static class LuaResult
         {
             reply.WriteBigNumber(OneLine(digits));
         }
-        else if (table[LuaReply.Verbatim].Is<LuaTable>(out var verbatim) && TextOf(verbatim[LuaReply.Text]) is { } text && TextOf(verbatim[LuaReply.Format]) is { } format)
+        else if (table[LuaReply.Verbatim].Is<LuaTable>(out var verbatim)
+            && TextOf(verbatim[LuaReply.Text]) is { } text
+            && TextOf(verbatim[LuaReply.Format]) is { } format)
         {
             reply.WriteVerbatimString([.. format.Span, (byte)':', .. text.Span]);
         }

@@ -23,9 +23,13 @@ internal static class RedisLibrary
         library.Add("call", (in call) => Throw(call, calls.Execute(call)));
         library.Add("pcall", (in call) => call.Return(calls.Execute(call)));
         library.Add("error_reply", static (in call) => call.Return(
-            call is { Count: 1 } && call[0].As<LuaString>() is { } text ? WithCode(text.Span) : Error("wrong number or type of arguments")));
+            call is { Count: 1 } && call[0].As<LuaString>() is { } text
+                ? WithCode(text.Span)
+                : Error("wrong number or type of arguments")));
         library.Add("status_reply", static (in call) => call.Return(
-            call is { Count: 1 } && call[0].As<LuaString>() is { } text ? new LuaTable { [LuaReply.Status] = text } : Error("wrong number or type of arguments")));
+            call is { Count: 1 } && call[0].As<LuaString>() is { } text
+                ? new LuaTable { [LuaReply.Status] = text }
+                : Error("wrong number or type of arguments")));
         library.Add("sha1hex", static (in call) => call.Count == 1
             ? call.Return(LuaString.Of(ScriptCache.HashOf(call.Text(0).Span)))
             : throw new LuaException(Error("wrong number of arguments")));
@@ -33,7 +37,10 @@ internal static class RedisLibrary
         library.Add("log", (in call) => Log(call, log));
 
         // There are no users with fewer permissions than others.
-        library.Add("acl_check_cmd", (in call) => calls.Knows(call) ? call.Return(true) : throw new LuaException(Error("Invalid command passed to redis.acl_check_cmd()")));
+        library.Add(
+            "acl_check_cmd",
+            (in call) =>
+                calls.Knows(call) ? call.Return(true) : throw new LuaException(Error("Invalid command passed to redis.acl_check_cmd()")));
 
         // The changes of a script are always propagated, as one unit.
         library.Add("replicate_commands", static (in call) => call.Return(true));

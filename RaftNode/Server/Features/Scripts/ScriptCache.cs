@@ -126,7 +126,8 @@ internal sealed class ScriptCache(ProgramTexts texts)
         {
             if (!isAccepted && texts.Bytes + text.Length > ProgramTexts.MaxBytes)
             {
-                throw new ScriptException($"ERR the scripts that were loaded would take more than {ProgramTexts.MaxBytes >> 20} MB. SCRIPT FLUSH forgets them");
+                throw new ScriptException(
+                    $"ERR the scripts that were loaded would take more than {ProgramTexts.MaxBytes >> 20} MB. SCRIPT FLUSH forgets them");
             }
 
             script = isAccepted ? new Script(hash, text.ToArray()) : Script.Compile(hash, text);

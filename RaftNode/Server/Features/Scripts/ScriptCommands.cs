@@ -9,11 +9,15 @@ namespace RaftNode.Server.Features.Scripts;
 /// <param name="isOfGroup">Whether this is a server of a Raft group. Loads and flushes of scripts are then in the log, as data is.</param>
 internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, bool isOfGroup)
 {
-    public const CommandFlags RunFlags = CommandFlags.NoScript | CommandFlags.Stale | CommandFlags.SkipMonitor | CommandFlags.MayReplicate | CommandFlags.NoMandatoryKeys;
-    public const CommandFlags ReadFlags = CommandFlags.NoScript | CommandFlags.Stale | CommandFlags.SkipMonitor | CommandFlags.ReadOnly | CommandFlags.NoMandatoryKeys;
-    public const string Difference = "a script that runs for longer than busy-reply-threshold is ended, where redis-server answers BUSY to others until somebody kills it.";
+    public const CommandFlags RunFlags =
+        CommandFlags.NoScript | CommandFlags.Stale | CommandFlags.SkipMonitor | CommandFlags.MayReplicate | CommandFlags.NoMandatoryKeys;
+    public const CommandFlags ReadFlags =
+        CommandFlags.NoScript | CommandFlags.Stale | CommandFlags.SkipMonitor | CommandFlags.ReadOnly | CommandFlags.NoMandatoryKeys;
+    public const string Difference =
+        "a script that runs for longer than busy-reply-threshold is ended, where redis-server answers BUSY to others until it is killed.";
 
-    public const string DifferenceOfKill = "never finds one: nobody is served while a script runs, and one that runs for too long is ended.";
+    public const string DifferenceOfKill =
+        "never finds one: no client is served while a script runs, and one that runs for too long is ended.";
 
     private const string Complexity = "that of the script";
     private const string RunArguments = "numkeys:integer [key...] [arg...]";
@@ -45,33 +49,52 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
     [
         new("eval", -3, RunFlags, Keys(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), context => RunText(context, isReadOnly: false))
         {
-            Summary = "Execute a Lua script server side", Since = "2.6.0", Complexity = Complexity, Arguments = $"script:string {RunArguments}", Difference = Difference,
+            Summary = "Execute a Lua script server side", Since = "2.6.0", Complexity = Complexity,
+            Arguments = $"script:string {RunArguments}", Difference = Difference,
             OnlyReads = static (in request, _) => Shebang.DeclaresNoWrites(request[1]),
         },
         new("eval_ro", -3, ReadFlags, Keys(KeyUse.ReadOnly | KeyUse.Access), context => RunText(context, isReadOnly: true))
         {
-            Summary = "Execute a read-only Lua script server side", Since = "7.0.0", Complexity = Complexity, Arguments = $"script:string {RunArguments}", Difference = Difference,
+            Summary = "Execute a read-only Lua script server side", Since = "7.0.0", Complexity = Complexity,
+            Arguments = $"script:string {RunArguments}", Difference = Difference,
         },
         new("evalsha", -3, RunFlags, Keys(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), context => RunHash(context, isReadOnly: false))
         {
-            Summary = "Execute a Lua script server side", Since = "2.6.0", Complexity = Complexity, Arguments = $"sha1:string {RunArguments}", Difference = Difference,
+            Summary = "Execute a Lua script server side", Since = "2.6.0", Complexity = Complexity,
+            Arguments = $"sha1:string {RunArguments}", Difference = Difference,
             OnlyReads = (in request, _) => cache.Find(request[1]) is { } script && script.Flags.HasFlag(ScriptFlags.NoWrites),
         },
         new("evalsha_ro", -3, ReadFlags, Keys(KeyUse.ReadOnly | KeyUse.Access), context => RunHash(context, isReadOnly: true))
         {
-            Summary = "Execute a read-only Lua script server side", Since = "7.0.0", Complexity = Complexity, Arguments = $"sha1:string {RunArguments}", Difference = Difference,
+            Summary = "Execute a read-only Lua script server side", Since = "7.0.0", Complexity = Complexity,
+            Arguments = $"sha1:string {RunArguments}", Difference = Difference,
         },
         new("script", -2, CommandFlags.None, KeySpecification.None, static context => context.FailSubcommand())
         {
-            Summary = "A container for Lua scripts management commands", Since = "2.6.0", Complexity = "Depends on subcommand.", Categories = AclCategories.None,
+            Summary = "A container for Lua scripts management commands", Since = "2.6.0", Complexity = "Depends on subcommand.",
+            Categories = AclCategories.None,
             Subcommands =
             [
-                Row("exists", -3, Exists) with { Flags = CommandFlags.NoScript | _readsAtLeader, Summary = "Check existence of scripts in the script cache.", Complexity = "O(N) of the hashes", Arguments = "sha1:string...", Tips = ["request_policy:all_shards", "response_policy:agg_logical_and"] },
-                Row("flush", -2, Flush) with { Flags = CommandFlags.NoScript | _changesAtLeader, Summary = "Remove all the scripts from the script cache.", Complexity = "O(N) of the scripts", Arguments = "[ASYNC | SYNC]", Tips = OnAllNodes },
-                Row("help", 2, static context => context.Reply.WriteHelp(HelpText)) with { Summary = "Show helpful text about the different subcommands", Since = "5.0.0", Flags = CommandFlags.Loading | CommandFlags.Stale },
+                Row("exists", -3, Exists) with
+                {
+                    Flags = CommandFlags.NoScript | _readsAtLeader, Summary = "Check existence of scripts in the script cache.",
+                    Complexity = "O(N) of the hashes", Arguments = "sha1:string...",
+                    Tips = ["request_policy:all_shards", "response_policy:agg_logical_and"],
+                },
+                Row("flush", -2, Flush) with
+                {
+                    Flags = CommandFlags.NoScript | _changesAtLeader, Summary = "Remove all the scripts from the script cache.",
+                    Complexity = "O(N) of the scripts", Arguments = "[ASYNC | SYNC]", Tips = OnAllNodes,
+                },
+                Row("help", 2, static context => context.Reply.WriteHelp(HelpText)) with
+                {
+                    Summary = "Show helpful text about the different subcommands", Since = "5.0.0",
+                    Flags = CommandFlags.Loading | CommandFlags.Stale,
+                },
                 Row("kill", 2, static context => context.Fail("NOTBUSY No scripts in execution right now."u8)) with
                 {
-                    Summary = "Kill the script currently in execution.", Flags = CommandFlags.NoScript | CommandFlags.AllowBusy, Tips = ["request_policy:all_shards", "response_policy:one_succeeded"],
+                    Summary = "Kill the script currently in execution.", Flags = CommandFlags.NoScript | CommandFlags.AllowBusy,
+                    Tips = ["request_policy:all_shards", "response_policy:one_succeeded"],
                     Difference = DifferenceOfKill,
                 },
                 Row("load", 3, Load) with
@@ -106,7 +129,8 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
         return keyCount >= 0 && keyCount <= context.Count - FirstKey;
     }
 
-    private static Command Row(string name, int arity, CommandMethod method) => new($"script|{name}", arity, CommandFlags.NoScript, KeySpecification.None, method)
+    private static Command Row(string name, int arity, CommandMethod method) =>
+        new($"script|{name}", arity, CommandFlags.NoScript, KeySpecification.None, method)
     {
         Summary = "", Since = "2.6.0", Complexity = "O(1)",
     };
@@ -125,7 +149,10 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
 
     private void Run(CommandContext context, Script? script, bool isReadOnly)
     {
-        if (script is not null && context.TryReadInteger(FirstKey - 1, out var keyCount) && HasKeys(context, keyCount) && IsCompiled(context, script))
+        if (script is not null
+            && context.TryReadInteger(FirstKey - 1, out var keyCount)
+            && HasKeys(context, keyCount)
+            && IsCompiled(context, script))
         {
             engine.Run(context, script, FirstKey, (int)keyCount, isReadOnly);
         }

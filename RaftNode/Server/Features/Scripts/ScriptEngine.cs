@@ -93,7 +93,8 @@ internal sealed class ScriptEngine
         {
             if (!_state.Main.TryCall(code, static error => error, out var result))
             {
-                var error = result.As<LuaTable>() ?? RedisLibrary.Error(BaseLibrary.ToText(_state.Main, result).As<LuaString>()?.ToString() ?? "");
+                var error = result.As<LuaTable>()
+                    ?? RedisLibrary.Error(BaseLibrary.ToText(_state.Main, result).As<LuaString>()?.ToString() ?? "");
                 throw new ScriptException($"ERR Error registering functions: {error[LuaReply.Error].As<LuaString>()}");
             }
         }
@@ -104,7 +105,9 @@ internal sealed class ScriptEngine
         }
     }
 
-    private void Run(CommandContext context, string name, LuaFunction function, ScriptFlags flags, bool isReadOnly, params ReadOnlySpan<LuaValue> arguments)
+    private void Run(
+        CommandContext context, string name, LuaFunction function, ScriptFlags flags, bool isReadOnly,
+        params ReadOnlySpan<LuaValue> arguments)
     {
         if (ProblemOf(flags, isReadOnly) is { } problem)
         {
@@ -141,7 +144,8 @@ internal sealed class ScriptEngine
     private string? ProblemOf(ScriptFlags flags, bool isReadOnly) =>
         !flags.HasFlag(ScriptFlags.Declared) || flags.HasFlag(ScriptFlags.NoWrites) ? null
         : isReadOnly ? "ERR Can not execute a script with write flag using *_ro command."
-        : _calls.IsMemoryShort && !flags.HasFlag(ScriptFlags.AllowOutOfMemory) ? "OOM allow-oom flag is not set on the script, can not run it when used memory > 'maxmemory'"
+        : _calls.IsMemoryShort && !flags.HasFlag(ScriptFlags.AllowOutOfMemory)
+            ? "OOM allow-oom flag is not set on the script, can not run it when used memory > 'maxmemory'"
         : null;
 
     private void Answer(CommandContext context, in LuaValue result)
@@ -254,7 +258,8 @@ internal sealed class ScriptEngine
     private static string TextOf(LuaTable error, string name)
     {
         var text = error[LuaReply.Error].As<LuaString>();
-        return $"{Errors.Repeated((text ?? LuaString.Of("ERR unknown error"u8)).Span)} script: {name}, on {error[Source].As<LuaString>()}:{LuaThread.TextOf(error[Line])}.";
+        return $"{Errors.Repeated((text ?? LuaString.Of("ERR unknown error"u8)).Span)} script: {name}, "
+            + $"on {error[Source].As<LuaString>()}:{LuaThread.TextOf(error[Line])}.";
     }
 
     private void EndIfTooMuch()
@@ -264,7 +269,8 @@ internal sealed class ScriptEngine
         // Garbage counts only until it is collected.
         if (HasTakenTooMuch(isCollected: false) && HasTakenTooMuch(isCollected: true))
         {
-            throw new ScriptException($"ERR the script was ended: it took more than {MaxMemoryBytes >> 20} MB of memory. What it has changed before stays");
+            throw new ScriptException(
+                $"ERR the script was ended: it took more than {MaxMemoryBytes >> 20} MB of memory. Its earlier changes stay");
         }
 
         if (_longestLoad > 0)
@@ -276,7 +282,9 @@ internal sealed class ScriptEngine
         }
         else if (_settings.LongestMilliseconds > 0 && _time.GetElapsedTime(_startedAt).TotalMilliseconds > _settings.LongestMilliseconds)
         {
-            throw new ScriptException($"ERR the script was ended: it ran for longer than busy-reply-threshold, {_settings.LongestMilliseconds} ms. What it has changed before stays");
+            throw new ScriptException(
+                $"ERR the script was ended: it ran for longer than busy-reply-threshold, {_settings.LongestMilliseconds} ms. "
+                + "Its earlier changes stay");
         }
     }
 

@@ -12,7 +12,8 @@ internal sealed class ScriptsFeature : Feature
 
     public override IEnumerable<Setting> Settings(ServerConfiguration configuration) =>
     [
-        Setting.Number("busy-reply-threshold", () => _settings.LongestMilliseconds, value => _settings.LongestMilliseconds = value, 0, long.MaxValue),
+        Setting.Number(
+            "busy-reply-threshold", () => _settings.LongestMilliseconds, value => _settings.LongestMilliseconds = value, 0, long.MaxValue),
     ];
 
     public override Offer Join(ServerParts server)
@@ -30,7 +31,9 @@ internal sealed class ScriptsFeature : Feature
             Commands = CommandGroup.Scripting.Of(new ScriptCommands(cache, engine, isOfGroup).Rows, functions.Rows),
             Debugging =
             [
-                new DebugSubcommand("SET-DISABLE-DENY-SCRIPTS", 3, 3, ["SET-DISABLE-DENY-SCRIPTS <0|1>", "    Whether scripts may call commands that are not for them."], AllowAllCommands),
+                new DebugSubcommand(
+                    "SET-DISABLE-DENY-SCRIPTS", 3, 3,
+                    ["SET-DISABLE-DENY-SCRIPTS <0|1>", "    Whether scripts may call commands that are not for them."], AllowAllCommands),
             ],
             Info =
             [

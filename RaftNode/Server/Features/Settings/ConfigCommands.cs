@@ -37,7 +37,8 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
     [
         new("config", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
-            Summary = "A container for server configuration commands", Since = "2.0.0", Complexity = "depends on the subcommand", Subcommands = Subcommands,
+            Summary = "A container for server configuration commands", Since = "2.0.0", Complexity = "depends on the subcommand",
+            Subcommands = Subcommands,
         },
     ];
 
@@ -45,10 +46,12 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
     [
         new("config|get", -3, Flags, KeySpecification.None, Get)
         {
-            Summary = "Get the values of configuration parameters", Since = "2.0.0", Complexity = "O(N) of the settings and of the patterns",
+            Summary = "Get the values of configuration parameters", Since = "2.0.0",
+            Complexity = "O(N) of the settings and of the patterns",
             Arguments = "(parameter)...",
         },
-        new("config|help", 2, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None, static context => context.Reply.WriteHelp(Help))
+        new("config|help", 2, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None,
+            static context => context.Reply.WriteHelp(Help))
         {
             Summary = "Show helpful text about the different subcommands", Since = "5.0.0", Complexity = "O(1)",
         },
@@ -63,7 +66,8 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
         new("config|set", -4, Flags, KeySpecification.None, Set)
         {
             Summary = "Set configuration parameters to the given values", Since = "2.0.0", Complexity = "O(N) of the settings given",
-            Difference = "proto-max-bulk-len is 1048576000 (1000mb) at most: a key and a value of this length are one block of memory, and a block is no longer than 2 GB.",
+            Difference = "proto-max-bulk-len is 1048576000 (1000mb) at most: a key and a value of this length are one block of memory, "
+                + "and a block is no longer than 2 GB.",
             Arguments = "(parameter value)...",
             Tips = ["request_policy:all_nodes", "response_policy:all_succeeded"],
         },

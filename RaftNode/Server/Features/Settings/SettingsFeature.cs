@@ -7,6 +7,7 @@ internal sealed class SettingsFeature : Feature
 {
     public override Offer Join(ServerParts server) => new()
     {
-        Commands = CommandGroup.Server.Of(new ConfigCommands(server.Setup.Table, server.Settings, server.Configuration.Path, server.ResetStatistics, server.Log).Rows),
+        Commands = CommandGroup.Server.Of(
+            new ConfigCommands(server.Setup.Table, server.Settings, server.Configuration.Path, server.ResetStatistics, server.Log).Rows),
     };
 }

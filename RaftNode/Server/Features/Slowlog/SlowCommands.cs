@@ -12,7 +12,8 @@ namespace RaftNode.Server.Features.Slowlog;
 /// <param name="Arguments">The request, shortened.</param>
 /// <param name="Address">Of the client.</param>
 /// <param name="Client">Its name, or empty.</param>
-internal sealed record SlowCommand(long Id, long Seconds, long Microseconds, IReadOnlyList<byte[]> Arguments, string Address, string Client);
+internal sealed record SlowCommand(
+    long Id, long Seconds, long Microseconds, IReadOnlyList<byte[]> Arguments, string Address, string Client);
 
 /// <summary>The commands that took long, the last of them first. https://redis.io/docs/latest/commands/slowlog-get/</summary>
 internal sealed class SlowCommands
@@ -43,7 +44,8 @@ internal sealed class SlowCommands
     {
         var session = (Session)context.Client;
         _commands.AddFirst(new SlowCommand(
-            ++_lastId, context.Now / 1000, nanoseconds / 1000, Shortened(context.Request, context.Hidden), session.Socket.RemoteAddress, session.Name));
+            ++_lastId, context.Now / 1000, nanoseconds / 1000, Shortened(context.Request, context.Hidden), session.Socket.RemoteAddress,
+            session.Name));
         Trim();
     }
 

@@ -29,7 +29,8 @@ internal sealed class SlowlogCommands(SlowCommands slow)
     [
         new("slowlog", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
-            Summary = "A container for slow log commands", Since = "2.2.12", Complexity = "depends on the subcommand", Subcommands = Subcommands,
+            Summary = "A container for slow log commands", Since = "2.2.12", Complexity = "depends on the subcommand",
+            Subcommands = Subcommands,
         },
     ];
 
@@ -41,7 +42,8 @@ internal sealed class SlowlogCommands(SlowCommands slow)
             Arguments = "[count:integer]",
             Tips = ["request_policy:all_nodes", "nondeterministic_output"],
         },
-        new("slowlog|help", 2, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None, static context => context.Reply.WriteHelp(Help))
+        new("slowlog|help", 2, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None,
+            static context => context.Reply.WriteHelp(Help))
         {
             Summary = "Show helpful text about the different subcommands", Since = "6.2.0", Complexity = "O(1)",
         },

@@ -10,7 +10,9 @@ internal sealed class SlowlogFeature : Feature
 
     public override IEnumerable<Setting> Settings(ServerConfiguration configuration) =>
     [
-        Setting.Number("slowlog-log-slower-than", () => configuration.Slow.Microseconds, value => configuration.Slow.Microseconds = value, -1, long.MaxValue),
+        Setting.Number(
+            "slowlog-log-slower-than", () => configuration.Slow.Microseconds, value => configuration.Slow.Microseconds = value, -1,
+            long.MaxValue),
         Setting.Number("slowlog-max-len", () => _commands.MaxCount, value => _commands.MaxCount = value, 0, long.MaxValue),
     ];
 

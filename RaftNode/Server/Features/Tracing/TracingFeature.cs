@@ -9,7 +9,9 @@ internal sealed class TracingFeature : Feature
 {
     public override IEnumerable<Setting> Settings(ServerConfiguration configuration) =>
     [
-        Setting.Number("trace-spans-per-second", () => configuration.Spans.MaxPerSecond, value => configuration.Spans.MaxPerSecond = (int)value, 0, SpanSettings.MostPerSecond),
+        Setting.Number(
+            "trace-spans-per-second", () => configuration.Spans.MaxPerSecond, value => configuration.Spans.MaxPerSecond = (int)value, 0,
+            SpanSettings.MostPerSecond),
     ];
 
     public override Offer Join(ServerParts server) => new()

@@ -16,7 +16,10 @@ internal sealed class TransactionCommands(WatchedKeys watched, ServerParts serve
         {
             Summary = "Discard all commands issued after MULTI", Since = "2.0.0", Complexity = "O(N) of the queued commands",
         },
-        new(Transaction.ExecName, 1, CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale | CommandFlags.SkipSlowlog | CommandFlags.NoQueue, KeySpecification.None, Exec)
+        new(
+            Transaction.ExecName, 1,
+            CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale | CommandFlags.SkipSlowlog | CommandFlags.NoQueue,
+            KeySpecification.None, Exec)
         {
             Summary = "Execute all commands issued after MULTI", Since = "1.2.0", Complexity = "that of the commands",
         },
@@ -25,13 +28,15 @@ internal sealed class TransactionCommands(WatchedKeys watched, ServerParts serve
             Summary = "Mark the start of a transaction block", Since = "1.2.0", Complexity = "O(1)",
             Difference = "what is queued counts for client-query-buffer-limit; redis-server 7.0 lets a queue grow without bounds.",
         },
-        new("unwatch", 1, CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale | CommandFlags.Fast | CommandFlags.AllowBusy, KeySpecification.None, Unwatch)
+        new("unwatch", 1, CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale | CommandFlags.Fast | CommandFlags.AllowBusy,
+            KeySpecification.None, Unwatch)
         {
             Summary = "Forget about all watched keys", Since = "2.2.0", Complexity = "O(1)",
         },
         new("watch", -2, Flags | CommandFlags.Stale | CommandFlags.AllowBusy, KeySpecification.All.For(KeyUse.ReadOnly), Watch)
         {
-            Summary = "Watch the given keys to determine execution of the MULTI/EXEC block", Since = "2.2.0", Complexity = "O(1) for every key",
+            Summary = "Watch the given keys to determine execution of the MULTI/EXEC block", Since = "2.2.0",
+            Complexity = "O(1) for every key",
             Arguments = "key...",
         },
     ];

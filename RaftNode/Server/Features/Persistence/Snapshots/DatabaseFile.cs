@@ -39,7 +39,8 @@ internal sealed class DatabaseFile(
 
     /// <summary>Opens the target of a snapshot that becomes the file when it is whole.</summary>
     /// <exception cref="IOException">It cannot be written there.</exception>
-    public ISnapshotTarget OpenInBackground() => new AtomicFile(settings.Path, TemporaryFiles.NameOf(Interlocked.Increment(ref _backgroundFiles)));
+    public ISnapshotTarget OpenInBackground() =>
+        new AtomicFile(settings.Path, TemporaryFiles.NameOf(Interlocked.Increment(ref _backgroundFiles)));
 
     /// <summary>Reads the file; answers null when there is none.</summary>
     /// <param name="replaces">Whether keys may be there already, and what the file has takes their place.</param>

@@ -27,8 +27,9 @@ internal sealed class Saver(SnapshotTaker taker, DatabaseFile file, SnapshotSett
     /// <summary>The reason for refusing writes, or null.</summary>
     public string? WriteProblem => _status.HasSucceeded || !settings.StopsWritesOnError || settings.Rules.All.Count == 0
         ? null
-        : "MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk. Commands that may modify the data set "
-        + "are disabled, because this instance is configured to report errors during writes if RDB snapshotting fails "
+        : "MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk. "
+        + "Commands that may modify the data set are disabled, "
+        + "because this instance is configured to report errors during writes if RDB snapshotting fails "
         + "(stop-writes-on-bgsave-error option). Please check the Redis logs for details about the RDB error.";
 
     public SaveStatus Status

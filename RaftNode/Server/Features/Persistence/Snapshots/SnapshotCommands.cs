@@ -14,10 +14,12 @@ internal sealed class SnapshotCommands(Saver saver, SnapshotTaker taker)
     [
         new("bgsave", -1, Flags, KeySpecification.None, SaveInBackground)
         {
-            Summary = "Asynchronously save the dataset to disk", Since = "1.0.0", Complexity = "O(1), and O(N) of all keys between the commands that follow",
+            Summary = "Asynchronously save the dataset to disk", Since = "1.0.0",
+            Complexity = "O(1), and O(N) of all keys between the commands that follow",
             Arguments = "[SCHEDULE]",
         },
-        new("lastsave", 1, CommandFlags.Loading | CommandFlags.Stale | CommandFlags.Fast, KeySpecification.None, context => context.Reply.WriteInteger(saver.Status.LastSaveAt))
+        new("lastsave", 1, CommandFlags.Loading | CommandFlags.Stale | CommandFlags.Fast, KeySpecification.None,
+            context => context.Reply.WriteInteger(saver.Status.LastSaveAt))
         {
             Summary = "Get the UNIX time stamp of the last successful save to disk", Since = "1.0.0", Complexity = "O(1)",
             Categories = AclCategories.Admin | AclCategories.Dangerous, Tips = ["nondeterministic_output"],
@@ -69,7 +71,8 @@ internal sealed class SnapshotCommands(Saver saver, SnapshotTaker taker)
         else
         {
             context.Fail(
-                "ERR Another child process is active (AOF?): can't BGSAVE right now. Use BGSAVE SCHEDULE in order to schedule a BGSAVE whenever possible."u8);
+                "ERR Another child process is active (AOF?): can't BGSAVE right now. "u8
+                + "Use BGSAVE SCHEDULE in order to schedule a BGSAVE whenever possible."u8);
         }
     }
 }

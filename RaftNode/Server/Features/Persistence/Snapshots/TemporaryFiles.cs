@@ -32,7 +32,9 @@ internal static class TemporaryFiles
         {
             var name = Path.GetFileName(path);
             var owner = name[Prefix.Length..^Suffix.Length].Split('-')[0];
-            if (!dataNames.Any(data => IsOf(data, name)) && int.TryParse(owner, out var processId) && (processId == Environment.ProcessId || !IsAlive(processId)))
+            if (!dataNames.Any(data => IsOf(data, name))
+                && int.TryParse(owner, out var processId)
+                && (processId == Environment.ProcessId || !IsAlive(processId)))
             {
                 DataFiles.Delete(path);
                 log.TemporaryFileRemoved(name);

@@ -48,50 +48,75 @@ internal sealed class FunctionCommands(FunctionLibraries libraries, ScriptEngine
 
     public IEnumerable<Command> Rows =>
     [
-        new("fcall", -3, ScriptCommands.RunFlags, ScriptCommands.Keys(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), context => Run(context, isReadOnly: false))
+        new("fcall", -3, ScriptCommands.RunFlags, ScriptCommands.Keys(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update),
+            context => Run(context, isReadOnly: false))
         {
-            Summary = "Run a function of a library", Since = "7.0.0", Complexity = "that of the function", Arguments = RunArguments, Difference = ScriptCommands.Difference,
+            Summary = "Run a function of a library", Since = "7.0.0", Complexity = "that of the function", Arguments = RunArguments,
+            Difference = ScriptCommands.Difference,
             OnlyReads = OnlyReads,
         },
-        new("fcall_ro", -3, ScriptCommands.ReadFlags, ScriptCommands.Keys(KeyUse.ReadOnly | KeyUse.Access), context => Run(context, isReadOnly: true))
+        new("fcall_ro", -3, ScriptCommands.ReadFlags, ScriptCommands.Keys(KeyUse.ReadOnly | KeyUse.Access),
+            context => Run(context, isReadOnly: true))
         {
-            Summary = "Run a function that changes nothing", Since = "7.0.0", Complexity = "that of the function", Arguments = RunArguments, Difference = ScriptCommands.Difference,
+            Summary = "Run a function that changes nothing", Since = "7.0.0", Complexity = "that of the function", Arguments = RunArguments,
+            Difference = ScriptCommands.Difference,
         },
         new("function", -2, CommandFlags.None, KeySpecification.None, static context => context.FailSubcommand())
         {
-            Summary = "Commands on libraries of functions", Since = "7.0.0", Complexity = "that of the subcommand", Categories = AclCategories.None,
+            Summary = "Commands on libraries of functions", Since = "7.0.0", Complexity = "that of the subcommand",
+            Categories = AclCategories.None,
             Subcommands =
             [
-                Row("delete", 3, WriteFlags, Delete) with { Summary = "Remove a library", Arguments = "library-name:string", Tips = OnAllShards },
-                Row("dump", 2, _readFlags, Dump) with { Summary = "Answer all libraries as a payload", Complexity = "O(N) of the libraries' bytes" },
-                Row("flush", -2, WriteFlags, Flush) with { Summary = "Remove all libraries", Complexity = "O(N) of the functions", Arguments = "[ASYNC | SYNC]", Tips = OnAllShards },
-                Row("help", 2, CommandFlags.Loading | CommandFlags.Stale, static context => context.Reply.WriteHelp(HelpText)) with { Summary = "Tell what FUNCTION can do" },
-                Row("kill", 2, CommandFlags.NoScript | CommandFlags.AllowBusy, static context => context.Fail("NOTBUSY No scripts in execution right now."u8)) with
+                Row("delete", 3, WriteFlags, Delete) with
+                {
+                    Summary = "Remove a library", Arguments = "library-name:string", Tips = OnAllShards,
+                },
+                Row("dump", 2, _readFlags, Dump) with
+                {
+                    Summary = "Answer all libraries as a payload", Complexity = "O(N) of the libraries' bytes",
+                },
+                Row("flush", -2, WriteFlags, Flush) with
+                {
+                    Summary = "Remove all libraries", Complexity = "O(N) of the functions", Arguments = "[ASYNC | SYNC]",
+                    Tips = OnAllShards,
+                },
+                Row("help", 2, CommandFlags.Loading | CommandFlags.Stale, static context => context.Reply.WriteHelp(HelpText)) with
+                {
+                    Summary = "Tell what FUNCTION can do",
+                },
+                Row(
+                    "kill", 2, CommandFlags.NoScript | CommandFlags.AllowBusy,
+                    static context => context.Fail("NOTBUSY No scripts in execution right now."u8)) with
                 {
                     Summary = "End the function that is running", Tips = ["request_policy:all_shards", "response_policy:one_succeeded"],
                     Difference = ScriptCommands.DifferenceOfKill,
                 },
                 Row("list", -2, _readFlags, List) with
                 {
-                    Summary = "Tell of the libraries", Complexity = "O(N) of the functions", Arguments = "[LIBRARYNAME library-name-pattern:string] [WITHCODE]", Tips = ["nondeterministic_output_order"],
+                    Summary = "Tell of the libraries", Complexity = "O(N) of the functions",
+                    Arguments = "[LIBRARYNAME library-name-pattern:string] [WITHCODE]", Tips = ["nondeterministic_output_order"],
                 },
                 Row("load", -3, WriteFlags | CommandFlags.DenyOutOfMemory, Load) with
                 {
-                    Summary = "Add a library", Complexity = "O(N) of the library's bytes", Arguments = "[REPLACE] function-code:string", Tips = OnAllShards,
+                    Summary = "Add a library", Complexity = "O(N) of the library's bytes", Arguments = "[REPLACE] function-code:string",
+                    Tips = OnAllShards,
                 },
                 Row("restore", -3, WriteFlags | CommandFlags.DenyOutOfMemory, Restore) with
                 {
-                    Summary = "Add the libraries of a payload", Complexity = "O(N) of the payload's bytes", Arguments = "serialized-value:string [FLUSH | APPEND | REPLACE]", Tips = OnAllShards,
+                    Summary = "Add the libraries of a payload", Complexity = "O(N) of the payload's bytes",
+                    Arguments = "serialized-value:string [FLUSH | APPEND | REPLACE]", Tips = OnAllShards,
                 },
                 Row("stats", 2, CommandFlags.NoScript | CommandFlags.AllowBusy, Stats) with
                 {
-                    Summary = "Tell how many functions there are", Tips = ["nondeterministic_output", "request_policy:all_shards", "response_policy:special"],
+                    Summary = "Tell how many functions there are",
+                    Tips = ["nondeterministic_output", "request_policy:all_shards", "response_policy:special"],
                 },
             ],
         },
     ];
 
-    private static Command Row(string name, int arity, CommandFlags flags, CommandMethod method) => new($"function|{name}", arity, flags, KeySpecification.None, method)
+    private static Command Row(string name, int arity, CommandFlags flags, CommandMethod method) =>
+        new($"function|{name}", arity, flags, KeySpecification.None, method)
     {
         Summary = "", Since = "7.0.0", Complexity = "O(1)",
     };
@@ -107,7 +132,8 @@ internal sealed class FunctionCommands(FunctionLibraries libraries, ScriptEngine
         {
             context.Fail("ERR Function not found"u8);
         }
-        else if (context.TryReadInteger(FirstKey - 1, "ERR Bad number of keys provided"u8, out var keyCount) && ScriptCommands.HasKeys(context, keyCount))
+        else if (context.TryReadInteger(FirstKey - 1, "ERR Bad number of keys provided"u8, out var keyCount)
+            && ScriptCommands.HasKeys(context, keyCount))
         {
             engine.Run(context, function, FirstKey, (int)keyCount, isReadOnly);
         }
@@ -253,7 +279,10 @@ internal sealed class FunctionCommands(FunctionLibraries libraries, ScriptEngine
             }
         }
 
-        LibraryListing.Write(context.Reply, [.. libraries.All.Libraries.Where(library => pattern is null || Glob.Matches(pattern, Encoding.ASCII.GetBytes(library.Name)))], hasCode);
+        LibraryListing.Write(
+            context.Reply,
+            [.. libraries.All.Libraries.Where(library => pattern is null || Glob.Matches(pattern, Encoding.ASCII.GetBytes(library.Name)))],
+            hasCode);
     }
 
     private void Stats(CommandContext context) => LibraryListing.WriteStatistics(context.Reply, libraries.All);

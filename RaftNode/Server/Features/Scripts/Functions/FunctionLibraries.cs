@@ -27,7 +27,7 @@ internal sealed class FunctionLibraries
     /// <summary>Makes them.</summary>
     /// <param name="engine">Runs them, and nothing else.</param>
     /// <param name="texts">The texts of the libraries, which are kept with the data.</param>
-    /// <param name="log">Receives the libraries that cannot be loaded.</param>
+    /// <param name="log">Logs the libraries that cannot be loaded.</param>
     public FunctionLibraries(ScriptEngine engine, ProgramTexts texts, ILogger log)
     {
         (_engine, _texts, _log) = (engine, texts, log);
@@ -150,7 +150,8 @@ internal sealed class FunctionLibraries
     {
         if (_texts.Bytes + bytes > ProgramTexts.MaxBytes)
         {
-            throw new ScriptException($"ERR all libraries would take more than {ProgramTexts.MaxBytes >> 20} MB. FUNCTION DELETE and FUNCTION FLUSH make room");
+            throw new ScriptException(
+                $"ERR all libraries would take more than {ProgramTexts.MaxBytes >> 20} MB. FUNCTION DELETE and FUNCTION FLUSH make room");
         }
     }
 
@@ -247,6 +248,8 @@ internal sealed class FunctionLibraries
             throw FunctionRegistration.Problem(LibraryHead.BadName);
         }
 
-        return library.Functions.TryAdd(function.Name, function) ? 0 : throw FunctionRegistration.Problem("Function already exists in the library");
+        return library.Functions.TryAdd(function.Name, function)
+            ? 0
+            : throw FunctionRegistration.Problem("Function already exists in the library");
     }
 }

@@ -29,7 +29,8 @@ internal static class FunctionRegistration
     {
         if (!value.Is<LuaTable>(out var table))
         {
-            throw Problem("calling redis.register_function with a single argument is only applicable to Lua table (representing named arguments).");
+            throw Problem(
+                "calling redis.register_function with a single argument is only applicable to Lua table (representing named arguments).");
         }
 
         string? name = null;
@@ -39,19 +40,24 @@ internal static class FunctionRegistration
         LuaValue key = default;
         while (table.Next(ref key, out var argument) == true)
         {
-            switch ((NameOf(key) ?? throw Problem("named argument key given to redis.register_function is not a string")).ToLowerInvariant())
+            var option = NameOf(key) ?? throw Problem("named argument key given to redis.register_function is not a string");
+            switch (option.ToLowerInvariant())
             {
                 case "function_name":
                     name = NameOf(argument) ?? throw Problem("function_name argument given to redis.register_function must be a string");
                     break;
                 case "description":
-                    description = LuaThread.TextOf(argument) ?? throw Problem("description argument given to redis.register_function must be a string");
+                    description = LuaThread.TextOf(argument)
+                        ?? throw Problem("description argument given to redis.register_function must be a string");
                     break;
                 case "callback":
-                    body = argument.As<LuaFunction>() ?? throw Problem("callback argument given to redis.register_function must be a function");
+                    body = argument.As<LuaFunction>()
+                        ?? throw Problem("callback argument given to redis.register_function must be a function");
                     break;
                 case "flags":
-                    flags = FlagsOf(argument.As<LuaTable>() ?? throw Problem("flags argument to redis.register_function must be a table representing function flags"));
+                    flags = FlagsOf(
+                        argument.As<LuaTable>()
+                            ?? throw Problem("flags argument to redis.register_function must be a table representing function flags"));
                     break;
                 default:
                     throw Problem("unknown argument given to redis.register_function");

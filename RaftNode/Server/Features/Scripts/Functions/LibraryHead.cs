@@ -12,7 +12,8 @@ internal readonly record struct LibraryHead(string Name, string Engine, int End)
     private const string NameOption = "name=";
 
     /// <summary>The error for a name with other characters.</summary>
-    public const string BadName = "Library names can only contain letters, numbers, or underscores(_) and must be at least one character long";
+    public const string BadName =
+        "Library names can only contain letters, numbers, or underscores(_) and must be at least one character long";
 
     /// <summary>Reads it.</summary>
     /// <exception cref="ScriptException">The first line is missing, invalid or has an unknown option.</exception>
@@ -48,5 +49,6 @@ internal readonly record struct LibraryHead(string Name, string Engine, int End)
     }
 
     /// <summary>Whether a library or a function may have a name.</summary>
-    public static bool IsName(string name) => name.Length > 0 && name.All(static character => char.IsAsciiLetterOrDigit(character) || character == '_');
+    public static bool IsName(string name) =>
+        name.Length > 0 && name.All(static character => char.IsAsciiLetterOrDigit(character) || character == '_');
 }
