@@ -26,7 +26,7 @@ internal sealed class ArgumentSyntax
         .Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
     /// <summary>The arguments in order.</summary>
-    /// <exception cref="FormatException">A row writes what is no notation.</exception>
+    /// <exception cref="FormatException">The notation of a row is invalid.</exception>
     public static IReadOnlyList<CommandArgument> Parse(string text)
     {
         var syntax = new ArgumentSyntax(text);

@@ -3,7 +3,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands;
 
-/// <summary>Does what a command says, and writes the reply.</summary>
+/// <summary>Executes a command and writes the reply.</summary>
 internal delegate void CommandMethod(CommandContext context);
 
 /// <summary>Whether a request is certain to change nothing; <paramref name="isQueued"/> says that it runs later, at EXEC.</summary>
@@ -72,7 +72,7 @@ internal sealed record Command(string Name, int Arity, CommandFlags Flags, KeySp
     /// <summary>Whether it is refused while writes cannot be persisted. PING is too, so that monitoring notices.</summary>
     public bool TellsWriteProblem { get; } = Flags.HasFlag(CommandFlags.Write) || Name == "ping";
 
-    /// <summary>Whether a request may have so many strings.</summary>
+    /// <summary>Whether the arity allows a number of strings.</summary>
     public bool Accepts(int count) => Arity >= 0 ? count == Arity : count >= -Arity;
 
     /// <summary>The same row as one of a server's own table: complete, and with nothing counted yet.</summary>

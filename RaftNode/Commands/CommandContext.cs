@@ -172,7 +172,7 @@ internal sealed class CommandContext(
         Reply.WriteError(Errors.BytesOf(error));
     }
 
-    /// <summary>Answers that a subcommand is not given so many arguments.</summary>
+    /// <summary>Answers that a subcommand has the wrong number of arguments.</summary>
     public void FailSubcommand() => Fail(Errors.SubcommandSyntax(this[1], Command));
 
     /// <summary>Notes that the value of a key has changed, or is gone, and notifies the observers.</summary>

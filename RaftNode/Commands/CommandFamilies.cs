@@ -12,7 +12,7 @@ using RaftNode.Persistence.Rdb;
 
 namespace RaftNode.Commands;
 
-/// <summary>All commands of data: those that need nothing but it.</summary>
+/// <summary>The commands that need nothing but the data.</summary>
 internal static class CommandFamilies
 {
     public static IEnumerable<Command> Rows(RdbSettings rdb) =>

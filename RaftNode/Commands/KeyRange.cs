@@ -26,7 +26,7 @@ internal sealed record KeyRange
     /// <summary>The distance between two keys.</summary>
     public int Step { get; init; } = 1;
 
-    /// <summary>The keys are one part in so many of what remains, when above 1.</summary>
+    /// <summary>When above 1, the number of remaining arguments divided by this is the number of keys.</summary>
     public int Limit { get; init; }
 
     /// <summary>Whether the first argument of the range is the number of the keys, which follow it.</summary>

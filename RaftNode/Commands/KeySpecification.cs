@@ -71,7 +71,7 @@ internal sealed record KeySpecification(params IReadOnlyList<KeyRange> Ranges)
     /// <summary>Returns the specification of the keys after the argument at a position, which says how many they are.</summary>
     public static KeySpecification CountedAt(int position) => new(KeyRange.CountedAt(position));
 
-    /// <summary>The same keys; what is done to those of each range, in order.</summary>
+    /// <summary>The same keys, with the use of each range in order.</summary>
     public KeySpecification For(params ReadOnlySpan<KeyUse> uses)
     {
         var ranges = new KeyRange[Ranges.Count];
@@ -83,7 +83,7 @@ internal sealed record KeySpecification(params IReadOnlyList<KeyRange> Ranges)
         return this with { Ranges = ranges };
     }
 
-    /// <summary>The same keys; what is not said of their use is this.</summary>
+    /// <summary>The same keys, with a default for ranges that have no use yet.</summary>
     public KeySpecification WithUsual(KeyUse use) => this with
     {
         Ranges = [.. Ranges.Select(range => range.Use == KeyUse.Usual ? range with { Use = use } : range)],

@@ -30,7 +30,7 @@ internal sealed class LatencyHistogram
         SumNanoseconds += nanoseconds;
     }
 
-    /// <summary>In nanoseconds, what so many percent of the values are not above.</summary>
+    /// <summary>The value at a percentile, in nanoseconds.</summary>
     public long Percentile(double percent)
     {
         var wanted = Math.Max(1, (long)((Math.Min(percent, 100) / 100 * Count) + 0.5));

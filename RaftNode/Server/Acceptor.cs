@@ -9,7 +9,7 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Server;
 
-/// <summary>Lets clients in, and turns those away that may not come in.</summary>
+/// <summary>Accepts or refuses new connections.</summary>
 internal sealed class Acceptor(
     INetwork network, IPoller poller, SessionTable sessions, ServerSettings settings, ServerStatistics statistics, StoreState state,
     ILogger log) : IDisposable
@@ -21,7 +21,7 @@ internal sealed class Acceptor(
     private readonly List<IListener?> _listeners = [];
     private readonly List<int> _resting = [];
 
-    /// <summary>The tokens of those at the settings' addresses and port.</summary>
+    /// <summary>The tokens of the listeners at the settings' addresses and port.</summary>
     private List<int> _tcp = [];
 
     private static ReadOnlySpan<byte> TooMany => "-ERR max number of clients reached\r\n"u8;

@@ -2,7 +2,7 @@ using RaftNode.Commands;
 
 namespace RaftNode.Server;
 
-/// <summary>Says what commands do, all together, by their flags.</summary>
+/// <summary>Classifies commands by their flags.</summary>
 internal static class CommandUse
 {
     /// <summary>The flags of commands that read or change data, or have effects beyond this server as PUBLISH has.</summary>

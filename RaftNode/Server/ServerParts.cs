@@ -124,13 +124,13 @@ internal sealed class ServerParts
 
     public Dispatcher Dispatcher { get; private set; } = null!;
 
-    /// <summary>Receives what clients ask for.</summary>
+    /// <summary>Receives the requests of clients.</summary>
     public Inputs Inputs { get; private set; } = null!;
 
-    /// <summary>Sends clients what they are to get, and closes them.</summary>
+    /// <summary>Sends clients their output, and closes them.</summary>
     public ClientSockets Sockets { get; private set; } = null!;
 
-    /// <summary>Takes what all features offer, which have joined. With that there is all that their commands need.</summary>
+    /// <summary>Collects the offers of the joined features. After that all parts that commands need are present.</summary>
     public void Complete(IReadOnlyList<Offer> features)
     {
         Commands = new CommandTable([.. CommandFamilies.Rows(Configuration.Rdb), .. features.SelectMany(feature => feature.Commands)])

@@ -5,7 +5,7 @@ internal sealed class ServerStatistics
 {
     public long Connections { get; set; }
 
-    /// <summary>Refused since there were as many as <c>maxclients</c>.</summary>
+    /// <summary>The connections refused because of <c>maxclients</c>.</summary>
     public long RejectedConnections { get; set; }
 
     public long Commands { get; set; }

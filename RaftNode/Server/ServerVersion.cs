@@ -12,7 +12,7 @@ internal static class ServerVersion
     /// <summary>The name that HELLO has among the modules, so that clients need not try whether RAFT.TRACE is known.</summary>
     public const string Module = "raftnode";
 
-    /// <summary>Goes up when what clients may count on does.</summary>
+    /// <summary>Rises with each new capability that clients may rely on.</summary>
     public const int ModuleVersion = 1;
 
     /// <summary>The version of this server.</summary>

@@ -77,7 +77,7 @@ internal sealed class GeoSearchOptions
         return options.AreComplete();
     }
 
-    /// <summary>Reads what stands in fixed places.</summary>
+    /// <summary>Reads the positional arguments.</summary>
     private bool TryReadFixed()
     {
         switch (_form)

@@ -5,7 +5,7 @@ namespace RaftNode.Commands.Geo;
 /// <summary>Reads places, distances and their units.</summary>
 internal static class GeoUnits
 {
-    /// <summary>Reads what a unit is in metres, or answers the error.</summary>
+    /// <summary>Reads a unit as its length in metres, or answers the error.</summary>
     public static bool TryReadUnit(CommandContext context, int index, out double metres)
     {
         metres = context.Is(index, "m"u8) ? 1

@@ -13,7 +13,7 @@ internal static class HyperLogLogSelfTest
     /// <summary>An estimate that is further off than so many standard errors is no matter of chance.</summary>
     private const int MaxErrors = 6;
 
-    /// <summary>Answers what is wrong, or null.</summary>
+    /// <summary>Returns the first failure, or null.</summary>
     public static string? Run(Random random, int sparseMaxBytes) => TestRegisters(random) ?? TestEstimates(random, sparseMaxBytes);
 
     private static string? TestRegisters(Random random)

@@ -6,7 +6,7 @@ namespace RaftNode.Commands.HyperLogLogs;
 /// <summary>Registers with a byte for each, as HyperLogLogs are merged and counted.</summary>
 internal static class RegisterBytes
 {
-    /// <summary>Raises registers to what others have.</summary>
+    /// <summary>Raises each register to the value of its counterpart.</summary>
     public static void Raise(Span<byte> registers, ReadOnlySpan<byte> others)
     {
         var vectors = MemoryMarshal.Cast<byte, Vector<byte>>(registers);

@@ -36,7 +36,7 @@ internal struct ExpiryConditions
         return none || some || later || earlier;
     }
 
-    /// <summary>Whether a time may be set; what stays ends later than anything else.</summary>
+    /// <summary>Whether a time may be set. No expiry counts as later than any time.</summary>
     /// <param name="current">The time that there is, or 0.</param>
     /// <param name="wanted">The time that is wanted.</param>
     public readonly bool Allow(long current, long wanted) =>

@@ -9,7 +9,7 @@ internal readonly struct ScanOptions
 {
     private const int UsualCount = 10;
 
-    /// <summary>About so many are wanted.</summary>
+    /// <summary>The approximate number of wanted results.</summary>
     public long Count { get; private init; }
 
     /// <summary>The pattern that names have to match, or null for all names.</summary>

@@ -177,7 +177,7 @@ internal static class SortCommands
                 : Compare(left.Element, right.Element) is var order && order != 0 ? sign * order : left.Index.CompareTo(right.Index);
     }
 
-    /// <summary>Compares two strings by bytes; what is not there comes first.</summary>
+    /// <summary>Compares two strings by bytes; a missing one comes first.</summary>
     private static int Compare(byte[]? left, byte[]? right) =>
         left is null || right is null
             ? (left is null ? 0 : 1) - (right is null ? 0 : 1)

@@ -169,7 +169,7 @@ internal static class ListPopCommands
         Popped(context, key, list, end, count: 1);
     }
 
-    /// <summary>Answers up to so many, beginning at the end, and how many there were.</summary>
+    /// <summary>Answers up to a given number of elements from one end, and returns their count.</summary>
     private static long AnswerMany(CommandContext context, ReadOnlySpan<byte> key, ListValue list, ListEnd end, long wanted)
     {
         var count = Math.Min(wanted, list.Count);

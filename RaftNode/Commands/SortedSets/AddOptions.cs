@@ -5,7 +5,7 @@ namespace RaftNode.Commands.SortedSets;
 /// <summary>The words of ZADD: which scores are set, and what is answered. https://redis.io/docs/latest/commands/zadd/</summary>
 internal readonly struct AddOptions
 {
-    /// <summary><c>INCR</c>: the score is added to what is there.</summary>
+    /// <summary><c>INCR</c>: the score is added to the current one.</summary>
     public bool IsIncrement { get; private init; }
 
     /// <summary><c>CH</c>: members whose score has changed are counted as well.</summary>

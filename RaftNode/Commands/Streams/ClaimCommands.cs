@@ -9,10 +9,10 @@ internal static class ClaimCommands
     /// <summary>The most entries that XAUTOCLAIM answers when the client names no count.</summary>
     private const long UsualCount = 100;
 
-    /// <summary>XAUTOCLAIM looks at so many times the entries that it is to answer.</summary>
+    /// <summary>XAUTOCLAIM scans this many entries for each one that it may answer.</summary>
     private const int LooksByEntry = 10;
 
-    /// <summary>Redis's bound, from what the ids take of memory.</summary>
+    /// <summary>Redis's bound, which follows from the memory of the ids.</summary>
     private const long MostCount = long.MaxValue / StreamId.ByteCount;
 
     public static IEnumerable<Command> Rows { get; } =

@@ -117,7 +117,7 @@ internal static class GroupCommands
         context.Reply.WriteOk();
     }
 
-    /// <summary>The last id of a stream is no matter of when something is executed.</summary>
+    /// <summary>The last id of a stream does not depend on the time of execution.</summary>
     private static void Propagate(CommandContext context, StreamId last, bool creates, long? read)
     {
         var request = context.Propagation.Add(creates ? 8 : 7);

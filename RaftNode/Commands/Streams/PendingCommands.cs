@@ -2,7 +2,7 @@ using RaftNode.Store.Streams;
 
 namespace RaftNode.Commands.Streams;
 
-/// <summary>XACK and XPENDING: what consumers were given and have not acknowledged.</summary>
+/// <summary>XACK and XPENDING: the delivered entries that are not acknowledged.</summary>
 internal static class PendingCommands
 {
     public static IEnumerable<Command> Rows { get; } =

@@ -170,7 +170,7 @@ internal static class StreamCommands
         }
     }
 
-    /// <summary>Writes what comes to the same as a trimming that was done.</summary>
+    /// <summary>Writes the exact equivalent of a completed trim.</summary>
     private static void WriteTrim(EffectWriter request, StreamValue stream, StreamTrim? done)
     {
         if (done is not { } trim)

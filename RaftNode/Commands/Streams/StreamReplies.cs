@@ -8,7 +8,7 @@ namespace RaftNode.Commands.Streams;
 /// <summary>Finds a stream for commands of streams, and answers entries.</summary>
 internal static class StreamReplies
 {
-    /// <summary>Between so many entries it is asked whether the reply is still of use.</summary>
+    /// <summary>The number of entries between two checks that the reply is still of use.</summary>
     private const int EntriesBetweenLooks = 1024;
 
     /// <summary>Finds a stream. Answers the error, and false, when the key holds another type; null when it is not there.</summary>

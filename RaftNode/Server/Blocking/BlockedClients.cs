@@ -62,7 +62,7 @@ internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
         }
     }
 
-    /// <summary>A database is about to have what another one has, or nothing.</summary>
+    /// <summary>A database is about to be swapped with another one, or emptied.</summary>
     public void DatabaseBecomes(Keyspace keyspace, Keyspace? other)
     {
         if (Count > 0)
@@ -74,7 +74,7 @@ internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
     /// <inheritdoc cref="WaitingLines.Next"/>
     public (BlockedClient Client, WaitedKey Key)? Next() => _lines.Next();
 
-    /// <summary>A client has its reply, and goes on with what it has sent meanwhile.</summary>
+    /// <summary>Resumes a client that has its reply.</summary>
     public void Release(Session session)
     {
         Forget(session);
@@ -84,7 +84,7 @@ internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
         holds.GoOn(session);
     }
 
-    /// <summary>Answers those whose time is over.</summary>
+    /// <summary>Answers the clients whose deadline has passed.</summary>
     public void TimeOut(long now)
     {
         while (_deadlines.Min is { } client && client.Request.Deadline <= now)

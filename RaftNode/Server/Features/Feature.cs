@@ -9,7 +9,7 @@ namespace RaftNode.Server.Features;
 internal abstract class Feature
 {
     /// <summary>Its settings. The start reads them before there is a server.</summary>
-    /// <param name="configuration">Keeps those that others go by too.</param>
+    /// <param name="configuration">Holds the settings that other parts read too.</param>
     public virtual IEnumerable<Setting> Settings(ServerConfiguration configuration) => [];
 
     /// <summary>

@@ -7,7 +7,7 @@ namespace RaftNode.Server.Features;
 /// <summary>Decides for a feature whether a command may run now. It is asked only while it is on.</summary>
 internal abstract class Guard
 {
-    /// <summary>Whether it may have something against a command.</summary>
+    /// <summary>Whether it may refuse or delay a command.</summary>
     public bool IsOn
     {
         get;

@@ -24,9 +24,9 @@ internal sealed record Offer
     /// <summary>Wakes it up at a time.</summary>
     public Alarm? Alarm { get; init; }
 
-    /// <summary>Does what is to be done ten times a second.</summary>
+    /// <summary>Runs ten times a second.</summary>
     public Action? Tick { get; init; }
 
-    /// <summary>Forgets what it keeps for a client, which has gone or begins anew (RESET).</summary>
+    /// <summary>Drops the state of a client that has disconnected or sent RESET.</summary>
     public Action<Session>? Forget { get; init; }
 }

@@ -34,7 +34,7 @@ internal sealed class HttpExchange(INetworkSocket socket, int token, long deadli
     /// <summary>Whether nothing is left to do.</summary>
     public bool IsOver { get; private set; }
 
-    /// <summary>Receives what there is.</summary>
+    /// <summary>Receives the available bytes.</summary>
     public void Receive()
     {
         var count = Socket.Receive(_head.AsSpan(_received));

@@ -16,7 +16,7 @@ namespace RaftNode.Server.Loop;
 /// <param name="metrics">Collects the metrics on request.</param>
 internal sealed class EventLoop(ServerParts server, Acceptor acceptor, Timeouts timeouts, Action[] periodic, MetricsCache metrics)
 {
-    /// <summary>The longest wait, so that what is to be done by the clock is done.</summary>
+    /// <summary>The longest wait, so that periodic work runs on time.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
 
     private readonly StoreState _state = server.State;
@@ -45,7 +45,7 @@ internal sealed class EventLoop(ServerParts server, Acceptor acceptor, Timeouts 
         }
     }
 
-    /// <summary>Waits for something to do, and does it.</summary>
+    /// <summary>Waits for events and handles them.</summary>
     public void Round()
     {
         var count = _wait.Wait(_ready, MillisecondsToWait());

@@ -22,7 +22,7 @@ internal sealed class Timeouts(BlockedClients blocked, Alarm[] alarms)
         }
     }
 
-    /// <summary>Does what it is time for.</summary>
+    /// <summary>Handles the timeouts that are due.</summary>
     /// <param name="now">The time, in milliseconds of Unix time.</param>
     public void End(long now)
     {

@@ -50,7 +50,7 @@ internal sealed class LatencyMonitor
     /// <summary>Returns the time at which something begins, in ticks of the stopwatch; 0 while nothing is kept.</summary>
     public long Start() => _thresholdMilliseconds == 0 ? 0 : Stopwatch.GetTimestamp();
 
-    /// <summary>Keeps what has begun at <paramref name="start"/> if it took long.</summary>
+    /// <summary>Records an event that began at <paramref name="start"/> if it took long.</summary>
     /// <param name="name">The kind of the event.</param>
     /// <param name="start">The answer of <see cref="Start"/>.</param>
     /// <param name="now">The time, in milliseconds of Unix time.</param>
@@ -62,7 +62,7 @@ internal sealed class LatencyMonitor
         }
     }
 
-    /// <summary>Keeps something that took so many ticks of the stopwatch.</summary>
+    /// <summary>Records an event with its duration in ticks of the stopwatch.</summary>
     public void Add(string name, long ticks, long now)
     {
         if (!_events.TryGetValue(name, out var events))

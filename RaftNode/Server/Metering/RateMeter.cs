@@ -15,7 +15,7 @@ internal sealed class RateMeter
     /// <summary>In counts a second.</summary>
     public double PerSecond => _count == 0 ? 0 : _samples.AsSpan(0, _count).ToArray().Average();
 
-    /// <summary>Takes what the count is now; to be called each tick.</summary>
+    /// <summary>Samples the count; to be called each tick.</summary>
     public void Sample(long count, long milliseconds)
     {
         var elapsed = milliseconds - _lastMilliseconds;

@@ -22,7 +22,7 @@ internal sealed record MetricUnit(string Suffix, string Symbol)
 
     public static MetricUnit Bytes { get; } = new("_bytes", "By");
 
-    /// <summary>Whether something is so, 1 or 0.</summary>
+    /// <summary>A Boolean, as 1 or 0.</summary>
     public static MetricUnit Truth { get; } = new("", "1");
 
     public static MetricUnit Of(string things) => new("", $"{{{things}}}");

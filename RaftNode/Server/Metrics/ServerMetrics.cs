@@ -28,7 +28,7 @@ internal sealed record ServerMetrics
     /// <summary>The metrics of the server as a member of a Raft group; null for a single server.</summary>
     public required GroupMetrics? Group { get; init; }
 
-    /// <summary>The times that the rounds of the event loop took, without what it waited.</summary>
+    /// <summary>The durations of the event loop's rounds, without the waits.</summary>
     public required DurationMetrics Rounds { get; init; }
 }
 

@@ -20,7 +20,7 @@ internal sealed class ClientSockets(ServerParts server)
     private readonly ServerStatistics _statistics = server.Statistics;
     private readonly StoreState _state = server.State;
 
-    /// <summary>Sends every client what it has got in this round, in one go.</summary>
+    /// <summary>Sends every client its output of this round, in one go.</summary>
     public void SendPending()
     {
         foreach (var session in _outputs.TakePending())

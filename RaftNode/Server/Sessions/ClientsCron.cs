@@ -45,7 +45,7 @@ internal sealed class ClientsCron(ServerParts server)
         }
     }
 
-    /// <summary>Whether it is its turn to ask for something: it neither waits for what it has asked for nor listens.</summary>
+    /// <summary>Whether the next step is the client's: it neither waits for a reply nor listens.</summary>
     private bool MayAsk(Session session) =>
         session is { SubscriptionCount: 0, IsMonitor: false, IsWaiting: false, IsPending: false }
         && server.Replication.Gate?.OwesReplies(session) != true;

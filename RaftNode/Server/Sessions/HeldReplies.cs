@@ -40,7 +40,7 @@ internal sealed class HeldReplies(Outputs outputs, TimeProvider time)
     /// <summary>The number of rounds that were thrown away.</summary>
     public long Cancelled { get; private set; }
 
-    /// <summary>Holds what clients were given in this round.</summary>
+    /// <summary>Holds the replies of this round.</summary>
     public void Take()
     {
         foreach (var session in outputs.Pending)

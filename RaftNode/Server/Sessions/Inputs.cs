@@ -24,7 +24,7 @@ internal sealed class Inputs(ServerParts server)
     private readonly ServerSettings _settings = server.Settings;
     private readonly ServerStatistics _statistics = server.Statistics;
 
-    /// <summary>Receives what there is and serves it.</summary>
+    /// <summary>Receives and executes the available requests.</summary>
     /// <returns>Whether the connection goes on.</returns>
     public bool Receive(Session session)
     {
@@ -49,7 +49,7 @@ internal sealed class Inputs(ServerParts server)
         return session.Reader.UnreadBytes + (session.Transaction?.Bytes ?? 0) <= _settings.MaxQueryBytes || Refuse(session);
     }
 
-    /// <summary>Serves those whose requests do not wait any more.</summary>
+    /// <summary>Serves the clients whose holds have ended.</summary>
     public void ServeReleased()
     {
         while (server.Holds.TryTakeReleased(out var session))

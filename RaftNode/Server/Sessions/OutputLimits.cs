@@ -20,7 +20,7 @@ internal sealed class OutputLimits
 
     public OutputLimit this[ClientClass kind] => _limits[(int)kind];
 
-    /// <summary>Sets those of some classes; the others keep theirs.</summary>
+    /// <summary>Sets the limits of some classes; the others keep theirs.</summary>
     public void Set(IReadOnlyList<(ClientClass Class, OutputLimit Limit)> limits)
     {
         foreach (var (kind, limit) in limits)

@@ -10,7 +10,7 @@ namespace RaftNode.Server.Sessions;
 /// The replies, and what else is pushed to clients, until the end of the round sends them. Writers are reused:
 /// a client without pending output has none.
 /// </summary>
-/// <param name="settings">Has the limits of what may wait.</param>
+/// <param name="settings">Has the output limits.</param>
 /// <param name="statistics">Counts the clients that exceed them.</param>
 /// <param name="errors">Counts the errors sent to clients.</param>
 /// <param name="log">Names the clients that are closed for that.</param>
@@ -95,7 +95,7 @@ internal sealed class Outputs(ServerSettings settings, ServerStatistics statisti
         return !session.IsKilled;
     }
 
-    /// <summary>The clients that have something to be sent.</summary>
+    /// <summary>The clients with unsent output.</summary>
     public IReadOnlyList<Session> Pending => _pending;
 
     /// <summary>Takes out the clients with pending output. A reply that exceeds the limit by itself is not sent at all.</summary>
@@ -136,7 +136,7 @@ internal sealed class Outputs(ServerSettings settings, ServerStatistics statisti
         }
     }
 
-    /// <summary>Closes a client once it has been sent what it has got, which is at the end of the round where that is nothing.</summary>
+    /// <summary>Closes a client once its output is sent, or at the end of the round if it has none.</summary>
     public void CloseAfterReply(Session session)
     {
         session.ClosesAfterReply = true;

@@ -6,7 +6,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Sessions;
 
-/// <summary>A connection of a client, and what is known about it.</summary>
+/// <summary>The connection and state of a client.</summary>
 internal sealed class Session(int token, long id, INetworkSocket socket, long connectedAt) : IClient
 {
     private static int _kinds;
@@ -183,7 +183,7 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     /// <summary>Whether its next request may be executed.</summary>
     public bool IsServed => Blocked is null && Holds == Hold.None && !ClosesAfterReply && !IsKilled && !IsClosed;
 
-    /// <summary>Forgets what it has queued and watches.</summary>
+    /// <summary>Drops the queued commands and the watched keys.</summary>
     public void EndTransaction()
     {
         Transaction = null;

@@ -122,7 +122,7 @@ internal readonly record struct Entry(Address Block)
         return moved;
     }
 
-    /// <summary>Gives the entry's own block back; what its value names is not touched.</summary>
+    /// <summary>Frees the entry's own block, but not the memory that its value refers to.</summary>
     public void Free() => Heap.Free(Block, BlockBytes);
 
     /// <summary>Gives back the block that the value is, where it is one of its own.</summary>

@@ -44,10 +44,10 @@ internal sealed class EvictionSettings
     /// <summary>After so many minutes without a use the frequency of a key is one less; 0 for never (<c>lfu-decay-time</c>).</summary>
     public int DecayMinutes { get; set; } = 1;
 
-    /// <summary>Whether those go first that are used least often.</summary>
+    /// <summary>Whether the least frequently used keys are evicted first.</summary>
     public bool IsByFrequency { get; private set; }
 
-    /// <summary>Whether those go first that have not been used for longest.</summary>
+    /// <summary>Whether the least recently used keys are evicted first.</summary>
     public bool IsByIdleTime { get; private set; }
 
     /// <summary>Whether only keys go that expire some time.</summary>

@@ -2,7 +2,7 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Store.Keys;
 
-/// <summary>A snapshot under way: what it does not have yet it takes before that changes, and keeps before that is freed.</summary>
+/// <summary>A snapshot under way. It saves an unwritten entry before that changes, and takes it over before it is freed.</summary>
 internal interface ISnapshot
 {
     /// <summary>The bytes that only the snapshot still needs.</summary>

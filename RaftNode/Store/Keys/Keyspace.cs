@@ -240,7 +240,7 @@ internal sealed partial class Keyspace(StoreState state, int number)
         _expiring.Reserve(expiringCount);
     }
 
-    /// <summary>The keys, for a snapshot to walk over and to choose those that make room.</summary>
+    /// <summary>The keys, for snapshots to walk and for eviction to sample.</summary>
     public HashIndex<EntryLayout> Keys => _entries;
 
     /// <summary>The keys that expire some time.</summary>

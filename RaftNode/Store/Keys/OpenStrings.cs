@@ -13,7 +13,7 @@ internal sealed class OpenStrings(IStoreObserver observer)
     /// <summary>The entries of the strings, those that are gone from the data included.</summary>
     public IReadOnlyList<Entry> Entries => _open.Count == 0 ? [] : [.. _open.Keys];
 
-    /// <summary>The memory of those that are gone from the data, in bytes.</summary>
+    /// <summary>The bytes of the strings that were removed from the data.</summary>
     public long KeptBytes { get; private set; }
 
     /// <summary>Adds a reader of a string.</summary>

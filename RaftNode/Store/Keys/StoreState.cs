@@ -62,7 +62,7 @@ internal sealed class StoreState(IStoreObserver observer)
     /// <summary>The memory of values that are gone from the data, until a snapshot or a client has all of them, in bytes.</summary>
     public long LeavingBytes => OpenStrings.KeptBytes + (Snapshot?.KeptBytes ?? 0);
 
-    /// <summary>Whether what runs only reads. Else every entry that it is handed counts as one that it changes.</summary>
+    /// <summary>Whether the running command only reads. Otherwise every entry that it gets counts as changed.</summary>
     public bool IsReading { get; set; }
 
     public ObjectStore Objects { get; } = new();

@@ -58,7 +58,7 @@ internal sealed class StringAhead
         return block;
     }
 
-    /// <summary>Gives back what no command has taken.</summary>
+    /// <summary>Frees a string that no command has taken.</summary>
     public void Clear()
     {
         if (IsBegun)

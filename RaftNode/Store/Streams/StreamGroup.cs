@@ -50,7 +50,7 @@ internal sealed class StreamGroup(byte[] name, StreamId lastId, long? entriesRea
         return consumer;
     }
 
-    /// <summary>Removes a consumer and what is pending for it.</summary>
+    /// <summary>Removes a consumer and its pending entries.</summary>
     public void Remove(StreamConsumer consumer)
     {
         while (consumer.Pending.From(StreamId.Zero) is { IsEnd: false } cursor)

@@ -173,7 +173,7 @@ internal sealed unsafe class HashIndex<TLayout>
     /// Visits one more part of the index. A block that is present from the first call to the last is visited, whatever is added, removed,
     /// grown or shrunk between the calls, and sometimes twice (the SCAN guarantee of Redis).
     /// </summary>
-    /// <param name="cursor">0 at first, then what the last call answered.</param>
+    /// <param name="cursor">0 at first, then the result of the last call.</param>
     /// <param name="visited">Takes the blocks of this part.</param>
     /// <returns>The cursor of the next part; 0 at the end.</returns>
     public ulong Scan(ulong cursor, List<Address> visited)

@@ -121,7 +121,7 @@ internal unsafe struct RankNode
         Refresh(position);
     }
 
-    /// <summary>Notes again what the first block of a child and its size are.</summary>
+    /// <summary>Updates the first block and the size that are recorded for a child.</summary>
     public void Refresh(int position)
     {
         var child = Child(position);

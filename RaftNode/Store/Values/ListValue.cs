@@ -127,7 +127,7 @@ internal readonly struct ListValue(Entry entry, ObjectStore objects)
             return;
         }
 
-        // As a node of its own, so that no node outgrows what it may be.
+        // As a node of its own, so that no node outgrows its limit.
         var cursor = CursorAt(Insert(position, value, isAfter: false, settings));
         cursor.Next();
         Remove(cursor.Position);
@@ -146,7 +146,7 @@ internal readonly struct ListValue(Entry entry, ObjectStore objects)
         return position.Place < shrunk.End ? position : ListPosition.End;
     }
 
-    /// <summary>Removes so many elements from one on; there are as many.</summary>
+    /// <summary>Removes a range of elements, all of which must exist.</summary>
     public void RemoveRange(long start, long count)
     {
         if (!IsSmall)

@@ -221,7 +221,7 @@ internal sealed class Quicklist : IStoredValue
         return position.Node + 1 < NodeCount ? new ListPosition(position.Node + 1, Listpack.First) : ListPosition.End;
     }
 
-    /// <summary>Removes so many elements from one on; there are as many.</summary>
+    /// <summary>Removes a range of elements, all of which must exist.</summary>
     public void RemoveRange(long start, long count)
     {
         if (count == 0)

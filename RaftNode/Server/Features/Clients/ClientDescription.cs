@@ -8,7 +8,7 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Clients;
 
 /// <summary>A client as CLIENT LIST shows it. https://redis.io/docs/latest/commands/client-list/</summary>
-/// <param name="server">Knows what it has subscribed to.</param>
+/// <param name="server">The source of the client's subscriptions.</param>
 internal sealed class ClientDescription(ServerParts server)
 {
     private const int LineEnd = 2;

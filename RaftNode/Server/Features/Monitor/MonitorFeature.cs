@@ -2,7 +2,7 @@ using RaftNode.Commands;
 
 namespace RaftNode.Server.Features.Monitor;
 
-/// <summary>Shows clients what others ask for.</summary>
+/// <summary>Shows clients the commands of other clients.</summary>
 internal sealed class MonitorFeature : Feature
 {
     public override Offer Join(ServerParts server)

@@ -16,7 +16,7 @@ internal static class RedisLibrary
     /// <summary>Adds it.</summary>
     /// <param name="state">The instance of Lua.</param>
     /// <param name="calls">Executes commands for scripts.</param>
-    /// <param name="log">Takes what scripts log.</param>
+    /// <param name="log">The log that scripts write to.</param>
     public static void AddTo(LuaState state, ScriptCalls calls, ILogger log)
     {
         var library = state.Globals.AddLibrary("redis");

@@ -25,7 +25,7 @@ internal sealed class Script(string hash, byte[] text)
 
     /// <summary>Makes one of a text that may not be one.</summary>
     /// <exception cref="Lua.Syntax.LuaSyntaxException">It is not Lua.</exception>
-    /// <exception cref="ScriptException">Its first line says what this server does not know.</exception>
+    /// <exception cref="ScriptException">The shebang is invalid.</exception>
     public static Script Compile(string hash, ReadOnlySpan<byte> text)
     {
         ByteOrderMark.Refuse(text);

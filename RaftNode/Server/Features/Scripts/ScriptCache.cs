@@ -86,7 +86,7 @@ internal sealed class ScriptCache(ProgramTexts texts)
 
     /// <summary>The script of an EVAL, which is compiled when it is new.</summary>
     /// <exception cref="Lua.Syntax.LuaSyntaxException">It is not Lua.</exception>
-    /// <exception cref="ScriptException">Its first line says what this server does not know.</exception>
+    /// <exception cref="ScriptException">The shebang is invalid.</exception>
     public Script Take(ReadOnlySpan<byte> text)
     {
         if (_latest is { } latest && text.SequenceEqual(latest.Text))
@@ -116,7 +116,7 @@ internal sealed class ScriptCache(ProgramTexts texts)
     /// <param name="isAccepted">Whether it comes out of a log, and was accepted before: it is compiled when it is run.</param>
     /// <param name="isNew">Whether it was not loaded before.</param>
     /// <exception cref="Lua.Syntax.LuaSyntaxException">It is not Lua.</exception>
-    /// <exception cref="ScriptException">Its first line says what this server does not know, or it is refused.</exception>
+    /// <exception cref="ScriptException">The shebang is invalid, or the script is refused.</exception>
     public Script Load(ReadOnlySpan<byte> text, bool isAccepted, out bool isNew)
     {
         text = isAccepted ? StoredScript.TextOf(text.ToArray()) : text;

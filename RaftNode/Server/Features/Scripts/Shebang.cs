@@ -24,9 +24,7 @@ internal enum ScriptFlags
     /// <summary>The script uses keys of several slots, as all may here.</summary>
     AllowCrossSlotKeys = 16,
 
-    /// <summary>
-    /// The script has said which of these it has. One that says nothing may try anything, and is refused only what it may not.
-    /// </summary>
+    /// <summary>The script declares its flags. A script without them may start, and only its forbidden commands are refused.</summary>
     Declared = 32,
 }
 

@@ -13,7 +13,7 @@ namespace RaftNode.Server.Features.Settings;
 /// <param name="server">Decides which clients may change protected settings.</param>
 /// <param name="path">The redis.conf that the server was started with, or null.</param>
 /// <param name="resetStatistics">Sets all that INFO counts to nothing.</param>
-/// <param name="log">Takes what goes wrong with the file.</param>
+/// <param name="log">Logs errors with the file.</param>
 internal sealed class ConfigCommands(SettingsTable settings, ServerSettings server, string? path, Action resetStatistics, ILogger log)
 {
     private const CommandFlags Flags = CommandFlags.Admin | CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale;

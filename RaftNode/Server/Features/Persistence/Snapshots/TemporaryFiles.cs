@@ -19,12 +19,12 @@ internal static class TemporaryFiles
     /// <summary>The name of a file written in the background. The previous one may still be being removed.</summary>
     public static string NameOf(int number) => $"{Prefix}{Environment.ProcessId}-{number}{Suffix}";
 
-    /// <summary>Removes what servers have left in a folder that were killed.</summary>
+    /// <summary>Removes the files that killed servers have left in a folder.</summary>
     /// <param name="folder">The folder.</param>
     /// <param name="dataNames">
     /// The names of files of data, which may look like temporary ones: these and what has more after a dot stay.
     /// </param>
-    /// <param name="log">Takes what is removed.</param>
+    /// <param name="log">Logs the removed files.</param>
     /// <exception cref="IOException">The folder cannot be read or written.</exception>
     public static void Remove(string folder, IReadOnlyList<string> dataNames, ILogger log)
     {

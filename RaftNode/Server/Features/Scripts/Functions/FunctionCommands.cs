@@ -287,7 +287,7 @@ internal sealed class FunctionCommands(FunctionLibraries libraries, ScriptEngine
 
     private void Stats(CommandContext context) => LibraryListing.WriteStatistics(context.Reply, libraries.All);
 
-    /// <summary>Does what may be refused in the words of an exception.</summary>
+    /// <summary>Runs a change, and answers its exception as an error.</summary>
     private static void Change(CommandContext context, Action change)
     {
         try

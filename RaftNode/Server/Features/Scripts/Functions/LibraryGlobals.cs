@@ -15,7 +15,7 @@ internal sealed class LibraryGlobals
     private readonly LuaTable _metatable = new();
 
     /// <summary>Makes them.</summary>
-    /// <param name="state">Has what scripts have.</param>
+    /// <param name="state">Provides the globals of scripts.</param>
     /// <param name="register">The function <c>register_function</c>.</param>
     public LibraryGlobals(LuaState state, BuiltinBody register)
     {
