@@ -53,6 +53,7 @@ internal sealed class Monitors(ServerParts server) : Guard
     /// <param name="hidden">The positions of its secret arguments.</param>
     private void Show(Session session, in RespRequest request, IReadOnlyList<int> hidden)
     {
+        hidden = SecretArguments.Of(request, hidden);
         _line.Clear();
         var microseconds = (server.Time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
         var source = SourceOf(session);

@@ -53,6 +53,7 @@ internal sealed class SlowCommands
 
     private static List<byte[]> Shortened(in RespRequest request, IReadOnlyList<int> hidden)
     {
+        hidden = SecretArguments.Of(request, hidden);
         var shown = Math.Min(request.Count, MaxArguments);
         var arguments = new List<byte[]>(shown);
         for (var i = 0; i < shown; i++)

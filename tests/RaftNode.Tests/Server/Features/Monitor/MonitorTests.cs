@@ -75,6 +75,24 @@ public sealed class MonitorTests
         Assert.Contains("blocked_clients:1", monitor.Ask("INFO clients").AsString(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_password_within_a_numbered_request_is_hidden()
+    {
+        await using var group = await RaftGroupServers.FormAsync(1, "--slowlog-log-slower-than", "0");
+        var leader = await group.LeaderAsync();
+        using var client = new TestConnection(leader.Endpoint.Port);
+        using var monitor = new TestConnection(leader.Endpoint.Port);
+        monitor.Ask("MONITOR");
+
+        Assert.Equal("OK", client.Ask("RAFT.ONCE 1 1 0 config SET requirepass sesame").ToString());
+
+        Assert.All([monitor.Receive().ToString(), client.Ask("SLOWLOG GET").ToString()], shown =>
+        {
+            Assert.Contains("RAFT.ONCE", shown, StringComparison.Ordinal);
+            Assert.DoesNotContain("sesame", shown, StringComparison.Ordinal);
+        });
+    }
+
     private static void AssertShown(TestConnection monitor, string source, string command) =>
         Assert.Matches($@"^[\d.]+ \[{source}\] ""{command}""", monitor.Receive().AsString());
 }

@@ -1,0 +1,21 @@
+using System.Text;
+using RedisLib.Resp;
+
+namespace RaftNode.Commands;
+
+/// <summary>Finds the arguments that MONITOR and SLOWLOG must not show.</summary>
+internal static class SecretArguments
+{
+    /// <summary>The position of the command in <c>RAFT.ONCE session sequence acknowledged command ...</c>.</summary>
+    private const int Inner = 4;
+
+    /// <summary>Returns the positions that a command has marked, or all arguments of a wrapped command that may carry a password.</summary>
+    /// <remarks>A wrapped command cannot mark its own secrets: it does not run when it is forwarded, refused or repeated.</remarks>
+    public static IReadOnlyList<int> Of(in RespRequest request, IReadOnlyList<int> marked) =>
+        request.Count > Inner && Ascii.EqualsIgnoreCase(request[0], "RAFT.ONCE"u8) && MayCarryPassword(request[Inner])
+            ? [.. Enumerable.Range(Inner + 1, request.Count - Inner - 1)]
+            : marked;
+
+    private static bool MayCarryPassword(ReadOnlySpan<byte> command) =>
+        Encoding.Latin1.GetString(command).ToUpperInvariant() is "ACL" or "AUTH" or "CONFIG" or "HELLO" or "MIGRATE";
+}
