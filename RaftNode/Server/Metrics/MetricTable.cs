@@ -73,7 +73,7 @@ internal static class MetricTable
             "aof.last_write.succeeded", "Whether the append-only log was written when that was tried last.",
             metrics => metrics.Log.IsLastWriteOk),
         Gauge("aof.size", MetricUnit.Bytes, "How long the append-only log is.", metrics => metrics.Log.CurrentBytes),
-        Gauge("aof.pending", MetricUnit.Bytes, "Bytes that wait to be written to the append-only log.", metrics => metrics.Log.PendingBytes),
+        Gauge("aof.pending", MetricUnit.Bytes, "Bytes not yet written to the append-only log.", metrics => metrics.Log.PendingBytes),
         Counter(
             "aof.delayed_syncs", MetricUnit.Of("sync"), "How often the append-only log had to wait for the disk.",
             metrics => metrics.Log.DelayedSyncs),
