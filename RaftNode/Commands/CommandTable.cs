@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.Text;
 using RedisLib.Resp;
 
 namespace RaftNode.Commands;
@@ -11,12 +12,15 @@ internal sealed class CommandTable
 
     private readonly FrozenDictionary<string, Command> _commands;
     private readonly FrozenDictionary<string, Command>.AlternateLookup<ReadOnlySpan<char>> _lookup;
+    private readonly Dictionary<ulong, Command> _byShortName;
     private readonly CommandTable? _whole;
 
     public CommandTable(IEnumerable<Command> commands)
     {
         _commands = commands.ToFrozenDictionary(command => command.Name, StringComparer.OrdinalIgnoreCase);
         _lookup = _commands.GetAlternateLookup<ReadOnlySpan<char>>();
+        _byShortName = All.Where(command => command.Name.Length < sizeof(ulong))
+            .ToDictionary(command => Pack(Encoding.ASCII.GetBytes(command.Name)));
     }
 
     private CommandTable(CommandTable whole, IReadOnlySet<string> removed)
@@ -45,7 +49,22 @@ internal sealed class CommandTable
     }
 
     /// <summary>The command of a name in any case, or null.</summary>
-    public Command? Find(ReadOnlySpan<byte> name)
+    public Command? Find(ReadOnlySpan<byte> name) =>
+        name.Length >= sizeof(ulong) ? FindLong(name) : _byShortName.TryGetValue(Pack(name), out var command) ? command : null;
+
+    /// <summary>A short name's length and its bytes in lower case, as one number: that is cheaper to look up than text.</summary>
+    private static ulong Pack(ReadOnlySpan<byte> name)
+    {
+        var packed = (ulong)name.Length;
+        foreach (var letter in name)
+        {
+            packed = (packed << 8) | (char.IsAsciiLetterUpper((char)letter) ? letter | 0x20u : letter);
+        }
+
+        return packed;
+    }
+
+    private Command? FindLong(ReadOnlySpan<byte> name)
     {
         if (name.Length > MaxNameBytes)
         {
