@@ -12,6 +12,9 @@ internal static partial class Repository
     /// <summary>Paths relative to <see cref="Root"/>, with forward slashes.</summary>
     public static IReadOnlyList<string> Files { get; } = ListFiles();
 
+    /// <summary>The C# files outside tests and benchmarks.</summary>
+    public static IEnumerable<string> ProductCode => CSharp().Except(CSharp("tests/")).Except(CSharp("bench/"));
+
     /// <summary>The C# files below a folder, <c>""</c> for all.</summary>
     public static IEnumerable<string> CSharp(string folder = "") =>
         Files.Where(file => file.EndsWith(".cs", StringComparison.Ordinal) && file.StartsWith(folder, StringComparison.Ordinal));

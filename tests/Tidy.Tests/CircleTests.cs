@@ -1,0 +1,54 @@
+using System.Text.RegularExpressions;
+
+namespace Tidy.Tests;
+
+/// <summary>Finds folders that depend on each other, directly or through their siblings, by the namespaces that their files use.</summary>
+public sealed partial class CircleTests
+{
+    /// <summary>The folders that are still part of a circle, by their parent. A folder may leave this list; none may join it.</summary>
+    private static readonly string[] Known =
+    [
+        "ApiService: Cache Json",
+        "RaftNode/Lua: Compiler Execution Syntax Values",
+        "RaftNode/Server: Blocking Configuration Data Features Http Loop Metering Metrics Sessions Telemetry",
+        "RaftNode/Store: Keys Packed",
+        "RedisLib: Administration Connections Modes Routing Telemetry",
+    ];
+
+    [Fact]
+    public void No_folder_joins_a_circle()
+    {
+        var uses = Uses().Distinct().ToLookup(use => use.From, use => use.To);
+        var circles = uses.Select(use => use.Key)
+            .Where(folder => Reachable(uses, folder, []).Contains(folder))
+            .Order(StringComparer.Ordinal)
+            .GroupBy(folder => folder[..folder.LastIndexOf('/')], Path.GetFileName)
+            .Select(parent => $"{parent.Key}: {string.Join(' ', parent)}")
+            .ToList();
+
+        Assert.True(circles.SequenceEqual(Known), $"The folders in circles are now:\n{string.Join('\n', circles)}");
+    }
+
+    private static HashSet<string> Reachable(ILookup<string, string> uses, string folder, HashSet<string> found)
+    {
+        foreach (var next in uses[folder].Where(found.Add))
+        {
+            Reachable(uses, next, found);
+        }
+
+        return found;
+    }
+
+    /// <summary>Each using directive, as the two sibling folders at which the paths of the file and of the namespace part.</summary>
+    private static IEnumerable<(string From, string To)> Uses() =>
+        from file in Repository.ProductCode
+        from directive in UsingDirective().Matches(Repository.Read(file))
+        let source = file.Split('/')[..^1]
+        let target = directive.Groups["folder"].Value.Split('.')
+        let shared = source.Zip(target).TakeWhile(pair => pair.First == pair.Second).Count()
+        where shared > 0 && shared < source.Length && shared < target.Length
+        select (string.Join('/', source[..(shared + 1)]), string.Join('/', target[..(shared + 1)]));
+
+    [GeneratedRegex(@"(?m)^using (RedisTopologies\.)?(?<folder>[\w.]+);", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 5000)]
+    private static partial Regex UsingDirective();
+}

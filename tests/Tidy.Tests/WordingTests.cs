@@ -1,0 +1,32 @@
+using System.Text.RegularExpressions;
+
+namespace Tidy.Tests;
+
+/// <summary>The rules for lines and comments. The products keep them; in tests and benchmarks the count may only fall.</summary>
+public sealed partial class WordingTests
+{
+    private const int MaxColumns = 140;
+
+    private const int WideLinesOutsideProducts = 922;
+
+    [Fact]
+    public void No_line_of_a_product_is_wider_than_140_columns() => Assert.Empty(Find(Repository.ProductCode, IsWide));
+
+    [Fact]
+    public void Tests_and_benchmarks_get_no_more_wide_lines() =>
+        Assert.InRange(Find(Repository.CSharp().Except(Repository.ProductCode), IsWide).Count(), 0, WideLinesOutsideProducts);
+
+    [Fact]
+    public void A_comment_of_a_product_names_its_subject() => Assert.Empty(Find(Repository.ProductCode, VagueSubject().IsMatch));
+
+    private static bool IsWide(string line) => line.Length > MaxColumns;
+
+    private static IEnumerable<string> Find(IEnumerable<string> files, Func<string, bool> offends) =>
+        from file in files
+        from line in Repository.Lines(file).Index()
+        where offends(line.Item)
+        select $"{file}:{line.Index + 1}";
+
+    [GeneratedRegex(@"(?i)^\s*//.*\b(who|whom|whoever|nobody|somebody)\b", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 5000)]
+    private static partial Regex VagueSubject();
+}
