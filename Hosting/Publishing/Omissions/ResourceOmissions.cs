@@ -82,7 +82,7 @@ internal static class ResourceOmissions
 
         if (local.Count > 0)
         {
-            log.Inform(resource.Name, $"Left out, since only the AppHost uses them: {string.Join(", ", local)}.");
+            log.Inform(resource.Name, $"Left out as local only (Aspire adds some by itself): {string.Join(", ", local)}.");
         }
     }
 }

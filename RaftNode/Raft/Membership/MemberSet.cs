@@ -48,7 +48,7 @@ internal sealed class MemberSet : IEquatable<MemberSet>
 
         if (ordered.Any(member => member.Id == 0) || ordered.DistinctBy(member => member.Id).Count() != ordered.Length)
         {
-            throw new ArgumentException("a member's id is not 0 and is nobody else's", nameof(members));
+            throw new ArgumentException("a member's id must be unique and not 0", nameof(members));
         }
 
         return ordered.Any(member => former.BinarySearch(member.Id) >= 0)

@@ -30,7 +30,7 @@ internal sealed class RoleSwitch(MemberState state)
 
     /// <summary>Follows.</summary>
     /// <param name="term">The term to follow in.</param>
-    /// <param name="leader">Whom; 0 is unknown.</param>
+    /// <param name="leader">The leader's id; 0 is unknown.</param>
     public void Follow(long term, ulong leader)
     {
         if (state.Role == RaftRole.Follower && term == state.Term && leader == state.Leader)
@@ -87,7 +87,7 @@ internal sealed class RoleSwitch(MemberState state)
     /// <summary>Leads in the term in which it was elected.</summary>
     public void Lead()
     {
-        Invariant.Holds(state.Role == RaftRole.Candidate && state.HardState.Vote == state.Id, "only who was elected leads");
+        Invariant.Holds(state.Role == RaftRole.Candidate && state.HardState.Vote == state.Id, "only an elected candidate leads");
         End();
         state.Become(RaftRole.Leader, state.Term, state.Id);
         Leadership = new Leadership(state, this);

@@ -35,7 +35,7 @@ internal struct MessageReader(ReadOnlyMemory<byte> bytes)
     public ulong Id()
     {
         var id = BinaryPrimitives.ReadUInt64LittleEndian(Take(sizeof(ulong)).Span);
-        return id != 0 ? id : throw new PeerProtocolException("a message names nobody where it must name a member");
+        return id != 0 ? id : throw new PeerProtocolException("a message has the member id 0");
     }
 
     /// <summary>A term, an index, an offset: none is below 0.</summary>

@@ -79,7 +79,7 @@ internal sealed class TransportJournal(ILogger log)
     }
 
     /// <summary>Returns a stable name for the other end. An unidentified one comes from another port each time.</summary>
-    private static string SourceOf(PeerConnection connection) => connection.Protocol.Peer.Id == 0 ? "somebody" : connection.Name;
+    private static string SourceOf(PeerConnection connection) => connection.Protocol.Peer.Id == 0 ? "unknown" : connection.Name;
 
     private static void Count(Peer? peer, string problem)
     {

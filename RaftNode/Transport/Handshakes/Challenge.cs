@@ -31,5 +31,5 @@ internal sealed record Challenge(ushort Version, PeerIdentity From, ReadOnlyMemo
             BinaryPrimitives.ReadUInt16LittleEndian(bytes),
             new PeerIdentity(BinaryPrimitives.ReadUInt64LittleEndian(bytes[FromAt..]), new Guid(bytes.Slice(InstanceAt, 16))),
             bytes.Slice(NonceAt, Hello.NonceBytes).ToArray())
-        : throw new PeerProtocolException("whoever listens there is no member of a cluster");
+        : throw new PeerProtocolException("the listening program is no member of a cluster");
 }

@@ -51,12 +51,12 @@ internal sealed record Hello(
     {
         if (bytes.Length <= ClusterAt || bytes.Length > ClusterAt + HandshakeSelf.MaxClusterBytes || !bytes.StartsWith(Magic))
         {
-            throw new PeerProtocolException("whoever has connected is no member of a cluster");
+            throw new PeerProtocolException("the connecting program is no member of a cluster");
         }
 
         var from = BinaryPrimitives.ReadUInt64LittleEndian(bytes[FromAt..]);
         return from == 0
-            ? throw new PeerProtocolException("whoever has connected has no id")
+            ? throw new PeerProtocolException("the connecting program has no id")
             : new Hello(
                 BinaryPrimitives.ReadUInt16LittleEndian(bytes[OldestAt..]),
                 BinaryPrimitives.ReadUInt16LittleEndian(bytes[NewestAt..]),

@@ -11,13 +11,13 @@ internal sealed class SessionCommands(GroupView group)
     [
         RaftRow.Own("raft.reads", -2, RaftRow.AnyTime | CommandFlags.Fast, SetReads) with
         {
-            Summary = "Choose who may answer the reads of this connection, and how sure it has to be",
+            Summary = "Choose the members that answer the reads of this connection, and their consistency",
             Arguments = "(LINEARIZABLE | LEASE | FOLLOWER | STALE milliseconds:integer)",
         },
         RaftRow.Own("raft.proxy", 2, RaftRow.AnyTime | CommandFlags.Fast | CommandFlags.NoMulti, SetForwarding) with
         {
             Summary = "Say whether a follower forwards what this connection asks to the leader (YES), "
-                + "to whom it takes for the leader and no further (ONCE), or names the leader (NO)",
+                + "to the presumed leader and no further (ONCE), or names the leader (NO)",
             Arguments = "(YES | ONCE | NO)",
         },
     ];

@@ -13,7 +13,7 @@ internal sealed class WaitCommand(GroupView group, GroupBlockedClients waits)
 {
     public const string Name = "wait";
 
-    private static ReadOnlySpan<byte> NotHere => "ERR WAIT cannot be used with replica instances: only the leader knows who has what"u8;
+    private static ReadOnlySpan<byte> NotHere => "ERR WAIT cannot be used with replica instances: only the leader tracks replication"u8;
 
     public IEnumerable<Command> Rows =>
     [

@@ -54,9 +54,7 @@ internal sealed class DatabaseFile(
         }
 
         var start = time.GetTimestamp();
-        using var stream = DataFiles.OpenRead(settings.Path);
-        var loader = new RdbLoader(stream, databases, state, storeSettings, rdbSettings) { ReplacesKeys = replaces };
-        loader.LoadAll();
+        var loader = Read(replaces);
         LogFacts(loader.Auxiliary);
         foreach (var adaptation in loader.Adaptations)
         {
@@ -65,6 +63,21 @@ internal sealed class DatabaseFile(
 
         log.Loaded(loader.LoadedKeys, loader.ExpiredKeys, loader.EmptyKeys, time.GetElapsedTime(start).TotalSeconds);
         return loader;
+    }
+
+    private RdbLoader Read(bool replaces)
+    {
+        try
+        {
+            using var stream = DataFiles.OpenRead(settings.Path);
+            var loader = new RdbLoader(stream, databases, state, storeSettings, rdbSettings) { ReplacesKeys = replaces };
+            loader.LoadAll();
+            return loader;
+        }
+        catch (RdbException problem)
+        {
+            throw new RdbException($"{settings.Path}: {problem.Problem}", problem.Offset) { IsUnsupported = problem.IsUnsupported };
+        }
     }
 
     /// <summary>Returns the auxiliary fields of an RDB file, such as version, time and memory.</summary>
