@@ -18,7 +18,7 @@ internal delegate void ExecutedCommand(Session session, in RespRequest request, 
 ///   -> 4 the group delays or forwards, as decided -> 5 queue it? -> 6 execute it -> 7 serve the clients that waited for it
 /// </code>
 /// </summary>
-internal sealed class Dispatcher(ServerParts server, Guards guards)
+internal sealed class Dispatcher(ServerContext server, Guards guards)
 {
     /// <summary>The error when <see cref="ServerSettings.DebugAccess"/> does not include the client.</summary>
     private const string DebugNotAllowed =

@@ -16,14 +16,14 @@ namespace RaftNode.Server;
 /// <summary>A whole server: the features of <see cref="FeatureList"/>, and an event loop that serves clients.</summary>
 internal sealed class RedisServer : IDisposable
 {
-    private readonly ServerParts _server;
-    private readonly Offer[] _features;
+    private readonly ServerContext _server;
+    private readonly FeatureParts[] _features;
     private readonly Acceptor _acceptor;
     private readonly EventLoop _loop;
 
     private RedisServer(ServerSetup setup, IMachine machine, ILogger log)
     {
-        var server = _server = new ServerParts(setup, machine, log);
+        var server = _server = new ServerContext(setup, machine, log);
         _features = [.. server.Configuration.Features.Select(feature => feature.Join(server))];
         server.Complete(_features);
         _acceptor = new Acceptor(machine.Network, server.Poller, server.Sessions, server.Settings, server.Statistics, server.State, log);

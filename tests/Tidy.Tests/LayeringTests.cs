@@ -123,7 +123,7 @@ public sealed class LayeringTests
             from feature in features
             where !file.StartsWith($"{FeatureFolders}{feature}/", StringComparison.Ordinal)
             where Regex.IsMatch(code, $@"\bFeatures\.{feature}\b", RegexOptions.None, TimeSpan.FromSeconds(5))
-            select $"{file} knows {feature}: features reach each other through what the server has for all, in ServerParts";
+            select $"{file} knows {feature}: features reach each other through what the server has for all, in ServerContext";
 
         Assert.NotEmpty(features);
         Assert.Empty(offences);

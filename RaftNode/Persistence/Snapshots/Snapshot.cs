@@ -19,7 +19,7 @@ internal sealed class Snapshot : ISnapshot
 
     private readonly StoreState _state;
     private readonly SnapshotLimits _limits;
-    private readonly SnapshotOutput _output;
+    private readonly SnapshotSections _output;
     private readonly Queue<DatabaseWalk> _walks = new();
     private readonly Queue<IOpenValue> _open = new();
 
@@ -48,7 +48,7 @@ internal sealed class Snapshot : ISnapshot
 
         _state = state;
         _limits = limits;
-        _output = new SnapshotOutput(rent, settings.Compresses, state, limits.PieceBytes);
+        _output = new SnapshotSections(rent, settings.Compresses, state, limits.PieceBytes);
         BeginEpoch(databases);
         _output.Entries.File.WriteHead(auxiliary, databases);
         foreach (var database in databases.Where(database => database.Count > 0))

@@ -81,7 +81,7 @@ internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
         session.Span?.Stop();
         session.Span = null;
         session.CommandEnded();
-        holds.GoOn(session);
+        holds.Resume(session);
     }
 
     /// <summary>Answers the clients whose deadline has passed.</summary>

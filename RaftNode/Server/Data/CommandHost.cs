@@ -7,7 +7,7 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Data;
 
 /// <summary>Passes the changes that commands make to keys on to the observers.</summary>
-internal sealed class CommandHost(ServerParts server) : ICommandHost
+internal sealed class CommandHost(ServerContext server) : ICommandHost
 {
     public void KeyChanged(Keyspace keyspace, ReadOnlySpan<byte> key)
     {

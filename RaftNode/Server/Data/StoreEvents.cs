@@ -6,7 +6,7 @@ namespace RaftNode.Server.Data;
 
 /// <summary>The server's reactions to the events of the store.</summary>
 internal sealed class StoreEvents(
-    KeyNews news, BlockedClients blocked, Propagation propagation, ServerStatistics statistics, Reclaimer reclaimer)
+    KeyspaceEvents news, BlockedClients blocked, Propagation propagation, ServerStatistics statistics, Reclaimer reclaimer)
     : IStoreObserver
 {
     public void Expired(Keyspace keyspace, ReadOnlySpan<byte> key)

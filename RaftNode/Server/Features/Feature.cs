@@ -4,7 +4,7 @@ namespace RaftNode.Server.Features;
 
 /// <summary>
 /// Adds something to a server: a folder here, and a line of <see cref="FeatureList"/>. It knows what all have in common,
-/// <see cref="ServerParts"/>, and no other feature.
+/// <see cref="ServerContext"/>, and no other feature.
 /// </summary>
 internal abstract class Feature
 {
@@ -15,5 +15,5 @@ internal abstract class Feature
     /// <summary>
     /// Joins a server that is being made: commands, the dispatcher and what other features offer are there once all have joined.
     /// </summary>
-    public abstract Offer Join(ServerParts server);
+    public abstract FeatureParts Join(ServerContext server);
 }

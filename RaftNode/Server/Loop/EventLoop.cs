@@ -14,7 +14,7 @@ namespace RaftNode.Server.Loop;
 /// <param name="timeouts">Ends the waits whose time has come.</param>
 /// <param name="periodic">The actions of each tick, in order.</param>
 /// <param name="metrics">Collects the metrics on request.</param>
-internal sealed class EventLoop(ServerParts server, Acceptor acceptor, Timeouts timeouts, Action[] periodic, MetricsCache metrics)
+internal sealed class EventLoop(ServerContext server, Acceptor acceptor, Timeouts timeouts, Action[] periodic, MetricsCache metrics)
 {
     /// <summary>The longest wait, so that periodic work runs on time.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);

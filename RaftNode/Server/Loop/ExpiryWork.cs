@@ -3,7 +3,7 @@ using RaftNode.Server.Metering;
 namespace RaftNode.Server.Loop;
 
 /// <summary>Removes keys whose time is over between the rounds: once a tick, and in every round while there are many.</summary>
-internal sealed class ExpiryWork(ServerParts server)
+internal sealed class ExpiryWork(ServerContext server)
 {
     /// <summary>The longest time that a client which asks meanwhile should wait for it.</summary>
     private static readonly TimeSpan MaxTime = TimeSpan.FromMilliseconds(1);

@@ -4,7 +4,7 @@ using RaftNode.Server.Metrics;
 namespace RaftNode.Server.Loop;
 
 /// <summary>Monitors the event loop: it measures the rounds, and collects metrics on request.</summary>
-internal sealed class LoopMonitor(ServerParts server, MetricsCache cache)
+internal sealed class LoopMonitor(ServerContext server, MetricsCache cache)
 {
     private readonly TimeProvider _time = server.Time;
     private readonly LatencyHistogram _rounds = new();

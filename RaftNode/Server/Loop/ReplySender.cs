@@ -5,7 +5,7 @@ using RaftNode.Server.Sessions;
 namespace RaftNode.Server.Loop;
 
 /// <summary>Sends clients their replies. A change is in the log before a reply reveals it.</summary>
-internal sealed class ReplySender(ServerParts server)
+internal sealed class ReplySender(ServerContext server)
 {
     /// <summary>
     /// The most turns in a round. Each serves the released clients, and some clients need several. Without a bound, clients that are

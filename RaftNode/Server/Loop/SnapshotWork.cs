@@ -3,7 +3,7 @@ using RaftNode.Server.Metering;
 namespace RaftNode.Server.Loop;
 
 /// <summary>Goes on with a snapshot that is under way, a slice between two rounds.</summary>
-internal sealed class SnapshotWork(ServerParts server)
+internal sealed class SnapshotWork(ServerContext server)
 {
     /// <summary>Whether the next round should go on with it at once.</summary>
     public bool HasMore { get; private set; }

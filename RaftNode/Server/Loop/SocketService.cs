@@ -4,7 +4,7 @@ using RaftNode.Server.Sessions;
 namespace RaftNode.Server.Loop;
 
 /// <summary>Serves a socket that is ready.</summary>
-internal sealed class SocketService(ServerParts server, Acceptor acceptor)
+internal sealed class SocketService(ServerContext server, Acceptor acceptor)
 {
     private readonly ReplySender _replySender = new(server);
 

@@ -8,7 +8,7 @@ namespace RaftNode.Server.Metrics;
 /// <summary>
 /// Collects the metrics of the server, on the thread that executes commands: some microseconds, and some more for each command in use.
 /// </summary>
-internal sealed class ServerMetricsCollector(ServerParts server)
+internal sealed class ServerMetricsCollector(ServerContext server)
 {
     /// <summary>Collects them.</summary>
     /// <param name="rounds">The times that the rounds of the event loop took.</param>

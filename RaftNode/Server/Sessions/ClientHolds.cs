@@ -19,12 +19,12 @@ internal sealed class ClientHolds
         if (session.Holds.HasFlag(hold))
         {
             session.Holds &= ~hold;
-            GoOn(session);
+            Resume(session);
         }
     }
 
     /// <summary>Schedules a client's buffered requests to be served before the round ends.</summary>
-    public void GoOn(Session session) => _released.Enqueue(session);
+    public void Resume(Session session) => _released.Enqueue(session);
 
     /// <summary>Someone whose requests are to be executed now.</summary>
     public bool TryTakeReleased([NotNullWhen(true)] out Session? session) => _released.TryDequeue(out session);

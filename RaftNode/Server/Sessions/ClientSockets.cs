@@ -5,7 +5,7 @@ using RaftNode.Store.Keys;
 namespace RaftNode.Server.Sessions;
 
 /// <summary>Sends the pending output of clients, registers their sockets with the poller, and closes them.</summary>
-internal sealed class ClientSockets(ServerParts server)
+internal sealed class ClientSockets(ServerContext server)
 {
     /// <summary>
     /// While its requests wait a client is heard no further than this, in bytes: all that it has to send would take the memory of a server

@@ -3,7 +3,7 @@ using RaftNode.Observability;
 namespace RaftNode.Server.Sessions;
 
 /// <summary>Closes clients that are idle, and those that are too slow to take their output, as clientsCron does in Redis.</summary>
-internal sealed class ClientsCron(ServerParts server)
+internal sealed class ClientsCron(ServerContext server)
 {
     /// <summary>Each client is looked at about once a second.</summary>
     private const int TicksInRound = 10;

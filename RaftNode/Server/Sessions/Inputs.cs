@@ -8,7 +8,7 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Sessions;
 
 /// <summary>Receives what clients ask for and has it executed, unless their requests are to wait.</summary>
-internal sealed class Inputs(ServerParts server)
+internal sealed class Inputs(ServerContext server)
 {
     /// <summary>
     /// A client that lets more replies than this wait is not served until it has taken them: it asks for more than it reads, and the

@@ -7,7 +7,7 @@ namespace RaftNode.Server.Features.Clients;
 /// <summary>CLIENT: clients learn of each other, and act on each other. https://redis.io/docs/latest/commands/?group=connection</summary>
 /// <param name="server">Has them, and the replies that wait for them.</param>
 /// <param name="pause">Holds all of them up.</param>
-internal sealed class ClientCommands(ServerParts server, ClientPause pause)
+internal sealed class ClientCommands(ServerContext server, ClientPause pause)
 {
     private const CommandFlags Flags = CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale;
     private const CommandFlags AdminFlags = Flags | CommandFlags.Admin;

@@ -9,7 +9,7 @@ namespace RaftNode.Server.Features.Clients;
 
 /// <summary>A client as CLIENT LIST shows it. https://redis.io/docs/latest/commands/client-list/</summary>
 /// <param name="server">The source of the client's subscriptions.</param>
-internal sealed class ClientDescription(ServerParts server)
+internal sealed class ClientDescription(ServerContext server)
 {
     private const int LineEnd = 2;
 

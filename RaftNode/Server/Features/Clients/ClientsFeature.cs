@@ -5,10 +5,10 @@ namespace RaftNode.Server.Features.Clients;
 /// <summary>Lets clients identify themselves, and list and control each other.</summary>
 internal sealed class ClientsFeature : Feature
 {
-    public override Offer Join(ServerParts server)
+    public override FeatureParts Join(ServerContext server)
     {
         var pause = new ClientPause(server.State, server.Holds);
-        return new Offer
+        return new FeatureParts
         {
             Commands = CommandGroup.Connection.Of(new ConnectionCommands(server).Rows, new ClientCommands(server, pause).Rows),
             Guard = pause,

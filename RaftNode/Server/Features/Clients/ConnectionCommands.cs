@@ -8,7 +8,7 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Clients;
 
 /// <summary>The commands of a connection itself. https://redis.io/docs/latest/commands/?group=connection</summary>
-internal sealed class ConnectionCommands(ServerParts server)
+internal sealed class ConnectionCommands(ServerContext server)
 {
     private const CommandFlags Flags = CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Fast;
     private const CommandFlags OpenFlags = Flags | CommandFlags.NoAuthentication | CommandFlags.NoQueue;

@@ -3,7 +3,7 @@ using RaftNode.Commands;
 namespace RaftNode.Server.Features.Debugging;
 
 /// <summary>DEBUG, for testing servers. https://redis.io/docs/latest/commands/debug/</summary>
-internal sealed class DebugCommand(ServerParts server)
+internal sealed class DebugCommand(ServerContext server)
 {
     private const CommandFlags Flags =
         CommandFlags.Admin | CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale | CommandFlags.Protected;

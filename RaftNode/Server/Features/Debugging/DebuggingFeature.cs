@@ -5,7 +5,7 @@ namespace RaftNode.Server.Features.Debugging;
 /// <summary>Provides commands for testing servers and clients.</summary>
 internal sealed class DebuggingFeature : Feature
 {
-    public override Offer Join(ServerParts server) => new()
+    public override FeatureParts Join(ServerContext server) => new()
     {
         Commands = CommandGroup.Server.Of(new DebugCommand(server).Rows),
         Debugging =

@@ -14,7 +14,7 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Group;
 
 /// <summary>The keys of this server as the data that the members of a group have in common.</summary>
-internal sealed class GroupData(ServerParts server, RetryTable retries) : IGroupData
+internal sealed class GroupData(ServerContext server, RetryTable retries) : IGroupData
 {
     /// <summary>The field of a snapshot with the time of the latest entry in it, in milliseconds of Unix time.</summary>
     private const string TimeFact = "raft-time";
@@ -80,7 +80,7 @@ internal sealed class GroupData(ServerParts server, RetryTable retries) : IGroup
     public void BeginSnapshot(ISnapshotTarget target, Action<SnapshotResult> done) => _snapshots.Begin(
         () => target,
         [
-            .. DataFacts.Of(_state, isAofBase: false),
+            .. RdbAuxiliaryFields.Of(_state, isAofBase: false),
             (TimeFact, Time.ToString(CultureInfo.InvariantCulture)),
             (RetriesFact, RetryTableCodec.Encode(retries)),
         ],

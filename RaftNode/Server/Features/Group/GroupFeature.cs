@@ -13,7 +13,7 @@ internal sealed class GroupFeature : Feature
 {
     public override IEnumerable<Setting> Settings(ServerConfiguration configuration) => GroupSettingRows.Of(configuration.Group);
 
-    public override Offer Join(ServerParts server)
+    public override FeatureParts Join(ServerContext server)
     {
         var (settings, state) = (server.Configuration.Group, server.State);
         var retries = new RetryTable();
@@ -28,7 +28,7 @@ internal sealed class GroupFeature : Feature
         var events = new SentinelEvents(group, server);
         var section = new RaftSection(group, server.Held, proxies);
         server.Replication = new GroupReplication(server, lifecycle, group, gate, proxies, longRequests, waits, handover, events.Step);
-        var always = new Offer
+        var always = new FeatureParts
         {
             Commands =
             [
@@ -62,7 +62,7 @@ internal sealed class GroupFeature : Feature
         };
     }
 
-    private static GroupLifecycle CreateLifecycle(ServerParts server, GroupData data)
+    private static GroupLifecycle CreateLifecycle(ServerContext server, GroupData data)
     {
         var (settings, environment) = (server.Configuration.Group, server.Machine.EnvironmentOf(server.Poller, server.Log));
         return new GroupLifecycle(

@@ -11,7 +11,8 @@ using RedisLib.Slots;
 namespace RaftNode.Server.Features.Group;
 
 /// <summary>Decides once for each attempt of a command whether it runs here, waits, goes to the leader or is refused.</summary>
-internal sealed class GroupGate(ServerParts server, GroupView group, Handover handover, LongRequests longRequests, ProxyConnections proxies)
+internal sealed class GroupGate(
+    ServerContext server, GroupView group, Handover handover, LongRequests longRequests, ProxyConnections proxies)
     : IGroupGate
 {
     private const string Moved = "MOVED";

@@ -11,7 +11,7 @@ namespace RaftNode.Server.Features.Group;
 
 /// <summary>Proposes the changes of each round of the event loop, and holds its replies until the group has agreed.</summary>
 internal sealed class GroupReplication(
-    ServerParts server, GroupLifecycle lifecycle, GroupView group, GroupGate gate, ProxyConnections proxies, LongRequests longRequests,
+    ServerContext server, GroupLifecycle lifecycle, GroupView group, GroupGate gate, ProxyConnections proxies, LongRequests longRequests,
     GroupBlockedClients waits, Handover handover, Action announceLeader) : IReplication, IEffectFollower
 {
     /// <summary>

@@ -6,7 +6,7 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Group;
 
 /// <summary>RAFT.ONCE: a numbered request takes effect once, however often it is sent.</summary>
-internal sealed class OnceCommands(RetryTable retries, ServerParts server)
+internal sealed class OnceCommands(RetryTable retries, ServerContext server)
 {
     /// <summary>The words before the request: the command's name, session, sequence, acknowledged.</summary>
     public const int FirstInner = 4;

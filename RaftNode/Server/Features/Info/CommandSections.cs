@@ -5,7 +5,7 @@ using RaftNode.Commands;
 namespace RaftNode.Server.Features.Info;
 
 /// <summary>The sections of INFO about commands: how often and how long they ran, and what errors they answered.</summary>
-internal sealed class CommandSections(ServerParts server)
+internal sealed class CommandSections(ServerContext server)
 {
     public IEnumerable<InfoSection> All =>
     [

@@ -5,7 +5,7 @@ using RaftNode.Commands;
 namespace RaftNode.Server.Features.Info;
 
 /// <summary>INFO, whose sections are gathered where they are known. https://redis.io/docs/latest/commands/info/</summary>
-internal sealed class InfoCommand(ServerParts server)
+internal sealed class InfoCommand(ServerContext server)
 {
     /// <summary>The sections in Redis's order; further ones follow.</summary>
     private static readonly string[] Order =

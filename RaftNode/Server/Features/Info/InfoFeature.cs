@@ -6,10 +6,10 @@ namespace RaftNode.Server.Features.Info;
 /// <summary>Describes the server: its state (INFO), its commands (COMMAND) and its clock (TIME).</summary>
 internal sealed class InfoFeature : Feature
 {
-    public override Offer Join(ServerParts server)
+    public override FeatureParts Join(ServerContext server)
     {
         var sections = new ServerSections(server);
-        return new Offer
+        return new FeatureParts
         {
             Commands = CommandGroup.Server.Of(
                 new InfoCommand(server).Rows, new CommandCommands(() => server.Commands).Rows, new ServerCommands(server.Time).Rows),

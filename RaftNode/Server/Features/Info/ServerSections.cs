@@ -7,7 +7,7 @@ using RaftNode.Store.Keys;
 namespace RaftNode.Server.Features.Info;
 
 /// <summary>The sections of INFO about the server, its clients, counts, processor time, modules and databases.</summary>
-internal sealed class ServerSections(ServerParts server)
+internal sealed class ServerSections(ServerContext server)
 {
     private const int SecondsInDay = 86_400;
 

@@ -5,7 +5,7 @@ using RaftNode.Server.Metering;
 namespace RaftNode.Server.Features.Latency;
 
 /// <summary>LATENCY. https://redis.io/docs/latest/commands/latency-latest/</summary>
-internal sealed class LatencyCommands(LatencyMonitor monitor, SlowThreshold slow, ServerParts server)
+internal sealed class LatencyCommands(LatencyMonitor monitor, SlowThreshold slow, ServerContext server)
 {
     private const CommandFlags Flags = CommandFlags.Admin | CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale;
 

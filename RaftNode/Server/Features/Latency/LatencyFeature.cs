@@ -22,7 +22,7 @@ internal sealed class LatencyFeature : Feature
         ];
     }
 
-    public override Offer Join(ServerParts server) => new()
+    public override FeatureParts Join(ServerContext server) => new()
     {
         Commands = CommandGroup.Server.Of(new LatencyCommands(server.Configuration.LatencyMonitor, server.Configuration.Slow, server).Rows),
     };

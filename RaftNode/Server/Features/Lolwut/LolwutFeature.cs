@@ -5,5 +5,5 @@ namespace RaftNode.Server.Features.Lolwut;
 /// <summary>Draws a picture.</summary>
 internal sealed class LolwutFeature : Feature
 {
-    public override Offer Join(ServerParts server) => new() { Commands = CommandGroup.Server.Of(LolwutCommand.Rows) };
+    public override FeatureParts Join(ServerContext server) => new() { Commands = CommandGroup.Server.Of(LolwutCommand.Rows) };
 }

@@ -1,7 +1,7 @@
 namespace RaftNode.Server.Features.Memory;
 
 /// <summary>The lines of INFO stats about evicted keys and the time spent above the memory limit.</summary>
-internal sealed class EvictionSection(ServerParts server)
+internal sealed class EvictionSection(ServerContext server)
 {
     public InfoSection Section => new("Stats", Lines);
 

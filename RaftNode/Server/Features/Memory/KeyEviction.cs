@@ -13,19 +13,19 @@ internal sealed class KeyEviction
     /// <summary>The least number of keys that go at a time, as in Redis: more than a command adds as a rule.</summary>
     private const int KeysAtOnce = 16;
 
-    private readonly ServerParts _server;
+    private readonly ServerContext _server;
     private readonly EvictionSettings _settings;
     private readonly EvictionEffort _effort;
     private readonly Evictor _evictor;
     private readonly LatencyMonitor _latency;
     private bool _wasExceeded;
 
-    public KeyEviction(ServerParts server, EvictionSettings settings, EvictionEffort effort)
+    public KeyEviction(ServerContext server, EvictionSettings settings, EvictionEffort effort)
     {
         (_server, _settings, _effort) = (server, settings, effort);
         _evictor = new Evictor(server.State, server.Databases, server.Context.Random);
         _latency = server.Configuration.LatencyMonitor;
-        Alarm = new Alarm(GoOn);
+        Alarm = new Alarm(Resume);
     }
 
     /// <summary>Goes on with it in the next round.</summary>
@@ -72,7 +72,7 @@ internal sealed class KeyEviction
     /// <summary>Starts eviction in the next round, even without a request.</summary>
     public void Begin() => Alarm.At = _server.State.Now;
 
-    private void GoOn()
+    private void Resume()
     {
         Alarm.At = null;
         TryMakeRoom();

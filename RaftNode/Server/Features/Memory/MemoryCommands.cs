@@ -6,7 +6,7 @@ using RaftNode.Server.Metering;
 namespace RaftNode.Server.Features.Memory;
 
 /// <summary>MEMORY. https://redis.io/docs/latest/commands/memory-usage/</summary>
-internal sealed class MemoryCommands(ServerParts server)
+internal sealed class MemoryCommands(ServerContext server)
 {
     /// <summary>The number of parts of a large value that are looked at when the client names none.</summary>
     private const long UsualSamples = 5;

@@ -39,13 +39,13 @@ internal sealed class MemoryFeature : Feature
         Setting.Number("maxmemory-samples", () => _settings.Samples, value => _settings.Samples = (int)value, 1, int.MaxValue),
     ];
 
-    public override Offer Join(ServerParts server)
+    public override FeatureParts Join(ServerContext server)
     {
         server.State.Uses = new KeyUses(_settings, server.Context.Random);
         server.Memory.Passing = () => PassingBytes(server);
         var eviction = _eviction = new KeyEviction(server, _settings, _effort);
         _limit = new MemoryLimit(server, eviction) { IsOn = server.Settings.MaxMemory > 0 };
-        return new Offer
+        return new FeatureParts
         {
             Commands = CommandGroup.Server.Of(new MemoryCommands(server).Rows),
             Info = [new MemorySection(server, () => Policy).Section, new EvictionSection(server).Section],
@@ -59,7 +59,7 @@ internal sealed class MemoryFeature : Feature
     /// The memory of all that waits for the disk or for the other members of a group. Were it counted, a leader would remove keys for it,
     /// and with each there would be more that waits.
     /// </summary>
-    private static long? PassingBytes(ServerParts server) => server.Snapshots.IsRunning
+    private static long? PassingBytes(ServerContext server) => server.Snapshots.IsRunning
         ? null
         : server.Storage.Log.PendingBytes + server.Replication.LogBytes
             + server.Sessions.All.Where(static session => session.IsHeld).Sum(static session => session.OutputBytes);

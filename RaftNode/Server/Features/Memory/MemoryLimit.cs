@@ -5,7 +5,7 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Memory;
 
 /// <summary>Evicts keys before a command runs, and refuses commands that take memory beyond <c>maxmemory</c>.</summary>
-internal sealed class MemoryLimit(ServerParts server, KeyEviction eviction) : Guard
+internal sealed class MemoryLimit(ServerContext server, KeyEviction eviction) : Guard
 {
     public override void Prepare()
     {

@@ -5,7 +5,7 @@ namespace RaftNode.Server.Features.Memory;
 /// <summary>INFO memory.</summary>
 /// <param name="server">Has the figures.</param>
 /// <param name="policy">Answers which keys make room for others.</param>
-internal sealed class MemorySection(ServerParts server, Func<string> policy)
+internal sealed class MemorySection(ServerContext server, Func<string> policy)
 {
     /// <summary>
     /// Lines that tools ask for, of parts that this server has not: replicas, a cluster's bus, and memory that the interpreter of scripts

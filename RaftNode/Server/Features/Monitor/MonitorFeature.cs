@@ -5,10 +5,10 @@ namespace RaftNode.Server.Features.Monitor;
 /// <summary>Shows clients the commands of other clients.</summary>
 internal sealed class MonitorFeature : Feature
 {
-    public override Offer Join(ServerParts server)
+    public override FeatureParts Join(ServerContext server)
     {
         var monitors = new Monitors(server);
-        return new Offer
+        return new FeatureParts
         {
             Commands = CommandGroup.Server.Of(new MonitorCommand(monitors).Rows),
             Guard = monitors,

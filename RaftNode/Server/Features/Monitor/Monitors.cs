@@ -9,7 +9,7 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Monitor;
 
 /// <summary>The clients that are shown every command that is executed. They are to read and write no keys meanwhile.</summary>
-internal sealed class Monitors(ServerParts server) : Guard
+internal sealed class Monitors(ServerContext server) : Guard
 {
     private readonly List<Session> _sessions = [];
     private readonly ArrayBufferWriter<byte> _line = new();

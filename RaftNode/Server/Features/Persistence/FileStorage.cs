@@ -8,11 +8,11 @@ namespace RaftNode.Server.Features.Persistence;
 /// <summary>Keeps the data of a server in snapshots, in an append-only log, or in both.</summary>
 internal sealed class FileStorage : IStorage
 {
-    private readonly ServerParts _server;
+    private readonly ServerContext _server;
     private readonly ServerConfiguration _configuration;
     private readonly FormerData _formerData;
 
-    public FileStorage(ServerParts server)
+    public FileStorage(ServerContext server)
     {
         _server = server;
         _configuration = server.Configuration;

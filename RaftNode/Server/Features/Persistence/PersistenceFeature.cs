@@ -11,12 +11,12 @@ internal sealed class PersistenceFeature : Feature
     public override IEnumerable<Setting> Settings(ServerConfiguration configuration) =>
         [.. AofSettingRows.Of(configuration.Aof), .. SnapshotSettingRows.Of(configuration.Snapshots, configuration.Rdb)];
 
-    public override Offer Join(ServerParts server)
+    public override FeatureParts Join(ServerContext server)
     {
         var storage = new FileStorage(server);
         var (saver, log) = (storage.Saver, storage.AppendOnlyLog);
         server.Storage = storage;
-        return new Offer
+        return new FeatureParts
         {
             Commands = CommandGroup.Server.Of(
                 new SnapshotCommands(saver, server.Snapshots).Rows, new AofCommands(log).Rows, new ShutdownCommand(storage.Shutdown).Rows),

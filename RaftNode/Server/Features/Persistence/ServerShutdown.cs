@@ -8,7 +8,7 @@ namespace RaftNode.Server.Features.Persistence;
 /// <param name="server">The server to end.</param>
 /// <param name="saver">Saves the data.</param>
 /// <param name="log">The append-only log; while it is being begun it is of no use, since its first base is not whole.</param>
-internal sealed class ServerShutdown(ServerParts server, Saver saver, AppendOnlyLog log)
+internal sealed class ServerShutdown(ServerContext server, Saver saver, AppendOnlyLog log)
 {
     /// <summary>Whether the server hands over the lead of its group first, and ends by itself once that is done.</summary>
     public bool TryHandOver() => server.Replication.TryTransferLeadership();

@@ -13,13 +13,13 @@ internal sealed class PubSubFeature : Feature
             value => configuration.Server.NotifyKeyspaceEvents = value),
     ];
 
-    public override Offer Join(ServerParts server)
+    public override FeatureParts Join(ServerContext server)
     {
         var guard = new SubscriberGuard();
         var publisher = new Publisher(server.Outputs, guard);
         server.Publisher = publisher;
         server.News.Publish = new KeyspaceNotifications(publisher, server.Settings).Publish;
-        return new Offer
+        return new FeatureParts
         {
             Commands = CommandGroup.PubSub.Of(new PubSubCommands(publisher, server.Outputs, server.Configuration.Group.IsOn).Rows),
             Info =

@@ -10,7 +10,7 @@ namespace RaftNode.Server.Features.Scripts;
 /// <summary>Executes the commands that a script calls.</summary>
 /// <param name="server">Has the commands, and the dispatcher.</param>
 /// <param name="settings">Whether scripts may call all of them.</param>
-internal sealed class ScriptCalls(ServerParts server, ScriptSettings settings)
+internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
 {
     private readonly RespRequestBuilder _request = new();
     private readonly RespWriter _reply = new(RespVersion.Resp2);

@@ -16,7 +16,7 @@ internal sealed class ScriptsFeature : Feature
             "busy-reply-threshold", () => _settings.LongestMilliseconds, value => _settings.LongestMilliseconds = value, 0, long.MaxValue),
     ];
 
-    public override Offer Join(ServerParts server)
+    public override FeatureParts Join(ServerContext server)
     {
         var isOfGroup = server.Configuration.Group.IsOn;
         var cache = new ScriptCache(isOfGroup ? server.State.Scripts : new ProgramTexts());
@@ -26,7 +26,7 @@ internal sealed class ScriptsFeature : Feature
         var functionEngine = new ScriptEngine(new ScriptCalls(server, _settings), _settings, server.Time, server.Log);
         var libraries = new FunctionLibraries(functionEngine, server.State.Libraries, server.Log);
         var functions = new FunctionCommands(libraries, functionEngine, server.Configuration.Rdb, isOfGroup);
-        return new Offer
+        return new FeatureParts
         {
             Commands = CommandGroup.Scripting.Of(new ScriptCommands(cache, engine, isOfGroup).Rows, functions.Rows),
             Debugging =

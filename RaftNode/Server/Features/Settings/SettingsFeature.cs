@@ -5,7 +5,7 @@ namespace RaftNode.Server.Features.Settings;
 /// <summary>Shows and changes the settings of all.</summary>
 internal sealed class SettingsFeature : Feature
 {
-    public override Offer Join(ServerParts server) => new()
+    public override FeatureParts Join(ServerContext server) => new()
     {
         Commands = CommandGroup.Server.Of(
             new ConfigCommands(server.Setup.Table, server.Settings, server.Configuration.Path, server.ResetStatistics, server.Log).Rows),

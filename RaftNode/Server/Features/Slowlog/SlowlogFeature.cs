@@ -16,7 +16,7 @@ internal sealed class SlowlogFeature : Feature
         Setting.Number("slowlog-max-len", () => _commands.MaxCount, value => _commands.MaxCount = value, 0, long.MaxValue),
     ];
 
-    public override Offer Join(ServerParts server) => new()
+    public override FeatureParts Join(ServerContext server) => new()
     {
         Commands = CommandGroup.Server.Of(new SlowlogCommands(_commands).Rows),
 

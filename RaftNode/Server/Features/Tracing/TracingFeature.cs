@@ -14,7 +14,7 @@ internal sealed class TracingFeature : Feature
             SpanSettings.MostPerSecond),
     ];
 
-    public override Offer Join(ServerParts server) => new()
+    public override FeatureParts Join(ServerContext server) => new()
     {
         Commands = CommandGroup.Connection.Of(new TraceCommand(server.Spans).Rows),
         Tick = server.Spans.Tick,

@@ -6,7 +6,7 @@ namespace RaftNode.Server.Features.Transactions;
 /// <summary>MULTI and what belongs to it. https://redis.io/docs/latest/develop/interact/transactions/</summary>
 /// <param name="watched">The keys that clients watch.</param>
 /// <param name="server">Has the dispatcher, which runs what was queued.</param>
-internal sealed class TransactionCommands(WatchedKeys watched, ServerParts server)
+internal sealed class TransactionCommands(WatchedKeys watched, ServerContext server)
 {
     private const CommandFlags Flags = CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Fast | CommandFlags.NoQueue;
 

@@ -9,7 +9,7 @@ namespace RaftNode.Server.Features.Transactions;
 /// The keys that clients watch, so that EXEC runs only if they are unchanged. https://redis.io/docs/latest/commands/watch/
 /// </summary>
 /// <param name="news">The source of key events while a key is watched.</param>
-internal sealed class WatchedKeys(KeyNews news) : IKeyObserver
+internal sealed class WatchedKeys(KeyspaceEvents news) : IKeyObserver
 {
     private static readonly List<Mark> NoMarks = [];
 

@@ -7,7 +7,7 @@ namespace RaftNode.Server.Features.Group.Discovery;
 /// Publishes <c>+switch-master</c> and <c>+slave</c> after a change of the leader, as a sentinel does.
 /// https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/
 /// </summary>
-internal sealed class SentinelEvents(GroupView group, ServerParts server)
+internal sealed class SentinelEvents(GroupView group, ServerContext server)
 {
     /// <summary>The name that clients use unless they are told otherwise.</summary>
     public const string UsualName = "mymaster";

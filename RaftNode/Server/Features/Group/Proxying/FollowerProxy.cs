@@ -11,7 +11,7 @@ namespace RaftNode.Server.Features.Group.Proxying;
 /// Forwards commands on data to the leader (<c>raft.follower-proxy</c>), and publications in any case. A transaction stays here until EXEC,
 /// so that no part of it is lost with a leader. The leader watches the client's keys.
 /// </summary>
-internal sealed class FollowerProxy(ProxyConnections connections, GroupView group, ServerParts server)
+internal sealed class FollowerProxy(ProxyConnections connections, GroupView group, ServerContext server)
 {
     private readonly GroupSettings _settings = server.Configuration.Group;
     private readonly Outputs _outputs = server.Outputs;

@@ -8,7 +8,7 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Persistence.AppendOnly;
 
 /// <summary>Executes one file of a log. A request that is not understood stops the start: its change would be lost.</summary>
-internal sealed class AofExecution(ServerParts server, string fileName)
+internal sealed class AofExecution(ServerContext server, string fileName)
 {
     private const string WayOut = "If another server wrote the file, have it run BGREWRITEAOF with aof-use-rdb-preamble yes "
         + "while no client writes, and bring the files again";

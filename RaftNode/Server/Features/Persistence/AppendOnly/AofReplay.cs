@@ -8,7 +8,7 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Persistence.AppendOnly;
 
 /// <summary>Loads the log by executing its requests without a client.</summary>
-internal sealed class AofReplay(ServerParts server)
+internal sealed class AofReplay(ServerContext server)
 {
     /// <summary>Loads all files that count into databases that are empty. An end within a request is cut off the last one.</summary>
     /// <exception cref="AofException">One of them is damaged, or not there.</exception>

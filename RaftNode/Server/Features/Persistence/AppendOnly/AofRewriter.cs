@@ -39,7 +39,7 @@ internal sealed class AofRewriter(
     {
         try
         {
-            GoOn(folder, increment);
+            Resume(folder, increment);
         }
         catch (IOException problem)
         {
@@ -72,7 +72,7 @@ internal sealed class AofRewriter(
         }
     }
 
-    private void GoOn(AofFolder folder, NextIncrement increment)
+    private void Resume(AofFolder folder, NextIncrement increment)
     {
         if (increment == NextIncrement.First)
         {

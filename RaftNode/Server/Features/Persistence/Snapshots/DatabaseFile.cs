@@ -81,7 +81,7 @@ internal sealed class DatabaseFile(
     }
 
     /// <summary>Returns the auxiliary fields of an RDB file, such as version, time and memory.</summary>
-    public IReadOnlyList<(string Name, string Value)> Facts(bool isAofBase) => DataFacts.Of(state, isAofBase);
+    public IReadOnlyList<(string Name, string Value)> Facts(bool isAofBase) => RdbAuxiliaryFields.Of(state, isAofBase);
 
     private void LogFacts(IReadOnlyDictionary<string, string> facts)
     {

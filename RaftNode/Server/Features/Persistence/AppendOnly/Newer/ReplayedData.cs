@@ -7,7 +7,7 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Persistence.AppendOnly.Newer;
 
 /// <summary>The database that a log is loaded into. A wrong type and a failed command are a <see cref="FormatException"/>.</summary>
-internal sealed class ReplayedData(ServerParts server, Session session, HashSet<string> adaptations)
+internal sealed class ReplayedData(ServerContext server, Session session, HashSet<string> adaptations)
 {
     public Keyspace Database => server.Databases[session.Database];
 

@@ -14,11 +14,11 @@ using RaftNode.Store.Keys;
 namespace RaftNode.Server;
 
 /// <summary>The parts of a server that its features share: its settings, its clients, its data and its clock.</summary>
-internal sealed class ServerParts
+internal sealed class ServerContext
 {
     private Action<Session>[] _forget = [];
 
-    public ServerParts(ServerSetup setup, IMachine machine, ILogger log)
+    public ServerContext(ServerSetup setup, IMachine machine, ILogger log)
     {
         Setup = setup;
         Machine = machine;
@@ -28,7 +28,7 @@ internal sealed class ServerParts
         Outputs = new Outputs(Settings, Statistics, Errors, log);
         Held = new HeldReplies(Outputs, Time);
         Blocked = new BlockedClients(Outputs, Holds);
-        News = new KeyNews(Settings);
+        News = new KeyspaceEvents(Settings);
         State = new StoreState(
             new StoreEvents(News, Blocked, Propagation, Statistics, Reclaimer)) { Now = Time.GetUtcNow().ToUnixTimeMilliseconds() };
         Databases = [.. Enumerable.Range(0, Settings.Databases).Select(number => new Keyspace(State, number))];
@@ -83,7 +83,7 @@ internal sealed class ServerParts
     public IReadOnlyList<Keyspace> Databases { get; }
 
     /// <summary>The events of keys.</summary>
-    public KeyNews News { get; }
+    public KeyspaceEvents News { get; }
 
     /// <summary>The changes of commands, for logs.</summary>
     public Propagation Propagation { get; } = new();
@@ -131,7 +131,7 @@ internal sealed class ServerParts
     public ClientSockets Sockets { get; private set; } = null!;
 
     /// <summary>Collects the offers of the joined features. After that all parts that commands need are present.</summary>
-    public void Complete(IReadOnlyList<Offer> features)
+    public void Complete(IReadOnlyList<FeatureParts> features)
     {
         Commands = new CommandTable([.. CommandFamilies.Rows(Configuration.Rdb), .. features.SelectMany(feature => feature.Commands)])
             .Without(Settings.RemovedCommands);

@@ -5,7 +5,7 @@ using RaftNode.Server.Sessions;
 namespace RaftNode.Server.Features;
 
 /// <summary>The parts that a feature adds to a server. Those that it leaves out cost nothing.</summary>
-internal sealed record Offer
+internal sealed record FeatureParts
 {
     public IEnumerable<Command> Commands { get; init; } = [];
 

@@ -20,7 +20,7 @@ internal interface IKeyObserver
 internal delegate void KeyNotification(ReadOnlySpan<byte> name, Keyspace keyspace, ReadOnlySpan<byte> key);
 
 /// <summary>Passes the events of keys to the current observers. Without observers it costs a command one comparison.</summary>
-internal sealed class KeyNews(ServerSettings settings)
+internal sealed class KeyspaceEvents(ServerSettings settings)
 {
     private IKeyObserver[] _observers = [];
 

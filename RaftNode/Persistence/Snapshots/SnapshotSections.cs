@@ -5,7 +5,7 @@ namespace RaftNode.Persistence.Snapshots;
 
 /// <summary>Puts sections that are written at the same time into the order of the file.</summary>
 /// <remarks>The first part is handed on as it grows. Those that were begun behind it wait in memory until it is complete.</remarks>
-internal sealed class SnapshotOutput(Func<RdbBuffer> rent, bool compresses, StoreState state, int pieceBytes)
+internal sealed class SnapshotSections(Func<RdbBuffer> rent, bool compresses, StoreState state, int pieceBytes)
 {
     private readonly Queue<SnapshotSection> _sections = new();
     private readonly Queue<RdbBuffer> _ready = new();

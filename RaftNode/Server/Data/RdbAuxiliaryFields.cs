@@ -5,7 +5,7 @@ using RaftNode.Store.Memory;
 namespace RaftNode.Server.Data;
 
 /// <summary>The auxiliary fields of an RDB file, under Redis's names.</summary>
-internal static class DataFacts
+internal static class RdbAuxiliaryFields
 {
     public static IReadOnlyList<(string Name, string Value)> Of(StoreState state, bool isAofBase) =>
     [
