@@ -5,10 +5,14 @@ namespace RaftNode.Bench;
 internal sealed record BenchSettings(string Measure)
 {
     public const string Usage =
-        "RaftNode.Bench throughput|group|failing-follower|long-value|memory|expiry|snapshot|loading|connections|starting|log [--rounds N] [--only TEST|PROGRAM] [--aof everysec|always] [--against FOLDER] [--members N]";
+        "RaftNode.Bench throughput|group|failing-follower|long-value|memory|expiry|snapshot|loading|connections|starting|log [--rounds N]"
+        + " [--shorten N] [--setting LINE] [--only TEST|PROGRAM] [--aof everysec|always] [--against FOLDER] [--members N]";
 
     /// <summary>The number of times that each is measured, by turns.</summary>
     public int Rounds { get; init; } = 5;
+
+    /// <summary>Divides the requests of a round of throughput. On a shared machine many short rounds scatter less.</summary>
+    public int Shorten { get; init; } = 1;
 
     /// <summary>The one load to measure, or null for all; the program to measure the start of.</summary>
     public string? Only { get; init; }
@@ -34,9 +38,12 @@ internal sealed record BenchSettings(string Measure)
             {
                 "--rounds" when int.TryParse(value, out var rounds) && rounds > 0 => settings with { Rounds = rounds },
                 "--members" when int.TryParse(value, out var members) && members is 3 or 5 or 7 => settings with { Members = members },
+                "--shorten" when int.TryParse(value, out var divisor) && divisor is > 0 and <= 20 => settings with { Shorten = divisor },
+                "--setting" => settings with { Lines = [.. settings.Lines, value] },
                 "--only" => settings with { Only = value },
                 "--against" when File.Exists(Path.Combine(value, "RaftNode.dll")) => settings with { Against = Path.GetFullPath(value) },
-                "--aof" when value is "everysec" or "always" => settings with { Lines = ["appendonly yes", $"appendfsync {value}"] },
+                "--aof" when value is "everysec" or "always" =>
+                    settings with { Lines = [.. settings.Lines, "appendonly yes", $"appendfsync {value}"] },
                 _ => throw new FormatException(Usage),
             };
         }

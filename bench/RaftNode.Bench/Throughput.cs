@@ -60,15 +60,16 @@ internal static class Throughput
             {
                 foreach (var valueBytes in bar.Command is null ? (int[])[3, 1024] : [3])
                 {
-                    await CompareAsync(peer, ours, bar, pipeline, valueBytes, settings.Rounds);
+                    await CompareAsync(peer, ours, bar, pipeline, valueBytes, settings);
                 }
             }
         }
     }
 
-    private static async Task CompareAsync(ServerUnderTest peer, ServerUnderTest ours, Bar bar, int pipeline, int valueBytes, int rounds)
+    private static async Task CompareAsync(
+        ServerUnderTest peer, ServerUnderTest ours, Bar bar, int pipeline, int valueBytes, BenchSettings settings)
     {
-        var requests = (pipeline == 1 ? PlainRequests : PipelinedRequests) / bar.Weight;
+        var requests = (pipeline == 1 ? PlainRequests : PipelinedRequests) / bar.Weight / settings.Shorten;
         var load = new BenchmarkLoad(bar.Test, Connections, pipeline, valueBytes, requests) { Keys = bar.Keys, Command = bar.Command };
         List<Measured> ofPeer = [];
         List<Measured> ofOurs = [];
@@ -79,7 +80,7 @@ internal static class Throughput
             await RedisBenchmark.RunAsync(server.Endpoint, load);
         }
 
-        for (var round = 0; round < rounds; round++)
+        for (var round = 0; round < settings.Rounds; round++)
         {
             // Who comes second finds the machine as the first has left it, so they change places.
             var turns = round % 2 == 0 ? (peer, ours) : (ours, peer);
