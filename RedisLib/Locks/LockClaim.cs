@@ -10,7 +10,7 @@ internal sealed class LockClaim
 {
     private const int OwnerBytes = 16;
 
-    private readonly List<LockKey> _keys;
+    private readonly List<LockKey> _keys = [];
 
     public LockClaim(IRedisConnection connection, string name, TimeSpan lease, params IEnumerable<string> instanceNames)
     {
@@ -19,11 +19,13 @@ internal sealed class LockClaim
         var owner = Convert.ToHexString(RandomNumberGenerator.GetBytes(OwnerBytes));
 
         // All owners take the keys in one order, so that two do not hold one each.
-        var prefixes = instanceNames.Append("")
-            .Where(prefix => name.StartsWith(prefix, StringComparison.Ordinal))
-            .Distinct()
-            .Order(StringComparer.Ordinal);
-        _keys = [.. prefixes.Select(prefix => new LockKey(connection, $"{prefix}{{lock:{name}}}", owner, lease))];
+        _keys.Add(new LockKey(connection, $"{{lock:{name}}}", owner, lease));
+        var prefixes = instanceNames.Where(prefix => prefix.Length > 0 && name.StartsWith(prefix, StringComparison.Ordinal)).ToArray();
+        Array.Sort(prefixes, StringComparer.Ordinal);
+        foreach (var prefix in prefixes.Distinct())
+        {
+            _keys.Add(new LockKey(connection, $"{prefix}{{lock:{name}}}", owner, lease));
+        }
     }
 
     public string Name { get; }
@@ -82,7 +84,7 @@ internal sealed class LockClaim
         !(await Task.WhenAll(_keys.Select(key => key.KeepAsync(cancellationToken))).ConfigureAwait(false)).Contains(false);
 
     /// <summary>Frees the lock if it is still this owner's. Where no server answers, it is free at the end of the lease.</summary>
-    public Task ReleaseAsync() => Task.WhenAll(_keys.Select(key => key.ReleaseAsync()));
+    public Task ReleaseAsync() => _keys is [var only] ? only.ReleaseAsync() : Task.WhenAll(_keys.Select(key => key.ReleaseAsync()));
 
     /// <summary>Whether the lock has an owner.</summary>
     public async ValueTask<bool> IsTakenAsync(CancellationToken cancellationToken) =>

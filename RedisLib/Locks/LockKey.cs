@@ -11,7 +11,7 @@ namespace RedisLib.Locks;
 internal sealed class LockKey(IRedisConnection connection, string key, string owner, TimeSpan lease)
 {
     /// <summary>The key at which the next lock is made ready, with its lease, before it takes its place.</summary>
-    private string NextKey => $"{key}:{owner}";
+    private string NextKey => field ??= $"{key}:{owner}";
 
     private string TokenKey => $"{key}:token";
 
