@@ -57,20 +57,20 @@ internal sealed record Command(string Name, int Arity, CommandFlags Flags, KeySp
     public bool UsesData => (Flags & (CommandFlags.ReadOnly | CommandFlags.Write | CommandFlags.MayReplicate)) != CommandFlags.None;
 
     /// <summary>Whether it changes data.</summary>
-    public bool IsWrite => Flags.HasFlag(CommandFlags.Write);
+    public bool IsWrite => Flags.Has(CommandFlags.Write);
 
     /// <summary>All categories that ACL rules find it in.</summary>
     public AclCategories AllCategories =>
         (Categories ?? Group?.Categories ?? AclCategories.None)
         | (IsWrite ? AclCategories.Write : AclCategories.None)
-        | (Flags.HasFlag(CommandFlags.ReadOnly) && Group?.Categories != AclCategories.Scripting ? AclCategories.Read : AclCategories.None)
-        | (Flags.HasFlag(CommandFlags.Admin) ? AclCategories.Admin | AclCategories.Dangerous : AclCategories.None)
-        | (Flags.HasFlag(CommandFlags.PubSub) ? AclCategories.PubSub : AclCategories.None)
-        | (Flags.HasFlag(CommandFlags.Blocking) ? AclCategories.Blocking : AclCategories.None)
-        | (Flags.HasFlag(CommandFlags.Fast) ? AclCategories.Fast : AclCategories.Slow);
+        | (Flags.Has(CommandFlags.ReadOnly) && Group?.Categories != AclCategories.Scripting ? AclCategories.Read : AclCategories.None)
+        | (Flags.Has(CommandFlags.Admin) ? AclCategories.Admin | AclCategories.Dangerous : AclCategories.None)
+        | (Flags.Has(CommandFlags.PubSub) ? AclCategories.PubSub : AclCategories.None)
+        | (Flags.Has(CommandFlags.Blocking) ? AclCategories.Blocking : AclCategories.None)
+        | (Flags.Has(CommandFlags.Fast) ? AclCategories.Fast : AclCategories.Slow);
 
     /// <summary>Whether it is refused while writes cannot be persisted. PING is too, so that monitoring notices.</summary>
-    public bool TellsWriteProblem { get; } = Flags.HasFlag(CommandFlags.Write) || Name == "ping";
+    public bool TellsWriteProblem { get; } = Flags.Has(CommandFlags.Write) || Name == "ping";
 
     /// <summary>Whether the arity allows a number of strings.</summary>
     public bool Accepts(int count) => Arity >= 0 ? count == Arity : count >= -Arity;

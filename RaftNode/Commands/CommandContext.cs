@@ -108,7 +108,7 @@ internal sealed class CommandContext(
     {
         // EXEC runs others in between.
         var command = Command;
-        State.IsReading = command.Flags.HasFlag(CommandFlags.ReadOnly);
+        State.IsReading = command.Flags.Has(CommandFlags.ReadOnly);
         command.Method(this);
         State.IsReading = false;
         State.ShowEnded();

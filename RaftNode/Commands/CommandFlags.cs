@@ -69,3 +69,9 @@ internal enum CommandFlags
     /// <summary>May be called by a client of RESP2 that has subscribed to something. Not among the words of COMMAND.</summary>
     WhileSubscribed = 1 << 14,
 }
+
+/// <summary>Tests flags without <see cref="Enum.HasFlag"/>, which boxes until it is optimized: megabytes in a server's warm-up.</summary>
+internal static class CommandFlagsExtensions
+{
+    public static bool Has(this CommandFlags flags, CommandFlags flag) => (flags & flag) == flag;
+}

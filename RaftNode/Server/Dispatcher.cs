@@ -242,18 +242,18 @@ internal sealed class Dispatcher(ServerContext server, Guards guards)
             return Errors.WrongArity(command.Name);
         }
 
-        if (command.Flags.HasFlag(CommandFlags.Protected) && !_settings.DebugAccess.Includes(session))
+        if (command.Flags.Has(CommandFlags.Protected) && !_settings.DebugAccess.Includes(session))
         {
             return DebugNotAllowed;
         }
 
-        if (_settings.Password.Length > 0 && !session.IsAuthenticated && !command.Flags.HasFlag(CommandFlags.NoAuthentication))
+        if (_settings.Password.Length > 0 && !session.IsAuthenticated && !command.Flags.Has(CommandFlags.NoAuthentication))
         {
             // A request that was sent ahead was accepted before the password was set. If refused, the next one would be taken for it.
             return _group?.Decide(session, command, request).IsSentAhead == true ? null : Errors.NotAuthenticated;
         }
 
-        return session.Transaction is not null && command.Flags.HasFlag(CommandFlags.NoMulti) ? Errors.NotInTransaction : null;
+        return session.Transaction is not null && command.Flags.Has(CommandFlags.NoMulti) ? Errors.NotInTransaction : null;
     }
 
     /// <summary>Takes the decision of the group, then asks the guards. All refusals come before any wait.</summary>
@@ -284,7 +284,7 @@ internal sealed class Dispatcher(ServerContext server, Guards guards)
     }
 
     private static bool TellsWriteProblem(Session session, Command command) =>
-        command.TellsWriteProblem || (session.Transaction is not null && Transaction.FlagsOf(session, command).HasFlag(CommandFlags.Write));
+        command.TellsWriteProblem || (session.Transaction is not null && Transaction.FlagsOf(session, command).Has(CommandFlags.Write));
 
     /// <summary>A transaction with a command that was refused does not run, and EXEC itself ends it when it is refused.</summary>
     private void Refuse(Session session, Command? command, in RespRequest request, RespWriter reply, string error)

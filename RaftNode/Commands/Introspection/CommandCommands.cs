@@ -190,7 +190,7 @@ internal sealed class CommandCommands(Func<CommandTable> table)
         {
             context.Fail("ERR Invalid number of arguments specified for command"u8);
         }
-        else if (!command.Keys.TryFind(request, found) && !command.Flags.HasFlag(CommandFlags.NoMandatoryKeys))
+        else if (!command.Keys.TryFind(request, found) && !command.Flags.Has(CommandFlags.NoMandatoryKeys))
         {
             context.Fail("ERR Invalid arguments specified for command"u8);
         }

@@ -34,11 +34,11 @@ internal sealed class CommandMeter(
         statistics.Commands++;
         if (ticks >= monitor.ThresholdTicks)
         {
-            monitor.Add(command.Flags.HasFlag(CommandFlags.Fast) ? LatencyMonitor.FastCommand : LatencyMonitor.Command, ticks, context.Now);
+            monitor.Add(command.Flags.Has(CommandFlags.Fast) ? LatencyMonitor.FastCommand : LatencyMonitor.Command, ticks, context.Now);
         }
 
         var isSlow = ticks >= slow.Ticks;
-        if (isSlow && !command.Flags.HasFlag(CommandFlags.SkipSlowlog))
+        if (isSlow && !command.Flags.Has(CommandFlags.SkipSlowlog))
         {
             TookLong?.Invoke(context, nanoseconds);
         }

@@ -40,7 +40,7 @@ internal sealed class Transaction
 
     /// <summary>Whether a command is queued, and executed by EXEC.</summary>
     public static bool Queues(Session session, Command command) =>
-        session.Transaction is not null && !command.Flags.HasFlag(CommandFlags.NoQueue);
+        session.Transaction is not null && !command.Flags.Has(CommandFlags.NoQueue);
 
     /// <summary>Returns the flags of a command; those of EXEC include the flags of the queued commands.</summary>
     public static CommandFlags FlagsOf(Session session, Command command) =>

@@ -24,6 +24,6 @@ internal sealed class MemoryLimit(ServerContext server, KeyEviction eviction) : 
 
     /// <summary>Whether a command may take memory. Queueing does, so without memory a transaction can only end.</summary>
     private static bool NeedsMemory(Session session, Command command) =>
-        Transaction.FlagsOf(session, command).HasFlag(CommandFlags.DenyOutOfMemory)
+        Transaction.FlagsOf(session, command).Has(CommandFlags.DenyOutOfMemory)
         || (session.Transaction is not null && !Transaction.IsEndedBy(command));
 }

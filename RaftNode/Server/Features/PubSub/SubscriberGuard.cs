@@ -19,7 +19,7 @@ internal sealed class SubscriberGuard : Guard
     }
 
     public override string? ProblemOf(Session session, Command command, in RespRequest request) =>
-        session.SubscriptionCount > 0 && session.Version == RespVersion.Resp2 && !command.Flags.HasFlag(CommandFlags.WhileSubscribed)
+        session.SubscriptionCount > 0 && session.Version == RespVersion.Resp2 && !command.Flags.Has(CommandFlags.WhileSubscribed)
             ? Errors.OnlySubscriptions(command.Name)
             : null;
 }

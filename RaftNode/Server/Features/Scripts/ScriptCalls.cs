@@ -146,7 +146,7 @@ internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
             return "Wrong number of args calling Redis command from script";
         }
 
-        if (command.Flags.HasFlag(CommandFlags.NoScript) && !settings.AllowsAllCommands)
+        if (command.Flags.Has(CommandFlags.NoScript) && !settings.AllowsAllCommands)
         {
             return "This Redis command is not allowed from script";
         }

@@ -123,7 +123,7 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
         else if (!TryRefuse(session, reply))
         {
             var connection = GroupSession.Of(session).Proxy!;
-            var mayTakeLong = command.Flags.HasFlag(CommandFlags.Blocking) || command.Name == WaitCommand.Name
+            var mayTakeLong = command.Flags.Has(CommandFlags.Blocking) || command.Name == WaitCommand.Name
                 || request.Bytes >= _settings.LongRequestBytes;
             connection.Exchange.Ask(request, UseOfReply(session), mayTakeLong, session.Span?.Id, SubscribersOf(command, request));
             connection.Watches |= command.Name == "watch";
@@ -133,13 +133,13 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
 
     /// <summary>Whether a command publishes, and the leader seems reachable. Clients expect any node to take that.</summary>
     private static bool Publishes(Session session, Command command) =>
-        command.Flags.HasFlag(CommandFlags.MayReplicate | CommandFlags.PubSub) && session.Transaction is null
+        command.Flags.Has(CommandFlags.MayReplicate | CommandFlags.PubSub) && session.Transaction is null
             && GroupSession.Of(session).Proxy is null or { Problem: null };
 
     /// <summary>Counts this server's subscribers, which are added to the leader's: clients publish where they subscribe.</summary>
     private Func<int>? SubscribersOf(Command command, in RespRequest request)
     {
-        if (!command.Flags.HasFlag(CommandFlags.MayReplicate | CommandFlags.PubSub))
+        if (!command.Flags.Has(CommandFlags.MayReplicate | CommandFlags.PubSub))
         {
             return null;
         }
