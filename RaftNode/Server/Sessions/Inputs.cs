@@ -37,7 +37,7 @@ internal sealed class Inputs(ServerContext server)
         var count = session.Socket.Receive(session.Reader.GetBuffer().Span);
         if (count <= 0)
         {
-            return count < 0 || IsStillServed(session);
+            return count < 0 || TryServeToEnd(session);
         }
 
         session.Reader.Advance(count);
@@ -70,11 +70,23 @@ internal sealed class Inputs(ServerContext server)
     }
 
     /// <summary>
-    /// Whether a client that has stopped sending is still owed a reply by the group or the leader. A blocked client gets none.
+    /// Keeps a client that has stopped sending, if the group or the leader still owes it a reply. A blocked client gets none.
     /// </summary>
-    private bool IsStillServed(Session session)
+    private bool TryServeToEnd(Session session)
     {
-        if (WaitsForKey(session) || !(session.IsHeld || session.Holds.HasFlag(Hold.Group) || _group?.OwesReplies(session) == true))
+        if (_group is null || WaitsForKey(session))
+        {
+            return false;
+        }
+
+        // The group's answer and the end of the input can arrive in one round: the client then waits no longer, and has no reply yet.
+        if (server.Holds.IsResuming(session))
+        {
+            session.EndsWhenServed = true;
+            return true;
+        }
+
+        if (!(session.IsPending || session.IsHeld || session.Holds.HasFlag(Hold.Group) || _group.OwesReplies(session)))
         {
             return false;
         }

@@ -33,12 +33,24 @@ public sealed class HalfClosedTests
         Assert.Equal("$7\r\nelement\r\n", await AskAsync(leader, "LPOP list\r\n"));
     }
 
-    private static async Task<string> AskAsync(RaftNodeProcess server, string requests)
+    [Fact]
+    public async Task A_forwarded_write_is_answered_at_whatever_step_the_input_ends()
+    {
+        await using var group = await RaftGroupServers.FormAsync(3, "--raft.follower-proxy", "yes");
+        var leader = await group.LeaderAsync();
+        var follower = group.Servers.First(server => server != leader);
+
+        await Parallel.ForAsync(0, 400, new ParallelOptions { MaxDegreeOfParallelism = 8 }, async (number, _) =>
+            Assert.NotEmpty(await AskAsync(follower, "SET b 1\r\n", spinsBeforeEnd: number * 100)));
+    }
+
+    private static async Task<string> AskAsync(RaftNodeProcess server, string requests, int spinsBeforeEnd = 0)
     {
         using var client = new TcpClient();
         await client.ConnectAsync(server.Endpoint.Host, server.Endpoint.Port);
         await using var stream = client.GetStream();
         await stream.WriteAsync(Encoding.ASCII.GetBytes(requests));
+        Thread.SpinWait(spinsBeforeEnd);
         client.Client.Shutdown(SocketShutdown.Send);
         using var reader = new StreamReader(stream);
         return await reader.ReadToEndAsync().WaitAsync(TimeSpan.FromSeconds(20));
