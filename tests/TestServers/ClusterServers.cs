@@ -48,16 +48,34 @@ public sealed class ClusterServers : ServerGroup
     public async Task<(RedisEndpoint Source, RedisEndpoint Target)> OpenSlotAsync(int slot)
     {
         await using var administrator = TopologyAdministrator.Create(Specification);
-        var masters = (await administrator.DescribeAsync(CancellationToken.None)).Nodes.Where(node => node.Slots.Count > 0 && node.Role == NodeRole.Master).ToList();
-        var source = masters.Single(node => node.Slots.Any(slots => slots.First <= slot && slot <= slots.Last)).Endpoint;
+        List<NodeDescription> masters = [];
+        await Eventually.Is(async () =>
+        {
+            var nodes = (await administrator.DescribeAsync(CancellationToken.None)).Nodes;
+            masters = [.. nodes.Where(node => node.Slots.Count > 0 && node.Role == NodeRole.Master)];
+            return masters.Exists(Serves);
+        });
+        var source = masters.Single(Serves).Endpoint;
         var target = masters.First(node => node.Endpoint != source).Endpoint;
         await using var from = new NodeConnection(new() { Endpoint = source, Password = Password });
         await using var to = new NodeConnection(new() { Endpoint = target, Password = Password });
         await from.WaitUntilConnectedAsync();
         await to.WaitUntilConnectedAsync();
+
+        // The target takes the slot with an epoch above those that it knows. Below the source's, a late ping leaves the slot to neither.
+        await Eventually.Is(async () => await EpochAsync(from, "my") is var epoch
+            && await EpochAsync(to, "current") >= epoch && await EpochAsync(to, "my") != epoch);
         var myId = RedisCommand.Create("CLUSTER", "MYID");
         await to.ExecuteAsync(RedisCommand.Create("CLUSTER", "SETSLOT", slot, "IMPORTING", (await from.ExecuteAsync(myId)).AsBytes()));
         await from.ExecuteAsync(RedisCommand.Create("CLUSTER", "SETSLOT", slot, "MIGRATING", (await to.ExecuteAsync(myId)).AsBytes()));
         return (source, target);
+
+        bool Serves(NodeDescription node) => node.Slots.Any(slots => slots.First <= slot && slot <= slots.Last);
+    }
+
+    private static async Task<long> EpochAsync(NodeConnection node, string kind)
+    {
+        var info = (await node.ExecuteAsync(RedisCommand.Create("CLUSTER", "INFO"))).AsString();
+        return long.Parse(info.Split($"cluster_{kind}_epoch:")[1].Split('\r')[0]);
     }
 }
