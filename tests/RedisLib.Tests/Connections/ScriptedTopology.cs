@@ -6,7 +6,7 @@ namespace RedisLib.Tests.Connections;
 /// <summary>Answers commands and the transactions of a lock as a test says.</summary>
 internal sealed class ScriptedTopology : IRedisConnection
 {
-    /// <summary>Whether the owner that asks has the lock; null when nobody answers.</summary>
+    /// <summary>Whether the owner that asks has the lock; null when no server answers.</summary>
     public bool? IsOwners { get; set; } = true;
 
     /// <summary>Answers single commands.</summary>
