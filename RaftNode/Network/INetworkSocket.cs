@@ -23,6 +23,12 @@ internal interface INetworkSocket : IPollable
     /// <summary>Whether the client is on this machine.</summary>
     bool IsLoopback { get; }
 
+    /// <summary>Whether the connection uses TLS.</summary>
+    bool IsEncrypted => false;
+
+    /// <summary>The names of the other end's verified certificate, or null. Each call parses the certificate.</summary>
+    CertificateNames? PeerNames => null;
+
     /// <summary>Turns on keep-alive probes after the given seconds of silence.</summary>
     void KeepAlive(int seconds);
 

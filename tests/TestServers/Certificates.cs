@@ -8,6 +8,8 @@ namespace TestServers;
 /// <summary>An authority that nobody else trusts, with certificates of servers and clients, as PEM files in a directory of its own.</summary>
 public sealed class Certificates : IDisposable
 {
+    private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
+
     private static readonly TimeSpan Validity = TimeSpan.FromDays(1);
 
     private readonly TemporaryDirectory _directory = new();
@@ -36,11 +38,15 @@ public sealed class Certificates : IDisposable
     /// <summary>The options with which a client believes the servers.</summary>
     public RedisTls Tls => new() { AuthorityFile = AuthorityFile };
 
+    /// <summary>The arguments that give a server its certificate and the authority.</summary>
+    public IReadOnlyList<string> Settings =>
+        ["--tls-cert-file", ServerFile, "--tls-key-file", ServerKeyFile, "--tls-ca-cert-file", AuthorityFile];
+
     private static DateTimeOffset Now => TimeProvider.System.GetUtcNow();
 
     /// <summary>Makes a certificate.</summary>
-    /// <param name="name">The name of its files.</param>
-    /// <param name="host">The name or the address that it is for.</param>
+    /// <param name="name">Its common name, and the name of its files.</param>
+    /// <param name="host">The name, address or URI that it is for.</param>
     /// <param name="hasExpired">Whether it was valid until yesterday.</param>
     public (string File, string KeyFile) Issue(string name, string host, bool hasExpired = false)
     {
@@ -51,6 +57,10 @@ public sealed class Certificates : IDisposable
         {
             names.AddIpAddress(address);
         }
+        else if (host.Contains("://", StringComparison.Ordinal))
+        {
+            names.AddUri(new Uri(host));
+        }
         else
         {
             names.AddDnsName(host);
@@ -59,6 +69,27 @@ public sealed class Certificates : IDisposable
         request.CertificateExtensions.Add(names.Build());
         var end = hasExpired ? Now - Validity : Now + (Validity / 2);
         using var certificate = request.Create(_authority, end - (Validity / 2), end, RandomNumberGenerator.GetBytes(8));
+        return Write(name, certificate, key);
+    }
+
+    /// <summary>Makes a certificate like ASP.NET's for developers: RSA, self-signed, for localhost, and for servers only.</summary>
+    public (string File, string KeyFile) SelfSigned(string name)
+    {
+        using var key = RSA.Create(2048);
+        var request = new CertificateRequest("CN=localhost", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
+        var names = new SubjectAlternativeNameBuilder();
+        names.AddDnsName("localhost");
+        var extensions = request.CertificateExtensions;
+        extensions.Add(names.Build());
+        extensions.Add(X509BasicConstraintsExtension.CreateForEndEntity(critical: true));
+        extensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature | X509KeyUsageFlags.KeyEncipherment, critical: true));
+        extensions.Add(new X509EnhancedKeyUsageExtension([new Oid(ServerAuthentication)], critical: true));
+        using var certificate = request.CreateSelfSigned(Now - Validity, Now + Validity);
+        return Write(name, certificate, key);
+    }
+
+    private (string File, string KeyFile) Write(string name, X509Certificate2 certificate, AsymmetricAlgorithm key)
+    {
         var (file, keyFile) = (Path.Combine(_directory.Path, $"{name}.pem"), Path.Combine(_directory.Path, $"{name}.key"));
         File.WriteAllText(file, certificate.ExportCertificatePem());
         File.WriteAllText(keyFile, key.ExportPkcs8PrivateKeyPem());
