@@ -27,7 +27,7 @@ public sealed record RedisOptions
     /// <summary>The password of the data nodes, or null when they ask for none.</summary>
     public string? Password { get; init; }
 
-    /// <summary>The ACL user of the sentinels, or null for their default user: those of the data nodes are unknown to them.</summary>
+    /// <summary>The ACL user of the sentinels, or null for their default user, and for <see cref="User"/> if that is refused.</summary>
     public string? SentinelUser { get; init; }
 
     /// <summary>The password of the sentinels when it is another than <see cref="Password"/>; empty when they ask for none.</summary>

@@ -11,7 +11,7 @@ namespace RedisLib;
 /// <para>These win over the connection string: <c>Redis:ServiceName</c>, <c>User</c>, <c>Password</c>, <c>SentinelUser</c>,
 /// <c>SentinelPassword</c>, <c>ClientName</c>, <c>ReadFrom</c>, the times <c>ConnectTimeout</c>, <c>CommandTimeout</c>,
 /// <c>OperationTimeout</c> (<c>00:00:00.500</c>, or a number of milliseconds), and for encryption <c>Tls</c>, <c>TlsHost</c>,
-/// <c>TlsAuthorityFile</c>, <c>TlsCertificateFile</c>, <c>TlsKeyFile</c>.</para>
+/// <c>TlsAuthorityFile</c>, <c>TlsAuthority</c>, <c>TlsCertificateFile</c>, <c>TlsKeyFile</c>.</para>
 /// <para>White space and a pair of quotes around a value do not count: files of environment variables leave them there. Of passwords only
 /// line ends are taken away.</para>
 /// </remarks>
@@ -30,7 +30,7 @@ public static class RedisSettings
         var (text, setting) = SettingText.Clean(configuration["Redis:ConnectionString"]) is { Length: > 0 } given
             ? (given, "Redis:ConnectionString")
             : ConnectionString(configuration, name);
-        return Merge(mode, name, text, setting, configuration.GetSection(Section));
+        return Merge(configuration, mode, name, text, setting, configuration.GetSection(Section));
     }
 
     /// <summary>
@@ -47,7 +47,7 @@ public static class RedisSettings
         var own = configuration.GetSection(Section).GetSection(name);
         var (text, setting) = ConnectionString(configuration, name);
         var mode = ParseMode(ModeSettingOf(configuration, name) ?? NamedMode(name), $"Redis:{name}:Mode");
-        return Merge(mode, name, text, setting, own, configuration.GetSection(Section));
+        return Merge(configuration, mode, name, text, setting, own, configuration.GetSection(Section));
     }
 
     /// <summary>
@@ -101,9 +101,13 @@ public static class RedisSettings
                 + "such as localhost:6379,localhost:6380,password=secret.");
     }
 
-    private static RedisOptions Merge(RedisMode mode, string name, string text, string setting, params IConfigurationSection[] sections)
+    private static RedisOptions Merge(
+        IConfiguration configuration, RedisMode mode, string name, string text, string setting, params IConfigurationSection[] sections)
     {
         var options = RedisConnectionString.Read(mode, text, setting, isTlsOff: SettingText.Flag(Text(sections, "Tls")) == false);
+
+        // A reference in an AppHost sets the authority beside its connection string. It says nothing of the servers of another one.
+        var authority = setting == $"ConnectionStrings:{name}" ? configuration[$"{VariableName(name)}_TLSAUTHORITY"] : null;
         return (options with
         {
             Name = name,
@@ -112,7 +116,7 @@ public static class RedisSettings
             Password = Secret(sections, "Password") ?? options.Password,
             SentinelUser = Text(sections, "SentinelUser") ?? options.SentinelUser,
             SentinelPassword = Secret(sections, "SentinelPassword") ?? options.SentinelPassword,
-            Tls = Tls(sections, options.Tls),
+            Tls = Tls(sections, options.Tls, SettingText.Clean(authority)),
             ClientName = Find(sections, "ClientName").Value ?? options.ClientName,
             ConnectTimeout = Time(sections, "ConnectTimeout") ?? options.ConnectTimeout,
             CommandTimeout = Time(sections, "CommandTimeout") ?? options.CommandTimeout,
@@ -136,7 +140,7 @@ public static class RedisSettings
     private static IConfigurationSection SectionOf(IConfigurationSection[] sections, string key) =>
         Array.Find(sections, section => section[key] is not null) ?? sections[0];
 
-    private static RedisTls? Tls(IConfigurationSection[] sections, RedisTls? given)
+    private static RedisTls? Tls(IConfigurationSection[] sections, RedisTls? given, string? authority)
     {
         var (value, setting) = Find(sections, "Tls");
         var isEncrypted = string.IsNullOrEmpty(value)
@@ -147,6 +151,7 @@ public static class RedisSettings
         {
             Host = Text(sections, "TlsHost") ?? tls.Host,
             AuthorityFile = Text(sections, "TlsAuthorityFile"),
+            Authority = Text(sections, "TlsAuthority") ?? (authority is "" ? null : authority),
             CertificateFile = Text(sections, "TlsCertificateFile"),
             KeyFile = Text(sections, "TlsKeyFile"),
         };

@@ -1,5 +1,7 @@
+using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 
 namespace RedisLib;
 
@@ -19,6 +21,9 @@ public sealed record RedisTls
     /// <summary>A PEM file with the certificates of the authorities that are trusted instead of the machine's; null for those.</summary>
     public string? AuthorityFile { get; init; }
 
+    /// <summary>The content of such a file, as it is or in Base64. It counts where there is no <see cref="AuthorityFile"/>.</summary>
+    public string? Authority { get; init; }
+
     /// <summary>
     /// A PEM file with the certificate of this client, and of intermediate authorities after it; null where the servers ask for none.
     /// </summary>
@@ -30,6 +35,23 @@ public sealed record RedisTls
     /// <summary>Whether the authorities are asked if a certificate was revoked, which takes a connection to them.</summary>
     public bool ChecksRevocation { get; init; }
 
+    /// <summary>The policy that trusts the configured authorities alone, or null where the machine's are trusted.</summary>
+    public X509ChainPolicy? CreateChainPolicy()
+    {
+        if (AuthorityFile is null && Authority is null)
+        {
+            return null;
+        }
+
+        var policy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = ChecksRevocation ? X509RevocationMode.Online : X509RevocationMode.NoCheck,
+        };
+        policy.CustomTrustStore.AddRange(Authorities());
+        return policy;
+    }
+
     /// <summary>These options for one server of a topology.</summary>
     internal RedisTls For(RedisEndpoint endpoint, IReadOnlyList<RedisEndpoint> configured)
     {
@@ -37,11 +59,11 @@ public sealed record RedisTls
         return Host is null && IsAddress(endpoint.Host) && names is [var name] && !IsAddress(name) ? this with { Host = name } : this;
     }
 
-    /// <summary>The certificates of <see cref="AuthorityFile"/>.</summary>
+    /// <summary>The certificates of <see cref="AuthorityFile"/> or <see cref="Authority"/>.</summary>
     internal X509Certificate2Collection Authorities()
     {
         var authorities = new X509Certificate2Collection();
-        authorities.ImportFromPemFile(AuthorityFile!);
+        authorities.ImportFromPem(AuthorityFile is null ? Decode(Authority!) : File.ReadAllText(AuthorityFile));
         return authorities;
     }
 
@@ -73,6 +95,8 @@ public sealed record RedisTls
                 "Redis:TlsAuthorityFile",
                 $"'{AuthorityFile}' has no certificate in PEM form (-----BEGIN CERTIFICATE-----).");
         });
+        Try("Redis:TlsAuthority", Authority is null ? null : "TlsAuthority", () => RedisConfigurationException.ThrowUnless(
+            Authorities().Count > 0, "Redis:TlsAuthority", "it has no certificate: write the content of a PEM file, or that in Base64."));
         Try("Redis:TlsCertificateFile", CertificateFile, () => Certificate().Dispose());
     }
 
@@ -91,6 +115,8 @@ public sealed record RedisTls
             throw new RedisConfigurationException(setting, $"'{file}' cannot be used: {exception.Message}");
         }
     }
+
+    private static string Decode(string text) => Base64.IsValid(text) ? Encoding.UTF8.GetString(Convert.FromBase64String(text)) : text;
 
     private static bool IsAddress(string host) => System.Net.IPAddress.TryParse(host, out _);
 }

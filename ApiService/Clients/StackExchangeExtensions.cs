@@ -1,3 +1,5 @@
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
 using RedisLib;
 using StackExchange.Redis;
 
@@ -113,10 +115,33 @@ internal static class StackExchangeExtensions
         {
             client.TrustIssuer(authority);
         }
+        else if (tls.Authority is not null)
+        {
+            // TrustIssuer takes one authority, and there are two while one replaces the other.
+            client.CertificateValidation += (_, certificate, sent, errors) =>
+                (errors & ~SslPolicyErrors.RemoteCertificateChainErrors) == SslPolicyErrors.None && IsTrusted(tls, certificate, sent);
+        }
 
         if (tls.CertificateFile is { } certificate)
         {
             client.SetUserPemCertificate(certificate, tls.KeyFile);
         }
+    }
+
+    private static bool IsTrusted(RedisTls tls, X509Certificate? certificate, X509Chain? sent)
+    {
+        if (certificate is not X509Certificate2 shown || sent is null)
+        {
+            return false;
+        }
+
+        using var chain = new X509Chain { ChainPolicy = tls.CreateChainPolicy()! };
+        chain.ChainPolicy.ExtraStore.AddRange(sent.ChainPolicy.ExtraStore);
+        foreach (var purpose in sent.ChainPolicy.ApplicationPolicy)
+        {
+            chain.ChainPolicy.ApplicationPolicy.Add(purpose);
+        }
+
+        return chain.Build(shown);
     }
 }

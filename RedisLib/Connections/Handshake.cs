@@ -42,7 +42,7 @@ internal sealed class Handshake(
     /// <exception cref="TimeoutException">The deadline came first.</exception>
     public void Run()
     {
-        if (options.Protocol != RespVersion.Resp3 || !TryHello())
+        if (options.Protocol != RespVersion.Resp3 || !TryHello(options.User))
         {
             IntroduceInResp2();
         }
@@ -66,12 +66,12 @@ internal sealed class Handshake(
         }
     }
 
-    private bool TryHello()
+    private bool TryHello(string? user)
     {
         List<RedisArgument> arguments = [(int)RespVersion.Resp3];
         if (options.Password is not null)
         {
-            arguments.AddRange(["AUTH", options.User ?? "default", options.Password]);
+            arguments.AddRange(["AUTH", user ?? "default", options.Password]);
         }
 
         if (options.ClientName is not null)
@@ -83,6 +83,11 @@ internal sealed class Handshake(
         if (reply.IsError && IsHelloUnknown(reply))
         {
             return false;
+        }
+
+        if (reply.ErrorCode == "WRONGPASS" && options.SecondUser is { } second && second != user)
+        {
+            return TryHello(second);
         }
 
         TakesTraces = TraceCommand.IsTakenBy(Demand(reply));

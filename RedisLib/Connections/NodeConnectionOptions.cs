@@ -14,6 +14,9 @@ public sealed record NodeConnectionOptions
     /// <summary>The ACL user, or null for the default user. Only used with a password.</summary>
     public string? User { get; init; }
 
+    /// <summary>The user that is tried with the same password when the node refuses <see cref="User"/>, or null.</summary>
+    internal string? SecondUser { get; init; }
+
     /// <summary>The password, or null when the node asks for none.</summary>
     public string? Password { get; init; }
 

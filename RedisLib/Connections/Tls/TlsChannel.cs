@@ -89,6 +89,7 @@ internal sealed class TlsChannel : IDisposable
         var options = new SslClientAuthenticationOptions
         {
             TargetHost = target,
+            CertificateChainPolicy = tls.CreateChainPolicy(),
             CertificateRevocationCheckMode = tls.ChecksRevocation ? X509RevocationMode.Online : X509RevocationMode.NoCheck,
             RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
             {
@@ -101,16 +102,6 @@ internal sealed class TlsChannel : IDisposable
             var others = new X509Certificate2Collection();
             others.ImportFromPemFile(tls.CertificateFile);
             options.ClientCertificateContext = SslStreamCertificateContext.Create(tls.Certificate(), others, offline: true);
-        }
-
-        if (tls.AuthorityFile is not null)
-        {
-            options.CertificateChainPolicy = new X509ChainPolicy
-            {
-                TrustMode = X509ChainTrustMode.CustomRootTrust,
-                RevocationMode = options.CertificateRevocationCheckMode,
-            };
-            options.CertificateChainPolicy.CustomTrustStore.AddRange(tls.Authorities());
         }
 
         return options;

@@ -135,8 +135,9 @@ internal sealed class SentinelConnection : SingleMasterConnection
 
     private NodeConnectionOptions SentinelOptions(RedisEndpoint endpoint) => NodeOptions(endpoint) with
     {
-        // The ACL users of the data nodes are not those of the sentinels.
+        // Sentinels have users of their own. They know that of the data nodes where StackExchange.Redis shares the connection string.
         User = Options.SentinelUser,
+        SecondUser = Options is { SentinelUser: null, SentinelPassword: null } ? Options.User : null,
         Password = Options.SentinelPassword switch { null => Options.Password, "" => null, var password => password },
     };
 }
