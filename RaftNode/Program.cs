@@ -1,16 +1,17 @@
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging.Abstractions;
-using RaftNode.Observability.Logs;
-using RaftNode.Observability;
+using RaftNode;
 using RaftNode.Consensus.Entries;
+using RaftNode.Observability;
+using RaftNode.Observability.Logs;
 using RaftNode.Persistence.Aof;
 using RaftNode.Persistence.ConsensusLog;
 using RaftNode.Persistence.Rdb;
-using RaftNode.Server.Configuration;
-using RaftNode.Server.Metrics;
-using RaftNode.Server.Http;
-using RaftNode.Server.Telemetry;
 using RaftNode.Server;
+using RaftNode.Server.Configuration;
+using RaftNode.Server.Http;
+using RaftNode.Server.Metrics;
+using RaftNode.Server.Telemetry;
 
 if (args is ["--version" or "-v"])
 {

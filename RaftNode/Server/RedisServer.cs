@@ -4,18 +4,18 @@ using RaftNode.Consensus;
 using RaftNode.Network;
 using RaftNode.Persistence.Aof;
 using RaftNode.Persistence.Rdb;
-using RaftNode.Server.Configuration;
+using RaftNode.Server.Core;
 using RaftNode.Server.Data;
 using RaftNode.Server.Features;
 using RaftNode.Server.Loop;
 using RaftNode.Server.Metrics;
-using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server;
 
 /// <summary>A whole server: the features of <see cref="FeatureList"/>, and an event loop that serves clients.</summary>
 internal sealed class RedisServer : IDisposable
 {
+    private readonly ServerSetup _setup;
     private readonly ServerContext _server;
     private readonly FeatureParts[] _features;
     private readonly Acceptor _acceptor;
@@ -23,8 +23,9 @@ internal sealed class RedisServer : IDisposable
 
     private RedisServer(ServerSetup setup, IMachine machine, ILogger log)
     {
-        var server = _server = new ServerContext(setup, machine, log);
-        _features = [.. server.Configuration.Features.Select(feature => feature.Join(server))];
+        _setup = setup;
+        var server = _server = new ServerContext(setup.Configuration, setup.Table, machine, log);
+        _features = [.. setup.Features.Select(feature => feature.Join(server))];
         server.Complete(_features);
         _acceptor = new Acceptor(machine.Network, server.Poller, server.Sessions, server.Settings, server.Statistics, server.State, log);
         Metrics = new MetricsCache(server.Time, server.Poller.Wake);
@@ -61,7 +62,7 @@ internal sealed class RedisServer : IDisposable
     {
         var start = _server.Time.GetTimestamp();
         _server.Log.Starting(_server.Configuration);
-        _server.Setup.Report(_server.Log);
+        _setup.Report(_server.Log);
         _server.Memory.Start();
         foreach (var feature in _features)
         {
@@ -70,7 +71,7 @@ internal sealed class RedisServer : IDisposable
 
         // Replayed commands do not count as work of clients.
         _server.ResetStatistics();
-        _server.Configuration.LatencyMonitor.Reset();
+        _server.Latency.Reset();
         _acceptor.Listen();
         _server.Settings.Moving = _acceptor.Move;
         Metrics.Phase = ServerPhase.Serving;

@@ -10,7 +10,6 @@ public sealed partial class CircleTests
     [
         "ApiService: Cache Json",
         "RaftNode/Lua: Compiler Execution Syntax Values",
-        "RaftNode/Server: Blocking Configuration Data Features Http Loop Metering Metrics Sessions Telemetry",
         "RaftNode/Store: Keys Packed",
         "RedisLib: Administration Connections Modes Routing Telemetry",
     ];

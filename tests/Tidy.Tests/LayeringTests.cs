@@ -129,6 +129,17 @@ public sealed class LayeringTests
         Assert.Empty(offences);
     }
 
+    /// <summary>A parent namespace needs no using directive, so <see cref="CircleTests"/> would miss a circle through it.</summary>
+    [Fact]
+    public void No_floor_of_the_server_names_a_type_of_its_root()
+    {
+        var byDepth = Repository.CSharp("RaftNode/Server/").ToLookup(file => file.Split('/').Length == 3);
+        var rootTypes = $@"\b({string.Join('|', byDepth[true].Select(Path.GetFileNameWithoutExtension))})\b";
+
+        Assert.DoesNotContain(
+            byDepth[false], file => Regex.IsMatch(Repository.ReadCode(file), rootTypes, RegexOptions.None, TimeSpan.FromSeconds(5)));
+    }
+
     [Fact]
     public void No_source_file_is_compiled_by_condition()
     {

@@ -10,6 +10,7 @@ namespace RaftNode.Server.Blocking;
 /// </summary>
 internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
 {
+    private readonly Dictionary<Session, BlockedClient> _clients = [];
     private readonly WaitingLines _lines = new();
     private readonly SortedSet<BlockedClient> _deadlines = new(Comparer<BlockedClient>.Create(ByDeadline));
     private long _lastNumber;
@@ -17,7 +18,7 @@ internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
     private static ReadOnlySpan<byte> Unblocked => "UNBLOCKED client unblocked via CLIENT UNBLOCK"u8;
 
     /// <summary>The number of clients that wait.</summary>
-    public int Count { get; private set; }
+    public int Count => _clients.Count;
 
     /// <summary>The number of clients that wait until a time.</summary>
     public int CountWithDeadline => _deadlines.Count;
@@ -32,8 +33,8 @@ internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
     public void Block(Session session, Keyspace keyspace, BlockedRequest request)
     {
         var client = new BlockedClient(session, request, ++_lastNumber);
-        session.Blocked = client;
-        Count++;
+        session.Blocked = request;
+        _clients.Add(session, client);
         for (var i = 0; i < request.KeyCount; i++)
         {
             _lines.Join(client, keyspace, request.Request[request.FirstKey + i]);
@@ -96,7 +97,7 @@ internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
     /// <summary>Ends the waiting of a client, as if its time were over or with an error; false when it does not wait.</summary>
     public bool TryUnblock(Session session, bool withError)
     {
-        if (session.Blocked is not { } client)
+        if (!_clients.TryGetValue(session, out var client))
         {
             return false;
         }
@@ -117,17 +118,16 @@ internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
     public void Unblock(Session session, ReadOnlySpan<byte> error)
     {
         outputs.Fail(outputs.ReplyTo(session), error);
-        session.Blocked!.Request.Command.Statistics.Failed++;
+        session.Blocked!.Command.Statistics.Failed++;
         Release(session);
     }
 
     /// <summary>A client does not wait any more, if it did.</summary>
     public void Forget(Session session)
     {
-        if (session.Blocked is { } client)
+        if (_clients.Remove(session, out var client))
         {
             session.Blocked = null;
-            Count--;
             _lines.Leave(client);
             _deadlines.Remove(client);
         }

@@ -1,4 +1,4 @@
-using RaftNode.Server.Sessions;
+using RaftNode.Network;
 
 namespace RaftNode.Server.Configuration;
 
@@ -16,6 +16,6 @@ internal enum ProtectedAccess
 /// <summary>Checks clients against a <see cref="ProtectedAccess"/>.</summary>
 internal static class ProtectedAccessExtensions
 {
-    public static bool Includes(this ProtectedAccess access, Session session) =>
-        access == ProtectedAccess.Yes || (access == ProtectedAccess.Local && session.Socket.IsLoopback);
+    public static bool Includes(this ProtectedAccess access, INetworkSocket client) =>
+        access == ProtectedAccess.Yes || (access == ProtectedAccess.Local && client.IsLoopback);
 }

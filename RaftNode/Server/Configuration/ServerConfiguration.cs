@@ -2,10 +2,6 @@ using RaftNode.Consensus;
 using RaftNode.Observability.Logs;
 using RaftNode.Persistence.Aof;
 using RaftNode.Persistence.Rdb;
-using RaftNode.Server.Features;
-using RaftNode.Server.Http;
-using RaftNode.Server.Metering;
-using RaftNode.Server.Telemetry;
 using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Configuration;
@@ -21,8 +17,6 @@ internal sealed record ServerConfiguration(
 
     public LatencySettings Latency { get; } = new();
 
-    public LatencyMonitor LatencyMonitor { get; } = new();
-
     public SlowThreshold Slow { get; } = new();
 
     public LogSettings Logs { get; } = new();
@@ -32,9 +26,6 @@ internal sealed record ServerConfiguration(
     public SpanSettings Spans { get; } = new();
 
     public GroupSettings Group { get; } = new();
-
-    /// <summary>The features of the server, each with its own settings.</summary>
-    public IReadOnlyList<Feature> Features { get; } = FeatureList.Create();
 
     /// <summary>The redis.conf that the server was started with, or null.</summary>
     public string? Path { get; init; }

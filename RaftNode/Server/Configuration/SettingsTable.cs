@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using RaftNode.Server.Sessions;
 using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Configuration;
@@ -17,13 +16,13 @@ internal sealed class SettingsTable
 
     private readonly Dictionary<string, Setting> _settings;
 
-    public SettingsTable(ServerConfiguration configuration)
+    public SettingsTable(ServerConfiguration configuration, IEnumerable<Setting> ofFeatures)
     {
         Directives = new Directives(configuration.Server);
         var (server, store) = (configuration.Server, configuration.Store);
         Setting[] rows =
         [
-            .. configuration.Features.SelectMany(feature => feature.Settings(configuration)),
+            .. ofFeatures,
             .. LogSettingRows.Of(configuration.Logs),
             Setting.OfWords(
                 "bind",

@@ -1,4 +1,5 @@
 using RaftNode.Commands;
+using RaftNode.Server.Configuration;
 using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Data;
@@ -26,6 +27,9 @@ internal sealed class KeyspaceEvents(ServerSettings settings)
 
     /// <summary>Publishes the events that <c>notify-keyspace-events</c> names.</summary>
     public KeyNotification Publish { get; set; } = static (_, _, _) => { };
+
+    /// <summary>Called after FLUSHALL, with the number of changes that it counts for.</summary>
+    public Action<long>? Cleared { get; set; }
 
     /// <summary>Adds an observer of all keys.</summary>
     public void Follow(IKeyObserver observer) => _observers = [.. _observers, observer];

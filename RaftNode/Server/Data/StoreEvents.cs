@@ -1,5 +1,6 @@
 using RaftNode.Commands;
 using RaftNode.Server.Blocking;
+using RaftNode.Server.Metrics;
 using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Data;

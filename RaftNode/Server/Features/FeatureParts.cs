@@ -1,5 +1,5 @@
 using RaftNode.Commands;
-using RaftNode.Server.Loop;
+using RaftNode.Server.Requests;
 using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features;

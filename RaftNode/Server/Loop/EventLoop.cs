@@ -1,5 +1,6 @@
 using RaftNode.Network;
 using RaftNode.Observability;
+using RaftNode.Server.Features;
 using RaftNode.Server.Metrics;
 using RaftNode.Store.Keys;
 

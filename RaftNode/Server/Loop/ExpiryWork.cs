@@ -1,4 +1,6 @@
+using RaftNode.Server.Features;
 using RaftNode.Server.Metering;
+using RaftNode.Server.Metrics;
 
 namespace RaftNode.Server.Loop;
 
@@ -9,7 +11,7 @@ internal sealed class ExpiryWork(ServerContext server)
     private static readonly TimeSpan MaxTime = TimeSpan.FromMilliseconds(1);
 
     private readonly TimeProvider _time = server.Time;
-    private readonly LatencyMonitor _latency = server.Configuration.LatencyMonitor;
+    private readonly LatencyMonitor _latency = server.Latency;
     private readonly ServerStatistics _statistics = server.Statistics;
 
     /// <summary>Whether the next round should go on with it.</summary>

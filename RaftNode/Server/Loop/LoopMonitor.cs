@@ -1,4 +1,5 @@
 using RaftNode.Commands;
+using RaftNode.Server.Features;
 using RaftNode.Server.Metrics;
 
 namespace RaftNode.Server.Loop;

@@ -1,4 +1,5 @@
 using RaftNode.Persistence.Aof;
+using RaftNode.Server.Features;
 using RaftNode.Server.Metering;
 using RaftNode.Server.Sessions;
 
@@ -13,7 +14,7 @@ internal sealed class ReplySender(ServerContext server)
     /// </summary>
     private const int MaxTurns = 100;
 
-    private readonly LatencyMonitor _latency = server.Configuration.LatencyMonitor;
+    private readonly LatencyMonitor _latency = server.Latency;
 
     /// <summary>Whether the round has left something to be done, which the next one does at once.</summary>
     public bool HasMore { get; private set; }

@@ -1,3 +1,4 @@
+using RaftNode.Server.Features;
 using RaftNode.Server.Metering;
 
 namespace RaftNode.Server.Loop;
@@ -11,7 +12,7 @@ internal sealed class SnapshotWork(ServerContext server)
     /// <summary>Does a slice, unless the server ends.</summary>
     public void Step()
     {
-        var latency = server.Configuration.LatencyMonitor;
+        var latency = server.Latency;
         var start = latency.Start();
         HasMore = !server.IsOver && server.Snapshots.Work();
         latency.End(LatencyMonitor.Snapshot, start, server.State.Now);

@@ -1,4 +1,5 @@
 using RaftNode.Network;
+using RaftNode.Server.Features;
 using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Loop;

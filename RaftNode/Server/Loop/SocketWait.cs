@@ -1,4 +1,5 @@
 using RaftNode.Network;
+using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Loop;
 

@@ -1,4 +1,5 @@
 using RaftNode.Server.Blocking;
+using RaftNode.Server.Features;
 
 namespace RaftNode.Server.Loop;
 

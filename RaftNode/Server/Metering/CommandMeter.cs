@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using RaftNode.Commands;
+using RaftNode.Server.Configuration;
+using RaftNode.Server.Metrics;
 using RaftNode.Server.Telemetry;
 
 namespace RaftNode.Server.Metering;
@@ -32,7 +34,7 @@ internal sealed class CommandMeter(
         var nanoseconds = (long)(ticks * NanosecondsInTick);
         command.Statistics.Add(nanoseconds, latency.Tracks);
         statistics.Commands++;
-        if (ticks >= monitor.ThresholdTicks)
+        if (ticks >= latency.ThresholdTicks)
         {
             monitor.Add(command.Flags.Has(CommandFlags.Fast) ? LatencyMonitor.FastCommand : LatencyMonitor.Command, ticks, context.Now);
         }

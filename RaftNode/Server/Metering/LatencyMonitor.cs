@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Metering;
 
@@ -6,7 +7,7 @@ namespace RaftNode.Server.Metering;
 /// Keeps what held all clients up for long, by its kind.
 /// https://redis.io/docs/latest/operate/oss_and_stack/management/optimization/latency-monitor/
 /// </summary>
-internal sealed class LatencyMonitor
+internal sealed class LatencyMonitor(LatencySettings settings)
 {
     public const string Command = "command";
     public const string FastCommand = "fast-command";
@@ -28,27 +29,14 @@ internal sealed class LatencyMonitor
     public const string LogSync = "aof-fsync-always";
 
     private readonly Dictionary<string, LatencyEvents> _events = new(StringComparer.Ordinal);
-    private long _thresholdMilliseconds;
 
-    /// <summary>The shortest event that is recorded, in milliseconds; 0 records none (<c>latency-monitor-threshold</c>).</summary>
-    public long ThresholdMilliseconds
-    {
-        get => _thresholdMilliseconds;
-        set
-        {
-            _thresholdMilliseconds = value;
-            ThresholdTicks = value == 0 ? long.MaxValue : (long)Math.Min(long.MaxValue, value * (Stopwatch.Frequency / 1e3));
-        }
-    }
-
-    /// <summary>The same in ticks of the stopwatch, and more than anything takes when nothing is kept.</summary>
-    public long ThresholdTicks { get; private set; } = long.MaxValue;
+    public long ThresholdMilliseconds => settings.ThresholdMilliseconds;
 
     /// <summary>The recorded events of each kind.</summary>
     public IReadOnlyDictionary<string, LatencyEvents> Events => _events;
 
     /// <summary>Returns the time at which something begins, in ticks of the stopwatch; 0 while nothing is kept.</summary>
-    public long Start() => _thresholdMilliseconds == 0 ? 0 : Stopwatch.GetTimestamp();
+    public long Start() => ThresholdMilliseconds == 0 ? 0 : Stopwatch.GetTimestamp();
 
     /// <summary>Records an event that began at <paramref name="start"/> if it took long.</summary>
     /// <param name="name">The kind of the event.</param>
@@ -56,7 +44,7 @@ internal sealed class LatencyMonitor
     /// <param name="now">The time, in milliseconds of Unix time.</param>
     public void End(string name, long start, long now)
     {
-        if (start != 0 && Stopwatch.GetTimestamp() - start is var ticks && ticks >= ThresholdTicks)
+        if (start != 0 && Stopwatch.GetTimestamp() - start is var ticks && ticks >= settings.ThresholdTicks)
         {
             Add(name, ticks, now);
         }

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using RaftNode.Commands;
 using RaftNode.Consensus;
-using RaftNode.Server.Telemetry;
 
 namespace RaftNode.Server.Sessions;
 
@@ -105,7 +104,7 @@ internal sealed class HeldReplies(Outputs outputs, TimeProvider time)
                 if (!session.IsClosed)
                 {
                     session.HeldFrom = end < session.HeldTo ? end : Session.NothingHeld;
-                    session.AgreedIndex = round.Needed.Index;
+                    session.Kept<AgreedEntry>().Index = round.Needed.Index;
                     outputs.MarkPending(session);
                 }
             }

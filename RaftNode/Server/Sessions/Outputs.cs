@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging;
 using RaftNode.Commands;
 using RaftNode.Observability;
+using RaftNode.Server.Configuration;
+using RaftNode.Server.Metrics;
 using RaftNode.Store.Keys;
 using RedisLib.Resp;
 

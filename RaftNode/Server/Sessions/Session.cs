@@ -1,7 +1,8 @@
 using System.Diagnostics;
 using RaftNode.Commands;
+using RaftNode.Commands.Blocking;
 using RaftNode.Network;
-using RaftNode.Server.Blocking;
+using RaftNode.Server.Configuration;
 using RedisLib.Resp;
 
 namespace RaftNode.Server.Sessions;
@@ -77,9 +78,6 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     /// <summary>The number of bytes of <see cref="Output"/> that may be sent now.</summary>
     public int SendableBytes => (int)Math.Min(OutputBytes, HeldFrom - SentBytesInAll);
 
-    /// <summary>The last entry of the group's log that its replies depend on. Its last write is in that entry or before it.</summary>
-    public long AgreedIndex { get; set; }
-
     /// <summary>Whether its replies of this round reveal data, and not only the state of this server or connection.</summary>
     public bool TellsOfData { get; set; }
 
@@ -119,11 +117,6 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     /// <summary>The commands that are queued since MULTI, or null.</summary>
     public Transaction? Transaction { get; set; }
 
-    /// <summary>Ends its watching of keys; null while it watches none.</summary>
-    public Action<Session>? Unwatch { get; set; }
-
-    public bool HasWatchedKeyChanged { get; set; }
-
     /// <summary>
     /// The state that a feature keeps for it, in a type of its own; made when it is asked for first, and gone with the client.
     /// </summary>
@@ -140,7 +133,7 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     }
 
     /// <summary>The command that it is blocked in, or null. While it is, its further requests are not executed.</summary>
-    public BlockedClient? Blocked { get; set; }
+    public BlockedRequest? Blocked { get; set; }
 
     /// <summary>To how many channels and patterns it has subscribed, those of shards included.</summary>
     public int SubscriptionCount { get; set; }
@@ -187,8 +180,7 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     public void EndTransaction()
     {
         Transaction = null;
-        HasWatchedKeyChanged = false;
-        Unwatch?.Invoke(this);
+        Kept<KeyWatch>().End();
     }
 
     /// <summary>Its command is over and was answered, so that it is the next one's turn not to be, after CLIENT REPLY SKIP.</summary>

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using RaftNode.Commands;
 using RaftNode.Observability;
+using RaftNode.Server.Configuration;
 using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Telemetry;

@@ -5,7 +5,7 @@ using RaftNode.Persistence.ConsensusLog;
 using RaftNode.Persistence.ConsensusLog.Disks;
 using RaftNode.Persistence.Snapshots;
 using RaftNode.Raft;
-using RaftNode.Server;
+using RaftNode.Server.Core;
 using RaftNode.Transport;
 using Simulation.Disks;
 

@@ -23,7 +23,7 @@ internal sealed class ClientDescription(ServerContext server)
 
         // The request that asks is still in the buffer, and one that waits has been copied out of it.
         var running = session == context.Client ? context.Request.Bytes : 0;
-        var waiting = session.Blocked?.Request.Request.Bytes ?? 0;
+        var waiting = session.Blocked?.Request.Bytes ?? 0;
         var unread = session.Reader.UnreadBytes + (session == context.Client ? BytesOf(context.Request) : 0);
         var output = session.Output?.BufferBytes ?? 0;
         var queued = session.Transaction?.Bytes ?? 0;
@@ -65,7 +65,7 @@ internal sealed class ClientDescription(ServerContext server)
         Add(session.SubscriptionCount > 0, 'P');
         Add(session.Transaction is not null, 'x');
         Add(session.Blocked is not null || session.Holds.HasFlag(Hold.Paused), 'b');
-        Add(session.HasWatchedKeyChanged, 'd');
+        Add(session.Kept<KeyWatch>().IsBroken, 'd');
         Add(session.ClosesAfterReply, 'c');
         Add(session.IsKilled, 'A');
         Add(session.Socket.IsUnix, 'U');

@@ -1,4 +1,5 @@
 using RaftNode.Commands;
+using RaftNode.Server.Configuration;
 using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Clients;

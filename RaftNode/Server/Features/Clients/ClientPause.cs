@@ -1,5 +1,5 @@
 using RaftNode.Commands;
-using RaftNode.Server.Loop;
+using RaftNode.Server.Requests;
 using RaftNode.Server.Sessions;
 using RaftNode.Store.Keys;
 using RedisLib.Resp;
@@ -51,17 +51,13 @@ internal sealed class ClientPause : Guard
         _held.Clear();
     }
 
-    /// <summary>Whether a command is to wait. The client goes on with it when the pause ends.</summary>
-    public override bool Holds(Session session, Command command, in RespRequest request)
-    {
-        if (session.IsMonitor || !(_holdsAll || CommandUse.MayChangeData(Transaction.FlagsOf(session, command))))
-        {
-            return false;
-        }
+    public override bool Delays(Session session, Command command, in RespRequest request) =>
+        !session.IsMonitor && (_holdsAll || CommandUse.MayChangeData(Transaction.FlagsOf(session, command)));
 
+    public override void HoldClient(Session session)
+    {
         ClientHolds.Hold(session, Hold.Paused);
         _held.Add(session);
-        return true;
     }
 
     public void Forget(Session session)

@@ -4,6 +4,7 @@ using System.Text;
 using Microsoft.Extensions.Logging;
 using RaftNode.Commands;
 using RaftNode.Observability;
+using RaftNode.Server.Core;
 using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Features.Debugging;

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using RaftNode.Consensus;
 using RaftNode.Raft.Membership;
+using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Features.Group;
 

@@ -12,7 +12,7 @@ namespace RaftNode.Server.Features.Group;
 /// </summary>
 internal sealed class GroupBlockedClients(BlockedClients blocked)
 {
-    private readonly List<(Session Session, BlockedClient Waiting, Func<bool> IsOver)> _waits = [];
+    private readonly List<(Session Session, BlockedRequest Waiting, Func<bool> IsOver)> _waits = [];
 
     public bool HasReady => _waits.Exists(static wait => wait.IsOver());
 
@@ -61,9 +61,9 @@ internal sealed class GroupBlockedClients(BlockedClients blocked)
         }
     }
 
-    private bool TryAnswer((Session Session, BlockedClient Waiting, Func<bool> IsOver) wait)
+    private bool TryAnswer((Session Session, BlockedRequest Waiting, Func<bool> IsOver) wait)
     {
-        if (wait.Session.Blocked != wait.Waiting)
+        if (!ReferenceEquals(wait.Session.Blocked, wait.Waiting))
         {
             return true;
         }

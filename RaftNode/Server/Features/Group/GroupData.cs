@@ -104,9 +104,9 @@ internal sealed class GroupData(ServerContext server, RetryTable retries) : IGro
         retries.Clear();
 
         // Loading a snapshot raises no events for watched keys.
-        foreach (var session in server.Sessions.All.Where(session => session.Unwatch is not null))
+        foreach (var session in server.Sessions.All.Where(session => session.Kept<KeyWatch>().IsOn))
         {
-            session.HasWatchedKeyChanged = true;
+            session.Kept<KeyWatch>().IsBroken = true;
         }
     }
 

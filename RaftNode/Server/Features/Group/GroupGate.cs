@@ -3,6 +3,7 @@ using RaftNode.Commands;
 using RaftNode.Consensus;
 using RaftNode.Persistence.Rdb;
 using RaftNode.Server.Features.Group.Proxying;
+using RaftNode.Server.Requests;
 using RaftNode.Server.Sessions;
 using RaftNode.Store.Keys;
 using RedisLib.Resp;

@@ -3,6 +3,7 @@ using RaftNode.Consensus;
 using RaftNode.Network;
 using RaftNode.Server.Features.Group.Proxying;
 using RaftNode.Server.Metrics;
+using RaftNode.Server.Requests;
 using RaftNode.Server.Sessions;
 using RaftNode.Store.Keys;
 using RaftNode.Transport;
@@ -187,7 +188,7 @@ internal sealed class GroupReplication(
 
         server.Propagation.Unfollow(this);
         _held.Cancel();
-        var blocked = server.Sessions.All.Where(one => one.Blocked?.Request is { KeyCount: > 0 } or { Command.Name: WaitCommand.Name });
+        var blocked = server.Sessions.All.Where(one => one.Blocked is { KeyCount: > 0 } or { Command.Name: WaitCommand.Name });
         foreach (var session in blocked.ToArray())
         {
             server.Blocked.Unblock(session, ForceUnblocked);

@@ -59,7 +59,7 @@ internal sealed class SessionCommands(GroupView group)
         GroupSession.Of(session).Forwarding = chosen;
 
         // A forwarded client may have written over an earlier connection, and its WAIT may come over this one.
-        session.AgreedIndex = group.Node?.Execution.Position.Index ?? 0;
+        session.Kept<AgreedEntry>().Index = group.Node?.Execution.Position.Index ?? 0;
         context.Reply.WriteOk();
     }
 }

@@ -73,7 +73,7 @@ internal sealed class WaitCommand(GroupView group, GroupBlockedClients waits)
     {
         if (session is { TellsOfData: false, IsHeld: false })
         {
-            return session.AgreedIndex;
+            return session.Kept<AgreedEntry>().Index;
         }
 
         node.Lead!.TryProposeChanges();

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using RaftNode.Server.Metering;
+using RaftNode.Server.Metrics;
 using RaftNode.Server.Sessions;
 using RaftNode.Store.Keys;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using RaftNode.Server.Configuration;
 using RaftNode.Server.Metering;
 
 namespace RaftNode.Server.Features.Latency;

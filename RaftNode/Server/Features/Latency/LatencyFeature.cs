@@ -1,6 +1,5 @@
 using RaftNode.Commands;
 using RaftNode.Server.Configuration;
-using RaftNode.Server.Metering;
 
 namespace RaftNode.Server.Features.Latency;
 
@@ -9,11 +8,11 @@ internal sealed class LatencyFeature : Feature
 {
     public override IEnumerable<Setting> Settings(ServerConfiguration configuration)
     {
-        var (monitor, latency) = (configuration.LatencyMonitor, configuration.Latency);
+        var latency = configuration.Latency;
         return
         [
             Setting.Number(
-                "latency-monitor-threshold", () => monitor.ThresholdMilliseconds, value => monitor.ThresholdMilliseconds = value, 0,
+                "latency-monitor-threshold", () => latency.ThresholdMilliseconds, value => latency.ThresholdMilliseconds = value, 0,
                 long.MaxValue),
             Setting.Flag("latency-tracking", () => latency.Tracks, value => latency.Tracks = value),
             Setting.OfWords(
@@ -24,6 +23,6 @@ internal sealed class LatencyFeature : Feature
 
     public override FeatureParts Join(ServerContext server) => new()
     {
-        Commands = CommandGroup.Server.Of(new LatencyCommands(server.Configuration.LatencyMonitor, server.Configuration.Slow, server).Rows),
+        Commands = CommandGroup.Server.Of(new LatencyCommands(server.Latency, server.Configuration.Slow, server).Rows),
     };
 }

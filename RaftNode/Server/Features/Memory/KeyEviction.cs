@@ -1,4 +1,3 @@
-using RaftNode.Server.Loop;
 using RaftNode.Server.Metering;
 using RaftNode.Store.Keys;
 
@@ -24,7 +23,7 @@ internal sealed class KeyEviction
     {
         (_server, _settings, _effort) = (server, settings, effort);
         _evictor = new Evictor(server.State, server.Databases, server.Context.Random);
-        _latency = server.Configuration.LatencyMonitor;
+        _latency = server.Latency;
         Alarm = new Alarm(Resume);
     }
 

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using RaftNode.Commands;
 using RaftNode.Server.Configuration;
+using RaftNode.Server.Requests;
 using RaftNode.Server.Sessions;
 using RedisLib.Resp;
 

@@ -1,4 +1,5 @@
 using RaftNode.Server.Configuration;
+using RaftNode.Server.Data;
 using RaftNode.Server.Features.Persistence.AppendOnly;
 using RaftNode.Server.Features.Persistence.Snapshots;
 using RaftNode.Server.Metrics;
@@ -65,8 +66,6 @@ internal sealed class FileStorage : IStorage
         AppendOnlyLog.Tick();
         Saver.Tick();
     }
-
-    public void DataCleared(long changes) => Saver.DataCleared(changes);
 
     public void BeforeReplies() => AppendOnlyLog.BeforeReplies();
 

@@ -16,6 +16,7 @@ internal sealed class PersistenceFeature : Feature
         var storage = new FileStorage(server);
         var (saver, log) = (storage.Saver, storage.AppendOnlyLog);
         server.Storage = storage;
+        server.News.Cleared += storage.Saver.DataCleared;
         return new FeatureParts
         {
             Commands = CommandGroup.Server.Of(

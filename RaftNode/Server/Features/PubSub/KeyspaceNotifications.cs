@@ -1,5 +1,6 @@
 using System.Text;
 using RaftNode.Commands;
+using RaftNode.Server.Configuration;
 using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Features.PubSub;

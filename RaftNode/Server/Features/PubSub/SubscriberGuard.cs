@@ -1,4 +1,5 @@
 using RaftNode.Commands;
+using RaftNode.Server.Requests;
 using RaftNode.Server.Sessions;
 using RedisLib.Resp;
 

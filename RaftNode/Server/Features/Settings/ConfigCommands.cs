@@ -133,7 +133,7 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
                 return;
             }
 
-            if (setting.IsProtected && !server.ProtectedSettings.Includes((Session)context.Client))
+            if (setting.IsProtected && !server.ProtectedSettings.Includes(((Session)context.Client).Socket))
             {
                 Refuse(context, setting, "can't set protected config");
                 return;

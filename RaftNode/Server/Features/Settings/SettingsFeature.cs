@@ -8,6 +8,6 @@ internal sealed class SettingsFeature : Feature
     public override FeatureParts Join(ServerContext server) => new()
     {
         Commands = CommandGroup.Server.Of(
-            new ConfigCommands(server.Setup.Table, server.Settings, server.Configuration.Path, server.ResetStatistics, server.Log).Rows),
+            new ConfigCommands(server.SettingsTable, server.Settings, server.Configuration.Path, server.ResetStatistics, server.Log).Rows),
     };
 }

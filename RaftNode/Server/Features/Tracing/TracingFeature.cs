@@ -1,6 +1,5 @@
 using RaftNode.Commands;
 using RaftNode.Server.Configuration;
-using RaftNode.Server.Telemetry;
 
 namespace RaftNode.Server.Features.Tracing;
 

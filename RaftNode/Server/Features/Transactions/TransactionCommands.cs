@@ -76,7 +76,7 @@ internal sealed class TransactionCommands(WatchedKeys watched, ServerContext ser
             return;
         }
 
-        var hasChanged = session.HasWatchedKeyChanged || watched.HasExpired(session, context.Databases);
+        var hasChanged = session.Kept<KeyWatch>().IsBroken || watched.HasExpired(session, context.Databases);
         session.EndTransaction();
         if (hasChanged && !transaction.HasFailed)
         {
@@ -97,7 +97,7 @@ internal sealed class TransactionCommands(WatchedKeys watched, ServerContext ser
             return;
         }
 
-        for (var i = 1; i < context.Count && !session.HasWatchedKeyChanged; i++)
+        for (var i = 1; i < context.Count && !session.Kept<KeyWatch>().IsBroken; i++)
         {
             watched.Watch(session, context.Database, context[i]);
         }
@@ -107,9 +107,9 @@ internal sealed class TransactionCommands(WatchedKeys watched, ServerContext ser
         context.Reply.WriteOk();
     }
 
-    private void Unwatch(CommandContext context)
+    private static void Unwatch(CommandContext context)
     {
-        watched.Forget((Session)context.Client);
+        ((Session)context.Client).Kept<KeyWatch>().End();
         context.Reply.WriteOk();
     }
 }

@@ -38,7 +38,7 @@ internal sealed class WatchedKeys(KeyspaceEvents news) : IKeyObserver
         if (!_sessions.TryGetValue(session, out var watched))
         {
             _sessions[session] = watched = [];
-            session.Unwatch = Forget;
+            session.Kept<KeyWatch>().Begin(() => Forget(session));
             if (_sessions.Count == 1)
             {
                 news.Follow(this);
@@ -49,10 +49,8 @@ internal sealed class WatchedKeys(KeyspaceEvents news) : IKeyObserver
     }
 
     /// <summary>Forgets all that a client watches.</summary>
-    public void Forget(Session session)
+    private void Forget(Session session)
     {
-        session.HasWatchedKeyChanged = false;
-        session.Unwatch = null;
         if (!_sessions.Remove(session, out var watched))
         {
             return;
@@ -79,7 +77,7 @@ internal sealed class WatchedKeys(KeyspaceEvents news) : IKeyObserver
     {
         foreach (var watch in MarksOf(keyspace, key))
         {
-            watch.Session.HasWatchedKeyChanged = true;
+            watch.Session.Kept<KeyWatch>().IsBroken = true;
         }
     }
 
@@ -139,7 +137,7 @@ internal sealed class WatchedKeys(KeyspaceEvents news) : IKeyObserver
             }
             else
             {
-                Session.HasWatchedKeyChanged = true;
+                Session.Kept<KeyWatch>().IsBroken = true;
             }
         }
     }

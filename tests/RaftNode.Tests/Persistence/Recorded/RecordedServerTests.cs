@@ -3,6 +3,7 @@ using System.IO.Compression;
 using System.Text;
 using RaftNode.Persistence.Aof;
 using RaftNode.Persistence.Rdb;
+using RaftNode.Server;
 using RaftNode.Server.Configuration;
 using RaftNode.Tests.Server;
 using RaftNode.Tests.Server.Features.Persistence.AppendOnly;

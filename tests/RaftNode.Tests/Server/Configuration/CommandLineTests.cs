@@ -1,3 +1,4 @@
+using RaftNode.Server;
 using RaftNode.Server.Configuration;
 using TestServers;
 

@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using RaftNode.Server;
 using RaftNode.Server.Configuration;
 using TestServers;
 
@@ -6,7 +7,7 @@ namespace RaftNode.Tests.Server.Configuration;
 
 public sealed class ConfigurationFileTests
 {
-    private readonly SettingsTable _settings = new(new ServerConfiguration());
+    private readonly SettingsTable _settings = ServerSetup.Read(CommandLine.Empty).Table;
 
     [Fact]
     public void What_the_file_says_of_other_things_stays_as_it_is()
@@ -64,7 +65,7 @@ public sealed class ConfigurationFileTests
     {
         _settings.Apply("client-output-buffer-limit pubsub 1mb 2kb 3");
         _settings.Apply("requirepass \"it's # 1\"");
-        var read = new SettingsTable(new ServerConfiguration());
+        var read = ServerSetup.Read(CommandLine.Empty).Table;
 
         foreach (var line in ConfigurationFile.Rewrite([], _settings.All))
         {

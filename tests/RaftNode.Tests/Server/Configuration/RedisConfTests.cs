@@ -1,4 +1,5 @@
 using System.Text;
+using RaftNode.Server;
 using RaftNode.Server.Configuration;
 using TestServers;
 

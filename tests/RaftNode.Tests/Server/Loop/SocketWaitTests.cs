@@ -1,5 +1,5 @@
 using RaftNode.Network;
-using RaftNode.Server;
+using RaftNode.Server.Configuration;
 using RaftNode.Server.Loop;
 
 namespace RaftNode.Tests.Server.Loop;

@@ -1,7 +1,8 @@
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using RaftNode.Commands;
-using RaftNode.Server;
+using RaftNode.Server.Configuration;
+using RaftNode.Server.Metrics;
 using RaftNode.Server.Sessions;
 
 namespace RaftNode.Tests.Server.Sessions;
@@ -95,9 +96,9 @@ public sealed class HeldRepliesTests
         _held.EndRound(new(Index: 7, Read: 0));
 
         _held.Release(new(Index: 6, Read: 0));
-        Assert.Equal(0, _session.AgreedIndex);
+        Assert.Equal(0, _session.Kept<AgreedEntry>().Index);
         _held.Release(new(Index: 7, Read: 0));
-        Assert.Equal(7, _session.AgreedIndex);
+        Assert.Equal(7, _session.Kept<AgreedEntry>().Index);
     }
 
     private void Reply(string text)

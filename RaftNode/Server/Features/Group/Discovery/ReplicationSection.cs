@@ -1,4 +1,5 @@
 using RaftNode.Consensus;
+using RaftNode.Server.Core;
 
 namespace RaftNode.Server.Features.Group.Discovery;
 

@@ -153,7 +153,7 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
     private void Forward(Session session, Transaction transaction, RespWriter reply)
     {
         // Keys that were watched while this server led may have changed elsewhere.
-        var hasChanged = session.HasWatchedKeyChanged || session.Unwatch is not null;
+        var hasChanged = session.Kept<KeyWatch>().IsBroken || session.Kept<KeyWatch>().IsOn;
         session.EndTransaction();
         if (transaction.HasFailed)
         {
@@ -182,7 +182,7 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
         if (GroupSession.Of(session).Proxy is { Watches: true } watching)
         {
             connections.Close(watching);
-            session.HasWatchedKeyChanged = false;
+            session.Kept<KeyWatch>().IsBroken = false;
         }
     }
 

@@ -2,6 +2,7 @@ using System.Net;
 using RaftNode.Consensus;
 using RaftNode.Network;
 using RaftNode.Raft.Membership;
+using RaftNode.Server.Requests;
 using RaftNode.Server.Sessions;
 using RaftNode.Store.Keys;
 using RedisLib.Resp;
@@ -158,7 +159,7 @@ internal sealed class ProxyConnections(
         GroupSession.Of(connection.Session).Proxy = null;
 
         // Changes of the watched keys would go unnoticed from now on.
-        connection.Session.HasWatchedKeyChanged |= connection.Watches;
+        connection.Session.Kept<KeyWatch>().IsBroken |= connection.Watches;
     }
 
     public void Dispose() => _resolver.Dispose();

@@ -52,8 +52,10 @@ public sealed class ClientPauseTests
         var (goes, stays) = (NewSession(1), NewSession(2));
         pause.Begin(1_000, holdsAll: true);
         var command = CommandFamilies.Rows(new RdbSettings()).First();
-        Assert.True(pause.Holds(goes, command, request: default));
-        Assert.True(pause.Holds(stays, command, request: default));
+        Assert.True(pause.Delays(goes, command, request: default));
+        pause.HoldClient(goes);
+        Assert.True(pause.Delays(stays, command, request: default));
+        pause.HoldClient(stays);
 
         pause.Forget(goes);
         pause.End();

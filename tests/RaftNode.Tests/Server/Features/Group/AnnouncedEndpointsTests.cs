@@ -1,5 +1,5 @@
 using RaftNode.Consensus;
-using RaftNode.Server;
+using RaftNode.Server.Configuration;
 using RaftNode.Server.Features.Group;
 
 namespace RaftNode.Tests.Server.Features.Group;

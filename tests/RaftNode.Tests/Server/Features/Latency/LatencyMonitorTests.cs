@@ -1,3 +1,4 @@
+using RaftNode.Server.Configuration;
 using RaftNode.Server.Features.Latency;
 using RaftNode.Server.Metering;
 
@@ -10,7 +11,7 @@ public sealed class LatencyMonitorTests
     [Fact]
     public void Of_each_second_the_worst_is_kept_and_of_all_the_worst_ever()
     {
-        var monitor = new LatencyMonitor { ThresholdMilliseconds = 5 };
+        var monitor = new LatencyMonitor(new LatencySettings { ThresholdMilliseconds = 5 });
         monitor.Add(LatencyMonitor.Command, 30 * TicksInMillisecond, now: 1_000);
         monitor.Add(LatencyMonitor.Command, 20 * TicksInMillisecond, now: 1_999);
         monitor.Add(LatencyMonitor.Command, 10 * TicksInMillisecond, now: 2_000);
@@ -36,18 +37,18 @@ public sealed class LatencyMonitorTests
     [Fact]
     public void Nothing_is_kept_without_a_threshold()
     {
-        var monitor = new LatencyMonitor();
+        var monitor = new LatencyMonitor(new LatencySettings());
 
         monitor.End(LatencyMonitor.ExpireCycle, monitor.Start(), now: 1);
 
-        Assert.Equal(long.MaxValue, monitor.ThresholdTicks);
+        Assert.Equal(long.MaxValue, new LatencySettings().ThresholdTicks);
         Assert.Empty(monitor.Events);
     }
 
     [Fact]
     public void A_kind_is_forgotten_by_its_name_in_any_case_and_all_without_one()
     {
-        var monitor = new LatencyMonitor { ThresholdMilliseconds = 1 };
+        var monitor = new LatencyMonitor(new LatencySettings { ThresholdMilliseconds = 1 });
         monitor.Add(LatencyMonitor.Command, TicksInMillisecond, now: 1);
         monitor.Add(LatencyMonitor.Snapshot, TicksInMillisecond, now: 1);
 

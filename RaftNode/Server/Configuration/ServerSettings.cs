@@ -1,0 +1,77 @@
+using RaftNode.Commands;
+using RedisLib.Resp;
+
+namespace RaftNode.Server.Configuration;
+
+/// <summary>The settings of the server. Names, defaults and meanings are those of redis.conf.</summary>
+internal sealed class ServerSettings
+{
+    public IReadOnlyList<BindAddress> Bind { get; set; } = [BindAddress.Loopback];
+
+    public int Port { get; set; } = 6379;
+
+    /// <summary>Accepts connections at other addresses and another port from now on. Nothing listens before the start.</summary>
+    public Action<IReadOnlyList<BindAddress>, int> Moving { get; set; } = static (_, _) => { };
+
+    /// <summary>Connections that the system keeps until they are accepted.</summary>
+    public int Backlog { get; set; } = 511;
+
+    /// <summary>
+    /// The time for which the event loop looks for requests before it sleeps, while they come that close to each other; 0 for not at all.
+    /// The default is about what it takes to sleep and to be woken. With a single processor it would only hold up the clients.
+    /// </summary>
+    public int BusyWaitMicroseconds { get; set; } = Environment.ProcessorCount > 1 ? 50 : 0;
+
+    /// <summary>The most connections that there may be.</summary>
+    public long MaxClients { get; set; } = 10_000;
+
+    /// <summary>A connection that asks for nothing for so many seconds is closed; 0 for never.</summary>
+    public int IdleSeconds { get; set; }
+
+    /// <summary>A client that is silent for so many seconds is asked by the system whether it is still there; 0 for never.</summary>
+    public int KeepAliveSeconds { get; set; } = 300;
+
+    /// <summary>Whether clients of other machines are refused while there is no password.</summary>
+    public bool IsProtected { get; set; } = true;
+
+    /// <summary>The clients that may use DEBUG.</summary>
+    public ProtectedAccess DebugAccess { get; set; } = ProtectedAccess.No;
+
+    /// <summary>
+    /// The clients that may set by CONFIG SET where files are written: with that and data of their own they can write any file of the
+    /// machine.
+    /// </summary>
+    public ProtectedAccess ProtectedSettings { get; set; } = ProtectedAccess.No;
+
+    /// <summary>The path of a Unix socket to listen on as well, or empty.</summary>
+    public string UnixSocket { get; set; } = "";
+
+    /// <summary>The permissions of that file, or null for those of the process.</summary>
+    public UnixFileMode? UnixSocketMode { get; set; }
+
+    /// <summary>The most bytes of a client's requests that may wait to be executed.</summary>
+    public long MaxQueryBytes { get; set; } = 1L << 30;
+
+    /// <summary>The limits of a client's replies that wait to be sent.</summary>
+    public OutputLimits OutputLimits { get; } = new();
+
+    /// <summary>The limits for requests of clients that have given the password.</summary>
+    public RespLimits RequestLimits { get; set; } = RespLimits.Default;
+
+    /// <summary>The password that AUTH requires, or empty.</summary>
+    public string Password { get; set; } = "";
+
+    /// <summary>Commands that clients are not to have (<c>rename-command NAME ""</c>), in lower case.</summary>
+    public HashSet<string> RemovedCommands { get; } = new(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>The events of keys that are published: classes, and one or both kinds of channels.</summary>
+    public KeyEvents NotifyKeyspaceEvents { get; set; }
+
+    /// <summary>
+    /// The memory that may be used, in bytes, before keys make room or commands that take more are refused; 0 for as much as there is.
+    /// </summary>
+    public long MaxMemory { get; set; }
+
+    /// <summary>The number of databases.</summary>
+    public int Databases { get; set; } = 16;
+}

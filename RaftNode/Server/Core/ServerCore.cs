@@ -1,0 +1,107 @@
+using Microsoft.Extensions.Logging;
+using RaftNode.Commands;
+using RaftNode.Network;
+using RaftNode.Persistence.Snapshots;
+using RaftNode.Server.Blocking;
+using RaftNode.Server.Configuration;
+using RaftNode.Server.Data;
+using RaftNode.Server.Metering;
+using RaftNode.Server.Metrics;
+using RaftNode.Server.Sessions;
+using RaftNode.Server.Telemetry;
+using RaftNode.Store.Keys;
+
+namespace RaftNode.Server.Core;
+
+/// <summary>The parts of a server that need no feature: its settings, its clients, its data and its clock.</summary>
+internal class ServerCore
+{
+    public ServerCore(ServerConfiguration configuration, IMachine machine, ILogger log)
+    {
+        Configuration = configuration;
+        Machine = machine;
+        Log = log;
+        Poller = machine.Network.CreatePoller();
+        Identity = ServerIdentity.Create(Time, Configuration.Path);
+        Outputs = new Outputs(Settings, Statistics, Errors, log);
+        Held = new HeldReplies(Outputs, Time);
+        Blocked = new BlockedClients(Outputs, Holds);
+        News = new KeyspaceEvents(Settings);
+        State = new StoreState(
+            new StoreEvents(News, Blocked, Propagation, Statistics, Reclaimer)) { Now = Time.GetUtcNow().ToUnixTimeMilliseconds() };
+        Databases = [.. Enumerable.Range(0, Settings.Databases).Select(number => new Keyspace(State, number))];
+        Expiry = new ExpiryCycle(Databases);
+        Snapshots = new SnapshotTaker(State, Databases, Configuration.Rdb, Time, Poller.Wake, machine.SnapshotThread);
+        Context = new CommandContext(State, Databases, Configuration.Store, Propagation, new CommandHost(News, Blocked, Outputs, State))
+        {
+            Random = machine.CreateRandom(),
+            ErrorCounts = Errors,
+        };
+        Spans = new CommandSpans(Configuration.Spans, Time);
+        Latency = new LatencyMonitor(Configuration.Latency);
+        Meter = new CommandMeter(Configuration.Slow, Configuration.Latency, Latency, Statistics, Spans);
+    }
+
+    public ServerConfiguration Configuration { get; }
+
+    public ServerSettings Settings => Configuration.Server;
+
+    public IMachine Machine { get; }
+
+    public TimeProvider Time => Machine.Time;
+
+    public ILogger Log { get; }
+
+    public IPoller Poller { get; }
+
+    public ServerIdentity Identity { get; }
+
+    public ServerStatistics Statistics { get; } = new();
+
+    /// <summary>The errors sent to clients, by their code.</summary>
+    public ErrorCounts Errors { get; } = new();
+
+    public SessionTable Sessions { get; } = new();
+
+    /// <summary>The replies and messages that clients are to be sent.</summary>
+    public Outputs Outputs { get; }
+
+    /// <summary>The replies that clients are not to be sent yet.</summary>
+    public HeldReplies Held { get; }
+
+    /// <summary>Holds and resumes the requests of clients.</summary>
+    public ClientHolds Holds { get; } = new();
+
+    /// <summary>The clients that wait for keys, or for a time.</summary>
+    public BlockedClients Blocked { get; }
+
+    public StoreState State { get; }
+
+    public IReadOnlyList<Keyspace> Databases { get; }
+
+    /// <summary>The events of keys.</summary>
+    public KeyspaceEvents News { get; }
+
+    /// <summary>The changes of commands, for logs.</summary>
+    public Propagation Propagation { get; } = new();
+
+    public ExpiryCycle Expiry { get; }
+
+    public SnapshotTaker Snapshots { get; }
+
+    public UsedMemory Memory { get; } = new();
+
+    public Reclaimer Reclaimer { get; } = new();
+
+    /// <summary>The context of the command that runs.</summary>
+    public CommandContext Context { get; }
+
+    public CommandSpans Spans { get; }
+
+    public LatencyMonitor Latency { get; }
+
+    public CommandMeter Meter { get; }
+
+    /// <summary>Whether the server has ended: nothing more is executed.</summary>
+    public bool IsOver { get; set; }
+}

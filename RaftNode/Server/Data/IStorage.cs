@@ -1,0 +1,31 @@
+using RaftNode.Persistence.Aof;
+using RaftNode.Server.Metrics;
+
+namespace RaftNode.Server.Data;
+
+/// <summary>Keeps the data of the server in files of its own.</summary>
+internal interface IStorage : IDisposable
+{
+    /// <summary>The reason why writes cannot be persisted and are refused, or null.</summary>
+    string? WriteProblem { get; }
+
+    SaveMetrics Saves { get; }
+
+    /// <summary>The state of the append-only log.</summary>
+    AofStatus Log { get; }
+
+    /// <summary>Writes the changes before any reply reveals them.</summary>
+    /// <exception cref="AofException">It cannot be written, and was promised to be.</exception>
+    void BeforeReplies();
+
+    /// <summary>Saves the data and ends the server.</summary>
+    /// <returns>False when the server goes on, since data would be lost.</returns>
+    bool TryEnd();
+
+    /// <summary>Brings all to the disk and ends.</summary>
+    /// <exception cref="AofException">It could not.</exception>
+    void Stop();
+
+    /// <summary>Does what <see cref="Stop"/> does, where the server ends over something else.</summary>
+    void TryStop();
+}

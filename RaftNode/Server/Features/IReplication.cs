@@ -1,0 +1,48 @@
+using RaftNode.Consensus;
+using RaftNode.Network;
+using RaftNode.Server.Metrics;
+using RaftNode.Server.Requests;
+
+namespace RaftNode.Server.Features;
+
+/// <summary>The Raft group's part in each round of the event loop.</summary>
+internal interface IReplication : IDisposable
+{
+    /// <summary>The door for requests; null on a server without <c>raft.enabled</c>.</summary>
+    IGroupGate? Gate { get; }
+
+    GroupLifecycle Lifecycle { get; }
+
+    bool IsReplica { get; }
+
+    /// <summary>The metrics of the member; null without a group.</summary>
+    GroupMetrics? Metrics { get; }
+
+    /// <summary>Whether keys may be evicted now. In a group only a leader that takes writes evicts.</summary>
+    bool MayRemove { get; }
+
+    /// <summary>The memory of the group's log, in bytes.</summary>
+    long LogBytes { get; }
+
+    /// <summary>Whether the next round should begin at once.</summary>
+    bool HasMore { get; }
+
+    /// <summary>The time until the group needs the next round; null if it needs none.</summary>
+    TimeSpan? NextDeadline { get; }
+
+    /// <summary>Whether the handover before a shutdown is over.</summary>
+    bool MayEnd { get; }
+
+    /// <summary>Hands the lead over before a shutdown, which spares clients the wait for an election.</summary>
+    /// <returns>Whether the server should run until <see cref="MayEnd"/>; false at the second call.</returns>
+    bool TryTransferLeadership();
+
+    /// <summary>Serves a socket that is ready, if the token is one of the group's.</summary>
+    bool TryServe(int token, Readiness readiness);
+
+    /// <summary>Ends a round: after the commands have run, and before replies are sent.</summary>
+    void EndRound();
+
+    /// <inheritdoc cref="GroupNode.WriteLast"/>
+    bool WriteLast();
+}

@@ -1,0 +1,180 @@
+using System.Text;
+using RaftNode.Network;
+using RaftNode.Observability;
+using RaftNode.Server.Configuration;
+using RaftNode.Server.Core;
+using RaftNode.Server.Metering;
+using RaftNode.Server.Metrics;
+using RaftNode.Server.Sessions;
+using RedisLib.Resp;
+
+namespace RaftNode.Server.Requests;
+
+/// <summary>Receives what clients ask for and has it executed, unless their requests are to wait.</summary>
+internal sealed class Inputs(ServerCore server, Dispatcher dispatcher, IGroupGate? group)
+{
+    /// <summary>
+    /// A client that lets more replies than this wait is not served until it has taken them: it asks for more than it reads, and the
+    /// memory for it would be without bounds.
+    /// </summary>
+    public const long MostReplyBytes = 256L << 20;
+
+    private readonly Dispatcher _dispatcher = dispatcher;
+    private readonly IGroupGate? _group = group;
+    private readonly TracedRequests _traced = new(dispatcher, server.Propagation, server.Held);
+    private readonly CommandMeter _meter = server.Meter;
+    private readonly Outputs _outputs = server.Outputs;
+    private readonly ServerSettings _settings = server.Settings;
+    private readonly ServerStatistics _statistics = server.Statistics;
+
+    /// <summary>Receives and executes the available requests.</summary>
+    /// <returns>Whether the connection goes on.</returns>
+    public bool Receive(Session session)
+    {
+        if (session.ClosesAfterReply)
+        {
+            // Nothing is to be read any more: with nothing to be sent either, this is the end of the connection.
+            return session.IsPending || session.IsWriteBlocked || session.IsHeld;
+        }
+
+        var count = session.Socket.Receive(session.Reader.GetBuffer().Span);
+        if (count <= 0)
+        {
+            return count < 0 || TryServeToEnd(session);
+        }
+
+        session.Reader.Advance(count);
+        session.ActiveAt = server.State.Now;
+        _statistics.InputBytes += count;
+        _statistics.Reads++;
+        _meter.BeginBatch();
+        Serve(session);
+        return session.Reader.UnreadBytes + (session.Transaction?.Bytes ?? 0) <= _settings.MaxQueryBytes || Refuse(session);
+    }
+
+    /// <summary>Serves the clients whose holds have ended.</summary>
+    public void ServeReleased()
+    {
+        while (server.Holds.TryTakeReleased(out var session))
+        {
+            _meter.BeginBatch();
+            Serve(session);
+            if (session.EndsWhenServed)
+            {
+                EndOnceServed(session);
+            }
+
+            if (!session.Watched.HasFlag(Readiness.Read))
+            {
+                // It may be heard again, whether or not it is answered now.
+                _outputs.MarkPending(session);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Keeps a client that has stopped sending, if the group or the leader still owes it a reply. A blocked client gets none.
+    /// </summary>
+    private bool TryServeToEnd(Session session)
+    {
+        if (_group is null || WaitsForKey(session))
+        {
+            return false;
+        }
+
+        // The group's answer and the end of the input can arrive in one round: the client then waits no longer, and has no reply yet.
+        if (server.Holds.IsResuming(session))
+        {
+            session.EndsWhenServed = true;
+            return true;
+        }
+
+        if (!(session.IsPending || session.IsHeld || session.Holds.HasFlag(Hold.Group) || _group.OwesReplies(session)))
+        {
+            return false;
+        }
+
+        session.EndsWhenServed = true;
+        EndOnceServed(session);
+        return true;
+    }
+
+    private bool WaitsForKey(Session session) => session.Blocked is not null || _group?.MayTakeLong(session) == true;
+
+    private void EndOnceServed(Session session)
+    {
+        if (WaitsForKey(session))
+        {
+            // It may be gone, and an element that it was given would be lost.
+            session.IsKilled = true;
+            _outputs.MarkPending(session);
+        }
+        else if (!session.IsWaiting && _group?.OwesReplies(session) == true)
+        {
+            _group.AwaitReplies(session);
+        }
+        else if (!session.IsWaiting)
+        {
+            _outputs.CloseAfterReply(session);
+        }
+    }
+
+    private void Serve(Session session)
+    {
+        try
+        {
+            while (session.IsServed && TryRead(session, out var request))
+            {
+                if (request.Count == 0)
+                {
+                    continue;
+                }
+
+                if (session.Span is null)
+                {
+                    _dispatcher.Execute(session, request, _outputs.ReplyTo(session));
+                }
+                else
+                {
+                    _traced.Execute(session, request, _outputs.ReplyTo(session));
+                }
+
+                if (!session.IsWaiting)
+                {
+                    session.CommandEnded();
+                }
+
+                if (session.OutputBytes > MostReplyBytes)
+                {
+                    ClientHolds.Hold(session, Hold.Output);
+                }
+            }
+        }
+        catch (RespProtocolException malformed)
+        {
+            server.Log.MalformedRequest(malformed.Message, ClientText.NameOf(session));
+            _group?.AbandonReplies(session);
+            _outputs.Fail(_outputs.WriterOf(session), Encoding.UTF8.GetBytes("ERR " + malformed.Problem));
+            _outputs.CloseAfterReply(session);
+        }
+
+        // The next client receives into the same buffer, which is in the processor's cache by now.
+        session.Reader.Release();
+    }
+
+    /// <summary>Reads a request within the limits of this moment: AUTH and CONFIG SET change them for the request that follows.</summary>
+    private bool TryRead(Session session, out RespRequest request)
+    {
+        session.Reader.Limits = _settings.Password.Length == 0 || session.IsAuthenticated
+            ? _settings.RequestLimits
+            : RequestLimits.BeforePassword;
+        return session.Reader.TryRead(out request);
+    }
+
+    private bool Refuse(Session session)
+    {
+        server.Log.QueryBufferExceeded(ClientText.NameOf(session), session.Reader.UnreadBytes + (session.Transaction?.Bytes ?? 0));
+        _statistics.QueryBufferDisconnections++;
+        return false;
+    }
+}

@@ -1,0 +1,23 @@
+namespace RaftNode;
+
+/// <summary>The names and versions by which the server identifies itself.</summary>
+internal static class ServerVersion
+{
+    /// <summary>The version of Redis whose commands and files these are: clients decide by it what they may use.</summary>
+    public const string Redis = "7.0.15";
+
+    /// <summary>The same as a number, two digits of sixteen for each part.</summary>
+    public const int RedisNumber = 0x00_07_00_0f;
+
+    /// <summary>The name that HELLO has among the modules, so that clients need not try whether RAFT.TRACE is known.</summary>
+    public const string Module = "raftnode";
+
+    /// <summary>Rises with each new capability that clients may rely on.</summary>
+    public const int ModuleVersion = 1;
+
+    /// <summary>The version of this server.</summary>
+    public static string Own { get; } = typeof(ServerVersion).Assembly.GetName().Version?.ToString(fieldCount: 3) ?? "";
+
+    /// <summary>The answer to <c>--version</c>, in redis-server's form, by which scripts know a server.</summary>
+    public static string Line { get; } = $"Redis server v={Redis} RaftNode={Own}";
+}

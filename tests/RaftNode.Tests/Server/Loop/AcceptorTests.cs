@@ -1,0 +1,63 @@
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.Extensions.Logging.Abstractions;
+using RaftNode.Network;
+using RaftNode.Server.Configuration;
+using RaftNode.Server.Loop;
+using RaftNode.Server.Metrics;
+using RaftNode.Server.Sessions;
+using RaftNode.Store.Keys;
+using RaftNode.Tests.Store;
+using RaftNode.Tests.Transport;
+using TestServers;
+
+namespace RaftNode.Tests.Server.Loop;
+
+public sealed class AcceptorTests
+{
+    /// <summary>Addresses that are no machine's (RFC 5737).</summary>
+    private static readonly BindAddress Nowhere = new(IPAddress.Parse("192.0.2.1"), "192.0.2.1");
+
+    [Fact]
+    public void A_server_that_could_go_neither_forth_nor_back_moves_when_it_can()
+    {
+        var network = INetwork.OfThisSystem;
+        using var poller = network.CreatePoller();
+        var settings = new ServerSettings { Port = FreePorts.Next() };
+        using var acceptor = new Acceptor(
+            network, poller, new SessionTable(), settings, new ServerStatistics(), new StoreState(new RecordedEvents()), NullLogger.Instance);
+        acceptor.Listen();
+        settings.Bind = [Nowhere];
+        Assert.Throws<SocketException>(() => acceptor.Move([Nowhere], settings.Port));
+
+        acceptor.Move([BindAddress.Loopback], settings.Port);
+
+        using var client = new TcpClient("127.0.0.1", settings.Port);
+        Assert.True(client.Connected);
+    }
+
+    [Fact]
+    public void Who_has_hung_up_before_it_was_let_in_is_not_said_to_be_refused()
+    {
+        var network = INetwork.OfThisSystem;
+        using var poller = network.CreatePoller();
+        var settings = new ServerSettings { Port = FreePorts.Next() };
+        var (sessions, statistics, log) = (new SessionTable(), new ServerStatistics(), new RecordedLog());
+        using var acceptor = new Acceptor(network, poller, sessions, settings, statistics, new StoreState(new RecordedEvents()), log);
+        acceptor.Listen();
+
+        using (var client = new TcpClient("127.0.0.1", settings.Port) { LingerState = new LingerOption(enable: true, seconds: 0) })
+        {
+            // Closing it resets the connection.
+        }
+
+        var ready = new (int Token, Readiness)[1];
+        Assert.Equal(1, poller.Wait(ready, milliseconds: 10_000));
+        acceptor.Accept(ready[0].Token);
+
+        // The runtime keeps the address that accept gave, so a portable socket is still known to be local, and ends at its first read.
+        var admitted = Platform.UsesLinuxCalls ? 0 : 1;
+        Assert.Empty(log.Lines);
+        Assert.Equal((admitted, 1, 0), (sessions.Count, statistics.Connections, statistics.RejectedConnections));
+    }
+}

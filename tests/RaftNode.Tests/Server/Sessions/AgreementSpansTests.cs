@@ -1,0 +1,44 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using RaftNode.Observability;
+using RaftNode.Server.Sessions;
+
+namespace RaftNode.Tests.Server.Sessions;
+
+/// <summary>Alone, since other servers of the process would be heard too.</summary>
+[Collection(AloneCollection.Name)]
+public sealed class AgreementSpansTests : IDisposable
+{
+    private readonly ConcurrentQueue<Activity> _ended = new();
+    private readonly ActivityListener _listener;
+
+    public AgreementSpansTests()
+    {
+        _listener = new ActivityListener
+        {
+            ShouldListenTo = source => source.Name == Spans.SourceName,
+            Sample = static (ref _) => ActivitySamplingResult.AllDataAndRecorded,
+            ActivityStopped = _ended.Enqueue,
+        };
+        ActivitySource.AddActivityListener(_listener);
+    }
+
+    public void Dispose() => _listener.Dispose();
+
+    [Theory]
+    [InlineData(true, ActivityStatusCode.Unset)]
+    [InlineData(false, ActivityStatusCode.Error)]
+    public void Requests_last_until_the_group_has_agreed_and_are_errors_where_that_will_not_be_known(bool isAgreed, ActivityStatusCode status)
+    {
+        var spans = new AgreementSpans();
+        spans.Add(Spans.Begin("write", ActivityKind.Server, parent: default)!, isInLog: true);
+        spans.Add(Spans.Begin("read", ActivityKind.Server, parent: default)!, isInLog: false);
+        spans.Begin();
+        Assert.Empty(_ended);
+
+        spans.End(isAgreed);
+
+        Assert.Equal(["commit", "confirm", "write", "read"], _ended.Select(span => span.OperationName));
+        Assert.All(_ended, span => Assert.Equal(status, span.Status));
+    }
+}
