@@ -114,7 +114,9 @@ public sealed partial class AppHostProcess : IAsyncDisposable
     {
         try
         {
-            await Eventually.Is(() => _output.Any(line.IsMatch) || _process.HasExited, StartDeadline);
+            // The last lines arrive after HasExited turns true; this task waits for them too.
+            var ended = _process.WaitForExitAsync();
+            await Eventually.Is(() => _output.Any(line.IsMatch) || ended.IsCompleted, StartDeadline);
         }
         catch (TimeoutException late)
         {
