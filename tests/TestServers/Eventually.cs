@@ -8,7 +8,9 @@ public static class Eventually
     /// <summary>Long enough for a loaded build machine, short enough that a hanging test is noticed.</summary>
     public static readonly TimeSpan DefaultDeadline = TimeSpan.FromSeconds(15);
 
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
+    /// <summary>The pause is a twentieth of the wait so far, within these bounds: polls take the processor from the servers.</summary>
+    private const int ShortestPauseMilliseconds = 10;
+    private const int LongestPauseMilliseconds = 100;
 
     /// <summary>Waits until the condition holds.</summary>
     /// <exception cref="TimeoutException">It does not hold by the deadline; the message has its source text.</exception>
@@ -41,7 +43,8 @@ public static class Eventually
                 last = exception;
             }
 
-            await Task.Delay(PollInterval);
+            var waited = (int)TimeProvider.System.GetElapsedTime(start).TotalMilliseconds;
+            await Task.Delay(Math.Clamp(waited / 20, ShortestPauseMilliseconds, LongestPauseMilliseconds));
         }
         while (TimeProvider.System.GetElapsedTime(start) < patience);
 
