@@ -51,9 +51,15 @@ need_free_port() {
   if (exec 3<>"/dev/tcp/localhost/$2") 2>/dev/null; then fail "$1's port $2 is in use: $3."; fi
 }
 
+sdk_folder() { dotnet --list-sdks | sed -n "s|^\($(dotnet --version)\) \[\(.*\)\]|\2/\1|p"; }
+
 # 'dotnet msbuild' and not 'dotnet build', which adds a summary to a build that has nothing to say.
 build() {
   printf 'Building (the first time takes some minutes)\n'
-  dotnet msbuild "$1" -restore -property:Configuration=Release -maxCpuCount -verbosity:quiet -nologo \
-    -consoleLoggerParameters:NoSummary -nodeReuse:false -property:UseSharedCompilation=false
+  # One compiler process serves all projects and warms up once. It has a name of its own, so that only this one is ended.
+  local compiler=redis-topologies-$$ status=0
+  DOTNET_TieredPGO=0 dotnet msbuild "$1" -restore -property:Configuration=Release -maxCpuCount -verbosity:quiet -nologo \
+    -consoleLoggerParameters:NoSummary -nodeReuse:false -property:SharedCompilationId=$compiler || status=$?
+  dotnet "$(sdk_folder)/Roslyn/bincore/VBCSCompiler.dll" -pipename:$compiler -shutdown >/dev/null 2>&1 || true
+  return $status
 }

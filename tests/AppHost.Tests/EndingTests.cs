@@ -5,6 +5,7 @@ using TestServers;
 namespace AppHost.Tests;
 
 /// <summary>However a run ends, nothing of it stays. Ctrl+C and SIGTERM end those of <see cref="RestartTests"/>, which are looked at in the same way.</summary>
+[Trait("Duration", "Long")]
 public sealed class EndingTests
 {
     /// <summary>Three, three with three sentinels, six, and three of a Raft group.</summary>

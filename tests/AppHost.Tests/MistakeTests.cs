@@ -14,6 +14,7 @@ public sealed partial class MistakeTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_setting_that_the_API_refuses_is_told_with_its_own_words()
     {
         await using var run = AppHostProcess.Begin("--Topologies:Defaults:Runtime=Process", "--Redis:Client=StackExchnage");

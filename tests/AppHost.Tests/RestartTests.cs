@@ -5,6 +5,7 @@ using TestServers;
 namespace AppHost.Tests;
 
 /// <summary>Data that is kept is there again after a restart of everything.</summary>
+[Trait("Duration", "Long")]
 public sealed class RestartTests : IDisposable
 {
     private static readonly string[] Modes = ["master-replica", "sentinel", "cluster", "raft"];

@@ -31,6 +31,7 @@ public sealed class ShopTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task An_AppHost_that_there_is_runs_in_a_test()
     {
         string[] arguments = [$"--ApiPort={FreePorts.Next()}"];

@@ -106,6 +106,7 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
     [InlineData("sentinel")]
     [InlineData("cluster")]
     [InlineData("raft")]
+    [Trait("Duration", "Long")]
     public async Task A_topology_whose_nodes_are_all_gone_comes_back_with_its_data(string name)
     {
         var topology = await shared.HealthyAsync(name);

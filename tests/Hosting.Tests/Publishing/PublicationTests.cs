@@ -192,6 +192,7 @@ public sealed class PublicationTests
     /// only warns of.
     /// </summary>
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Published_bicep_files_compile()
     {
         using var application = new PublishedApp();

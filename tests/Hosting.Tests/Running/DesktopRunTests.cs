@@ -7,6 +7,7 @@ namespace Hosting.Tests.Running;
 /// The addresses of Docker Desktop, played by processes on loopback addresses: applications are given localhost, nodes announce another
 /// address, and that address changes when a laptop joins another network.
 /// </summary>
+[Trait("Duration", "Long")]
 public sealed class DesktopRunTests
 {
     private static readonly RedisMode[] Modes = [RedisMode.MasterReplica, RedisMode.Sentinel, RedisMode.Cluster];

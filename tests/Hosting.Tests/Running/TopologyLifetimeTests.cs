@@ -10,6 +10,7 @@ using TestServers;
 namespace Hosting.Tests.Running;
 
 /// <summary>The end and the start of a topology: leftovers, the return of kept data, and the messages of a failed start.</summary>
+[Trait("Duration", "Long")]
 public sealed class TopologyLifetimeTests : IDisposable
 {
     private const string Key = "{bbb}key";

@@ -18,21 +18,6 @@ public sealed class TopologyRunTests
 
     [Theory]
     [MemberData(nameof(Modes))]
-    public async Task A_topology_forms_is_healthy_and_tells_its_roles(RedisMode mode, string summary)
-    {
-        await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, mode));
-        Assert.Equal(summary, await application.PropertyAsync("cache", NodeStatus.TopologyProperty));
-        await application.WaitForRoleAsync("cache-1", "master");
-        await application.WaitForRoleAsync(mode == RedisMode.Cluster ? "cache-4" : "cache-2", "replica");
-        var topology = application.Resource<RedisTopologyResource>("cache");
-        foreach (var node in topology.Nodes)
-        {
-            await application.Notifications.WaitForResourceHealthyAsync(node.Name, application.Deadline);
-        }
-    }
-
-    [Theory]
-    [MemberData(nameof(Modes))]
     public async Task The_fail_over_command_is_done_when_the_roles_have_moved(RedisMode mode, string summary)
     {
         Assert.NotEmpty(summary);
@@ -137,6 +122,7 @@ public sealed class TopologyRunTests
 
     [Theory]
     [MemberData(nameof(Modes))]
+    [Trait("Duration", "Long")]
     public async Task A_topology_whose_nodes_are_all_restarted_is_healthy_again(RedisMode mode, string summary)
     {
         await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, mode));
@@ -168,43 +154,7 @@ public sealed class TopologyRunTests
             !url.IsInactive && url.DisplayProperties.DisplayName == $"not answering {address.Host}:{address.Port}"));
     }
 
-    [Theory]
-    [MemberData(nameof(Modes))]
-    public async Task The_show_command_tells_what_every_node_says(RedisMode mode, string summary)
-    {
-        Assert.NotEmpty(summary);
-        await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, mode));
-        var shown = (await application.ExecuteAsync("cache", application.Resource<RedisTopologyResource>("cache").NodeTable.Name)).Data!;
-        Assert.Equal(CommandResultFormat.Markdown, shown.Format);
-        Assert.Contains(
-            mode switch
-            {
-                RedisMode.Cluster => "| cache-1 | master |  | 0-5460 |",
-                RedisMode.Sentinel => "| cache-sentinel-3 | cache-1 |",
-                _ => "| cache-2 | replica | cache-1 | up |",
-            },
-            shown.Value,
-            StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [MemberData(nameof(Modes))]
-    public async Task The_fill_command_writes_its_keys_and_counts_them_by_master(RedisMode mode, string summary)
-    {
-        Assert.NotEmpty(summary);
-        await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, mode));
-        var filled = await application.ExecuteAsync("cache", TopologyCommands.Fill);
-        Assert.Contains("cache-1", filled.Data!.Value, StringComparison.Ordinal);
-        long keys = 0;
-        foreach (var master in await MastersAsync(application))
-        {
-            keys += (await application.RunAsync(master, "DBSIZE")).AsInt64();
-        }
-
-        Assert.Equal(FillCommand.Count, keys);
-    }
-
-    private static async Task<IReadOnlyList<string>> MastersAsync(TestApplication application)
+    internal static async Task<IReadOnlyList<string>> MastersAsync(TestApplication application)
     {
         var masters = new List<string>();
         foreach (var node in application.Resource<RedisTopologyResource>("cache").DataNodes)

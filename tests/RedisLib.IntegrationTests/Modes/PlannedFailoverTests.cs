@@ -12,6 +12,7 @@ public sealed class PlannedFailoverTests
 
     [Theory]
     [MemberData(nameof(Modes))]
+    [Trait("Duration", "Long")]
     public async Task A_failover_by_command_loses_no_acknowledged_write(RedisMode mode)
     {
         await using var topology = await FormedTopology.CreateAsync(mode);

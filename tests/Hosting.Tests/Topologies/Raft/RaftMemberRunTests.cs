@@ -80,6 +80,7 @@ public sealed class RaftMemberRunTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_group_that_keeps_its_data_has_the_members_that_it_had()
     {
         var folder = Directory.CreateTempSubdirectory("hosting-tests-");
@@ -127,6 +128,7 @@ public sealed class RaftMemberRunTests
 
     [Fact]
     [UnsupportedOSPlatform("windows")]
+    [Trait("Duration", "Long")]
     public async Task A_group_that_keeps_its_data_is_the_same_one_in_the_next_run()
     {
         var folder = Directory.CreateTempSubdirectory("hosting-tests-");

@@ -148,6 +148,7 @@ public sealed class RaftRunTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_group_whose_nodes_are_all_restarted_is_healthy_again_and_has_its_data()
     {
         await using var application = await StartAsync();

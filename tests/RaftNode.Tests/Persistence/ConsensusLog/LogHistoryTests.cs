@@ -1,6 +1,7 @@
 namespace RaftNode.Tests.Persistence.ConsensusLog;
 
 /// <summary>E4, E5, E7, J13, J17, J18, K1, K2: whatever happens to the disk, a log has what was promised, or says that it has not.</summary>
+[Trait("Duration", "Long")]
 public sealed class LogHistoryTests
 {
     private const int Histories = 1500;

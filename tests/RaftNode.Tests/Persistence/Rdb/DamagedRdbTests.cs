@@ -46,6 +46,7 @@ public sealed class DamagedRdbTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public void Without_a_checksum_damage_is_an_error_or_other_data_and_never_more()
     {
         _target.RdbSettings.HasChecksum = false;

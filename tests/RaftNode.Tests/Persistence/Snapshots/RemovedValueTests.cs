@@ -7,6 +7,7 @@ namespace RaftNode.Tests.Persistence.Snapshots;
 
 /// <summary>Values that go while a snapshot has still to write them: it keeps them as long as it needs them, and no longer.</summary>
 [Collection(AloneCollection.Name)]
+[Trait("Duration", "Long")]
 public sealed class RemovedValueTests
 {
     [Theory]

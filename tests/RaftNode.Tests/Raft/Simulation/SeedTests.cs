@@ -9,6 +9,7 @@ public sealed class SeedTests
 
     [Theory]
     [MemberData(nameof(Batches))]
+    [Trait("Duration", "Long")]
     public void Whatever_happens_nothing_committed_is_lost_and_the_group_recovers(int firstSeed)
     {
         for (var seed = firstSeed; seed < firstSeed + SeedsATest; seed++)

@@ -157,6 +157,7 @@ public sealed partial class HttpMonitorTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Many_who_say_nothing_are_given_up_and_others_are_served_then()
     {
         var idle = new List<TcpClient>();

@@ -24,6 +24,7 @@ public sealed class RaftFailoverTests
     [InlineData(Loss.Kill)]
     [InlineData(Loss.Pause)]
     [InlineData(Loss.Transfer)]
+    [Trait("Duration", "Long")]
     public async Task Every_increment_counts_once_across_failovers(Loss loss)
     {
         await using var group = await RaftGroup.CreateAsync(Patient);
@@ -37,6 +38,7 @@ public sealed class RaftFailoverTests
     [InlineData(Loss.Kill)]
     [InlineData(Loss.Pause)]
     [InlineData(Loss.Transfer)]
+    [Trait("Duration", "Long")]
     public async Task No_acknowledged_write_is_lost_by_callers_with_little_patience(Loss loss)
     {
         await using var group = await RaftGroup.CreateAsync();

@@ -9,6 +9,7 @@ using static TestServers.RaftGroupServers;
 namespace RaftNode.Tests.Server.Features.Group;
 
 /// <summary>Long requests go ahead in chunks, and a group goes on meanwhile.</summary>
+[Trait("Duration", "Long")]
 public sealed class LongRequestTests
 {
     private const int LongBytes = 24 << 20;

@@ -3,6 +3,7 @@ using TestServers;
 namespace RaftNode.Tests.Server.Features.Memory;
 
 /// <summary>A group that holds less than it is given.</summary>
+[Trait("Duration", "Long")]
 public sealed class GroupEvictionTests
 {
     private const int Keys = 100_000;

@@ -1,0 +1,22 @@
+#!/usr/bin/env bash
+# Runs the tests of one built project for ./test: test-project.sh RESULTS_FOLDER PROJECT_FOLDER [OPTION_OF_DOTNET_TEST...]
+# The output comes in one piece, since another project runs meanwhile. RESULTS_FOLDER/NAME.counts gets 'PASSED FAILED'.
+set -uo pipefail
+results=$1 project=$2 name=$(basename "$2")
+
+# Some tests count the temporary folders that a run leaves.
+TMPDIR=$(mktemp -d)
+export TMPDIR
+trap 'rm -rf "$TMPDIR"' EXIT
+chmod 1777 "$TMPDIR"
+
+dotnet test "$project/bin/Release/net10.0/$name.dll" --nologo "${@:3}" --results-directory "$results" \
+  --logger 'console;verbosity=minimal' --logger "trx;LogFileName=$name.trx" >"$results/$name.log" 2>&1
+status=$?
+printf '\n== %s\n%s\n' "$name" "$(<"$results/$name.log")"
+
+count() { sed -n "s/.*<Counters.* $1=\"\([0-9]*\)\".*/\1/p" "$results/$name.trx" 2>/dev/null; }
+passed=$(count passed) failed=$(count failed)
+# A run that broke off without counting a failed test is a failure too.
+[ $status -ne 0 ] && [ "${failed:-0}" -eq 0 ] && failed=1
+printf '%s %s\n' "${passed:-0}" "${failed:-0}" >"$results/$name.counts"

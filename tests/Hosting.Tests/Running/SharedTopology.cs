@@ -1,0 +1,16 @@
+using RedisLib;
+
+namespace Hosting.Tests.Running;
+
+/// <summary>One application for the tests of a class. The first test starts it.</summary>
+public sealed class SharedTopology : IAsyncLifetime
+{
+    private TestApplication? _application;
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => _application?.DisposeAsync().AsTask() ?? Task.CompletedTask;
+
+    internal async Task<TestApplication> StartedAsync(RedisMode mode) =>
+        _application ??= await TestApplication.StartAsync(builder => TestTopologies.Add(builder, mode));
+}
