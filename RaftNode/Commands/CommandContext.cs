@@ -190,7 +190,7 @@ internal sealed class CommandContext(
     public void Changed(Keyspace database, ReadOnlySpan<byte> key, KeyEvents kind, ReadOnlySpan<byte> name, long changes = 1)
     {
         Changes += changes;
-        host.KeyChanged(database, key);
+        host.KeyChanged(database, key, Client);
         host.Notify(kind, name, database, key);
     }
 
@@ -198,7 +198,7 @@ internal sealed class CommandContext(
     public void LibrariesChanged() => Changes++;
 
     /// <summary>Reports a new key to watching and blocked clients. It counts no change and raises no event.</summary>
-    public void Came(ReadOnlySpan<byte> key) => host.KeyChanged(Database, key);
+    public void Came(ReadOnlySpan<byte> key) => host.KeyChanged(Database, key, Client);
 
     /// <summary>Removes the key of the request when nothing is left in its value: no collection is empty.</summary>
     public void RemoveIfEmpty(long count) => RemoveIfEmpty(this[1], count);

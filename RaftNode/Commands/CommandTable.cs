@@ -15,9 +15,11 @@ internal sealed class CommandTable
     private readonly Dictionary<ulong, Command> _byShortName;
     private readonly CommandTable? _whole;
 
+    /// <summary>Makes the table. A row with a name such as <c>client|tracking</c> joins the subcommands of its container.</summary>
     public CommandTable(IEnumerable<Command> commands)
     {
-        _commands = commands.ToFrozenDictionary(command => command.Name, StringComparer.OrdinalIgnoreCase);
+        _commands = commands.GroupBy(command => command.Name.Split('|')[0], StringComparer.Ordinal)
+            .ToFrozenDictionary(rows => rows.Key, Merge, StringComparer.OrdinalIgnoreCase);
         _lookup = _commands.GetAlternateLookup<ReadOnlySpan<char>>();
         _byShortName = All.Where(command => command.Name.Length < sizeof(ulong))
             .ToDictionary(command => Pack(Encoding.ASCII.GetBytes(command.Name)));
@@ -51,6 +53,15 @@ internal sealed class CommandTable
     /// <summary>The command of a name in any case, or null.</summary>
     public Command? Find(ReadOnlySpan<byte> name) =>
         name.Length >= sizeof(ulong) ? FindLong(name) : _byShortName.TryGetValue(Pack(name), out var command) ? command : null;
+
+    private static Command Merge(IGrouping<string, Command> rows)
+    {
+        var container = rows.Single(row => row.Name == rows.Key);
+        var added = rows.Where(row => row.Name != rows.Key).ToArray();
+        return added.Length == 0
+            ? container
+            : container with { Subcommands = [.. container.Subcommands.Concat(added).OrderBy(row => row.Name, StringComparer.Ordinal)] };
+    }
 
     /// <summary>A short name's length and its bytes in lower case, as one number: that is cheaper to look up than text.</summary>
     private static ulong Pack(ReadOnlySpan<byte> name)

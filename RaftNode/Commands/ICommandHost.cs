@@ -8,7 +8,7 @@ namespace RaftNode.Commands;
 internal interface ICommandHost
 {
     /// <summary>A key was changed or removed: transactions that watch it are not to run.</summary>
-    void KeyChanged(Keyspace keyspace, ReadOnlySpan<byte> key);
+    void KeyChanged(Keyspace keyspace, ReadOnlySpan<byte> key, IClient changer);
 
     /// <summary>Something happened to a key that subscribers of keyspace notifications may want to know.</summary>
     void Notify(KeyEvents kind, ReadOnlySpan<byte> name, Keyspace keyspace, ReadOnlySpan<byte> key);

@@ -82,9 +82,10 @@ internal sealed class Step
     /// <summary>Sets what is the same whichever protocol is spoken.</summary>
     public void SetReply(string reply) => Replies[0] = Replies[1] = reply;
 
+    /// <summary>A push always has its protocol before it, or it would be read as a request.</summary>
     public IEnumerable<string> ReplyLines() =>
         !HasReply ? []
-        : Replies[0] == Replies[1] ? [Replies[0]!] : [$"2 {Replies[0]}", $"3 {Replies[1]}"];
+        : Replies[0] == Replies[1] && Replies[0] is not ['>', ..] ? [Replies[0]!] : [$"2 {Replies[0]}", $"3 {Replies[1]}"];
 
     private static byte[] RequestOf(string line)
     {

@@ -126,7 +126,6 @@ internal static class UnsupportedSettings
         ("supervised", "the server stays in the foreground, for a supervisor to keep"),
         ("syslog-", "the log goes to a file or the standard output"),
         ("tls-", "there is no TLS"),
-        ("tracking-table-max-keys", "there is no client tracking"),
         ("ts-", ModulesReason),
         ("unixsocketgroup", "the socket has the group of the process"),
         ("use-exit-on-panic", "the runtime reports crashes"),

@@ -9,6 +9,7 @@ using RaftNode.Server.Metering;
 using RaftNode.Server.Metrics;
 using RaftNode.Server.Sessions;
 using RaftNode.Server.Telemetry;
+using RaftNode.Server.Tracking;
 using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Core;
@@ -27,6 +28,7 @@ internal class ServerCore
         Held = new HeldReplies(Outputs, Time);
         Blocked = new BlockedClients(Outputs, Holds);
         News = new KeyspaceEvents(Settings);
+        Tracking = new KeyTracking(News, Sessions, Outputs);
         State = new StoreState(
             new StoreEvents(News, Blocked, Propagation, Statistics, Reclaimer)) { Now = Time.GetUtcNow().ToUnixTimeMilliseconds() };
         Databases = [.. Enumerable.Range(0, Settings.Databases).Select(number => new Keyspace(State, number))];
@@ -82,6 +84,9 @@ internal class ServerCore
     /// <summary>The events of keys.</summary>
     public KeyspaceEvents News { get; }
 
+    /// <summary>The keys that clients cache.</summary>
+    public KeyTracking Tracking { get; }
+
     /// <summary>The changes of commands, for logs.</summary>
     public Propagation Propagation { get; } = new();
 
@@ -101,6 +106,9 @@ internal class ServerCore
     public LatencyMonitor Latency { get; }
 
     public CommandMeter Meter { get; }
+
+    /// <summary>Whether DEBUG PAUSE-CRON has stopped the periodic work.</summary>
+    public bool AreTicksPaused { get; set; }
 
     /// <summary>Whether the server has ended: nothing more is executed.</summary>
     public bool IsOver { get; set; }

@@ -10,9 +10,9 @@ namespace RaftNode.Server.Data;
 /// <summary>Passes the changes that commands make to keys on to the observers.</summary>
 internal sealed class CommandHost(KeyspaceEvents news, BlockedClients blocked, Outputs outputs, StoreState state) : ICommandHost
 {
-    public void KeyChanged(Keyspace keyspace, ReadOnlySpan<byte> key)
+    public void KeyChanged(Keyspace keyspace, ReadOnlySpan<byte> key, IClient changer)
     {
-        news.Changed(keyspace, key);
+        news.Changed(keyspace, key, changer);
         blocked.KeyChanged(keyspace, key);
     }
 

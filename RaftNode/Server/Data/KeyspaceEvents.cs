@@ -7,11 +7,16 @@ namespace RaftNode.Server.Data;
 /// <summary>Receives the events of keys.</summary>
 internal interface IKeyObserver
 {
-    /// <summary>A key was changed or removed.</summary>
-    void Changed(Keyspace keyspace, ReadOnlySpan<byte> key);
+    /// <summary>A key was changed or removed by a client's command, or by the server itself (null).</summary>
+    void Changed(Keyspace keyspace, ReadOnlySpan<byte> key, IClient? changer);
 
     /// <summary>A key is removed since its time is over.</summary>
     void Expired(Keyspace keyspace, ReadOnlySpan<byte> key);
+
+    /// <inheritdoc cref="IStoreObserver.Hidden"/>
+    void Hidden(Keyspace keyspace, ReadOnlySpan<byte> key)
+    {
+    }
 
     /// <summary>Everything in a database is about to go, or to become what another one has.</summary>
     void Changed(Keyspace keyspace, Keyspace? becomes);
@@ -45,12 +50,12 @@ internal sealed class KeyspaceEvents(ServerSettings settings)
         }
     }
 
-    /// <inheritdoc cref="IKeyObserver.Changed(Keyspace, ReadOnlySpan{byte})"/>
-    public void Changed(Keyspace keyspace, ReadOnlySpan<byte> key)
+    /// <inheritdoc cref="IKeyObserver.Changed(Keyspace, ReadOnlySpan{byte}, IClient?)"/>
+    public void Changed(Keyspace keyspace, ReadOnlySpan<byte> key, IClient? changer)
     {
         foreach (var observer in _observers)
         {
-            observer.Changed(keyspace, key);
+            observer.Changed(keyspace, key, changer);
         }
     }
 
@@ -60,6 +65,15 @@ internal sealed class KeyspaceEvents(ServerSettings settings)
         foreach (var observer in _observers)
         {
             observer.Expired(keyspace, key);
+        }
+    }
+
+    /// <inheritdoc cref="IKeyObserver.Hidden"/>
+    public void Hidden(Keyspace keyspace, ReadOnlySpan<byte> key)
+    {
+        foreach (var observer in _observers)
+        {
+            observer.Hidden(keyspace, key);
         }
     }
 

@@ -23,7 +23,7 @@ internal sealed class StoreEvents(
     {
         statistics.EvictedKeys++;
         propagation.Removed(keyspace.Number, key);
-        news.Changed(keyspace, key);
+        news.Changed(keyspace, key, changer: null);
         news.Notify(KeyEvents.Evicted, "evicted"u8, keyspace, key);
         blocked.KeyLost(keyspace, key);
     }
@@ -32,12 +32,14 @@ internal sealed class StoreEvents(
     {
         propagation.FieldExpired(keyspace.Number, key, name);
         news.Notify(KeyEvents.Hash, "hexpired"u8, keyspace, key);
-        news.Changed(keyspace, key);
+        news.Changed(keyspace, key, changer: null);
         if (isLast)
         {
             news.Notify(KeyEvents.Generic, "del"u8, keyspace, key);
         }
     }
+
+    public void Hidden(Keyspace keyspace, ReadOnlySpan<byte> key) => news.Hidden(keyspace, key);
 
     public void Created(Keyspace keyspace, ReadOnlySpan<byte> key) => news.Notify(KeyEvents.New, "new"u8, keyspace, key);
 

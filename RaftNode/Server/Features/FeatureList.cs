@@ -1,3 +1,4 @@
+using RaftNode.Server.Features.ClientCaching;
 using RaftNode.Server.Features.Clients;
 using RaftNode.Server.Features.Debugging;
 using RaftNode.Server.Features.Group;
@@ -34,6 +35,7 @@ internal static class FeatureList
         new LatencyFeature(),
         new TracingFeature(),
         new InfoFeature(),
+        new ClientCachingFeature(),
         new SettingsFeature(),
         new DebuggingFeature(),
         new LolwutFeature(),

@@ -67,7 +67,7 @@ internal sealed class EventLoop(ServerContext server, Acceptor acceptor, Timeout
         }
 
         var start = _time.GetTimestamp();
-        var isTick = _time.GetElapsedTime(_tickedAt, start) >= Tick;
+        var isTick = _time.GetElapsedTime(_tickedAt, start) >= Tick && !server.AreTicksPaused;
         if (isTick)
         {
             _tickedAt = start;
@@ -102,7 +102,7 @@ internal sealed class EventLoop(ServerContext server, Acceptor acceptor, Timeout
 
     /// <summary>Returns the time for which there is nothing to do but what comes from outside.</summary>
     public int MillisecondsToWait() =>
-        IsCutShort || _expiry.HasMore || _snapshots.HasMore || _group.HasMore || server.Blocked.HasReady
+        IsCutShort || _expiry.HasMore || _snapshots.HasMore || _group.HasMore || server.Blocked.HasReady || server.Tracking.HasMore
             ? 0
             : (int)Math.Clamp(Math.Min(MillisecondsToTimeout, MillisecondsToGroup), 0, Tick.TotalMilliseconds);
 

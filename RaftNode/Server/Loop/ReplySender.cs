@@ -28,10 +28,11 @@ internal sealed class ReplySender(ServerContext server)
         do
         {
             server.Inputs.ServeReleased();
+            server.Tracking.Flush();
             WriteLog();
             server.Replication.EndRound();
             server.Sockets.SendPending();
-            HasMore = server.Holds.HasReleased || server.Outputs.HasPending || server.Replication.WriteLast();
+            HasMore = server.Holds.HasReleased || server.Outputs.HasPending || server.Replication.WriteLast() || server.Tracking.HasMore;
         }
         while (HasMore && ++turns < MaxTurns);
         server.Sessions.Forget();

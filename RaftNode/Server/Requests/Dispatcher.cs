@@ -5,6 +5,7 @@ using RaftNode.Server.Core;
 using RaftNode.Server.Data;
 using RaftNode.Server.Metering;
 using RaftNode.Server.Sessions;
+using RaftNode.Server.Tracking;
 using RedisLib.Resp;
 
 namespace RaftNode.Server.Requests;
@@ -30,6 +31,7 @@ internal sealed class Dispatcher(ServerCore server, CommandTable commands, Guard
     private readonly CommandContext _context = server.Context;
     private readonly BlockedClients _blocked = server.Blocked;
     private readonly CommandMeter _meter = server.Meter;
+    private readonly KeyTracking _tracking = server.Tracking;
     private readonly ServerSettings _settings = server.Settings;
     private readonly HttpGuard _http = new(server.Outputs, server.State, server.Log);
 
@@ -53,6 +55,9 @@ internal sealed class Dispatcher(ServerCore server, CommandTable commands, Guard
         {
             return;
         }
+
+        // A guard may have evicted keys. Their invalidations precede the reply.
+        _tracking.Deliver();
 
         // 3
         if (guards.AreOn && guards.TryHold(session, command, request))
@@ -177,6 +182,11 @@ internal sealed class Dispatcher(ServerCore server, CommandTable commands, Guard
         _context.Begin(command, request, session, reply, mayBlock);
         Run();
         command.Statistics.Calls++;
+        if (_tracking.IsOn)
+        {
+            _tracking.NoteExecuted(session, command, request, _context.IsInScript);
+        }
+
         if (Executed is not null && (command.Flags & (CommandFlags.Admin | CommandFlags.SkipMonitor)) == CommandFlags.None)
         {
             Executed(session, request, _context.Hidden);

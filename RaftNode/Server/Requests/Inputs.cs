@@ -6,6 +6,7 @@ using RaftNode.Server.Core;
 using RaftNode.Server.Metering;
 using RaftNode.Server.Metrics;
 using RaftNode.Server.Sessions;
+using RaftNode.Server.Tracking;
 using RedisLib.Resp;
 
 namespace RaftNode.Server.Requests;
@@ -23,6 +24,7 @@ internal sealed class Inputs(ServerCore server, Dispatcher dispatcher, IGroupGat
     private readonly IGroupGate? _group = group;
     private readonly TracedRequests _traced = new(dispatcher, server.Propagation, server.Held);
     private readonly CommandMeter _meter = server.Meter;
+    private readonly KeyTracking _tracking = server.Tracking;
     private readonly Outputs _outputs = server.Outputs;
     private readonly ServerSettings _settings = server.Settings;
     private readonly ServerStatistics _statistics = server.Statistics;
@@ -137,6 +139,11 @@ internal sealed class Inputs(ServerCore server, Dispatcher dispatcher, IGroupGat
                 else
                 {
                     _traced.Execute(session, request, _outputs.ReplyTo(session));
+                }
+
+                if (_tracking.IsOn)
+                {
+                    _tracking.EndRequest(session);
                 }
 
                 if (!session.IsWaiting)

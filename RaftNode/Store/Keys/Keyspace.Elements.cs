@@ -76,6 +76,7 @@ internal sealed partial class Keyspace
             return ExpireElements(entry, hash, int.MaxValue);
         }
 
+        state.Observer.Hidden(this, entry.Key);
         var left = state.RemovesExpired ? ExpireElements(entry, hash, RemovedByReaders) : entry;
         if (left.IsNone || state.IsOver(value.LastEnd))
         {

@@ -135,10 +135,18 @@ internal sealed partial class Keyspace(StoreState state, int number)
         }
     }
 
-    /// <summary>Whether the time of an entry is over, or that of each of its elements.</summary>
-    public bool HasExpired(Entry entry) =>
-        IsOver(entry)
+    /// <summary>Whether the time of an entry is over, or that of each of its elements. The observer hears of it if so.</summary>
+    public bool HasExpired(Entry entry)
+    {
+        var hasExpired = IsOver(entry)
             || (entry.Encoding == DataEncoding.TableWithTimes && state.IsOver(((ITimedValue)state.Objects[entry.ObjectNumber]).LastEnd));
+        if (hasExpired)
+        {
+            state.Observer.Hidden(this, entry.Key);
+        }
+
+        return hasExpired;
+    }
 
     /// <summary>Whether a key is here. It is not used by that, and stays where its time is over.</summary>
     public KeyPresence PresenceOf(ReadOnlySpan<byte> key)
@@ -365,6 +373,10 @@ internal sealed partial class Keyspace(StoreState state, int number)
             BeforeChange(entry);
             state.Observer.Expired(this, entry.Key);
             Drop(entry, hash);
+        }
+        else
+        {
+            state.Observer.Hidden(this, entry.Key);
         }
 
         return Entry.None;

@@ -104,6 +104,11 @@ internal interface IStoreObserver
     /// <summary>A key has been removed because its time was over.</summary>
     void Expired(Keyspace keyspace, ReadOnlySpan<byte> key);
 
+    /// <summary>A command has found a key or some of its elements expired, and may leave their removal for later.</summary>
+    void Hidden(Keyspace keyspace, ReadOnlySpan<byte> key)
+    {
+    }
+
     /// <summary>A key is removed to make room for others.</summary>
     void Evicted(Keyspace keyspace, ReadOnlySpan<byte> key)
     {

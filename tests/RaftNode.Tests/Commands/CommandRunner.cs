@@ -102,7 +102,7 @@ internal sealed class CommandRunner : IStoreObserver, ICommandHost, IClient
 
     public void Discarded(IStoredObject value) => value.Free();
 
-    public void KeyChanged(Keyspace keyspace, ReadOnlySpan<byte> key)
+    public void KeyChanged(Keyspace keyspace, ReadOnlySpan<byte> key, IClient changer)
     {
     }
 

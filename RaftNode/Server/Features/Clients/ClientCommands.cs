@@ -15,6 +15,8 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
     private static readonly string[] Help =
     [
         "CLIENT <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
+        "CACHING (YES|NO)",
+        "    Enable/disable tracking of the keys for next command in OPTIN/OPTOUT modes.",
         "GETREDIR",
         "    Return the client ID we are redirecting to when tracking is enabled.",
         "GETNAME",
@@ -51,6 +53,9 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
         "    Assign the name <name> to the current connection.",
         "UNBLOCK <clientid> [TIMEOUT|ERROR]",
         "    Unblock the specified blocked client.",
+        "TRACKING (ON|OFF) [REDIRECT <id>] [BCAST] [PREFIX <prefix> [...]]",
+        "         [OPTIN] [OPTOUT] [NOLOOP]",
+        "    Control server assisted client side caching.",
         "TRACKINGINFO",
         "    Report tracking status for the current connection.",
         "NO-EVICT (ON|OFF)",
@@ -78,15 +83,10 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
         {
             Summary = "Get the current connection name", Since = "2.6.9", Complexity = "O(1)",
         },
-        new("client|getredir", 2, Flags, KeySpecification.None, static context => context.Reply.WriteInteger(-1))
-        {
-            Summary = "Get tracking notifications redirection client ID if any", Since = "6.0.0", Complexity = "O(1)",
-        },
         new("client|help", 2, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None,
             static context => context.Reply.WriteHelp(Help))
         {
             Summary = "Show helpful text about the different subcommands", Since = "5.0.0", Complexity = "O(1)",
-            Difference = "does not name CACHING and TRACKING, which are not there",
         },
         new("client|id", 2, Flags, KeySpecification.None, static context => context.Reply.WriteInteger(context.Client.Id))
         {
@@ -131,11 +131,6 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
             Arguments = "connection-name",
             Difference = ClientNames.Difference,
         },
-        new("client|trackinginfo", 2, Flags, KeySpecification.None, AnswerTracking)
-        {
-            Summary = "Return information about server assisted client side caching for the current connection", Since = "6.2.0",
-            Complexity = "O(1)",
-        },
         new("client|unblock", -3, AdminFlags, KeySpecification.None, Unblock)
         {
             Summary = "Unblock a client blocked in a blocking command from a different connection", Since = "5.0.0",
@@ -171,18 +166,6 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
 
         ((Session)context.Client).Name = Encoding.UTF8.GetString(context[2]);
         context.Reply.WriteOk();
-    }
-
-    private static void AnswerTracking(CommandContext context)
-    {
-        context.Reply.WriteMapHeader(3);
-        context.Reply.WriteBulkString("flags"u8);
-        context.Reply.WriteSetHeader(1);
-        context.Reply.WriteBulkString("off"u8);
-        context.Reply.WriteBulkString("redirect"u8);
-        context.Reply.WriteInteger(-1);
-        context.Reply.WriteBulkString("prefixes"u8);
-        context.Reply.WriteArrayHeader(0);
     }
 
     private void List(CommandContext context)

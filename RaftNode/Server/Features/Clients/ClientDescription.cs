@@ -3,6 +3,7 @@ using System.Text;
 using RaftNode.Commands;
 using RaftNode.Network;
 using RaftNode.Server.Sessions;
+using RaftNode.Server.Tracking;
 using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Clients;
@@ -28,16 +29,17 @@ internal sealed class ClientDescription(ServerContext server)
         var output = session.Output?.BufferBytes ?? 0;
         var queued = session.Transaction?.Bytes ?? 0;
         var (channels, patterns, shardChannels) = server.Publisher.CountsOf(session);
+        var tracking = server.Tracking.Find(session);
         return $"id={session.Id} addr={session.Socket.RemoteAddress} laddr={session.Socket.LocalAddress} fd={session.Socket.Descriptor}"
             + $" name={session.Name} age={Seconds(now - session.ConnectedAt)} idle={Seconds(now - session.ActiveAt)} "
-            + $"flags={FlagsOf(session)}"
+            + $"flags={FlagsOf(session, tracking)}"
             + $" db={session.Database} sub={channels} psub={patterns}"
             + $" ssub={shardChannels} multi={session.Transaction?.Requests.Count ?? -1}"
             + $" qbuf={unread} qbuf-free={Math.Max(0, input - unread)} argv-mem={running + waiting} multi-mem={queued}"
             + $" rbs={output} rbp={session.OutputBytes} obl={session.OutputBytes - session.QueuedBytes} "
             + $"oll={(session.QueuedBytes > 0 ? 1 : 0)}"
             + $" omem={session.QueuedBytes} tot-mem={input + output + queued + waiting}"
-            + $" events={EventsOf(session)} cmd={session.LastCommand} user=default redir=-1 "
+            + $" events={EventsOf(session)} cmd={session.LastCommand} user=default redir={tracking?.Options.Redirect ?? -1} "
             + $"resp={(session.Version == RespVersion.Resp3 ? 3 : 2)}";
     }
 
@@ -58,13 +60,16 @@ internal sealed class ClientDescription(ServerContext server)
 
     private static long Seconds(long milliseconds) => Math.Max(0, milliseconds) / 1000;
 
-    private static string FlagsOf(Session session)
+    private static string FlagsOf(Session session, TrackingClient? tracking)
     {
         var flags = new StringBuilder();
         Add(session.IsMonitor, 'O');
         Add(session.SubscriptionCount > 0, 'P');
         Add(session.Transaction is not null, 'x');
         Add(session.Blocked is not null || session.Holds.HasFlag(Hold.Paused), 'b');
+        Add(tracking is not null, 't');
+        Add(tracking is { IsRedirectBroken: true }, 'R');
+        Add(tracking is { Options.IsBroadcast: true }, 'B');
         Add(session.Kept<KeyWatch>().IsBroken, 'd');
         Add(session.ClosesAfterReply, 'c');
         Add(session.IsKilled, 'A');

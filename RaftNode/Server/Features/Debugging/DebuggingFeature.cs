@@ -10,7 +10,7 @@ internal sealed class DebuggingFeature : Feature
         Commands = CommandGroup.Server.Of(new DebugCommand(server).Rows),
         Debugging =
         [
-            .. new ServerDebugging(server.Expiry, server.Identity, server.Log).Subcommands,
+            .. new ServerDebugging(server).Subcommands,
             .. new DataDebugging(server.Databases, server.State, server.Configuration.Rdb, server.Log).Subcommands,
             .. ProtocolDebugging.Subcommands,
         ],

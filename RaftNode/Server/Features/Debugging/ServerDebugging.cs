@@ -1,18 +1,16 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text;
-using Microsoft.Extensions.Logging;
 using RaftNode.Commands;
 using RaftNode.Observability;
 using RaftNode.Server.Core;
-using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Features.Debugging;
 
 /// <summary>
 /// The subcommands of DEBUG for the server itself, such as those that let time pass and let keys stay though their time is over.
 /// </summary>
-internal sealed class ServerDebugging(ExpiryCycle expiry, ServerIdentity identity, ILogger log)
+internal sealed class ServerDebugging(ServerCore server)
 {
     /// <summary>No test sleeps longer; no timer of .NET does either.</summary>
     private const double MaxSleepSeconds = int.MaxValue / 1000;
@@ -28,6 +26,7 @@ internal sealed class ServerDebugging(ExpiryCycle expiry, ServerIdentity identit
             ],
             ChangeReplicationId),
         new("LOG", 3, 3, ["LOG <message>", "    Write <message> to the server log."], Log),
+        new("PAUSE-CRON", 3, 3, ["PAUSE-CRON <0|1>", "    Stop periodic cron job processing."], PauseTicks),
         new(
             "SET-ACTIVE-EXPIRE", 3, 3,
             [
@@ -42,20 +41,26 @@ internal sealed class ServerDebugging(ExpiryCycle expiry, ServerIdentity identit
 
     private void ChangeReplicationId(CommandContext context)
     {
-        log.ReplicationIdChanged();
-        identity.ChangeReplicationId();
+        server.Log.ReplicationIdChanged();
+        server.Identity.ChangeReplicationId();
         context.Reply.WriteOk();
     }
 
     private void Log(CommandContext context)
     {
-        log.Message(Encoding.UTF8.GetString(context[2]));
+        server.Log.Message(Encoding.UTF8.GetString(context[2]));
+        context.Reply.WriteOk();
+    }
+
+    private void PauseTicks(CommandContext context)
+    {
+        server.AreTicksPaused = !context[2].SequenceEqual("0"u8);
         context.Reply.WriteOk();
     }
 
     private void SetActiveExpiry(CommandContext context)
     {
-        expiry.IsOn = !context[2].SequenceEqual("0"u8);
+        server.Expiry.IsOn = !context[2].SequenceEqual("0"u8);
         context.Reply.WriteOk();
     }
 

@@ -4,7 +4,7 @@ namespace RaftNode.Server.Features.Info;
 internal static class AbsentFeatures
 {
     /// <summary>
-    /// The lines about replication, eviction of clients, forks, defragmentation, client tracking and threads for clients.
+    /// The lines about replication, eviction of clients, forks, defragmentation and threads for clients.
     /// </summary>
     public static IReadOnlyList<(string Name, object Value)> Statistics { get; } =
     [
@@ -26,9 +26,6 @@ internal static class AbsentFeatures
         ("active_defrag_key_misses", 0),
         ("total_active_defrag_time", 0),
         ("current_active_defrag_time", 0),
-        ("tracking_total_keys", 0),
-        ("tracking_total_items", 0),
-        ("tracking_total_prefixes", 0),
         ("unexpected_error_replies", 0),
         ("io_threaded_reads_processed", 0),
         ("io_threaded_writes_processed", 0),

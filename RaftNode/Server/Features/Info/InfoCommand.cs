@@ -20,7 +20,7 @@ internal sealed class InfoCommand(ServerContext server)
         {
             Summary = "Get information and statistics about the server", Since = "1.0.0", Complexity = "O(1)",
             Difference = "has no lines about the program that redis-server is, such as its compiler and its allocator's figures. "
-                + "Absent features, such as forks and client tracking, count 0",
+                + "Absent features, such as forks and defragmentation, count 0",
             Arguments = "[section...]",
             Categories = AclCategories.Dangerous,
             Tips = ["nondeterministic_output", "request_policy:all_shards", "response_policy:special"],

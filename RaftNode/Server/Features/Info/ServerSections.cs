@@ -80,7 +80,6 @@ internal sealed class ServerSections(ServerContext server)
             ("client_recent_max_input_buffer", all.Select(session => (long)session.Reader.BufferBytes).DefaultIfEmpty().Max()),
             ("client_recent_max_output_buffer", all.Select(session => session.OutputBytes).DefaultIfEmpty().Max()),
             ("blocked_clients", all.Count(IsBlocked)),
-            ("tracking_clients", 0),
             ("clients_in_timeout_table", server.Blocked.CountWithDeadline),
         ];
     }

@@ -1,3 +1,4 @@
+using RaftNode.Commands;
 using RaftNode.Server.Data;
 using RaftNode.Server.Sessions;
 using RaftNode.Store.Keys;
@@ -73,7 +74,7 @@ internal sealed class WatchedKeys(KeyspaceEvents news) : IKeyObserver
     }
 
     /// <summary>Makes EXEC fail for the clients that watch a changed key.</summary>
-    public void Changed(Keyspace keyspace, ReadOnlySpan<byte> key)
+    public void Changed(Keyspace keyspace, ReadOnlySpan<byte> key, IClient? changer)
     {
         foreach (var watch in MarksOf(keyspace, key))
         {

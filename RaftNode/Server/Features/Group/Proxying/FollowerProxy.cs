@@ -125,7 +125,8 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
             var connection = GroupSession.Of(session).Proxy!;
             var mayTakeLong = command.Flags.Has(CommandFlags.Blocking) || command.Name == WaitCommand.Name
                 || request.Bytes >= _settings.LongRequestBytes;
-            connection.Exchange.Ask(request, UseOfReply(session), mayTakeLong, session.Span?.Id, SubscribersOf(command, request));
+            var answered = server.Tracking.IsOn ? server.Tracking.NoteForwarded(session, server.Commands, [request]) : null;
+            connection.Exchange.Ask(request, UseOfReply(session), mayTakeLong, session.Span?.Id, SubscribersOf(command, request), answered);
             connection.Watches |= command.Name == "watch";
             Sent(connection);
         }
@@ -173,7 +174,8 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
         {
             var connection = GroupSession.Of(session).Proxy!;
             connection.Exchange.Ask(
-                transaction.Requests, UseOfReply(session), transaction.Bytes >= _settings.LongRequestBytes, session.Span?.Id);
+                transaction.Requests, UseOfReply(session), transaction.Bytes >= _settings.LongRequestBytes, session.Span?.Id,
+                server.Tracking.NoteForwarded(session, server.Commands, transaction.Requests));
             connection.Watches = false;
             Sent(connection);
             return;

@@ -9,6 +9,9 @@ internal readonly record struct OwedReply(ReplyUse Use, int HiddenBefore, bool M
 {
     /// <summary>The part of the number that this server adds to the leader's answer, or null.</summary>
     public Func<int>? Addend { get; init; }
+
+    /// <summary>Runs once the client has the reply or an error in its place; may be null.</summary>
+    public Action? Answered { get; init; }
 }
 
 /// <summary>The use of a reply from the leader.</summary>

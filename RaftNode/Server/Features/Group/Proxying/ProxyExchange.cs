@@ -89,15 +89,16 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
     }
 
     /// <summary>Forwards a request. The parameters are those of <see cref="OwedReply"/>.</summary>
-    public void Ask(in RespRequest request, ReplyUse use, bool mayTakeLong, string? trace, Func<int>? addend = null)
+    public void Ask(
+        in RespRequest request, ReplyUse use, bool mayTakeLong, string? trace, Func<int>? addend = null, Action? answered = null)
     {
         var hidden = WriteTrace(trace);
         Write(request);
-        Owe(use, hidden, mayTakeLong, addend);
+        Owe(use, hidden, mayTakeLong, addend, answered);
     }
 
     /// <summary>Forwards a whole transaction.</summary>
-    public void Ask(IReadOnlyList<RespRequest> requests, ReplyUse use, bool mayTakeLong, string? trace)
+    public void Ask(IReadOnlyList<RespRequest> requests, ReplyUse use, bool mayTakeLong, string? trace, Action? answered = null)
     {
         Write("MULTI");
         foreach (var request in requests)
@@ -107,7 +108,7 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
 
         var hidden = requests.Count + 1 + WriteTrace(trace);
         Write("EXEC");
-        Owe(use, hidden, mayTakeLong);
+        Owe(use, hidden, mayTakeLong, answered: answered);
     }
 
     /// <summary>Takes in what has come from the leader.</summary>
@@ -158,6 +159,8 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
             {
                 fail(client(), wasSent ? NoReply : NotAsked);
             }
+
+            owed.Answered?.Invoke();
         }
 
         return (unknown, notAsked);
@@ -195,6 +198,8 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
         {
             Refusal ??= Encoding.UTF8.GetString(error).TrimEnd();
         }
+
+        owed.Answered?.Invoke();
     }
 
     /// <summary>Names the trace of the next request. Returns the number of replies to hide.</summary>
@@ -215,8 +220,8 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
         Owe(ReplyUse.Own, hiddenBefore: 0, mayTakeLong: false);
     }
 
-    private void Owe(ReplyUse use, int hiddenBefore, bool mayTakeLong, Func<int>? addend = null) =>
-        _owed.Enqueue(new OwedReply(use, hiddenBefore, mayTakeLong, _sentInAll + Unsent.Length) { Addend = addend });
+    private void Owe(ReplyUse use, int hiddenBefore, bool mayTakeLong, Func<int>? addend = null, Action? answered = null) =>
+        _owed.Enqueue(new OwedReply(use, hiddenBefore, mayTakeLong, _sentInAll + Unsent.Length) { Addend = addend, Answered = answered });
 
     private void Write(params ReadOnlySpan<string> words)
     {

@@ -1,0 +1,44 @@
+using RaftNode.Commands;
+using RaftNode.Server.Configuration;
+using RaftNode.Server.Tracking;
+
+namespace RaftNode.Server.Features.ClientCaching;
+
+/// <summary>Lets clients cache what they read: the commands, the setting and the figures of <see cref="KeyTracking"/>.</summary>
+internal sealed class ClientCachingFeature : Feature
+{
+    /// <summary>Redis's default.</summary>
+    private long _maxKeys = 1_000_000;
+    private TrackingTable? _table;
+
+    public override IEnumerable<Setting> Settings(ServerConfiguration configuration) =>
+        [Setting.Number("tracking-table-max-keys", () => _maxKeys, SetMaxKeys, 0, long.MaxValue)];
+
+    public override FeatureParts Join(ServerContext server)
+    {
+        var tracking = server.Tracking;
+        _table = tracking.Table;
+        SetMaxKeys(_maxKeys);
+        return new FeatureParts
+        {
+            Commands = CommandGroup.Connection.Of(new TrackingCommands(tracking, server.Sessions).Rows),
+            Info =
+            [
+                new InfoSection("Clients", () => [("tracking_clients", tracking.ClientCount)]),
+                new InfoSection("Stats", () =>
+                [
+                    ("tracking_total_keys", tracking.Table.KeyCount),
+                    ("tracking_total_items", tracking.Table.ItemCount),
+                    ("tracking_total_prefixes", tracking.PrefixCount),
+                ]),
+            ],
+            Forget = tracking.Stop,
+        };
+    }
+
+    private void SetMaxKeys(long count)
+    {
+        _maxKeys = count;
+        _table?.MaxKeys = count;
+    }
+}

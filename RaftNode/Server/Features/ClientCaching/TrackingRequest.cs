@@ -1,0 +1,76 @@
+using RaftNode.Commands;
+using RaftNode.Server.Sessions;
+using RaftNode.Server.Tracking;
+
+namespace RaftNode.Server.Features.ClientCaching;
+
+/// <summary>Reads and checks the options of CLIENT TRACKING. The errors are those of Redis.</summary>
+internal static class TrackingRequest
+{
+    /// <summary>The prefixes of one client. Each is compared with the others once, and with every changed key.</summary>
+    public const int MaxPrefixes = 1024;
+
+    private const int FirstOption = 3;
+    private const string TurnOffFirst = "before disabling tracking for this client, and then re-enabling it with a different mode.";
+
+    /// <summary>Returns the options, or answers the error and returns null.</summary>
+    public static TrackingOptions? Read(CommandContext context, SessionTable sessions)
+    {
+        var prefixes = new List<byte[]>();
+        var options = new TrackingOptions { Prefixes = prefixes };
+        for (var i = FirstOption; i < context.Count && options is not null; i++)
+        {
+            var hasValue = i + 1 < context.Count;
+            if (hasValue && context.Is(i, "PREFIX"u8))
+            {
+                prefixes.Add(context[++i].ToArray());
+                continue;
+            }
+
+            options = hasValue && context.Is(i, "REDIRECT"u8) ? ReadRedirect(context, ++i, options, sessions)
+                : context.Is(i, "BCAST"u8) ? options with { IsBroadcast = true }
+                : context.Is(i, "OPTIN"u8) ? options with { IsOptIn = true }
+                : context.Is(i, "OPTOUT"u8) ? options with { IsOptOut = true }
+                : context.Is(i, "NOLOOP"u8) ? options with { IsNoLoop = true }
+                : Refuse(context, Errors.Syntax);
+        }
+
+        return options;
+    }
+
+    /// <summary>Returns the error of options that contradict each other or those that the client has, or null.</summary>
+    public static string? ProblemOf(TrackingOptions options, TrackingClient? client) => (options, client?.Options) switch
+    {
+        ({ IsBroadcast: false, Prefixes.Count: > 0 }, _) => "ERR PREFIX option requires BCAST mode to be enabled",
+        (_, { } old) when old.IsBroadcast != options.IsBroadcast => $"ERR You can't switch BCAST mode on/off {TurnOffFirst}",
+        ({ IsBroadcast: true }, _) when options.IsOptIn || options.IsOptOut => "ERR OPTIN and OPTOUT are not compatible with BCAST",
+        ({ IsOptIn: true, IsOptOut: true }, _) => "ERR You can't specify both OPTIN mode and OPTOUT mode",
+        ({ IsOptIn: true }, { IsOptOut: true }) or ({ IsOptOut: true }, { IsOptIn: true }) =>
+            $"ERR You can't switch OPTIN/OPTOUT mode {TurnOffFirst}",
+        _ => ProblemOf(options.Prefixes, client?.Prefixes ?? []),
+    };
+
+    private static string? ProblemOf(IReadOnlyList<byte[]> added, SortedSet<byte[]> existing) => added.Count + existing.Count > MaxPrefixes
+        ? $"ERR CLIENT TRACKING takes {MaxPrefixes} prefixes for a client at most: use fewer and shorter ones"
+        : added
+            .Select((prefix, i) => OverlapOf(prefix, existing, "an existing") ?? OverlapOf(prefix, added.Skip(i + 1), "another provided"))
+            .FirstOrDefault(problem => problem is not null);
+
+    private static string? OverlapOf(byte[] prefix, IEnumerable<byte[]> others, string kind) =>
+        others.FirstOrDefault(other => other.AsSpan().StartsWith(prefix) || prefix.AsSpan().StartsWith(other)) is { } found
+            ? $"ERR Prefix '{Errors.Repeated(prefix)}' overlaps with {kind} prefix '{Errors.Repeated(found)}'. "
+                + "Prefixes for a single client must not overlap."
+            : null;
+
+    private static TrackingOptions? ReadRedirect(CommandContext context, int index, TrackingOptions options, SessionTable sessions) =>
+        options.Redirect != 0 ? Refuse(context, "ERR A client can only redirect to a single other client"u8)
+        : !context.TryReadInteger(index, out var id) ? null
+        : sessions.Find(id) is null ? Refuse(context, "ERR The client ID you want redirect to does not exist"u8)
+        : options with { Redirect = id };
+
+    private static TrackingOptions? Refuse(CommandContext context, ReadOnlySpan<byte> error)
+    {
+        context.Fail(error);
+        return null;
+    }
+}

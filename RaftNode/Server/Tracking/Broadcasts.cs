@@ -1,0 +1,87 @@
+using RaftNode.Server.Sessions;
+using RaftNode.Store.Tables;
+
+namespace RaftNode.Server.Tracking;
+
+/// <summary>The prefixes of BCAST. The keys that change under a prefix in one round make one invalidation.</summary>
+internal sealed class Broadcasts
+{
+    private readonly Dictionary<byte[], Prefix> _prefixes = new(BytesComparer.Instance);
+    private readonly List<Prefix> _changed = [];
+
+    /// <summary>The order in which Redis lists keys and prefixes.</summary>
+    public static IComparer<byte[]> Order { get; } = Comparer<byte[]>.Create(static (one, other) => one.AsSpan().SequenceCompareTo(other));
+
+    public int PrefixCount => _prefixes.Count;
+
+    public bool HasChanges => _changed.Count > 0;
+
+    public void Add(TrackingClient client, byte[] name)
+    {
+        if (!_prefixes.TryGetValue(name, out var prefix))
+        {
+            _prefixes[name] = prefix = new Prefix();
+        }
+
+        prefix.Clients.Add(client);
+        client.Prefixes.Add(name);
+    }
+
+    public void Remove(TrackingClient client)
+    {
+        foreach (var name in client.Prefixes)
+        {
+            var clients = _prefixes[name].Clients;
+            clients.Remove(client);
+            if (clients.Count == 0)
+            {
+                _prefixes.Remove(name);
+            }
+        }
+    }
+
+    public void NoteChange(ReadOnlySpan<byte> key, Session? changer)
+    {
+        foreach (var (name, prefix) in _prefixes)
+        {
+            if (!key.StartsWith(name))
+            {
+                continue;
+            }
+
+            if (prefix.Changers.Count == 0)
+            {
+                _changed.Add(prefix);
+            }
+
+            // NOLOOP must not hide another client's change of the same key.
+            var changers = prefix.Changers.GetAlternateLookup<ReadOnlySpan<byte>>();
+            changers[key] = changers.TryGetValue(key, out var earlier) && earlier != changer ? null : changer;
+        }
+    }
+
+    /// <summary>Hands the changed keys to the clients of their prefixes.</summary>
+    public void Flush()
+    {
+        foreach (var prefix in _changed)
+        {
+            byte[][] all = [.. prefix.Changers.Keys.Order(Order)];
+            foreach (var client in prefix.Clients)
+            {
+                client.Send(client.Options.IsNoLoop ? Array.FindAll(all, key => prefix.Changers[key] != client.Session) : all);
+            }
+
+            prefix.Changers = new(BytesComparer.Instance);
+        }
+
+        _changed.Clear();
+    }
+
+    private sealed class Prefix
+    {
+        public HashSet<TrackingClient> Clients { get; } = [];
+
+        /// <summary>The changed keys, each with the only client that changed it, or null.</summary>
+        public Dictionary<byte[], Session?> Changers { get; set; } = new(BytesComparer.Instance);
+    }
+}

@@ -1,0 +1,75 @@
+using RaftNode.Server.Sessions;
+using RedisLib.Resp;
+
+namespace RaftNode.Server.Tracking;
+
+/// <summary>Writes invalidations to clients. They wait until no command runs, so that none lands inside a reply.</summary>
+internal sealed class Invalidations(SessionTable sessions, Outputs outputs)
+{
+    private readonly Queue<(TrackingClient Client, byte[][]? Keys)> _waiting = new();
+
+    public bool AreWaiting => _waiting.Count > 0;
+
+    /// <summary>Queues an invalidation; null stands for all keys.</summary>
+    public void Add(TrackingClient client, byte[][]? keys) => _waiting.Enqueue((client, keys));
+
+    public void Deliver()
+    {
+        while (_waiting.TryDequeue(out var next))
+        {
+            var redirect = next.Client.Options.Redirect;
+            var target = redirect == 0 ? next.Client.Session : sessions.Find(redirect);
+            if (target is null)
+            {
+                ReportBrokenRedirect(next.Client);
+            }
+            else if (Listens(target) && (target.Version == RespVersion.Resp3 || (redirect != 0 && target.SubscriptionCount > 0)))
+            {
+                // A leader holds it until the change is committed. Else the client could read the old value again at a follower.
+                target.TellsOfData = true;
+                Write(outputs.WriterOf(target), target.Version, next.Keys);
+            }
+        }
+    }
+
+    private static bool Listens(Session session) => session is { IsClosed: false, ClosesAfterReply: false };
+
+    private static void Write(RespWriter writer, RespVersion version, byte[][]? keys)
+    {
+        if (version == RespVersion.Resp3)
+        {
+            writer.WritePushHeader(2);
+            writer.WriteBulkString("invalidate"u8);
+        }
+        else
+        {
+            writer.WriteArrayHeader(3);
+            writer.WriteBulkString("message"u8);
+            writer.WriteBulkString("__redis__:invalidate"u8);
+        }
+
+        if (keys is null)
+        {
+            writer.WriteNull();
+            return;
+        }
+
+        writer.WriteArrayHeader(keys.Length);
+        foreach (var key in keys)
+        {
+            writer.WriteBulkString(key);
+        }
+    }
+
+    private void ReportBrokenRedirect(TrackingClient client)
+    {
+        client.IsRedirectBroken = true;
+        if (Listens(client.Session) && client.Session.Version == RespVersion.Resp3)
+        {
+            var writer = outputs.WriterOf(client.Session);
+            writer.WritePushHeader(2);
+            writer.WriteBulkString("tracking-redir-broken"u8);
+            writer.WriteInteger(client.Options.Redirect);
+        }
+    }
+}
