@@ -26,9 +26,14 @@ public interface IRedisConnection : IAsyncDisposable
     /// <summary>A replica that reads may go to, or null while none is known.</summary>
     RedisEndpoint? ReplicaEndpoint { get; }
 
+    /// <summary>The figures of the near cache at this moment, or null without <see cref="RedisOptions.NearCache"/>.</summary>
+    NearCacheStatistics? NearCacheStatistics => null;
+
     /// <summary>Reads a string value: from a replica, or from the master when no replica answers.</summary>
     /// <remarks>
     /// A key that this connection has written is read from the master until the replica has the write, if the master answers.
+    /// With <see cref="RedisOptions.NearCache"/> the value comes from memory, at once, or else from the master. Its bytes are then
+    /// shared with other readers, and must not be changed.
     /// </remarks>
     /// <param name="key">Any text; it is sent as UTF-8.</param>
     /// <param name="cancellationToken">Ends the wait; a command that was sent may still run.</param>
@@ -39,6 +44,16 @@ public interface IRedisConnection : IAsyncDisposable
     /// </summary>
     /// <inheritdoc cref="ReadAsync" path="/param"/>
     ValueTask<ReadResult> ReadRandomAsync(string key, CancellationToken cancellationToken = default);
+
+    /// <summary>Reads fields of a hash: from the near cache if there is one, or else as <see cref="QueryAsync"/> does.</summary>
+    /// <param name="key">Any text; it is sent as UTF-8.</param>
+    /// <param name="fields">At least one. A near cache keeps one list of fields for each key: the one last read.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    async ValueTask<FieldsResult> ReadFieldsAsync(string key, ReadOnlyMemory<string> fields, CancellationToken cancellationToken = default)
+    {
+        var reply = await QueryAsync(FieldsResult.Command(key, fields.Span), cancellationToken).ConfigureAwait(false);
+        return new FieldsResult(reply.AsArray(), IsLocal: false);
+    }
 
     /// <summary>Sets a string value on the master.</summary>
     /// <remarks>

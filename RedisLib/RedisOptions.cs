@@ -74,6 +74,11 @@ public sealed record RedisOptions
     /// <summary>The place of reads; null for the mode's own: a replica, and in <see cref="RedisMode.Raft"/> the leader.</summary>
     public ReadPreference? ReadFrom { get; init; }
 
+    /// <summary>
+    /// The limits of the near cache, or null for none. With one, reads that miss it go to the master, whatever <see cref="ReadFrom"/> says.
+    /// </summary>
+    public NearCacheOptions? NearCache { get; init; }
+
     /// <summary>The clock of time-outs and intervals.</summary>
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;
 
@@ -103,6 +108,8 @@ public sealed record RedisOptions
             "Redis:SentinelPassword",
             "a user without a password cannot log in: write the password too.");
         Tls?.Validate();
+        ThrowUnless(
+            NearCache is null or { MaxEntries: >= 0, MaxBytes: >= 0 }, "Redis:NearCache", "a limit is negative: write 0 to turn it off.");
         RequirePositive(ConnectTimeout, "Redis:ConnectTimeout");
         RequirePositive(CommandTimeout, "Redis:CommandTimeout");
         RequirePositive(OperationTimeout, "Redis:OperationTimeout");

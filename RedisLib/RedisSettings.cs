@@ -12,6 +12,7 @@ namespace RedisLib;
 /// <c>SentinelPassword</c>, <c>ClientName</c>, <c>ReadFrom</c>, the times <c>ConnectTimeout</c>, <c>CommandTimeout</c>,
 /// <c>OperationTimeout</c> (<c>00:00:00.500</c>, or a number of milliseconds), and for encryption <c>Tls</c>, <c>TlsHost</c>,
 /// <c>TlsAuthorityFile</c>, <c>TlsAuthority</c>, <c>TlsCertificateFile</c>, <c>TlsKeyFile</c>.</para>
+/// <para><c>Redis:NearCache</c> is a number of entries (<c>10000</c>), a size (<c>64MB</c>), <c>on</c> or <c>off</c>.</para>
 /// <para>White space and a pair of quotes around a value do not count: files of environment variables leave them there. Of passwords only
 /// line ends are taken away.</para>
 /// </remarks>
@@ -122,6 +123,7 @@ public static class RedisSettings
             CommandTimeout = Time(sections, "CommandTimeout") ?? options.CommandTimeout,
             GivenOperationTimeout = Time(sections, "OperationTimeout") ?? options.GivenOperationTimeout,
             ReadFrom = ReadFrom(sections) ?? options.ReadFrom,
+            NearCache = NearCache(sections),
         }).Validated();
     }
 
@@ -170,6 +172,21 @@ public static class RedisSettings
             : TimeSpan.TryParse(value, CultureInfo.InvariantCulture, out var time)
                 ? time
                 : throw new RedisConfigurationException(setting, $"'{value}' is not a time: write 00:00:00.500 or 500 (milliseconds).");
+    }
+
+    private static NearCacheOptions? NearCache(IConfigurationSection[] sections)
+    {
+        var (value, setting) = Find(sections, "NearCache");
+        if (!string.IsNullOrEmpty(value))
+        {
+            return NearCacheOptions.Parse(value, setting);
+        }
+
+        // Other keys may be those of a connection that is named like the setting.
+        return sections.SelectMany(section => section.GetSection("NearCache").GetChildren())
+            .FirstOrDefault(child => child.Key.StartsWith("Max", StringComparison.OrdinalIgnoreCase)) is { } nested
+            ? throw new RedisConfigurationException(nested.Path, "NearCache is one value: write a number of entries or a size (64MB).")
+            : null;
     }
 
     private static ReadPreference? ReadFrom(IConfigurationSection[] sections)

@@ -1,4 +1,5 @@
 using System.Text;
+using RedisLib.Resp;
 using RedisLib.Slots;
 
 namespace RedisLib;
@@ -12,6 +13,22 @@ public readonly record struct ReadResult(byte[]? Value, RedisEndpoint ServedBy, 
 {
     /// <summary>The value as UTF-8 text, or null when there is no such key.</summary>
     public string? Text => Value is null ? null : Encoding.UTF8.GetString(Value);
+
+    /// <summary>Whether the near cache has answered, with a value that <see cref="ServedBy"/> gave earlier.</summary>
+    public bool IsLocal { get; init; }
+}
+
+/// <summary>The fields that a read found in a hash.</summary>
+/// <param name="Values">A value for each field, null where it is missing. A near cache shares their bytes: do not change them.</param>
+/// <param name="IsLocal">Whether the near cache has answered.</param>
+public readonly record struct FieldsResult(IReadOnlyList<RespValue> Values, bool IsLocal)
+{
+    internal static RedisCommand Command(string key, ReadOnlySpan<string> fields)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        ArgumentOutOfRangeException.ThrowIfZero(fields.Length, nameof(fields));
+        return RedisCommand.Create("HMGET", [key, .. fields]);
+    }
 }
 
 /// <summary>The node that acknowledged a write.</summary>

@@ -155,6 +155,11 @@ public sealed class NodeConnection : IAsyncDisposable
     /// <summary>Closes the connection for good. Commands in flight fail at once.</summary>
     public ValueTask DisposeAsync() => CloseAsync(LinkKeeper.ClosedByOwner);
 
+    /// <summary>Runs a command of the library's own housekeeping, which has no span and no measured duration.</summary>
+    /// <inheritdoc cref="ExecuteAsync"/>
+    internal ValueTask<RespValue> ExecuteUnobservedAsync(RedisCommand command, CancellationToken cancellationToken = default) =>
+        SendUnobservedAsync(NewReply(1, isBatch: false, throwsErrors: true), [command], cancellationToken);
+
     /// <summary>Closes the connection as <see cref="DisposeAsync"/> does, with a reason for the errors of waiting callers.</summary>
     internal async ValueTask CloseAsync(string reason)
     {

@@ -8,8 +8,10 @@ namespace RedisLib.Routing;
 /// <summary>The state of one call across its attempts.</summary>
 internal sealed class Call(RedisCommand command, int slot, Access access, Deadline deadline)
 {
+    private readonly RedisCommand _command = command;
+
     /// <summary>The command; of a transaction its last one, which has the reply to all.</summary>
-    public RedisCommand Command { get; } = command;
+    public RedisCommand Command => _command;
 
     public Transaction? Transaction { get; init; }
 
@@ -36,6 +38,20 @@ internal sealed class Call(RedisCommand command, int slot, Access access, Deadli
 
     /// <summary>Whether it is a SET without options, whose outcome shows in its key.</summary>
     public bool IsPlainSet { get; init; }
+
+    /// <summary>The commands that may change keys, without the frame of a transaction.</summary>
+    public ReadOnlySpan<RedisCommand> Writes => Transaction is not null ? Transaction.Commands.AsSpan(1..^1)
+        : IsWrite ? new ReadOnlySpan<RedisCommand>(in _command)
+        : [];
+
+    /// <summary>The key of a read whose reply a near cache may store; otherwise null.</summary>
+    public string? CachedKey { get; init; }
+
+    /// <summary>The fields of that read; none for a string.</summary>
+    public ReadOnlyMemory<string> CachedFields { get; init; }
+
+    /// <summary>Whether the last attempt went through the near cache.</summary>
+    public bool IsFill { get; set; }
 
     /// <summary>Makes the place of a write in the order of its first key; null for a read, and without a key.</summary>
     public WriteOrder.Place? NewPlace()

@@ -28,18 +28,16 @@ internal sealed class OwnWrites
     /// <summary>Notes the keys that a call may have written. Called after the reply, and before the caller has it.</summary>
     public void Note(Call call)
     {
-        if (call.Transaction is { Commands: var commands })
+        foreach (var command in call.Writes)
         {
-            for (var index = 1; index < commands.Length - 1; index++)
-            {
-                Note(commands[index]);
-            }
-        }
-        else if (call.IsWrite)
-        {
-            Note(call.Command);
+            Note(command);
         }
     }
+
+    /// <summary>Whether a command may change any key, though it names none.</summary>
+    public static bool MayChangeAllKeys(RedisCommand command) =>
+        (command.Name is "FLUSHALL" or "FLUSHDB" or "SWAPDB" || ReplyVerdicts.IsScript(command.Name))
+        && !CommandKeys.Of(command).MoveNext();
 
     /// <summary>Whether a key of a read may have been written after a round.</summary>
     public bool HasWrittenAfter(long round, RedisCommand read)
@@ -63,14 +61,12 @@ internal sealed class OwnWrites
     private void Note(RedisCommand command)
     {
         var round = Volatile.Read(ref _round);
-        var hasKeys = false;
         foreach (var key in CommandKeys.Of(command))
         {
             Raise(ref CellOf(key), round);
-            hasKeys = true;
         }
 
-        if (!hasKeys && (command.Name is "FLUSHALL" or "FLUSHDB" or "SWAPDB" || ReplyVerdicts.IsScript(command.Name)))
+        if (MayChangeAllKeys(command))
         {
             Raise(ref _roundOfAllKeys, round);
         }

@@ -13,6 +13,7 @@ internal abstract partial class TopologyConnection
     {
         var place = call.NewPlace();
         var isAnswered = false;
+        BeginOwnWrites(call);
         try
         {
             while (true)
@@ -55,7 +56,7 @@ internal abstract partial class TopologyConnection
         }
         finally
         {
-            _ownWrites?.Note(call);
+            EndOwnWrites(call);
             if (place is not null)
             {
                 _order.Leave(place, isAnswered);
@@ -118,7 +119,7 @@ internal abstract partial class TopologyConnection
     /// <summary>Sends once. An attempt made at once ends by the connection's own time-out; only later ones need the deadline's.</summary>
     private ValueTask<RespValue> SendAsync(Call call, NodeConnection node, Redirection? redirection, CancellationToken cancellationToken) =>
         call.LastFailure is null && !call.HasWaited
-            ? call.SendToAsync(node, isAsking: false, cancellationToken)
+            ? SendToAsync(call, node, isAsking: false, cancellationToken)
             : SendLateAsync(call, node, redirection, cancellationToken);
 
     private async ValueTask<RespValue> SendLateAsync(
@@ -133,7 +134,7 @@ internal abstract partial class TopologyConnection
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            return await call.SendToAsync(node, redirection is { IsAsking: true }, limit.Token).ConfigureAwait(false);
+            return await SendToAsync(call, node, redirection is { IsAsking: true }, limit.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -201,7 +202,11 @@ internal abstract partial class TopologyConnection
             AfterUnknownOutcome(call, exception.Message);
         }
 
-        call.Avoid(node);
+        // The near cache's own link may have failed alone, so the master gets a plain read before a replica does.
+        if (!call.IsFill)
+        {
+            call.Avoid(node);
+        }
     }
 
     /// <summary>Ends a write that must not be sent twice; others go on.</summary>

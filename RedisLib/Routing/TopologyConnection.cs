@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using RedisLib.Administration;
 using RedisLib.Administration.Replication;
 using RedisLib.Connections;
+using RedisLib.NearCaching;
 using RedisLib.Resp;
 
 namespace RedisLib.Routing;
@@ -80,12 +81,6 @@ internal abstract partial class TopologyConnection : IRedisConnection
     /// <summary>Set when roles, addresses or connections have changed, so that a call that found no node looks again.</summary>
     protected ChangeSignal Changed { get; } = new();
 
-    public ValueTask<ReadResult> ReadAsync(string key, CancellationToken cancellationToken = default) =>
-        ReadAsync(key, Access.Read, cancellationToken);
-
-    public ValueTask<ReadResult> ReadRandomAsync(string key, CancellationToken cancellationToken = default) =>
-        ReadAsync(key, Access.ReadAnywhere, cancellationToken);
-
     public async ValueTask<WriteResult> WriteAsync(string key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(key);
@@ -135,6 +130,11 @@ internal abstract partial class TopologyConnection : IRedisConnection
         foreach (var loop in new[] { _refresh, _confirming }.OfType<RefreshLoop>())
         {
             await loop.DisposeAsync().ConfigureAwait(false);
+        }
+
+        if (_nearCache is not null)
+        {
+            await _nearCache.DisposeAsync().ConfigureAwait(false);
         }
 
         await Nodes.DisposeAsync().ConfigureAwait(false);
@@ -189,6 +189,7 @@ internal abstract partial class TopologyConnection : IRedisConnection
     /// <summary>Begins to watch the topology; called at the end of the constructor of each mode.</summary>
     protected void StartRefresh()
     {
+        _nearCache = Options.NearCache is { IsOn: true } ? new NearCache(Options, CacheProtocol, NodeOptions, Logger) : null;
         _refresh = new RefreshLoop(Name, LookAsync, Logger);
         if (MayReplicasLag)
         {
@@ -252,6 +253,7 @@ internal abstract partial class TopologyConnection : IRedisConnection
     private async Task<TimeSpan> LookAsync(CancellationToken cancellationToken)
     {
         var pause = await RefreshAsync(cancellationToken).ConfigureAwait(false);
+        _nearCache?.Follow([.. Shards.Select(shard => shard.Master).OfType<NodeConnection>()]);
         if (HasAllMasters)
         {
             _masterAbsence.End();
@@ -259,14 +261,5 @@ internal abstract partial class TopologyConnection : IRedisConnection
         }
 
         return _masterAbsence.Note(isRefused: Nodes.Nodes is [_, ..] nodes && nodes.All(node => node.IsRefused));
-    }
-
-    private async ValueTask<ReadResult> ReadAsync(string key, Access access, CancellationToken cancellationToken)
-    {
-        ArgumentNullException.ThrowIfNull(key);
-        var slot = SlotOf(key);
-        var (reply, node) = await CallAsync(RedisCommand.Create("GET", key), slot, access, cancellationToken).ConfigureAwait(false);
-        var serving = ServingNodesOf(slot);
-        return new ReadResult(reply.IsNull ? null : reply.AsBytes(), node.Endpoint, serving.Master?.Endpoint, serving.AnyReplica);
     }
 }

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 
 namespace RedisLib.Slots;
@@ -23,8 +24,15 @@ public static class HashSlot
     {
         ArgumentNullException.ThrowIfNull(key);
         var size = Encoding.UTF8.GetMaxByteCount(key.Length);
-        Span<byte> bytes = size <= MaxStackBytes ? stackalloc byte[MaxStackBytes] : new byte[size];
-        return Of(bytes[..Encoding.UTF8.GetBytes(key, bytes)]);
+        var rented = size > MaxStackBytes ? ArrayPool<byte>.Shared.Rent(size) : null;
+        var bytes = rented ?? stackalloc byte[MaxStackBytes];
+        var slot = Of(bytes[..Encoding.UTF8.GetBytes(key, bytes)]);
+        if (rented is not null)
+        {
+            ArrayPool<byte>.Shared.Return(rented);
+        }
+
+        return slot;
     }
 
     /// <summary>The slot of a key.</summary>

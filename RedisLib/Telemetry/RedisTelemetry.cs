@@ -26,7 +26,7 @@ public static class RedisTelemetry
             [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10],
     };
 
-    private static readonly Meter Meter = new(MeterName);
+    internal static readonly Meter Meter = new(MeterName);
 
     private static readonly ConcurrentDictionary<NodeTelemetry, Func<int>> PendingCounts = new();
 

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using RedisLib.Administration;
 using RedisLib.Connections;
+using RedisLib.NearCaching;
 using RedisLib.Resp;
 using RedisLib.Routing;
 using RedisLib.Slots;
@@ -74,6 +75,9 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
     }
 
     protected override IReadOnlyList<RedisCommand> OptionalSetup => [ReadOnly];
+
+    /// <summary>While a slot moves, its new keys are made on another node, which does not know that this client has missed them.</summary>
+    protected override CacheProtocol CacheProtocol => new TrackingProtocol { LifeOfAbsence = TrackingProtocol.Lease };
 
     protected override IReadOnlyList<ServingNodes> Shards => Volatile.Read(ref _routing).Shards;
 
@@ -234,6 +238,9 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
             if (!map.HasMastersOf(before))
             {
                 BeginSettling();
+
+                // A slot may move without invalidations, and its entries would be read again if it came back.
+                EmptyNearCache();
             }
         }
 

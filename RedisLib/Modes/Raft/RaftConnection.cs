@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using RedisLib.Administration;
 using RedisLib.Connections;
+using RedisLib.NearCaching;
 using RedisLib.Resp;
 using RedisLib.Routing;
 
@@ -47,6 +48,8 @@ internal sealed class RaftConnection : SingleMasterConnection
     protected override IReadOnlyList<RedisCommand> OptionalSetup => [FollowerReads];
 
     protected override bool MayReplicasLag => false;
+
+    protected override CacheProtocol CacheProtocol => new LeaseProtocol();
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     protected override async ValueTask<(RespValue Reply, NodeConnection Node)> WriteAsync(

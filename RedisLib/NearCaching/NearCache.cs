@@ -1,0 +1,112 @@
+using Microsoft.Extensions.Logging;
+using RedisLib.Connections;
+
+namespace RedisLib.NearCaching;
+
+/// <summary>The near cache of a connection to a topology: one table, and a source for each master.</summary>
+internal sealed partial class NearCache : IAsyncDisposable
+{
+    private readonly Lock _lock = new();
+    private readonly Dictionary<NodeConnection, CacheSource> _sources = [];
+    private readonly StripedCounter _hits = new();
+    private readonly StripedCounter _misses = new();
+    private readonly LeaseClock _clock;
+    private readonly Func<RedisEndpoint, NodeConnectionOptions> _nodeOptions;
+    private readonly ILogger _logger;
+    private string? _lastRefusal;
+    private bool _isDisposed;
+
+    public NearCache(RedisOptions options, CacheProtocol protocol, Func<RedisEndpoint, NodeConnectionOptions> nodeOptions, ILogger logger)
+    {
+        Name = options.Name;
+        Table = new CacheTable(options.NearCache!);
+        Protocol = protocol;
+        _clock = new LeaseClock(options.TimeProvider);
+        _nodeOptions = nodeOptions;
+        _logger = logger;
+        NearCacheMetrics.Register(this);
+    }
+
+    public string Name { get; }
+
+    public CacheTable Table { get; }
+
+    public CacheProtocol Protocol { get; }
+
+    public TimeSpan Now => _clock.Now;
+
+    public NearCacheStatistics Statistics =>
+        new(_hits.Value, _misses.Value, Table.Invalidations, Table.Evictions, Table.Count, Table.Bytes, Protocol.IsExact);
+
+    /// <summary>Returns the entry that answers a read, if it has come from the key's present master.</summary>
+    public CacheEntry? Find(string key, ReadOnlySpan<string> fields, NodeConnection? master)
+    {
+        var entry = Table.Find(key, fields, Now) is { } found && found.Lease.Server == master ? found : null;
+        (entry is null ? _misses : _hits).Increment();
+        return entry;
+    }
+
+    /// <summary>Returns the source of a master, which is opened if need be; null while that is not possible.</summary>
+    public CacheSource? SourceOf(NodeConnection master)
+    {
+        lock (_lock)
+        {
+            if ((!_sources.TryGetValue(master, out var source) || source.MayBeReplaced) && master.IsConnected && !_isDisposed)
+            {
+                _sources[master] = source = new CacheSource(this, master, _nodeOptions(master.Endpoint));
+            }
+
+            return source;
+        }
+    }
+
+    /// <summary>Opens the sources of the present masters, so that the first reads are stored, and ends all others.</summary>
+    public void Follow(IReadOnlyList<NodeConnection> masters)
+    {
+        lock (_lock)
+        {
+            foreach (var (former, source) in _sources.Where(pair => !masters.Contains(pair.Key)).ToList())
+            {
+                source.End();
+                if (source.Closed.IsCompleted)
+                {
+                    _sources.Remove(former);
+                }
+            }
+
+            foreach (var master in masters)
+            {
+                _ = SourceOf(master);
+            }
+        }
+    }
+
+    /// <summary>Logs a refusal, unless it repeats the last one.</summary>
+    public void TellRefusal(RedisEndpoint node, string reason)
+    {
+        if (Interlocked.Exchange(ref _lastRefusal, reason) != reason)
+        {
+            Refused(_logger, Name, node, reason);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        Task closed;
+        lock (_lock)
+        {
+            _isDisposed = true;
+            closed = Task.WhenAll(_sources.Values.Select(source => source.DisposeAsync().AsTask()));
+        }
+
+        NearCacheMetrics.Unregister(this);
+        await closed.ConfigureAwait(false);
+    }
+
+    [LoggerMessage(
+        5001,
+        LogLevel.Warning,
+        "{Topology}: reads are not cached, because {Node} refuses the near cache: {Reason}. "
+        + "Update the server, give the user this right, or set Redis:NearCache to off")]
+    private static partial void Refused(ILogger logger, string topology, RedisEndpoint node, string reason);
+}

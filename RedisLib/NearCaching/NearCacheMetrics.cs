@@ -1,0 +1,32 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using RedisLib.Telemetry;
+
+namespace RedisLib.NearCaching;
+
+/// <summary>The metrics of near caches. They are observed, because a measurement would cost more than a read from memory.</summary>
+internal static class NearCacheMetrics
+{
+    private const string Prefix = "redis.client.near_cache.";
+
+    private static readonly ConcurrentDictionary<NearCache, bool> Caches = new();
+
+    static NearCacheMetrics()
+    {
+        var meter = RedisTelemetry.Meter;
+        meter.CreateObservableCounter(Prefix + "hits", Sum(cache => cache.Hits), "{read}", "Reads answered from memory.");
+        meter.CreateObservableCounter(Prefix + "misses", Sum(cache => cache.Misses), "{read}", "Reads sent to a server.");
+        meter.CreateObservableCounter(Prefix + "invalidations", Sum(cache => cache.Invalidations), "{entry}", "Entries outdated.");
+        meter.CreateObservableCounter(Prefix + "evictions", Sum(cache => cache.Evictions), "{entry}", "Entries removed to make room.");
+        meter.CreateObservableUpDownCounter(Prefix + "entries", Sum(cache => cache.Entries), "{entry}", "Keys in memory.");
+        meter.CreateObservableUpDownCounter(Prefix + "size", Sum(cache => cache.Bytes), "By", "The memory of the entries.");
+    }
+
+    public static void Register(NearCache cache) => Caches[cache] = true;
+
+    public static void Unregister(NearCache cache) => Caches.TryRemove(cache, out _);
+
+    private static Func<IEnumerable<Measurement<long>>> Sum(Func<NearCacheStatistics, long> figure) => () => Caches.Keys
+        .GroupBy(cache => cache.Name, cache => figure(cache.Statistics), StringComparer.Ordinal)
+        .Select(topology => new Measurement<long>(topology.Sum(), new KeyValuePair<string, object?>(Attributes.Topology, topology.Key)));
+}

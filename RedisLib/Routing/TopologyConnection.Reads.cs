@@ -1,0 +1,124 @@
+using RedisLib.Connections;
+using RedisLib.NearCaching;
+using RedisLib.Resp;
+using RedisLib.Slots;
+
+namespace RedisLib.Routing;
+
+/// <summary>The reads of one key, and the part that the near cache has in them.</summary>
+internal abstract partial class TopologyConnection
+{
+    private NearCache? _nearCache;
+
+    public NearCacheStatistics? NearCacheStatistics => _nearCache?.Statistics;
+
+    /// <summary>The way in which the servers of the mode keep a near cache informed.</summary>
+    protected virtual CacheProtocol CacheProtocol => new TrackingProtocol();
+
+    public ValueTask<ReadResult> ReadAsync(string key, CancellationToken cancellationToken = default)
+    {
+        if (FindLocal(key, [], cancellationToken) is ({ } entry, { Master.Endpoint: var master } serving))
+        {
+            return new(new ReadResult(BytesOf(entry.Value), master, master, serving.AnyReplica) { IsLocal = true });
+        }
+
+        return ReadAsync(key, _nearCache is null ? Access.Read : Access.ReadLatest, cancellationToken);
+    }
+
+    public ValueTask<ReadResult> ReadRandomAsync(string key, CancellationToken cancellationToken = default) =>
+        ReadAsync(key, Access.ReadAnywhere, cancellationToken);
+
+    public ValueTask<FieldsResult> ReadFieldsAsync(string key, ReadOnlyMemory<string> fields, CancellationToken cancellationToken = default)
+    {
+        return !fields.IsEmpty && FindLocal(key, fields.Span, cancellationToken) is ({ } entry, _)
+            ? new(new FieldsResult(entry.Value.AsArray(), IsLocal: true))
+            : ReadRemoteFieldsAsync(key, fields, cancellationToken);
+    }
+
+    /// <summary>Empties the near cache after a change of which servers send no invalidations.</summary>
+    protected void EmptyNearCache() => _nearCache?.Table.InvalidateAll();
+
+    private static byte[]? BytesOf(RespValue reply) => reply.IsNull ? null : reply.AsBytes();
+
+    private (CacheEntry? Entry, ServingNodes? Serving) FindLocal(string key, ReadOnlySpan<string> fields, CancellationToken cancellation)
+    {
+        // The remote read reports a missing argument or a cancellation.
+        if (_nearCache is null || key is null || cancellation.IsCancellationRequested)
+        {
+            return default;
+        }
+
+        var serving = ServingNodesOf(SlotOf(key));
+        return (_nearCache.Find(key, fields, serving.Master), serving);
+    }
+
+    private async ValueTask<ReadResult> ReadAsync(string key, Access access, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        var call = new Call(RedisCommand.Create("GET", key), SlotOf(key), access, NewDeadline())
+        {
+            CachedKey = access == Access.ReadLatest ? key : null,
+        };
+        var (reply, node) = await CallAsync(call, cancellationToken).ConfigureAwait(false);
+        var serving = ServingNodesOf(call.Slot);
+        return new ReadResult(BytesOf(reply), node.Endpoint, serving.Master?.Endpoint, serving.AnyReplica);
+    }
+
+    private async ValueTask<FieldsResult> ReadRemoteFieldsAsync(
+        string key, ReadOnlyMemory<string> fields, CancellationToken cancellationToken)
+    {
+        var call = new Call(FieldsResult.Command(key, fields.Span), SlotOf(key), Access.ReadLatest, NewDeadline())
+        {
+            CachedKey = key,
+            CachedFields = fields,
+        };
+        var (reply, _) = await CallAsync(call, cancellationToken).ConfigureAwait(false);
+        return new FieldsResult(reply.AsArray(), IsLocal: false);
+    }
+
+    /// <summary>Sends a call once: through the near cache if it is a read at the key's master whose reply may be stored.</summary>
+    private ValueTask<RespValue> SendToAsync(Call call, NodeConnection node, bool isAsking, CancellationToken cancellationToken)
+    {
+        if (call is { CachedKey: { } key, LastFailure: null }
+            && node == ServingNodesOf(call.Slot).Master
+            && _nearCache?.SourceOf(node) is { } source
+            && source.BeginFill(key, call.CachedFields.Span) is { } fill)
+        {
+            call.IsFill = true;
+            return source.FillAsync(fill, call.Command, cancellationToken);
+        }
+
+        call.IsFill = false;
+        return call.SendToAsync(node, isAsking, cancellationToken);
+    }
+
+    private void BeginOwnWrites(Call call) =>
+        ForEachWrittenKey(call, static (table, key) => table.BeginWrite(key), static table => table.BeginWriteOfAllKeys());
+
+    private void EndOwnWrites(Call call)
+    {
+        _ownWrites?.Note(call);
+        ForEachWrittenKey(call, static (table, key) => table.EndWrite(key), static table => table.EndWriteOfAllKeys());
+    }
+
+    private void ForEachWrittenKey(Call call, Action<CacheTable, ReadOnlySpan<byte>> onKey, Action<CacheTable> onAllKeys)
+    {
+        if (_nearCache is not { Table: var table })
+        {
+            return;
+        }
+
+        foreach (var command in call.Writes)
+        {
+            foreach (var key in CommandKeys.Of(command))
+            {
+                onKey(table, key);
+            }
+
+            if (OwnWrites.MayChangeAllKeys(command))
+            {
+                onAllKeys(table);
+            }
+        }
+    }
+}

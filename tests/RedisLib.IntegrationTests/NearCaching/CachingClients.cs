@@ -1,0 +1,37 @@
+using RedisLib.IntegrationTests.Modes;
+using RedisLib.Resp;
+using TestServers;
+
+namespace RedisLib.IntegrationTests.NearCaching;
+
+/// <summary>The steps that the tests of near caches share.</summary>
+internal static class CachingClients
+{
+    public static IRedisConnection ConnectCaching(this RedisOptions options, RecordedLogs? logs = null) =>
+        RedisConnection.Create(options.Patiently() with { NearCache = new() }, logs);
+
+    /// <summary>Reads until this value comes from memory.</summary>
+    public static Task CachesAsync(this IRedisConnection connection, string key, string? value) => Eventually.Is(
+        async () => await connection.ReadAsync(key) is { IsLocal: true } read && read.Text == value,
+        TimeSpan.FromSeconds(60),
+        $"{key} is {value ?? "missing"} in the near cache");
+
+    public static ValueTask<RespValue> RunAsync(this IRedisConnection connection, string name, params ReadOnlySpan<RedisArgument> words) =>
+        connection.ExecuteAsync(RedisCommand.Create(name, words));
+
+    /// <summary>Checks that reads go to the server, and that the log has the reason once.</summary>
+    public static async Task CachesNothingAsync(this RedisOptions options, IRedisConnection writer, string reason)
+    {
+        using var logs = new RecordedLogs();
+        await using var reader = options.ConnectCaching(logs);
+        var refusals = logs.Entries.Where(line => line.Text.Contains("refuses the near cache", StringComparison.Ordinal));
+        await writer.RunAsync("SET", "key", "old");
+        await Eventually.Is(async () => !(await reader.ReadAsync("key")).IsLocal && refusals.Any());
+
+        await writer.RunAsync("SET", "key", "new");
+
+        Assert.Equal("new", (await reader.ReadAsync("key")).Text);
+        Assert.Equal((0, 0), (reader.NearCacheStatistics!.Hits, reader.NearCacheStatistics.Entries));
+        Assert.Contains(reason, Assert.Single(refusals).Text, StringComparison.OrdinalIgnoreCase);
+    }
+}

@@ -1,0 +1,63 @@
+using RedisLib.IntegrationTests.Modes;
+using RedisLib.Slots;
+using TestServers;
+
+namespace RedisLib.IntegrationTests.NearCaching;
+
+public sealed class ChangingTopologyTests
+{
+    [Theory]
+    [InlineData(RedisMode.MasterReplica)]
+    [InlineData(RedisMode.Sentinel)]
+    [InlineData(RedisMode.Cluster)]
+    public async Task The_cache_follows_a_failover(RedisMode mode)
+    {
+        await using var topology = await FormedTopology.CreateAsync(mode);
+        await using var reader = FormedTopology.OptionsFor(topology.Servers).ConnectCaching();
+        await reader.RunAsync("SET", "after", "1");
+        await reader.CachesAsync("after", "1");
+        var before = await reader.ReadAsync("after");
+
+        if (mode == RedisMode.MasterReplica)
+        {
+            await topology.Administrator.FailOverAsync(replica: null, CancellationToken.None);
+        }
+        else
+        {
+            // A replica of a cluster that has had no write does not take over.
+            await Eventually.Is(async () => await topology.Connection.ReadAsync("after") is { Text: "1" } read
+                && read.ServedBy != before.ServedBy);
+            await topology.Server(before.ServedBy).KillAsync();
+        }
+
+        await topology.WriteToAnotherMasterAsync(before.ServedBy);
+        await reader.CachesAsync("after", "2");
+        Assert.NotEqual(before.ServedBy, (await reader.ReadAsync("after")).ServedBy);
+    }
+
+    [Fact]
+    public async Task The_cache_follows_the_keys_of_a_slot_that_moves_and_those_made_meanwhile()
+    {
+        var servers = await ClusterServers.StartAsync(configLines: "cluster-replica-no-failover yes");
+        await using var topology = await FormedTopology.CreateAsync(servers, options => options.Patiently());
+        await using var reader = FormedTopology.OptionsFor(servers).ConnectCaching();
+        await topology.WriteAsync("{a}moved", "old");
+        await reader.CachesAsync("{a}moved", "old");
+        await reader.CachesAsync("{a}made", null);
+
+        var slot = HashSlot.Of("{a}");
+        var (source, target) = await servers.OpenSlotAsync(slot);
+        await topology.RunAsync(source, RedisCommand.Create("MIGRATE", target.Host, target.Port, "{a}moved", 0, 30_000));
+        foreach (var key in new[] { "{a}moved", "{a}made" })
+        {
+            await topology.WriteAsync(key, "new");
+            await Eventually.Is(async () => (await reader.ReadAsync(key)).Text == "new");
+        }
+
+        var id = (await topology.RunAsync(target, RedisCommand.Create("CLUSTER", "MYID"))).AsString();
+        await topology.RunAsync(target, RedisCommand.Create("CLUSTER", "SETSLOT", slot, "NODE", id));
+        await reader.CachesAsync("{a}moved", "new");
+        await topology.WriteAsync("{a}moved", "newest");
+        await reader.CachesAsync("{a}moved", "newest");
+    }
+}

@@ -1,0 +1,184 @@
+using System.Diagnostics.Metrics;
+using RedisLib.IntegrationTests.Modes;
+using TestServers;
+
+namespace RedisLib.IntegrationTests.NearCaching;
+
+/// <summary>A near cache on one redis-server.</summary>
+public sealed class TrackingTests : IAsyncLifetime
+{
+    private RedisProcess _server = null!;
+    private IRedisConnection _reader = null!;
+    private IRedisConnection _writer = null!;
+
+    private RedisOptions Options => new() { Mode = RedisMode.MasterReplica, Endpoints = [_server.Endpoint], Name = $"{_server.Endpoint}" };
+
+    public async Task InitializeAsync()
+    {
+        _server = await RedisProcess.StartAsync();
+        _writer = RedisConnection.Create(Options.Patiently());
+        _reader = Options.ConnectCaching();
+        await _writer.RunAsync("SET", "key", "old");
+        await _reader.CachesAsync("key", "old");
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _reader.DisposeAsync();
+        await _writer.DisposeAsync();
+        await _server.DisposeAsync();
+    }
+
+    [Fact]
+    public Task A_local_read_completes_at_once_and_allocates_nothing() => Eventually.Is(async () =>
+    {
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        var reading = _reader.ReadAsync("key");
+        var isFree = reading.IsCompletedSuccessfully && GC.GetAllocatedBytesForCurrentThread() == before;
+        return (await reading).IsLocal && isFree;
+    });
+
+    [Fact]
+    public async Task The_changes_of_other_clients_arrive_and_are_counted()
+    {
+        await _writer.RunAsync("FLUSHALL");
+        await _reader.CachesAsync("key", null);
+        await _writer.RunAsync("SET", "key", "new");
+        await _reader.CachesAsync("key", "new");
+
+        var seen = new Dictionary<string, long>();
+        using var listener = new MeterListener { InstrumentPublished = (instrument, self) => Enable(self, instrument) };
+        listener.SetMeasurementEventCallback<long>((instrument, value, tags, _) =>
+            seen[$"{tags[0].Value} {instrument.Name.Split('.')[^1]}"] = value);
+        listener.Start();
+        listener.RecordObservableInstruments();
+        var figures = _reader.NearCacheStatistics!;
+        Assert.True(figures is { Hits: >= 3, Misses: >= 3, Invalidations: >= 2, Entries: 1, IsExact: false });
+        Assert.Equal(
+            [figures.Hits, figures.Misses, figures.Invalidations, 0, 1, figures.Bytes],
+            "hits misses invalidations evictions entries size".Split(' ').Select(name => seen[$"{_reader.Name} {name}"]));
+        Assert.Null(_writer.NearCacheStatistics);
+
+        static void Enable(MeterListener listener, Instrument instrument)
+        {
+            if (instrument.Name.StartsWith("redis.client.near_cache.", StringComparison.Ordinal))
+            {
+                listener.EnableMeasurementEvents(instrument);
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData(false, "MSET other new key new")]
+    [InlineData(true, "SET key new")]
+    [InlineData(false, "EVAL redis.call('set','key','new') 0")]
+    public async Task A_read_behind_an_own_write_in_flight_sees_it(bool isTransaction, string line)
+    {
+        var words = line.Split(' ');
+        var write = RedisCommand.Create(words[0], [.. words[1..]]);
+        _server.Pause();
+
+        Task writing = isTransaction ? _reader.ExecuteTransactionAsync([write]).AsTask() : _reader.ExecuteAsync(write).AsTask();
+        var reading = _reader.ReadAsync("key");
+        _server.Resume();
+
+        Assert.Equal("new", (await reading).Text);
+        await writing;
+        await _reader.CachesAsync("key", "new");
+    }
+
+    [Fact]
+    public async Task Fields_of_a_hash_are_cached_and_answer_no_other_read()
+    {
+        string[] fields = ["a", "b"];
+        foreach (var value in new[] { "old", "new" })
+        {
+            await _writer.RunAsync("HSET", "hash", "a", value);
+            await Eventually.Is(async () => await _reader.ReadFieldsAsync("hash", fields) is ([var a, { IsNull: true }], IsLocal: true)
+                && a.AsString() == value);
+        }
+
+        Array.Reverse(fields);
+        Assert.Equal("new", (await _reader.ReadFieldsAsync("hash", fields)).Values[1].AsString());
+        Assert.Equal("WRONGTYPE", (await Assert.ThrowsAsync<RedisServerException>(async () => await _reader.ReadAsync("hash"))).Code);
+        await Assert.ThrowsAsync<ArgumentOutOfRangeException>(async () => await _reader.ReadFieldsAsync("key", default));
+    }
+
+    [Fact]
+    public async Task An_entry_ends_with_its_key_though_the_server_does_not_notice()
+    {
+        await _writer.RunAsync("DEBUG", "SET-ACTIVE-EXPIRE", 0);
+        await _reader.RunAsync("SET", "key", "far", "PX", long.MaxValue / 2);
+        await _reader.CachesAsync("key", "far");
+
+        await _reader.RunAsync("PEXPIRE", "key", 200);
+
+        await _reader.CachesAsync("key", null);
+    }
+
+    [Fact]
+    public async Task A_change_while_the_links_are_down_is_seen()
+    {
+        await _writer.ExecuteTransactionAsync(
+            [RedisCommand.Create("CLIENT", "KILL", "TYPE", "NORMAL"), RedisCommand.Create("SET", "key", "new")]);
+
+        await _reader.CachesAsync("key", "new");
+    }
+
+    [Fact]
+    public async Task A_link_that_hangs_ends_local_reads_before_it_times_out()
+    {
+        _server.Pause();
+        await Eventually.Is(() => !_reader.ReadAsync("key").AsTask().IsCompleted);
+        _server.Resume();
+
+        await _reader.CachesAsync("key", "old");
+    }
+
+    [Fact]
+    public async Task A_closed_connection_answers_nothing_from_memory()
+    {
+        await _reader.DisposeAsync();
+
+        await Assert.ThrowsAsync<ObjectDisposedException>(async () => await _reader.ReadAsync("key"));
+    }
+
+    [Theory]
+    [InlineData("client|tracking")]
+    [InlineData("pttl")]
+    [InlineData("ping")]
+    public async Task A_user_without_a_right_reads_from_the_server(string right)
+    {
+        await _writer.RunAsync("ACL", "SETUSER", "app", "on", ">p", "~*", "+@all", $"-{right}");
+
+        await (Options with { User = "app", Password = "p" }).CachesNothingAsync(_writer, right);
+    }
+
+    [Fact]
+    public async Task A_server_without_RESP3_is_read_from_each_time()
+    {
+        await using var old = await RedisProcess.StartAsync("rename-command HELLO \"\"");
+        var options = Options with { Endpoints = [old.Endpoint] };
+        await using var writer = RedisConnection.Create(options.Patiently());
+
+        await options.CachesNothingAsync(writer, "RESP3");
+    }
+
+    [Fact]
+    public async Task A_user_with_the_documented_rights_caches_over_TLS()
+    {
+        using var certificates = new Certificates();
+        string[] user = ["user app on >p ~app:* +get +set +pttl +ping +client|tracking"];
+        await using var server = await RedisProcess.StartAsync(new RedisProcessOptions { Certificates = certificates, ConfigLines = user });
+        var options = Options with { Endpoints = [server.Endpoint], Tls = certificates.Tls, User = "app", Password = "p" };
+        await using var reader = options.ConnectCaching();
+        await using var writer = options.ConnectCaching();
+        await reader.CachesAsync("app:key", null);
+
+        await Assert.ThrowsAsync<RedisServerException>(async () => await reader.ReadAsync("foreign"));
+        Assert.Equal(1, reader.NearCacheStatistics!.Entries);
+        await writer.RunAsync("SET", "app:key", "new");
+
+        await reader.CachesAsync("app:key", "new");
+    }
+}
