@@ -7,6 +7,8 @@ namespace RaftNode.Server.Features.Group;
 /// <summary>RAFT.READS and RAFT.PROXY choose how the requests of a connection are routed.</summary>
 internal sealed class SessionCommands(GroupView group)
 {
+    private const long LongestMilliseconds = long.MaxValue / TimeSpan.TicksPerMillisecond;
+
     public IEnumerable<Command> Rows =>
     [
         RaftRow.Own("raft.reads", -2, RaftRow.AnyTime | CommandFlags.Fast, SetReads) with
@@ -38,7 +40,7 @@ internal sealed class SessionCommands(GroupView group)
         {
             var session = (Session)context.Client;
             session.Reads = chosen;
-            GroupSession.Of(session).MaxStaleness = TimeSpan.FromMilliseconds(milliseconds);
+            GroupSession.Of(session).MaxStaleness = TimeSpan.FromMilliseconds(Math.Min(milliseconds, LongestMilliseconds));
             context.Reply.WriteOk();
         }
     }

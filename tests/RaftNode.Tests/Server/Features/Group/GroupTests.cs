@@ -306,6 +306,7 @@ public sealed class GroupTests
         using var stale = new TestConnection(follower.Endpoint.Port);
         using var impatient = new TestConnection(follower.Endpoint.Port);
         using var confirmed = new TestConnection(follower.Endpoint.Port);
+        Assert.Equal("OK", stale.Ask($"RAFT.READS STALE {long.MaxValue}").AsString());
         Assert.Equal("OK", stale.Ask("RAFT.READS STALE 60000").AsString());
         Assert.Equal("OK", impatient.Ask("RAFT.READS STALE 2000").AsString());
         Assert.Equal("OK", confirmed.Ask("RAFT.READS FOLLOWER").AsString());
