@@ -20,11 +20,7 @@ internal sealed class GroupEnvironment(INetwork network, IPoller poller, TimePro
     public IDisk OpenDisk(string folder) =>
         new FolderDisk(folder, FolderDisk.Patience, problem => log.FolderAwaited(folder, FolderDisk.Patience.TotalSeconds, problem));
 
-    public IGroupLog BeginLog(RecoveredLog recovered)
-    {
-        var writer = new GroupLogWriter(recovered, time, poller.Wake);
-        return Spans.AreWanted ? new TracedLog(writer, time) : writer;
-    }
+    public IGroupLog BeginLog(RecoveredLog recovered) => new GroupLogWriter(recovered, time, poller.Wake);
 
     public IPeers OpenPeers(LogIdentity identity, MemberEndpoints endpoints, string secret, PeerInbox inbox)
     {

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using RaftNode.Consensus.Entries;
 using RaftNode.Persistence.ConsensusLog;
 using RaftNode.Persistence.ConsensusLog.Disks;
 
@@ -31,6 +33,7 @@ internal sealed class GroupLogWriter : IGroupLog
     private readonly ConsensusLogWriter _writer;
     private readonly TimeProvider _time;
     private readonly List<LogWrite> _posted = [];
+    private readonly Queue<(long Write, IReadOnlyList<Activity> Spans)> _traced = new();
     private long _postedBytes;
     private long _durable;
     private long? _slowAt;
@@ -50,7 +53,20 @@ internal sealed class GroupLogWriter : IGroupLog
             _ => wake());
     }
 
-    public long Durable => Volatile.Read(ref _durable);
+    /// <summary>Reading it ends the spans of finished writes.</summary>
+    public long Durable
+    {
+        get
+        {
+            var durable = Volatile.Read(ref _durable);
+            while (_traced.TryPeek(out var oldest) && oldest.Write <= durable)
+            {
+                EntrySpans.End(_traced.Dequeue().Spans);
+            }
+
+            return durable;
+        }
+    }
 
     public DiskException? Problem => _writer.Problem;
 
@@ -62,6 +78,13 @@ internal sealed class GroupLogWriter : IGroupLog
     {
         _posted.Add(write);
         _postedBytes += write.Size;
+        for (var i = 0; i < write.Entries.Count; i++)
+        {
+            if (EntrySpans.Begin("append", write.Entries[i], _time) is { Count: > 0 } spans)
+            {
+                _traced.Enqueue((write.Number, spans));
+            }
+        }
     }
 
     public void Flush(DiskNeed need)

@@ -108,9 +108,8 @@ internal sealed class EntryReader
             return false;
         }
 
-        var database = TakeNumber();
+        Database = TakeNumber();
         var length = TakeNumber();
-        Database = database;
         _run = length == EntryWriter.NamedRun ? JoinNamed() : Take(length);
         return true;
     }

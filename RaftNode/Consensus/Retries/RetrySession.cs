@@ -1,7 +1,7 @@
 namespace RaftNode.Consensus.Retries;
 
 /// <summary>A client that numbers its requests.</summary>
-internal sealed class RetrySession(ulong id)
+internal sealed class RetrySession(ulong id, long acknowledged = 0, long time = 0)
 {
     /// <summary>The memory that a reply takes beside its own bytes, in bytes: so that many short replies count too.</summary>
     private const int AnswerBytes = 100;
@@ -11,10 +11,10 @@ internal sealed class RetrySession(ulong id)
     public ulong Id => id;
 
     /// <summary>The number up to which the client has acknowledged its replies.</summary>
-    public long Acknowledged { get; private set; }
+    public long Acknowledged { get; private set; } = acknowledged;
 
     /// <summary>The time at which the client was heard of last, in milliseconds of the log's time.</summary>
-    public long Time { get; private set; }
+    public long Time { get; private set; } = time;
 
     /// <summary>The replies that are not acknowledged, by the numbers of their requests.</summary>
     public IReadOnlyDictionary<long, byte[]> Replies => _replies;
@@ -41,12 +41,6 @@ internal sealed class RetrySession(ulong id)
 
         Remove(sequence);
         Add(sequence, reply);
-    }
-
-    public void Restore(long acknowledged, long time)
-    {
-        Acknowledged = acknowledged;
-        Time = time;
     }
 
     public void Add(long sequence, byte[] reply)

@@ -47,8 +47,7 @@ internal static class RetryTableCodec
 
             for (var sessions = reader.ReadInt32(); sessions > 0; sessions--)
             {
-                var session = new RetrySession(reader.ReadUInt64());
-                session.Restore(reader.ReadInt64(), reader.ReadInt64());
+                var session = new RetrySession(reader.ReadUInt64(), acknowledged: reader.ReadInt64(), time: reader.ReadInt64());
                 for (var replies = reader.ReadInt32(); replies > 0; replies--)
                 {
                     session.Add(reader.ReadInt64(), reader.ReadBytes(reader.ReadInt32()));

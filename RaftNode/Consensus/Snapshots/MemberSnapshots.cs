@@ -19,7 +19,7 @@ internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGro
 
     private readonly SnapshotParts _parts = new(store, context.Environment);
     private readonly SnapshotReception _reception = new(store, context.Environment);
-    private readonly List<Action<string?>> _waiting = [];
+    private Action<string?>? _waiting;
     private SnapshotFile? _taking;
     private LogPosition? _installing;
     private TimeSpan _triesAt;
@@ -43,7 +43,7 @@ internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGro
     public long Received { get; private set; }
 
     /// <summary>Requests a snapshot. The callback gets null or the error.</summary>
-    public void Want(Action<string?> done) => _waiting.Add(done);
+    public void Want(Action<string?> done) => _waiting += done;
 
     /// <summary>Reads the parts that the core wants to send, and stores those that it has received.</summary>
     public void CarryOut(RaftEffects effects)
@@ -59,9 +59,9 @@ internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGro
             Take(part);
         }
 
-        if (effects.IsSnapshotWanted && _waiting.Count == 0)
+        if (effects.IsSnapshotWanted && _waiting is null)
         {
-            _waiting.Add(static _ => { });
+            Want(static _ => { });
         }
     }
 
@@ -121,7 +121,7 @@ internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGro
         _reception.Dispose();
     }
 
-    private bool IsWanted => _waiting.Count > 0 || execution.BytesSinceSnapshot > Math.Max(context.Settings.SnapshotLogBytes, _lastBytes);
+    private bool IsWanted => _waiting is not null || execution.BytesSinceSnapshot > Math.Max(context.Settings.SnapshotLogBytes, _lastBytes);
 
     private void SendParts()
     {
@@ -135,7 +135,7 @@ internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGro
             }
 
             core.SnapshotUnavailable(result.Wanted.To);
-            if (result.Wanted.Position == core.Snapshot.Position && !IsTaking && _waiting.Count == 0)
+            if (result.Wanted.Position == core.Snapshot.Position && !IsTaking && _waiting is null)
             {
                 _damaged = core.Snapshot.Position;
                 context.Logger.SnapshotUnusable(core.Snapshot.Position.Index, "its file is damaged or unreadable, so a new one is taken");
@@ -179,12 +179,12 @@ internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGro
         _taking = file;
         _triesAt = now + RetryDelay;
         var bytes = execution.BytesSinceSnapshot;
-        var answered = _waiting.ToArray();
-        _waiting.Clear();
+        var answered = _waiting;
+        _waiting = null;
         context.Data.BeginSnapshot(file, result => Ended(file, result, bytes, answered));
     }
 
-    private void Ended(SnapshotFile file, SnapshotResult result, long bytes, IReadOnlyList<Action<string?>> answered)
+    private void Ended(SnapshotFile file, SnapshotResult result, long bytes, Action<string?>? answered)
     {
         _taking = null;
         if (result.IsWhole)
@@ -197,27 +197,21 @@ internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGro
             core.SnapshotTaken(file.Position.Index);
             Compact();
             context.Logger.SnapshotTaken(file.Position.Index, _lastBytes);
+            answered?.Invoke(null);
         }
         else
         {
-            context.Logger.SnapshotNotTaken(file.Position.Index, result.Problem?.Message ?? "it was given up");
-        }
-
-        var problem = result.IsWhole ? null : $"ERR the snapshot was not taken: {result.Problem?.Message ?? "it was given up"}";
-        foreach (var answer in answered)
-        {
-            answer(problem);
+            var problem = result.Problem?.Message ?? "it was given up";
+            context.Logger.SnapshotNotTaken(file.Position.Index, problem);
+            answered?.Invoke($"ERR the snapshot was not taken: {problem}");
         }
     }
 
     private void Answer(string? problem)
     {
-        var waiting = _waiting.ToArray();
-        _waiting.Clear();
-        foreach (var answer in waiting)
-        {
-            answer(problem);
-        }
+        var waiting = _waiting;
+        _waiting = null;
+        waiting?.Invoke(problem);
     }
 
     /// <summary>Shortens the log up to the previous snapshot, so that damage to the latest loses nothing.</summary>

@@ -27,7 +27,7 @@ internal sealed class SnapshotParts(SnapshotStore store, IGroupEnvironment envir
         }
     }
 
-    public void CloseAllBut(LogPosition position)
+    public void CloseAllBut(LogPosition? position)
     {
         foreach (var other in _files.Keys.Where(other => other != position).ToArray())
         {
@@ -36,15 +36,7 @@ internal sealed class SnapshotParts(SnapshotStore store, IGroupEnvironment envir
         }
     }
 
-    public void Dispose()
-    {
-        foreach (var file in _files.Values)
-        {
-            file.Dispose();
-        }
-
-        _files.Clear();
-    }
+    public void Dispose() => CloseAllBut(position: null);
 
     private SnapshotPart? ReadFile(SnapshotPartWanted wanted)
     {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using RaftNode.Persistence.ConsensusLog.Snapshots;
 using RaftNode.Raft;
 using RaftNode.Raft.Log;
@@ -8,7 +9,7 @@ namespace RaftNode.Consensus.Snapshots;
 internal sealed class SnapshotReception(SnapshotStore store, IGroupEnvironment environment) : IDisposable
 {
     private SnapshotDraft? _draft;
-    private Ending? _ending;
+    private ConcurrentQueue<IOException?> _outcome = new();
 
     public LogPosition Position { get; private set; }
 
@@ -33,23 +34,15 @@ internal sealed class SnapshotReception(SnapshotStore store, IGroupEnvironment e
         if (part.IsLast)
         {
             _draft = null;
-            var ending = _ending = new Ending();
-            environment.RunInBackground(() => ending.Commit(draft));
+
+            // Each snapshot has its own queue, so the late outcome of an earlier one is not taken for this one's.
+            var outcome = _outcome = new();
+            environment.RunInBackground(() => outcome.Enqueue(Commit(draft)));
         }
     }
 
     /// <summary>Takes the result of storing the snapshot; false until there is one.</summary>
-    public bool TryEnd(out IOException? problem)
-    {
-        problem = _ending?.Problem;
-        if (_ending is not { IsOver: true })
-        {
-            return false;
-        }
-
-        _ending = null;
-        return true;
-    }
+    public bool TryEnd(out IOException? problem) => _outcome.TryDequeue(out problem);
 
     /// <summary>Drops an incomplete snapshot.</summary>
     public void Dispose()
@@ -58,29 +51,17 @@ internal sealed class SnapshotReception(SnapshotStore store, IGroupEnvironment e
         _draft = null;
     }
 
-    private sealed class Ending
+    private static IOException? Commit(SnapshotDraft draft)
     {
-        private volatile bool _isOver;
-
-        public bool IsOver => _isOver;
-
-        public IOException? Problem { get; private set; }
-
-        public void Commit(SnapshotDraft draft)
+        try
         {
-            try
-            {
-                using (draft)
-                {
-                    draft.Commit();
-                }
-            }
-            catch (IOException problem)
-            {
-                Problem = problem;
-            }
-
-            _isOver = true;
+            using var file = draft;
+            file.Commit();
+            return null;
+        }
+        catch (IOException problem)
+        {
+            return problem;
         }
     }
 }

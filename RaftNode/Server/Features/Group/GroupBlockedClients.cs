@@ -61,13 +61,6 @@ internal sealed class GroupBlockedClients(BlockedClients blocked)
         }
     }
 
-    private bool TryAnswer((Session Session, BlockedRequest Waiting, Func<bool> IsOver) wait)
-    {
-        if (!ReferenceEquals(wait.Session.Blocked, wait.Waiting))
-        {
-            return true;
-        }
-
-        return wait.IsOver() && blocked.TryUnblock(wait.Session, withError: false);
-    }
+    private bool TryAnswer((Session Session, BlockedRequest Waiting, Func<bool> IsOver) wait) =>
+        !ReferenceEquals(wait.Session.Blocked, wait.Waiting) || (wait.IsOver() && blocked.TryUnblock(wait.Session, withError: false));
 }

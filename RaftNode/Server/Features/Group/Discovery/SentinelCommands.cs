@@ -11,8 +11,6 @@ namespace RaftNode.Server.Features.Group.Discovery;
 /// </summary>
 internal sealed class SentinelCommands(GroupView group, SentinelEvents events)
 {
-    private const string Complexity = "O(N) of the members";
-
     public IEnumerable<Command> Rows =>
     [
         new("sentinel", -2, CommandFlags.None, KeySpecification.None, static _ => { })
@@ -36,7 +34,7 @@ internal sealed class SentinelCommands(GroupView group, SentinelEvents events)
     private static Command Row(string name, int arity, CommandMethod method) => new(
         $"sentinel|{name}", arity, CommandFlags.Admin | CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None, method)
     {
-        Summary = "", Since = "2.8.4", Complexity = Complexity,
+        Summary = "", Since = "2.8.4", Complexity = "O(N) of the members",
         Difference = "is served by a member of a Raft group, under whatever name it is asked for; it is unknown unless raft.enabled is yes",
     };
 
