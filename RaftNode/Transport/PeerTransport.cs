@@ -141,7 +141,6 @@ internal sealed class PeerTransport : IPeers
 
         if (_peers.Find(message.To) is { } peer)
         {
-            peer.Counters.SentMessages++;
             peer.IsUnreachable |= !peer.Queue.Add(outgoing, peer.Active is not null);
         }
     }

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using RaftNode.Persistence.ConsensusLog.Format;
 
 namespace RaftNode.Persistence.ConsensusLog;
 

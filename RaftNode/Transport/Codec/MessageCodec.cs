@@ -3,7 +3,7 @@ using RaftNode.Transport.Sending;
 
 namespace RaftNode.Transport.Codec;
 
-/// <summary>Which message the bytes are. The numbers stand on the wire and never change.</summary>
+/// <summary>The kind of a message. The numbers stand on the wire and never change.</summary>
 internal enum MessageKind : byte
 {
     PreVoteRequest = 1,
@@ -24,8 +24,6 @@ internal enum MessageKind : byte
 /// <summary>Messages as bytes, and back.</summary>
 internal static class MessageCodec
 {
-    private static readonly IReadOnlyList<ReadOnlyMemory<byte>> NoPayloads = [];
-
     /// <summary>The bytes of a message. Those of entries and of snapshots are not copied.</summary>
     /// <exception cref="ArgumentException">It is no message that can be sent.</exception>
     public static OutgoingMessage Encode(RaftMessage message)
@@ -77,7 +75,7 @@ internal static class MessageCodec
     {
         AppendRequest { Entries.Count: > 0 } request => [.. request.Entries.Select(entry => entry.Payload)],
         SnapshotRequest request => [request.Data],
-        _ => NoPayloads,
+        _ => [],
     };
 
     private static void Write(MessageWriter writer, RaftMessage message)

@@ -9,8 +9,6 @@ internal struct MessageReader(ReadOnlyMemory<byte> bytes)
 {
     private ReadOnlyMemory<byte> _rest = bytes;
 
-    public readonly int Remaining => _rest.Length;
-
     public static MemberSet Members(ReadOnlySpan<byte> bytes)
     {
         try

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using RaftNode.Raft.Log;
 using RaftNode.Raft.Messages;
@@ -10,8 +11,7 @@ internal sealed class MessageWriter
     /// <summary>Longer than the head of every message but those of many entries or members.</summary>
     private const int FirstBytes = 96;
 
-    private byte[] _bytes = new byte[FirstBytes];
-    private int _count;
+    private readonly ArrayBufferWriter<byte> _bytes = new(FirstBytes);
 
     /// <summary>Begins with what all messages have: <c>kind:u8 from:u64 to:u64 term:i64</c>.</summary>
     public MessageWriter(MessageKind kind, RaftMessage message)
@@ -22,7 +22,7 @@ internal sealed class MessageWriter
         Number(message.Term);
     }
 
-    public ReadOnlyMemory<byte> Written => _bytes.AsMemory(0, _count);
+    public ReadOnlyMemory<byte> Written => _bytes.WrittenMemory;
 
     public void Byte(byte value) => Room(sizeof(byte))[0] = value;
 
@@ -48,12 +48,8 @@ internal sealed class MessageWriter
 
     private Span<byte> Room(int count)
     {
-        if (_count + count > _bytes.Length)
-        {
-            Array.Resize(ref _bytes, Math.Max(_count + count, _bytes.Length * 2));
-        }
-
-        _count += count;
-        return _bytes.AsSpan(_count - count, count);
+        var room = _bytes.GetSpan(count)[..count];
+        _bytes.Advance(count);
+        return room;
     }
 }

@@ -150,17 +150,13 @@ internal sealed class ConnectionService(
 
     public void Close(PeerConnection connection, string problem, TimeSpan now)
     {
-        if (connection.Phase is not (ConnectionPhase.Ending or ConnectionPhase.Closed))
+        if (connection.Phase == ConnectionPhase.Connecting)
         {
-            var peer = connection.Peer;
-            if (connection.Phase == ConnectionPhase.Connecting)
-            {
-                journal.NotReached(peer!, problem, now);
-            }
-            else
-            {
-                journal.Disconnected(connection, peer, problem, now);
-            }
+            journal.NotReached(connection.Peer!, problem, now);
+        }
+        else if (connection.Phase is ConnectionPhase.Handshaking or ConnectionPhase.Established)
+        {
+            journal.Disconnected(connection, problem, now);
         }
 
         Close(connection, now);
@@ -183,19 +179,13 @@ internal sealed class ConnectionService(
     /// <summary>Processes received bytes, and returns whether the connection is still open.</summary>
     private bool TakeIn(PeerConnection connection, ReadOnlySpan<byte> bytes, TimeSpan now)
     {
-        if (connection.Peer is { } peer)
-        {
-            peer.Counters.ReceivedBytes += bytes.Length;
-            peer.Counters.HeardAt = connection.IsEstablished ? now : peer.Counters.HeardAt;
-        }
-
         try
         {
             while (!connection.IsClosed && connection.Protocol.Read(ref bytes) is { } frame)
             {
                 if (frame.Kind == FrameKind.Message)
                 {
-                    Deliver(connection.Peer, MessageCodec.Decode(frame.Payload), now);
+                    Deliver(connection.Peer, MessageCodec.Decode(frame.Payload));
                 }
                 else
                 {
@@ -205,7 +195,7 @@ internal sealed class ConnectionService(
         }
         catch (PeerProtocolException problem)
         {
-            journal.Broken(connection, connection.Peer, problem.Message, now);
+            journal.Broken(connection, problem.Message, now);
             Close(connection, now);
             return false;
         }
@@ -218,15 +208,13 @@ internal sealed class ConnectionService(
         return !connection.IsClosed;
     }
 
-    private void Deliver(Peer? peer, RaftMessage message, TimeSpan now)
+    private void Deliver(Peer? peer, RaftMessage message)
     {
         if (peer is null || message.From != peer.Id || message.To != settings.Id)
         {
             throw new PeerProtocolException($"a message is from member {message.From} to member {message.To}");
         }
 
-        peer.Counters.ReceivedMessages++;
-        peer.Counters.HeardAt = now;
         events.Received(message);
     }
 

@@ -45,7 +45,6 @@ internal sealed class ConnectionTable(IPoller poller, int firstToken, int tokenC
         }
     }
 
-    /// <summary>Closes a connection.</summary>
     public void Remove(PeerConnection connection)
     {
         _all = null;

@@ -30,10 +30,8 @@ internal sealed class Peer(ulong id, TransportSettings settings)
 
     public SendQueue Queue { get; } = new(settings.Limits);
 
-    /// <summary>The connection that this end has made or is making.</summary>
     public PeerConnection? Dialed { get; set; }
 
-    /// <summary>The connection that the other end has made.</summary>
     public PeerConnection? Accepted { get; set; }
 
     /// <summary>The time at which to dial next, if there is no connection that this end has made.</summary>

@@ -5,10 +5,8 @@ namespace RaftNode.Transport.Connections;
 /// <summary>The phase of a connection.</summary>
 internal enum ConnectionPhase
 {
-    /// <summary>The system is connecting.</summary>
     Connecting,
 
-    /// <summary>The ends authenticate each other.</summary>
     Handshaking,
 
     Established,

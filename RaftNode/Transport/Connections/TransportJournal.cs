@@ -4,7 +4,7 @@ using RaftNode.Transport.Handshakes;
 
 namespace RaftNode.Transport.Connections;
 
-/// <summary>Counts and logs what happens with members, the same not twice within a moment.</summary>
+/// <summary>Counts and logs the events of connections. A repeated line is logged only now and then.</summary>
 internal sealed class TransportJournal(ILogger log)
 {
     private readonly LogThrottle _throttle = new();
@@ -19,9 +19,9 @@ internal sealed class TransportJournal(ILogger log)
         }
     }
 
-    public void Disconnected(PeerConnection connection, Peer? peer, string problem, TimeSpan now)
+    public void Disconnected(PeerConnection connection, string problem, TimeSpan now)
     {
-        Count(peer, problem);
+        Count(connection.Peer, problem);
         if (_throttle.Admits($"disconnected {SourceOf(connection)} {problem}", now))
         {
             log.MemberDisconnected(connection.Name, problem);
@@ -39,12 +39,8 @@ internal sealed class TransportJournal(ILogger log)
 
     public void Refused(PeerConnection connection, Peer? peer, Refusal refusal, bool isByPeer, TimeSpan now)
     {
-        if (peer is not null)
-        {
-            peer.Counters.Refusals++;
-            peer.Counters.LastProblem = refusal.Text;
-        }
-
+        peer?.Counters.Refusals += 1;
+        peer?.Counters.LastProblem = refusal.Text;
         if (!_throttle.Admits($"refused {isByPeer} {connection.Name} {refusal.Text}", now))
         {
             return;
@@ -60,9 +56,9 @@ internal sealed class TransportJournal(ILogger log)
         }
     }
 
-    public void Broken(PeerConnection connection, Peer? peer, string problem, TimeSpan now)
+    public void Broken(PeerConnection connection, string problem, TimeSpan now)
     {
-        Count(peer, problem);
+        Count(connection.Peer, problem);
         if (_throttle.Admits($"broken {SourceOf(connection)} {problem}", now))
         {
             log.PeerProtocolBroken(connection.Name, connection.Socket.RemoteAddress, problem);
@@ -83,10 +79,7 @@ internal sealed class TransportJournal(ILogger log)
 
     private static void Count(Peer? peer, string problem)
     {
-        if (peer is not null)
-        {
-            peer.Counters.Errors++;
-            peer.Counters.LastProblem = problem;
-        }
+        peer?.Counters.Errors += 1;
+        peer?.Counters.LastProblem = problem;
     }
 }

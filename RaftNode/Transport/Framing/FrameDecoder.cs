@@ -61,7 +61,7 @@ internal sealed class FrameDecoder(int maxMessageBytes)
             _header = FrameHeader.Read(_headerBytes);
             _payload = BufferFor(_header.Kind, _header.Length);
             _missing = _header.Length;
-            _checksum = FrameChecksum.Start;
+            _checksum = 0;
         }
 
         return _headerCount == FrameHeader.Bytes;
@@ -71,7 +71,7 @@ internal sealed class FrameDecoder(int maxMessageBytes)
     {
         var part = bytes[..Math.Min(bytes.Length, _missing)];
         bytes = bytes[part.Length..];
-        _checksum = FrameChecksum.Append(_checksum, part);
+        _checksum = Crc32C.Append(_checksum, part);
         _payload.Add(part);
         _missing -= part.Length;
         return _missing == 0;

@@ -33,9 +33,9 @@ internal enum FrameKind : byte
     Part = 9,
 }
 
-/// <summary>The header of a frame. Its checksum is the CRC-32C of the payload.</summary>
+/// <summary>The header of a frame. Its checksum is the CRC-32C of the payload: TCP's own misses too much damage.</summary>
 /// <remarks>
-/// All numbers are little-endian:
+/// All numbers are little-endian, and both checksums are inverted:
 /// <code>
 /// length:u32 kind:u8 0:u8 check:u16 checksum:u32 payload[length]
 /// </code>
@@ -56,10 +56,10 @@ internal readonly record struct FrameHeader(FrameKind Kind, int Length, uint Che
         target[4] = (byte)Kind;
         target[5] = 0;
         BinaryPrimitives.WriteUInt16LittleEndian(target[CheckedBytes..], CheckOf(target));
-        BinaryPrimitives.WriteUInt32LittleEndian(target[8..], Checksum);
+        BinaryPrimitives.WriteUInt32LittleEndian(target[8..], ~Checksum);
     }
 
-    /// <summary>Reads one.</summary>
+    /// <summary>Reads a header.</summary>
     /// <exception cref="PeerProtocolException">The bytes are malformed.</exception>
     public static FrameHeader Read(ReadOnlySpan<byte> bytes)
     {
@@ -70,9 +70,9 @@ internal readonly record struct FrameHeader(FrameKind Kind, int Length, uint Che
 
         var length = BinaryPrimitives.ReadUInt32LittleEndian(bytes);
         return length <= MaxPayloadBytes
-            ? new FrameHeader((FrameKind)bytes[4], (int)length, BinaryPrimitives.ReadUInt32LittleEndian(bytes[8..]))
+            ? new FrameHeader((FrameKind)bytes[4], (int)length, ~BinaryPrimitives.ReadUInt32LittleEndian(bytes[8..]))
             : throw new PeerProtocolException($"a frame has {length} bytes, more than {MaxPayloadBytes}");
     }
 
-    private static ushort CheckOf(ReadOnlySpan<byte> header) => (ushort)FrameChecksum.Append(FrameChecksum.Start, header[..CheckedBytes]);
+    private static ushort CheckOf(ReadOnlySpan<byte> header) => (ushort)~Crc32C.Append(0, header[..CheckedBytes]);
 }

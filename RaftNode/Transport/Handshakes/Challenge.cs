@@ -2,11 +2,8 @@ using System.Buffers.Binary;
 
 namespace RaftNode.Transport.Handshakes;
 
-/// <summary>The answer to a <see cref="Hello"/>.</summary>
+/// <summary>The answer to a <see cref="Hello"/>, with the negotiated protocol version and a random nonce of its own.</summary>
 /// <remarks>All numbers are little-endian: <c>version:u16 from:u64 instance[16] nonce[32]</c>.</remarks>
-/// <param name="Version">The version of the protocol that is spoken from now on.</param>
-/// <param name="From">The sender.</param>
-/// <param name="Nonce">Chosen by chance, so that no proof of an earlier connection is good for this one.</param>
 internal sealed record Challenge(ushort Version, PeerIdentity From, ReadOnlyMemory<byte> Nonce)
 {
     private const int FromAt = 2;
@@ -24,7 +21,7 @@ internal sealed record Challenge(ushort Version, PeerIdentity From, ReadOnlyMemo
         return bytes;
     }
 
-    /// <summary>Reads one.</summary>
+    /// <summary>Reads a Challenge.</summary>
     /// <exception cref="PeerProtocolException">The bytes are malformed.</exception>
     public static Challenge Decode(ReadOnlySpan<byte> bytes) => bytes.Length == Bytes
         ? new Challenge(

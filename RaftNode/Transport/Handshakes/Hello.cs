@@ -2,19 +2,13 @@ using System.Buffers.Binary;
 
 namespace RaftNode.Transport.Handshakes;
 
-/// <summary>The first frame of a connection.</summary>
+/// <summary>The first frame of a connection. Its random nonce keeps the proofs of earlier connections from being replayed.</summary>
 /// <remarks>
 /// All numbers are little-endian:
 /// <code>
 /// "RaftNode" oldest:u16 newest:u16 from:u64 to:u64 instance[16] nonce[32] cluster:utf8
 /// </code>
 /// </remarks>
-/// <param name="OldestVersion">The oldest version of the protocol that the sender speaks.</param>
-/// <param name="NewestVersion">The newest one.</param>
-/// <param name="From">The sender.</param>
-/// <param name="To">The id of the member that it looks for.</param>
-/// <param name="Nonce">Chosen by chance, so that no proof of an earlier connection is good for this one.</param>
-/// <param name="Cluster">The sender's cluster, in UTF-8.</param>
 internal sealed record Hello(
     ushort OldestVersion, ushort NewestVersion, PeerIdentity From, ulong To, ReadOnlyMemory<byte> Nonce, ReadOnlyMemory<byte> Cluster)
 {
@@ -45,7 +39,7 @@ internal sealed record Hello(
         return bytes;
     }
 
-    /// <summary>Reads one.</summary>
+    /// <summary>Reads a Hello.</summary>
     /// <exception cref="PeerProtocolException">The bytes are malformed.</exception>
     public static Hello Decode(ReadOnlySpan<byte> bytes)
     {

@@ -46,7 +46,7 @@ internal sealed record Refusal(RefusalReason Reason, string Text)
         return bytes;
     }
 
-    /// <summary>Reads one. What would break a line of a log is replaced.</summary>
+    /// <summary>Reads a refusal. Control characters are replaced, since the text goes into the log.</summary>
     /// <exception cref="PeerProtocolException">The bytes are malformed.</exception>
     public static Refusal Decode(ReadOnlySpan<byte> bytes)
     {

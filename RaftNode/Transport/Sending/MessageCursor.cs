@@ -9,7 +9,6 @@ internal sealed class MessageCursor(OutgoingMessage message)
     public long Remaining { get; private set; } = message.Length;
 
     /// <summary>Takes the next bytes, as many as there is room for or are left.</summary>
-    /// <returns>The number of bytes.</returns>
     public int Take(Span<byte> target)
     {
         var taken = 0;

@@ -63,7 +63,7 @@ internal sealed class SendBuffer
     private void Close(FrameKind kind, int payloadBytes)
     {
         var payload = _bytes.AsSpan(_end + FrameHeader.Bytes, payloadBytes);
-        new FrameHeader(kind, payloadBytes, FrameChecksum.Append(FrameChecksum.Start, payload)).Write(_bytes.AsSpan(_end));
+        new FrameHeader(kind, payloadBytes, Crc32C.Append(0, payload)).Write(_bytes.AsSpan(_end));
         _end += FrameHeader.Bytes + payloadBytes;
     }
 }

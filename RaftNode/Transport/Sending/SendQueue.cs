@@ -27,7 +27,7 @@ internal sealed class SendQueue(SendLimits limits)
     private readonly Queue<OutgoingMessage> _bulk = new();
     private long _bulkBytes;
 
-    public long Bytes { get; private set; }
+    public long Bytes => _bulkBytes + _votes.Concat(_urgent).Sum(message => message.Length);
 
     public bool IsEmpty => _votes.Count == 0 && _urgent.Count == 0 && _bulk.Count == 0;
 
@@ -56,23 +56,16 @@ internal sealed class SendQueue(SendLimits limits)
         {
             var vote = _votes[0];
             _votes.RemoveAt(0);
-            Bytes -= vote.Length;
             return vote;
         }
 
-        if (_urgent.TryDequeue(out var message))
-        {
-            Bytes -= message.Length;
-        }
-
-        return message;
+        return _urgent.TryDequeue(out var message) ? message : null;
     }
 
     public OutgoingMessage? TakeBulk()
     {
         if (_bulk.TryDequeue(out var message))
         {
-            Bytes -= message.Length;
             _bulkBytes -= message.Length;
         }
 
@@ -83,33 +76,25 @@ internal sealed class SendQueue(SendLimits limits)
     public void DropBulk()
     {
         Dropped += _bulk.Count;
-        Bytes -= _bulkBytes;
         _bulkBytes = 0;
         _bulk.Clear();
     }
 
     private void AddVote(OutgoingMessage message)
     {
-        if (_votes.FindIndex(vote => vote.Kind == message.Kind) is var earlier and >= 0)
-        {
-            Bytes -= _votes[earlier].Length;
-            _votes.RemoveAt(earlier);
-        }
-
+        _votes.RemoveAll(vote => vote.Kind == message.Kind);
         _votes.Add(message);
-        Bytes += message.Length;
     }
 
     private void AddUrgent(OutgoingMessage message, int limit)
     {
         while (_urgent.Count >= limit)
         {
-            Bytes -= _urgent.Dequeue().Length;
+            _urgent.Dequeue();
             Dropped++;
         }
 
         _urgent.Enqueue(message);
-        Bytes += message.Length;
     }
 
     /// <summary>
@@ -134,7 +119,6 @@ internal sealed class SendQueue(SendLimits limits)
 
         _bulk.Enqueue(message);
         _bulkBytes += message.Length;
-        Bytes += message.Length;
         return isWhole;
     }
 }

@@ -23,9 +23,6 @@ internal sealed record PeerStatistics(ulong Id)
 
     public long DroppedMessages { get; init; }
 
-    /// <summary>The time of the last received bytes on the transport's clock, or null.</summary>
-    public TimeSpan? HeardAt { get; set; }
-
     public long Connects { get; set; }
 
     /// <summary>Connections that broke or could not be made.</summary>
@@ -33,14 +30,7 @@ internal sealed record PeerStatistics(ulong Id)
 
     public long Refusals { get; set; }
 
-    /// <summary>Queued messages, the dropped ones included.</summary>
-    public long SentMessages { get; set; }
-
     public long SentBytes { get; set; }
-
-    public long ReceivedMessages { get; set; }
-
-    public long ReceivedBytes { get; set; }
 
     public string? LastProblem { get; set; }
 }

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Numerics;
 
-namespace RaftNode.Persistence.ConsensusLog.Format;
+namespace RaftNode;
 
 /// <summary>
 /// CRC-32C (Castagnoli), which processors compute: it finds every change of up to 32 bits in a row, and all but one of 4 billion others.

@@ -1,6 +1,4 @@
-using RaftNode.Persistence.ConsensusLog.Format;
-
-namespace RaftNode.Tests.Persistence.ConsensusLog.Format;
+namespace RaftNode.Tests;
 
 public sealed class Crc32CTests
 {
