@@ -3,31 +3,31 @@ using RaftNode.Raft.Log;
 namespace RaftNode.Raft;
 
 /// <summary>A read is decided.</summary>
-/// <param name="Token">Which one.</param>
-/// <param name="IsConfirmed">Whether it may be answered; when not, its client asks again.</param>
+/// <param name="Token">The number of the read.</param>
+/// <param name="IsConfirmed">Whether the read may be answered; if not, its client retries.</param>
 /// <param name="Index">The index that has to be applied before the read is answered.</param>
 internal readonly record struct ReadOutcome(long Token, bool IsConfirmed, long Index);
 
 /// <summary>A part of this member's own snapshot is to be sent.</summary>
 /// <param name="To">The receiver's id.</param>
-/// <param name="Position">Which snapshot: it was this member's latest when the sending began, and stays needed until it ends.</param>
+/// <param name="Position">The snapshot that was the latest when the transfer began. It is needed until the transfer ends.</param>
 /// <param name="Offset">The position of the part in the snapshot, in bytes.</param>
 /// <param name="MaxBytes">The greatest length of the part, in bytes.</param>
 internal readonly record struct SnapshotPartWanted(ulong To, LogPosition Position, long Offset, int MaxBytes);
 
 /// <summary>A part of this member's own snapshot.</summary>
 /// <param name="To">The receiver's id.</param>
-/// <param name="Position">Which snapshot.</param>
+/// <param name="Position">The position of the snapshot.</param>
 /// <param name="Offset">The position of the part in the snapshot, in bytes.</param>
 /// <param name="Total">The length of the whole snapshot.</param>
-/// <param name="Data">Its bytes.</param>
+/// <param name="Data">The bytes of the part.</param>
 internal readonly record struct SnapshotPart(ulong To, LogPosition Position, long Offset, long Total, ReadOnlyMemory<byte> Data);
 
-/// <summary>A part of a snapshot came. One at offset 0 begins a new snapshot: what was received of another one is dropped.</summary>
-/// <param name="Content">Which snapshot.</param>
+/// <summary>A received part of a snapshot. Offset 0 begins a new snapshot, and drops the parts of an earlier one.</summary>
+/// <param name="Content">The position and members of the snapshot.</param>
 /// <param name="Offset">The position of the part in the snapshot, in bytes; it is where the last one ended.</param>
 /// <param name="Total">The length of the whole snapshot.</param>
-/// <param name="Data">Its bytes.</param>
+/// <param name="Data">The bytes of the part.</param>
 internal readonly record struct SnapshotPartReceived(SnapshotContent Content, long Offset, long Total, ReadOnlyMemory<byte> Data)
 {
     /// <summary>

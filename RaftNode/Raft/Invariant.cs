@@ -9,7 +9,7 @@ namespace RaftNode.Raft;
 internal static class Invariant
 {
     /// <summary>Ends the member unless it holds.</summary>
-    /// <param name="holds">Whether it does.</param>
+    /// <param name="holds">The condition.</param>
     /// <param name="which">The invariant, as a sentence.</param>
     /// <exception cref="InvariantException">It does not.</exception>
     public static void Holds([DoesNotReturnIf(false)] bool holds, string which)

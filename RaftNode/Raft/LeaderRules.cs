@@ -3,7 +3,7 @@ using RaftNode.Raft.Membership;
 namespace RaftNode.Raft;
 
 /// <summary>The conditions for a leader's decisions. Each keeps two majorities from deciding different things.</summary>
-/// <remarks>There is one set of rules. The simulation has others, to see that it finds what goes wrong without them.</remarks>
+/// <remarks>Production has one set of rules. The simulation plants wrong ones, to check that it finds them.</remarks>
 internal class LeaderRules
 {
     /// <summary>The rules of Raft.</summary>

@@ -8,7 +8,7 @@ internal enum ProposalRefusal
     /// <summary>Only the leader takes proposals.</summary>
     NotLeader,
 
-    /// <summary>The leader is about to hand over, and what it took now would only delay that.</summary>
+    /// <summary>The leader is handing over, and new entries would delay that.</summary>
     Transferring,
 
     /// <summary>More is waiting to be committed than <see cref="RaftSettings.UncommittedBytes"/>.</summary>

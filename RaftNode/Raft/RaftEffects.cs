@@ -3,7 +3,7 @@ using RaftNode.Raft.Messages;
 
 namespace RaftNode.Raft;
 
-/// <summary>The work that has to be done for a member. Its order does not matter but for what <see cref="Write"/> says.</summary>
+/// <summary>The work that a member's owner has to carry out. Only <see cref="Write"/> prescribes an order.</summary>
 /// <remarks>It is valid until the next <see cref="RaftMember.TakeEffects"/>: the lists are used again.</remarks>
 internal sealed class RaftEffects
 {
@@ -29,7 +29,7 @@ internal sealed class RaftEffects
     /// <summary>To be sent at once.</summary>
     public List<RaftMessage> Messages { get; } = [];
 
-    /// <summary>Committed entries, each once and in order: to be applied, or what was executed before is now decided.</summary>
+    /// <summary>Committed entries, each once and in order. They are applied now, unless the leader has executed them already.</summary>
     public List<LogEntry> Committed { get; } = [];
 
     /// <summary>Reads that are decided.</summary>

@@ -4,7 +4,7 @@ using RaftNode.Raft.Membership;
 namespace RaftNode.Raft;
 
 /// <summary>The state that a member had on disk when it was started.</summary>
-/// <param name="HardState">Term, vote, and what it must reach again.</param>
+/// <param name="HardState">The term, the vote, and the position to reach after damage.</param>
 /// <param name="Snapshot">The content of the latest snapshot; its position is <see cref="LogPosition.Origin"/> when there is none.</param>
 /// <param name="Start">
 /// The position before the first of the entries: that of the snapshot, or a lower one when entries below it were kept for others.

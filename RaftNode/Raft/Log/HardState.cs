@@ -4,7 +4,7 @@ namespace RaftNode.Raft.Log;
 /// <param name="Term">The latest term that the member has seen; it never goes back.</param>
 /// <param name="Vote">The member that it voted for in that term; 0 for none.</param>
 /// <param name="MustReach">
-/// <see cref="LogPosition.Origin"/>, or what the member once acknowledged and lost to damage: until its log is as far again, it neither
-/// votes nor campaigns, since others count on it to know what was committed.
+/// The last acknowledged position that was lost to damage, or <see cref="LogPosition.Origin"/>. The member neither votes nor campaigns
+/// until its log reaches it again, since it may lack committed entries.
 /// </param>
 internal readonly record struct HardState(long Term, ulong Vote, LogPosition MustReach);

@@ -1,7 +1,7 @@
 namespace RaftNode.Raft.Log;
 
 /// <summary>The log of a member: positions of all entries above <see cref="Start"/>, and in memory those that were added last.</summary>
-/// <param name="disk">Has the entries that are not in memory any more.</param>
+/// <param name="disk">Reads the entries that have left memory.</param>
 internal sealed class RaftLog(ILogReader disk)
 {
     private readonly TermTable _terms = new();
@@ -43,7 +43,7 @@ internal sealed class RaftLog(ILogReader disk)
     /// The highest position up to which this log and one that has the position given can be the same (Raft paper 5.3, the back-up by
     /// terms).
     /// </summary>
-    /// <returns>A position before <see cref="Start"/> when they cannot be the same in anything that this log still has.</returns>
+    /// <returns>A position before <see cref="Start"/> if no remaining entry of this log can match.</returns>
     public LogPosition HighestCommon(LogPosition position) => position.Index < Start.Index
         ? position
         : _terms.LastUpTo(Math.Min(position.Index, Last.Index), position.Term);

@@ -1,6 +1,6 @@
 namespace RaftNode.Raft.Membership;
 
-/// <summary>A host and a port at which something listens.</summary>
+/// <summary>The address of a listener.</summary>
 /// <param name="Host">A name or an address.</param>
 /// <param name="Port">A TCP port.</param>
 internal readonly record struct HostAndPort(string Host, int Port)

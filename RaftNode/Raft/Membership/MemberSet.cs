@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 
 namespace RaftNode.Raft.Membership;
 
-/// <summary>The members of a cluster at one place of the log, and the numbers that are taken for ever. It never changes.</summary>
+/// <summary>The immutable set of members at one position of the log, with the ids of former members.</summary>
 internal sealed class MemberSet : IEquatable<MemberSet>
 {
-    /// <summary>More members make every commit slower and nothing safer; what is counted on the stack is bounded by it.</summary>
+    /// <summary>More members would slow every commit and add no safety. The limit also bounds the buffers on the stack.</summary>
     public const int MaxMembers = 64;
 
     /// <summary>

@@ -43,7 +43,7 @@ internal static class MemberSetCodec
         return bytes.ToArray();
     }
 
-    /// <summary>Reads what <see cref="Encode"/> has written.</summary>
+    /// <summary>Reads the output of <see cref="Encode"/>.</summary>
     /// <exception cref="FormatException">It is no set of members; the message says why.</exception>
     public static MemberSet Decode(ReadOnlySpan<byte> bytes)
     {

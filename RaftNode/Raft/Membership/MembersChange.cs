@@ -14,7 +14,7 @@ internal abstract record MembersChange
     public abstract ChangeRefusal Apply(MemberSet members, out MemberSet changed);
 }
 
-/// <summary>A new member comes. It learns first, and the leader makes it a voter once it has caught up.</summary>
+/// <summary>Adds a learner. The leader promotes it once it has caught up.</summary>
 /// <param name="Member">The member; whatever role it has, it begins as a learner.</param>
 internal sealed record AddMember(Member Member) : MembersChange
 {
@@ -37,7 +37,7 @@ internal sealed record AddMember(Member Member) : MembersChange
 }
 
 /// <summary>A member goes for ever.</summary>
-/// <param name="Id">Which one.</param>
+/// <param name="Id">The member's id.</param>
 internal sealed record RemoveMember(ulong Id) : MembersChange
 {
     public override ChangeRefusal Apply(MemberSet members, out MemberSet changed)
@@ -64,7 +64,7 @@ internal sealed record RemoveMember(ulong Id) : MembersChange
 }
 
 /// <summary>A learner becomes a voter; the leader asks for it itself.</summary>
-/// <param name="Id">Which one.</param>
+/// <param name="Id">The member's id.</param>
 internal sealed record PromoteMember(ulong Id) : MembersChange
 {
     public override ChangeRefusal Apply(MemberSet members, out MemberSet changed)
@@ -82,7 +82,7 @@ internal sealed record PromoteMember(ulong Id) : MembersChange
 }
 
 /// <summary>A member is reached elsewhere from now on.</summary>
-/// <param name="Id">Which one.</param>
+/// <param name="Id">The member's id.</param>
 /// <param name="Peer">The address at which it listens for other members.</param>
 /// <param name="Client">The address at which it listens for clients.</param>
 internal sealed record MoveMember(ulong Id, HostAndPort Peer, HostAndPort Client) : MembersChange

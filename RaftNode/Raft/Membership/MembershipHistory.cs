@@ -49,7 +49,7 @@ internal sealed class MembershipHistory
         return _sets[place].Members;
     }
 
-    /// <summary>Forgets what was before the set in force at this index.</summary>
+    /// <summary>Drops the sets before the one in force at this index.</summary>
     public void Compact(long index)
     {
         var place = _sets.FindLastIndex(set => set.Index <= index);
@@ -59,7 +59,7 @@ internal sealed class MembershipHistory
         }
     }
 
-    /// <summary>A snapshot brought these members as of its position; only what the log has above it stays (F3).</summary>
+    /// <summary>Takes the members of a snapshot. Only the changes after its position stay (F3).</summary>
     public void ReplaceUpTo(long index, MemberSet members)
     {
         _sets.RemoveAll(set => set.Index <= index);

@@ -30,8 +30,7 @@ internal sealed record AppendRequest(ulong From, ulong To, long Term, LogPositio
 /// <param name="Index">The index that is acknowledged, or that of the refused <see cref="AppendRequest.Previous"/>.</param>
 /// <param name="Hint">The highest position at which the sender's log could still be the leader's, when refused.</param>
 /// <param name="IsRepairing">
-/// Whether the sender lost entries to damage that it once acknowledged, and wants them again: only then may the leader believe that it
-/// has less than it said.
+/// Whether the sender has lost acknowledged entries to damage. Only then may the leader lower its match index.
 /// </param>
 internal sealed record AppendReply(ulong From, ulong To, long Term, bool IsAccepted, long Index, LogPosition Hint, bool IsRepairing)
     : RaftMessage(From, To, Term);

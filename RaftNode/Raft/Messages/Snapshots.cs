@@ -40,7 +40,7 @@ internal enum SnapshotProgress : byte
 /// <param name="From">The sender.</param>
 /// <param name="To">The receiver, the leader.</param>
 /// <param name="Term">The sender's term.</param>
-/// <param name="Position">Which snapshot.</param>
+/// <param name="Position">The position of the snapshot.</param>
 /// <param name="Progress">The progress of the snapshot.</param>
 /// <param name="Offset">The number of bytes that the sender has, all from the first on: the next part begins there.</param>
 internal sealed record SnapshotReply(ulong From, ulong To, long Term, LogPosition Position, SnapshotProgress Progress, long Offset)

@@ -1,6 +1,6 @@
 namespace RaftNode.Raft.Roles;
 
-/// <summary>The time that a voter takes, of late, to have entries on its disk and to say so.</summary>
+/// <summary>The moving average of the time that a voter takes to persist and acknowledge entries.</summary>
 internal sealed class AnswerTime
 {
     /// <summary>The approximate number of answers in the average. It is small, so that a slow disk shows within milliseconds.</summary>

@@ -6,7 +6,7 @@ namespace RaftNode.Raft.Roles;
 /// </summary>
 internal sealed class FirstVoters(MemberState state, List<Progress> others)
 {
-    /// <summary>Another voter comes first when it answers so many times sooner: those that are about equal do not change places.</summary>
+    /// <summary>The factor by which a voter has to be faster to come first, so that equal voters do not keep swapping.</summary>
     private const int Advantage = 2;
 
     private readonly AnswerTime _ownDisk = new();
@@ -14,7 +14,7 @@ internal sealed class FirstVoters(MemberState state, List<Progress> others)
     /// <summary>The time that the leader's own disk takes, or has not answered for.</summary>
     public TimeSpan OwnDiskTime => _ownDisk.At(state.Now);
 
-    /// <summary>Chooses anew, by what is known now.</summary>
+    /// <summary>Chooses the first voters by their current answer times.</summary>
     /// <param name="isEachNeeded">Whether a client waits for every member.</param>
     public void Choose(bool isEachNeeded)
     {

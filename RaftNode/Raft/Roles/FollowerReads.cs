@@ -9,8 +9,7 @@ internal sealed class FollowerReads(MemberState state)
     private readonly Dictionary<long, long> _tokens = [];
 
     /// <summary>
-    /// An answer to a question of an earlier run of this member says how far the state had to be then: numbers must not come again, and
-    /// begin by chance.
+    /// Request numbers start at random: a late reply to an earlier run of this member has an outdated index, and must match no request.
     /// </summary>
     private long _number = state.FreshNumber();
 
@@ -44,7 +43,7 @@ internal sealed class FollowerReads(MemberState state)
         }
     }
 
-    /// <summary>Refuses those whose question or answer was lost.</summary>
+    /// <summary>Refuses the reads whose request or reply was lost.</summary>
     public void Expire()
     {
         while (_deadlines.TryPeek(out var first) && first.Deadline <= state.Now)

@@ -11,7 +11,7 @@ internal sealed class Following(MemberState state, RoleSwitch roles)
     {
         if (!Hear(request))
         {
-            // It does not know yet that it was deposed. Should it lead again by the time this comes, there is nothing in it to learn from.
+            // The sender is a deposed leader. The reply carries only the term, so it is harmless if the sender leads again by then.
             state.Outbox.Send(
                 new AppendReply(state.Id, request.From, state.Term, IsAccepted: false, 0, LogPosition.Origin, IsRepairing: false));
             return;

@@ -11,7 +11,7 @@ internal sealed class LeaderLog(MemberState state)
     /// <summary>The index of the first entry of the term.</summary>
     public long Start => _start;
 
-    /// <summary>Whether an entry of this term is committed: only then the leader knows what is (Raft paper 8).</summary>
+    /// <summary>Whether an entry of this term is committed. Only then does the leader know the commit index (Raft paper 8).</summary>
     public bool IsEstablished => state.Commit >= _start;
 
     /// <summary>The term begins, with an entry without which nothing of earlier terms can be committed (Raft paper 5.4.2).</summary>
@@ -25,7 +25,7 @@ internal sealed class LeaderLog(MemberState state)
         _start = Append(EntryKind.TermStart, ReadOnlyMemory<byte>.Empty).Index;
     }
 
-    /// <summary>Something is always taken when nothing waits, however large it is.</summary>
+    /// <summary>Whether an entry fits. An entry of any size fits while no other one is uncommitted.</summary>
     public bool HasRoom(int bytes) =>
         state.Commit == state.Log.Last.Index || _uncommittedBytes + bytes + LogEntry.OverheadBytes <= state.Settings.UncommittedBytes;
 
@@ -37,8 +37,8 @@ internal sealed class LeaderLog(MemberState state)
         return entry.Position;
     }
 
-    /// <summary>Commits what a majority has on disk, if the rules let it; with it everything before.</summary>
-    /// <returns>Whether there was something.</returns>
+    /// <summary>Commits up to the index that a majority has on disk, if the rules allow it.</summary>
+    /// <returns>Whether the commit index has advanced.</returns>
     public bool Commit(long agreed)
     {
         if (agreed <= state.Commit || !state.Settings.Rules.IsCommittedByCount(state.Log.PositionOf(agreed).Term, state.Term))

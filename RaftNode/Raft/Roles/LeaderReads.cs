@@ -30,7 +30,7 @@ internal sealed class LeaderReads(MemberState state)
         LatestRound = round;
     }
 
-    /// <summary>Answers those whose round is confirmed.</summary>
+    /// <summary>Answers the reads whose round is confirmed.</summary>
     public void Confirm(long round)
     {
         while (_waiting.TryPeek(out var first) && first.Round <= round)

@@ -12,7 +12,7 @@ internal sealed class Majority(MemberState state, List<Progress> others)
     /// <param name="last">The latest round, which the leader itself has answered.</param>
     public long Round(long last) => Reached(static progress => progress.Round, last);
 
-    /// <summary>Returns the time since which a majority was heard of.</summary>
+    /// <summary>Returns the latest time since which a majority has answered.</summary>
     public TimeSpan Contact() => new(Reached(static progress => progress.Contact.Ticks, state.Now.Ticks));
 
     private long Reached(Func<Progress, long> figure, long own)

@@ -3,10 +3,10 @@ using RaftNode.Raft.Messages;
 
 namespace RaftNode.Raft.Roles;
 
-/// <summary>Collects what is to be done, and holds messages back until what they vouch for is on disk.</summary>
+/// <summary>Collects the effects, and holds each message back until the state that it depends on is on disk.</summary>
 /// <remarks>
-/// Writes have rising numbers and reach the disk in order. A message that vouches for something waits for the last write there is, which
-/// may be more than it needs; since many writes share a synchronization, it hardly ever waits longer for it.
+/// Writes have rising numbers and reach the disk in order. A held message waits for the latest write, which may be more than it needs. That
+/// seldom takes longer, since many writes share one sync.
 /// </remarks>
 internal sealed class Outbox
 {
@@ -76,7 +76,7 @@ internal sealed class Outbox
         NothingPersistedFrom(0);
     }
 
-    /// <summary>A snapshot has the effect of the entries up to this one: none of them is to be applied any more.</summary>
+    /// <summary>Skips the entries up to an index, since a snapshot contains their effect.</summary>
     public void SkipCommitted(long index) => _filling.Committed.RemoveAll(entry => entry.Index <= index);
 
     /// <summary>A write and all before it are on disk.</summary>
@@ -96,7 +96,7 @@ internal sealed class Outbox
         }
     }
 
-    /// <summary>Hands out what was collected.</summary>
+    /// <summary>Returns the collected effects.</summary>
     /// <param name="lastIndex">The end of the log.</param>
     public RaftEffects Take(long lastIndex)
     {

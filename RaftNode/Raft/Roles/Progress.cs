@@ -6,7 +6,7 @@ internal enum ProgressMode
     /// <summary>One message at a time, while it is not known where the member's log and the leader's part.</summary>
     Probe,
 
-    /// <summary>Its log is known to be the leader's up to its match: many messages at once.</summary>
+    /// <summary>The member's log matches up to its match index, so many messages may be in flight.</summary>
     Replicate,
 
     /// <summary>The member lacks entries that the log has no more: a snapshot is being sent.</summary>
@@ -25,7 +25,7 @@ internal sealed class Progress(ulong id, long next, TimeSpan now, RaftSettings s
 
     public ProgressMode Mode { get; private set; } = ProgressMode.Probe;
 
-    /// <summary>Up to this index its log is the leader's, and on its disk.</summary>
+    /// <summary>The index up to which the member has the leader's log on its disk.</summary>
     public long Match { get; private set; }
 
     /// <summary>The index of the entry to send next.</summary>
@@ -39,16 +39,16 @@ internal sealed class Progress(ulong id, long next, TimeSpan now, RaftSettings s
     /// <summary>The time at which the member answered last, or the leadership began.</summary>
     public TimeSpan Contact { get; set; } = now;
 
-    /// <summary>Whether it acknowledged something since the last heartbeat.</summary>
+    /// <summary>Whether the member has acknowledged entries since the last heartbeat.</summary>
     public bool HasAcknowledged { get; set; }
 
-    /// <summary>The latest round of heartbeats that it answered.</summary>
+    /// <summary>The latest round of heartbeats that the member has answered.</summary>
     public long Round { get; private set; }
 
     /// <summary>The time that the member took to answer that round; null when it answered none, or that is not known.</summary>
     public TimeSpan? RoundTrip { get; private set; }
 
-    /// <summary>Whether it is one of those that are sent everything at once.</summary>
+    /// <summary>Whether the member gets entries without delay.</summary>
     public bool IsFirst { get; set; } = true;
 
     /// <summary>Whether a client waits for this member, so that it gets the next entries as early as the first voters.</summary>
@@ -73,7 +73,7 @@ internal sealed class Progress(ulong id, long next, TimeSpan now, RaftSettings s
     public void Asked(long round, TimeSpan time) => _rounds.Asked(round, time);
 
     /// <summary>Notes that the member answered a round of heartbeats.</summary>
-    /// <param name="round">Which one.</param>
+    /// <param name="round">The number of the round.</param>
     /// <param name="elapsed">The time since the round was sent, if that is known.</param>
     /// <param name="time">The time.</param>
     public void Answered(long round, TimeSpan? elapsed, TimeSpan time)
@@ -123,14 +123,14 @@ internal sealed class Progress(ulong id, long next, TimeSpan now, RaftSettings s
     /// <summary>Messages in flight may be lost.</summary>
     public void Probe() => Probe(Match + 1);
 
-    /// <summary>Messages in flight may be lost, and so would be those sent now. They are sent again when the member is heard of.</summary>
+    /// <summary>Pauses sending until the member answers again, since messages to it are being lost.</summary>
     public void ProbeLater(TimeSpan now)
     {
         Probe();
         ProbedAt = now;
     }
 
-    /// <summary>Its log parts from the leader's before what was sent.</summary>
+    /// <summary>Probes at an earlier index, since the member's log diverges before the entries that were sent.</summary>
     /// <param name="next">The index from which to try again.</param>
     public void Probe(long next)
     {
@@ -141,7 +141,7 @@ internal sealed class Progress(ulong id, long next, TimeSpan now, RaftSettings s
         Next = Math.Max(next, Match + 1);
     }
 
-    /// <summary>Starts over with a member that lost what it had acknowledged, and says so.</summary>
+    /// <summary>Starts over with a member that has lost acknowledged entries.</summary>
     /// <param name="next">The index from which to try again.</param>
     public void StartOver(long next)
     {

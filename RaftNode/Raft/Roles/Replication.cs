@@ -71,7 +71,7 @@ internal sealed class Replication(MemberState state)
             Send(progress);
             if (progress.Next > state.Log.Last.Index)
             {
-                // One that takes less at a time than it lacks is not kept waiting between the parts.
+                // A member that needs several messages to catch up gets them without delay.
                 progress.KeptBackSince = null;
                 progress.IsWaitedFor = false;
             }
@@ -90,7 +90,7 @@ internal sealed class Replication(MemberState state)
             : committed;
     }
 
-    /// <summary>Asks a member that has not acknowledged for a while whether something was lost.</summary>
+    /// <summary>Probes a member that has not acknowledged for a while, in case a message was lost.</summary>
     public void AskAgain(Progress progress)
     {
         if (progress is { Mode: ProgressMode.Replicate, HasAcknowledged: false, Inflight.IsEmpty: false })
@@ -122,7 +122,7 @@ internal sealed class Replication(MemberState state)
         {
             if (progress.Snapshot is not null && reply.Index >= state.Log.Start.Index)
             {
-                // It has got on without the snapshot.
+                // The member has caught up without the snapshot.
                 progress.Probe();
             }
 
@@ -134,7 +134,7 @@ internal sealed class Replication(MemberState state)
         }
         else if (progress.Mode == ProgressMode.Probe && reply.Index == progress.Match && progress.Next == progress.Match + 1)
         {
-            // It has lost what it had acknowledged, and does not know that. Where the answer is only late, a little is sent again.
+            // The member has lost acknowledged entries without noticing. If the reply is merely late, a few entries are sent twice.
             progress.StartOver(state.Log.HighestCommon(reply.Hint).Index + 1);
         }
         else if (reply.Index > progress.Match && IsNews(progress, reply.Index))
@@ -162,7 +162,7 @@ internal sealed class Replication(MemberState state)
                 SendPart(progress);
                 break;
             case SnapshotProgress.Failed when isCurrent:
-                // Not at once again: what failed there may fail again.
+                // An immediate retry would probably fail too.
                 progress.ProbeLater(state.Now);
                 break;
             default:
@@ -223,7 +223,7 @@ internal sealed class Replication(MemberState state)
         }
     }
 
-    /// <summary>Whether a refusal answers what was sent last: while probing, others are late answers to earlier probes.</summary>
+    /// <summary>Whether a refusal answers the latest message. While probing, any other is a late reply to an earlier probe.</summary>
     private static bool IsNews(Progress progress, long refused) => progress.Mode switch
     {
         ProgressMode.Replicate => true,

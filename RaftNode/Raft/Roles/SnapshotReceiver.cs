@@ -9,7 +9,7 @@ internal sealed class SnapshotReceiver(MemberState state, Following following)
     private SnapshotRequest? _first;
     private long _received;
 
-    /// <summary>Takes a part if it is the next one, and says how many bytes there are.</summary>
+    /// <summary>Takes a part if it is the next one, and replies with the number of bytes received.</summary>
     public void Receive(SnapshotRequest request)
     {
         if (!following.Hear(request))
@@ -28,7 +28,7 @@ internal sealed class SnapshotReceiver(MemberState state, Following following)
         {
             if (state.IsLoading)
             {
-                // Its sender asks again, and is answered when it is known how far this member is.
+                // The leader retries, and gets its reply once the load has ended.
                 return;
             }
 

@@ -1,7 +1,7 @@
 namespace RaftNode.Raft.Roles;
 
 /// <summary>A snapshot on its way to a member, one part at a time.</summary>
-/// <param name="content">Which snapshot: it is sent to its end even when there is a newer one by then (E8).</param>
+/// <param name="content">The snapshot. It is sent to its end even if a newer one is taken meanwhile (E8).</param>
 internal sealed class SnapshotSending(SnapshotContent content)
 {
     private bool _isUnderWay;
