@@ -1,6 +1,7 @@
 using System.Text;
 using RaftNode.Commands.Blocking;
 using RaftNode.Store.Keys;
+using RaftNode.Store.Numbers;
 using RedisLib.Resp;
 
 namespace RaftNode.Commands;
@@ -91,9 +92,13 @@ internal sealed class CommandContext(
     {
         _request = request;
         Command = command;
-        Client = client;
-        Reply = reply;
-        Database = Databases[client.Database];
+
+        // Storing a reference costs a write barrier, and these three seldom change within a pipeline.
+        if (Client != client || Reply != reply || Database.Number != client.Database)
+        {
+            (Client, Reply, Database) = (client, reply, Databases[client.Database]);
+        }
+
         Changes = 0;
         HasFailed = false;
         HasBlocked = false;
@@ -258,7 +263,7 @@ internal sealed class CommandContext(
     /// <inheritdoc cref="TryReadInteger(int, out long)"/>
     public bool TryReadInteger(int index, ReadOnlySpan<byte> error, out long number)
     {
-        if (StringValues.TryParseInteger(this[index], out number))
+        if (IntegerText.TryParse(this[index], out number))
         {
             return true;
         }

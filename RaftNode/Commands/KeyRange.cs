@@ -1,5 +1,5 @@
 using System.Text;
-using RaftNode.Store.Keys;
+using RaftNode.Store.Numbers;
 using RedisLib.Resp;
 
 namespace RaftNode.Commands;
@@ -67,7 +67,7 @@ internal sealed record KeyRange
         if (IsCounted)
         {
             if (first >= request.Count
-                || !StringValues.TryParseInteger(request[first], out var count)
+                || !IntegerText.TryParse(request[first], out var count)
                 || count < 0
                 || count > request.Count)
             {

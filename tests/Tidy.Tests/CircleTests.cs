@@ -9,8 +9,6 @@ public sealed partial class CircleTests
     private static readonly string[] Known =
     [
         "ApiService: Cache Json",
-        "RaftNode/Lua: Compiler Execution Syntax Values",
-        "RaftNode/Store: Keys Packed",
         "RedisLib: Administration Connections Modes Routing Telemetry",
     ];
 

@@ -1,4 +1,4 @@
-using RaftNode.Store.Keys;
+using RaftNode.Store.Numbers;
 
 namespace RaftNode.Commands.Bitmaps;
 
@@ -92,7 +92,7 @@ internal ref struct BitFieldOperations(CommandContext context)
         var type = context[index];
         var isSigned = type is [(byte)'i', ..];
         if (type is not [(byte)'i' or (byte)'u', .. var digits]
-            || !StringValues.TryParseInteger(digits, out var bits)
+            || !IntegerText.TryParse(digits, out var bits)
             || bits < 1
             || bits > (isSigned ? 64 : 63))
         {

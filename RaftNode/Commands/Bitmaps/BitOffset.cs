@@ -1,4 +1,4 @@
-using RaftNode.Store.Keys;
+using RaftNode.Store.Numbers;
 
 namespace RaftNode.Commands.Bitmaps;
 
@@ -17,7 +17,7 @@ internal static class BitOffset
         var text = context[index];
         var isField = fieldBits > 0 && text is [(byte)'#', ..];
         var end = (long)context.MaxStringBytes * BitsInByte;
-        if (StringValues.TryParseInteger(isField ? text[1..] : text, out offset) && offset >= 0 && offset < end)
+        if (IntegerText.TryParse(isField ? text[1..] : text, out offset) && offset >= 0 && offset < end)
         {
             offset *= isField ? fieldBits : 1;
             if (offset < end)

@@ -1,4 +1,5 @@
 using RaftNode.Store.Keys;
+using RaftNode.Store.Numbers;
 
 namespace RaftNode.Commands.Bitmaps;
 
@@ -109,7 +110,7 @@ internal static class BitCombination
 
     private static void Copy(Entry source, int start, Span<byte> part)
     {
-        Span<byte> scratch = stackalloc byte[StringValues.MaxIntegerBytes];
+        Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
         var text = PartOf(source, start, part.Length, scratch);
         text.CopyTo(part);
         part[text.Length..].Clear();
@@ -118,7 +119,7 @@ internal static class BitCombination
     private static void Combine<TPair>(Span<byte> part, Entry source, int start)
         where TPair : IBitPair
     {
-        Span<byte> scratch = stackalloc byte[StringValues.MaxIntegerBytes];
+        Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
         BitPairs.Combine<TPair>(part, PartOf(source, start, part.Length, scratch));
     }
 

@@ -1,6 +1,7 @@
 using System.Text;
 using RaftNode.Commands.Strings;
 using RaftNode.Store.Keys;
+using RaftNode.Store.Numbers;
 using RedisLib.Resp;
 
 namespace RaftNode.Commands.Bitmaps;
@@ -80,7 +81,7 @@ internal static class BitfieldCommands
             return;
         }
 
-        Span<byte> scratch = stackalloc byte[StringValues.MaxIntegerBytes];
+        Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
         var text = entry.IsNone ? [] : StringValues.TextOf(entry, scratch);
         context.Reply.WriteArrayHeader(count);
         for (var operations = new BitFieldOperations(context); operations.MoveNext();)

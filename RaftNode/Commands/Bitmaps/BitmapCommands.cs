@@ -1,5 +1,6 @@
 using RaftNode.Commands.Strings;
 using RaftNode.Store.Keys;
+using RaftNode.Store.Numbers;
 
 namespace RaftNode.Commands.Bitmaps;
 
@@ -75,7 +76,7 @@ internal static class BitmapCommands
             return;
         }
 
-        Span<byte> scratch = stackalloc byte[StringValues.MaxIntegerBytes];
+        Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
         var text = entry.IsNone ? [] : StringValues.TextOf(entry, scratch);
         var index = (int)(offset / BitsInByte);
         var isSet = index < text.Length && (text[index] & (HighestBit >> (int)(offset % BitsInByte))) != 0;
@@ -96,7 +97,7 @@ internal static class BitmapCommands
             return;
         }
 
-        Span<byte> scratch = stackalloc byte[StringValues.MaxIntegerBytes];
+        Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
         var text = StringValues.TextOf(entry, scratch);
         if (context.Count == 2)
         {
@@ -149,7 +150,7 @@ internal static class BitmapCommands
             return;
         }
 
-        Span<byte> scratch = stackalloc byte[StringValues.MaxIntegerBytes];
+        Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
         var text = StringValues.TextOf(entry, scratch);
         if (!TryReadRange(context, text.Length, out var range))
         {

@@ -260,7 +260,7 @@ internal static class HashCommands
 
         Span<byte> scratch = stackalloc byte[PackedElement.ScratchBytes];
         long number = 0;
-        if (hash is { } here && here.TryGet(context[2], scratch, out var value) && !StringValues.TryParseInteger(value, out number))
+        if (hash is { } here && here.TryGet(context[2], scratch, out var value) && !IntegerText.TryParse(value, out number))
         {
             context.Fail("ERR hash value is not an integer"u8);
             return;

@@ -1,4 +1,4 @@
-using RaftNode.Store.Keys;
+using RaftNode.Store.Numbers;
 using RaftNode.Store.Values;
 
 namespace RaftNode.Commands.Lists;
@@ -9,7 +9,7 @@ internal static class ListSearch
     /// <summary>The first, from the left.</summary>
     public static ListPosition Find(ListValue list, ReadOnlySpan<byte> value)
     {
-        var isNumber = StringValues.TryParseInteger(value, out var number);
+        var isNumber = IntegerText.TryParse(value, out var number);
         var cursor = list.CursorAt(list.Seek(ListEnd.Left));
         while (!cursor.IsEnd && !cursor.Current.Is(value, isNumber, number))
         {
@@ -22,7 +22,7 @@ internal static class ListSearch
     /// <summary>Removes so many, from the right when negative, all when 0; answers how many there were.</summary>
     public static long Remove(ListValue list, ReadOnlySpan<byte> value, long wanted)
     {
-        var isNumber = StringValues.TryParseInteger(value, out var number);
+        var isNumber = IntegerText.TryParse(value, out var number);
         var isBackwards = wanted < 0;
         var most = Math.Max(wanted, -wanted) is > 0 and var count ? count : long.MaxValue;
         var removed = 0L;
@@ -85,7 +85,7 @@ internal static class ListSearch
 
     private static List<long> IndexesOf(ListValue list, ReadOnlySpan<byte> value, long rank, long count, long most)
     {
-        var isNumber = StringValues.TryParseInteger(value, out var number);
+        var isNumber = IntegerText.TryParse(value, out var number);
         var isBackwards = rank < 0;
         // The least number of all has no positive counterpart: its first match counts, as it does in Redis.
         var toSkip = Math.Max(1, Math.Max(rank, -rank)) - 1;

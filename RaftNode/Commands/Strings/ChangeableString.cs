@@ -1,4 +1,5 @@
 using RaftNode.Store.Keys;
+using RaftNode.Store.Numbers;
 
 namespace RaftNode.Commands.Strings;
 
@@ -30,7 +31,7 @@ internal static class ChangeableString
     {
         if (entry.Encoding == DataEncoding.Integer)
         {
-            Span<byte> digits = stackalloc byte[StringValues.MaxIntegerBytes];
+            Span<byte> digits = stackalloc byte[IntegerText.MaxBytes];
             var text = StringValues.TextOf(entry, digits);
             entry = context.Database.ResizeString(entry, Math.Max(length, text.Length), spare);
             text.CopyTo(entry.Bytes);

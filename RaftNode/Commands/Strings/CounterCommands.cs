@@ -108,7 +108,7 @@ internal static class CounterCommands
             return;
         }
 
-        Span<byte> scratch = stackalloc byte[StringValues.MaxIntegerBytes];
+        Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
         ExtendedFloat number = default;
         if ((!place.Entry.IsNone && !ExtendedFloat.TryParse(StringValues.TextOf(place.Entry, scratch), out number))
             || !ExtendedFloat.TryParse(context[2], out var by))

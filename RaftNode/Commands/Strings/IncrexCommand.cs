@@ -73,7 +73,7 @@ internal static class IncrexCommand
             return;
         }
 
-        Span<byte> text = stackalloc byte[StringValues.MaxIntegerBytes];
+        Span<byte> text = stackalloc byte[IntegerText.MaxBytes];
         number.TryFormat(text, out var length);
         Store(context, place, text[..length], options, expiresAt);
         Answer(context, number, (long)applied);
@@ -93,7 +93,7 @@ internal static class IncrexCommand
             return;
         }
 
-        Span<byte> scratch = stackalloc byte[StringValues.MaxIntegerBytes];
+        Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
         ExtendedFloat old = default;
         if (!place.Entry.IsNone && !ExtendedFloat.TryParse(StringValues.TextOf(place.Entry, scratch), out old))
         {

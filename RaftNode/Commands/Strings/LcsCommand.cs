@@ -1,4 +1,5 @@
 using RaftNode.Store.Keys;
+using RaftNode.Store.Numbers;
 
 namespace RaftNode.Commands.Strings;
 
@@ -34,8 +35,8 @@ internal static class LcsCommand
             return;
         }
 
-        Span<byte> firstScratch = stackalloc byte[StringValues.MaxIntegerBytes];
-        Span<byte> secondScratch = stackalloc byte[StringValues.MaxIntegerBytes];
+        Span<byte> firstScratch = stackalloc byte[IntegerText.MaxBytes];
+        Span<byte> secondScratch = stackalloc byte[IntegerText.MaxBytes];
         var first = firstEntry.IsNone ? [] : StringValues.TextOf(firstEntry, firstScratch);
         var second = secondEntry.IsNone ? [] : StringValues.TextOf(secondEntry, secondScratch);
         if ((first.Length + 1L) * (second.Length + 1L) * BytesOfCell > context.Settings.MaxStringBytes)

@@ -1,4 +1,4 @@
-using RaftNode.Store.Keys;
+using RaftNode.Store.Numbers;
 
 namespace RaftNode.Commands.Strings;
 
@@ -22,7 +22,7 @@ internal static class MsetexCommand
 
     private static void SetMany(CommandContext context)
     {
-        if (!StringValues.TryParseInteger(context[1], out var count) || count is < 1 or > int.MaxValue)
+        if (!IntegerText.TryParse(context[1], out var count) || count is < 1 or > int.MaxValue)
         {
             context.Fail("ERR invalid numkeys value"u8);
             return;

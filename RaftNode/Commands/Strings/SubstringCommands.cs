@@ -1,4 +1,5 @@
 using RaftNode.Store.Keys;
+using RaftNode.Store.Numbers;
 
 namespace RaftNode.Commands.Strings;
 
@@ -46,7 +47,7 @@ internal static class SubstringCommands
             return;
         }
 
-        Span<byte> scratch = stackalloc byte[StringValues.MaxIntegerBytes];
+        Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
         var value = entry.IsNone ? [] : StringValues.TextOf(entry, scratch);
         if (start < 0 && end < 0 && start > end)
         {

@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using RaftNode.Store.Keys;
+using RaftNode.Store.Numbers;
 
 namespace RaftNode.Commands.Strings;
 
@@ -43,7 +44,7 @@ internal readonly record struct ValueCondition(ValueComparison Comparison, int I
     /// <summary>Writes the digest of a string, XXH3, into <see cref="DigestDigits"/>. https://xxhash.com</summary>
     public static void WriteDigest(Entry entry, Span<byte> target)
     {
-        Span<byte> scratch = stackalloc byte[StringValues.MaxIntegerBytes];
+        Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
         XxHash3.HashToUInt64(StringValues.TextOf(entry, scratch)).TryFormat(target, out _, "x16");
     }
 
@@ -59,7 +60,7 @@ internal readonly record struct ValueCondition(ValueComparison Comparison, int I
         var value = context[Index + 1];
         if (Comparison is ValueComparison.Equal or ValueComparison.NotEqual)
         {
-            Span<byte> scratch = stackalloc byte[StringValues.MaxIntegerBytes];
+            Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
             isMet = StringValues.TextOf(entry, scratch).SequenceEqual(value) == (Comparison == ValueComparison.Equal);
             return true;
         }

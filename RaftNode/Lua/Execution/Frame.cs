@@ -1,5 +1,3 @@
-using RaftNode.Lua.Values;
-
 namespace RaftNode.Lua.Execution;
 
 /// <summary>A function that was called and has not returned.</summary>

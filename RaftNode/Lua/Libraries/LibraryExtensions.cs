@@ -1,3 +1,4 @@
+using RaftNode.Lua.Execution;
 using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Libraries;

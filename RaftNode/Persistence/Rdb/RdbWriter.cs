@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using RaftNode.Store.Keys;
+using RaftNode.Store.Numbers;
 
 namespace RaftNode.Persistence.Rdb;
 
@@ -68,7 +68,7 @@ internal sealed class RdbWriter(RdbBuffer target, bool compresses)
     /// <summary>Writes a string as a number if it is the text of one, so that it may be compressed if it is long.</summary>
     public void WriteString(ReadOnlySpan<byte> value)
     {
-        if (value.Length <= MaxInt32Bytes && StringValues.TryParseInteger(value, out var number) && TryWriteNumber(number))
+        if (value.Length <= MaxInt32Bytes && IntegerText.TryParse(value, out var number) && TryWriteNumber(number))
         {
             return;
         }
@@ -91,7 +91,7 @@ internal sealed class RdbWriter(RdbBuffer target, bool compresses)
             return;
         }
 
-        Span<byte> text = stackalloc byte[StringValues.MaxIntegerBytes];
+        Span<byte> text = stackalloc byte[IntegerText.MaxBytes];
         System.Buffers.Text.Utf8Formatter.TryFormat(number, text, out var length);
         WriteLength(length);
         Write(text[..length]);

@@ -1,4 +1,5 @@
 using RaftNode.Store.Memory;
+using RaftNode.Store.Numbers;
 using RaftNode.Store.Tables;
 
 namespace RaftNode.Store.Keys;
@@ -9,7 +10,7 @@ internal sealed partial class Keyspace
     /// <summary>Stores a string, replacing any old value. When it expires is forgotten unless it is to be kept.</summary>
     public Entry SetString(in KeyPlace place, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool keepExpiry = false)
     {
-        if (StringValues.TryParseInteger(value, out var number))
+        if (IntegerText.TryParse(value, out var number))
         {
             return SetInteger(place, key, number, keepExpiry);
         }

@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using RaftNode.Store.Numbers;
 
 namespace RaftNode.Store.Keys;
 
@@ -7,9 +8,6 @@ internal static class StringValues
 {
     /// <summary>A string no longer than this is <c>embstr</c> (OBJ_ENCODING_EMBSTR_SIZE_LIMIT of Redis).</summary>
     public const int MaxEmbeddedBytes = 44;
-
-    /// <summary>The longest number, <c>-9223372036854775808</c>.</summary>
-    public const int MaxIntegerBytes = 20;
 
     /// <summary>The bytes of a string, those of a number in <paramref name="scratch"/>.</summary>
     public static ReadOnlySpan<byte> TextOf(Entry entry, Span<byte> scratch)
@@ -25,7 +23,7 @@ internal static class StringValues
 
     public static int LengthOf(Entry entry)
     {
-        Span<byte> scratch = stackalloc byte[MaxIntegerBytes];
+        Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
         return TextOf(entry, scratch).Length;
     }
 
@@ -33,45 +31,6 @@ internal static class StringValues
     public static bool TryReadInteger(Entry entry, out long number)
     {
         number = entry.Encoding == DataEncoding.Integer ? entry.Number : 0;
-        return entry.Encoding == DataEncoding.Integer || TryParseInteger(entry.Bytes, out number);
-    }
-
-    /// <summary>
-    /// Reads a number of 64 bits that is written as it would be answered: no sign but minus, no zeros in front, no blanks.
-    /// </summary>
-    public static bool TryParseInteger(ReadOnlySpan<byte> text, out long number)
-    {
-        number = 0;
-        if (text.IsEmpty || text.Length > MaxIntegerBytes)
-        {
-            return false;
-        }
-
-        var isNegative = text[0] == (byte)'-';
-        var digits = isNegative ? text[1..] : text;
-        if (digits is not [>= (byte)'1' and <= (byte)'9', ..])
-        {
-            return !isNegative && digits is [(byte)'0'];
-        }
-
-        ulong value = 0;
-        foreach (var digit in digits)
-        {
-            var addend = (uint)(digit - (byte)'0');
-            if (addend > 9 || value > (ulong.MaxValue - addend) / 10)
-            {
-                return false;
-            }
-
-            value = (value * 10) + addend;
-        }
-
-        if (value > (isNegative ? (ulong)long.MaxValue + 1 : long.MaxValue))
-        {
-            return false;
-        }
-
-        number = isNegative ? unchecked(-(long)value) : (long)value;
-        return true;
+        return entry.Encoding == DataEncoding.Integer || IntegerText.TryParse(entry.Bytes, out number);
     }
 }

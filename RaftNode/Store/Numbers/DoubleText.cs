@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
-using RaftNode.Store.Keys;
 
 namespace RaftNode.Store.Numbers;
 
@@ -30,7 +29,7 @@ internal static class DoubleText
     /// <summary>Reads a number that fills the whole text and is in range; <c>inf</c> is a number, <c>nan</c> is not.</summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out double number)
     {
-        if (StringValues.TryParseInteger(text, out var integer))
+        if (IntegerText.TryParse(text, out var integer))
         {
             number = integer;
             return true;

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
-using RaftNode.Store.Keys;
 using RaftNode.Store.Memory;
+using RaftNode.Store.Numbers;
 
 namespace RaftNode.Store.Packed;
 
@@ -145,7 +145,7 @@ internal readonly record struct Listpack(Address Block)
     /// <param name="step">1 to look at all, 2 to look at every other one, such as the fields of a hash.</param>
     public int Find(ReadOnlySpan<byte> value, int step = 1)
     {
-        var isNumber = StringValues.TryParseInteger(value, out var number);
+        var isNumber = IntegerText.TryParse(value, out var number);
         for (var place = HeaderBytes; place < End;)
         {
             if (this[place].Is(value, isNumber, number))

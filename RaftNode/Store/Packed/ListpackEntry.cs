@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using RaftNode.Store.Keys;
+using RaftNode.Store.Numbers;
 
 namespace RaftNode.Store.Packed;
 
@@ -66,7 +66,7 @@ internal static class ListpackEntry
     /// <summary>Returns the length of the entry of a value, the length backwards included.</summary>
     public static int SizeOf(ReadOnlySpan<byte> value)
     {
-        var length = StringValues.TryParseInteger(value, out var number) ? LengthOf(number) : LengthOf(value);
+        var length = IntegerText.TryParse(value, out var number) ? LengthOf(number) : LengthOf(value);
         return length + BackLengthBytes(length);
     }
 
@@ -83,7 +83,7 @@ internal static class ListpackEntry
     /// <summary>Writes the entry of a value, a number where it is one, and answers how long it is.</summary>
     public static int Write(Span<byte> target, ReadOnlySpan<byte> value)
     {
-        var length = StringValues.TryParseInteger(value, out var number) ? WriteNumber(target, number) : WriteBytes(target, value);
+        var length = IntegerText.TryParse(value, out var number) ? WriteNumber(target, number) : WriteBytes(target, value);
         return length + WriteBackLength(target[length..], length);
     }
 

@@ -1,5 +1,5 @@
 using System.Buffers.Text;
-using RaftNode.Store.Keys;
+using RaftNode.Store.Numbers;
 
 namespace RaftNode.Store.Packed;
 
@@ -7,7 +7,7 @@ namespace RaftNode.Store.Packed;
 internal readonly ref struct PackedElement
 {
     /// <summary>The length of the buffer that <see cref="Text"/> needs to write a number, in bytes.</summary>
-    public const int ScratchBytes = StringValues.MaxIntegerBytes;
+    public const int ScratchBytes = IntegerText.MaxBytes;
 
     private readonly ReadOnlySpan<byte> _bytes;
 

@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using RaftNode.Store.Keys;
 using RaftNode.Store.Memory;
+using RaftNode.Store.Numbers;
 using RaftNode.Store.Packed;
 using RaftNode.Store.Tables;
 
@@ -30,12 +31,12 @@ internal readonly struct SetValue(Entry entry, ObjectStore objects) : IElementVa
         new(database.SetBlock(place, key, DataType.Set, DataEncoding.Intset, Intset.Create().Block), objects);
 
     public bool Contains(ReadOnlySpan<byte> member) =>
-        IsSmall ? StringValues.TryParseInteger(member, out var number) && Small.Contains(number) : Table.Contains(member);
+        IsSmall ? IntegerText.TryParse(member, out var number) && Small.Contains(number) : Table.Contains(member);
 
     /// <summary>Adds a member; answers whether it is new.</summary>
     public bool Add(ReadOnlySpan<byte> member, StoreSettings settings)
     {
-        var isNumber = StringValues.TryParseInteger(member, out var number);
+        var isNumber = IntegerText.TryParse(member, out var number);
         if (IsSmall && !isNumber)
         {
             BecomeTable();
@@ -72,7 +73,7 @@ internal readonly struct SetValue(Entry entry, ObjectStore objects) : IElementVa
             return Table.Remove(name);
         }
 
-        if (!StringValues.TryParseInteger(name, out var number) || Small.Remove(number) is not { } shrunk)
+        if (!IntegerText.TryParse(name, out var number) || Small.Remove(number) is not { } shrunk)
         {
             return false;
         }
@@ -128,7 +129,7 @@ internal readonly struct SetValue(Entry entry, ObjectStore objects) : IElementVa
 
     private void Visit(int position, ElementAction action)
     {
-        Span<byte> digits = stackalloc byte[StringValues.MaxIntegerBytes];
+        Span<byte> digits = stackalloc byte[IntegerText.MaxBytes];
         Utf8Formatter.TryFormat(Small[position], digits, out var length);
         action(digits[..length], default);
     }

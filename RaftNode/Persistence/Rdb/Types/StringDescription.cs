@@ -1,4 +1,5 @@
 using RaftNode.Store.Keys;
+using RaftNode.Store.Numbers;
 
 namespace RaftNode.Persistence.Rdb.Types;
 
@@ -34,14 +35,14 @@ internal sealed class StringDescription : TypeDescription
 
     public override void WriteRequests(IRequestTarget requests, Entry entry, ObjectStore objects)
     {
-        Span<byte> scratch = stackalloc byte[StringValues.MaxIntegerBytes];
+        Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
         Begin(requests, "SET"u8, entry, 1);
         requests.Write(StringValues.TextOf(entry, scratch));
     }
 
     public override void AddTo(ValueDigest digest, Entry entry, ObjectStore objects)
     {
-        Span<byte> digits = stackalloc byte[StringValues.MaxIntegerBytes];
+        Span<byte> digits = stackalloc byte[IntegerText.MaxBytes];
         digest.Append(StringValues.TextOf(entry, digits));
     }
 }

@@ -1,6 +1,6 @@
 using RaftNode.Commands;
 using RaftNode.Server.Sessions;
-using RaftNode.Store.Keys;
+using RaftNode.Store.Numbers;
 
 namespace RaftNode.Server.Features.Clients;
 
@@ -49,7 +49,7 @@ internal sealed class ClientFilter
         var value = Errors.Repeated(context[index + 1]);
         if (context.Is(index, "ID"u8))
         {
-            if (!StringValues.TryParseInteger(context[index + 1], out var id) || id < 1)
+            if (!IntegerText.TryParse(context[index + 1], out var id) || id < 1)
             {
                 context.Fail("ERR client-id should be greater than 0"u8);
                 return false;

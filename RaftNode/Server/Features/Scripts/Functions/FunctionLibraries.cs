@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using RaftNode.Lua.Compiler;
 using RaftNode.Lua.Execution;
 using RaftNode.Lua.Syntax;
-using RaftNode.Lua.Values;
 using RaftNode.Observability;
 using RaftNode.Store.Programs;
 
