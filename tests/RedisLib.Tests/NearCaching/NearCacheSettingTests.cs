@@ -14,7 +14,7 @@ public sealed class NearCacheSettingTests
 
     [Fact]
     public void Off_differs_from_unset() =>
-        Assert.Equal([null, null, NearCacheOptions.Off, NearCacheOptions.Off], [Read(null), Read(""), Read("off"), Read("0")]);
+        Assert.Equal((null, null, NearCacheOptions.Off, NearCacheOptions.Off), (Read(null), Read(""), Read("off"), Read("0")));
 
     [Theory]
     [InlineData("-1")]
