@@ -142,7 +142,7 @@ internal sealed class CacheSource : IAsyncDisposable
         await _ended.Task.ConfigureAwait(false);
         if (_route is not null && _link.IsConnected && _cache.Protocol.Close is { } close)
         {
-            using var limit = new CancellationTokenSource(CloseTimeout);
+            using var limit = new CancellationTokenSource(CloseTimeout, time);
             Task closing = _link.ExecuteUnobservedAsync(close, limit.Token).AsTask();
             await closing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -207,8 +207,8 @@ internal sealed class CacheSource : IAsyncDisposable
         {
             for (var wanted = 1; wanted > 0 && !_ended.Task.IsCompleted; wanted = Interlocked.Add(ref _wantedRenewals, -wanted))
             {
-                var askedAt = _cache.Now;
-                var length = await _cache.Protocol.RenewAsync(_link, Volatile.Read(ref _invalidations), !_isIdle).ConfigureAwait(false);
+                var (askedAt, isInUse) = (_cache.Now, !_isIdle || _lease.WasUsed);
+                var length = await _cache.Protocol.RenewAsync(_link, Volatile.Read(ref _invalidations), isInUse).ConfigureAwait(false);
                 _lease.Extend(askedAt, length);
 
                 // A lease outlasts one renewal that is late or refused.

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace RedisLib.NearCaching;
 
@@ -13,6 +14,8 @@ internal sealed partial class LeaseClock(TimeProvider time)
 
     private static readonly int ClockId = OperatingSystem.IsLinux() ? BootTimeOfLinux : MonotonicRawOfMacOS;
 
+    [SupportedOSPlatformGuard("linux")]
+    [SupportedOSPlatformGuard("macos")]
     private readonly bool _isNative =
         time == TimeProvider.System && (OperatingSystem.IsLinux() || OperatingSystem.IsMacOS()) && GetTime(ClockId, out _) == 0;
 
@@ -30,6 +33,8 @@ internal sealed partial class LeaseClock(TimeProvider time)
         }
     }
 
+    [SupportedOSPlatform("linux")]
+    [SupportedOSPlatform("macos")]
     [LibraryImport("libc", EntryPoint = "clock_gettime")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     [SuppressGCTransition]

@@ -38,6 +38,8 @@ public sealed class LayeringTests
             "slot arithmetic reads replies and asks nobody"),
         ("RedisLib/Connections/", ["RedisLib.Routing", "RedisLib.Modes", "RedisLib.Administration", "RedisLib.Slots"],
             "a connection knows one node, not the topology"),
+        ("RedisLib/NearCaching/", ["RedisLib.Routing", "RedisLib.Modes", "RedisLib.Administration"],
+            "a near cache is told its masters and its protocol"),
         ("RedisLib/Administration/", ["RedisLib.Routing"],
             "forming a topology does not need the client that uses it"),
         ("RedisLib/Routing/", ["RedisLib.Modes"],
