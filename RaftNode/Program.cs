@@ -37,7 +37,7 @@ try
     if (args.Contains(HealthCheck.Option))
     {
         return HealthCheck.Run(
-            ServerSetup.Read(CommandLine.Read([.. args.Where(argument => argument != HealthCheck.Option)])).Configuration.Server,
+            ServerSetup.Read(CommandLine.Read([.. args.Where(argument => argument != HealthCheck.Option)])).Configuration,
             Console.Out);
     }
 
@@ -49,10 +49,11 @@ try
     using var http = setup.Configuration.Http.Port == 0
         ? null
         : new HttpMonitor(
-            setup.Configuration.Http,
+            setup.Configuration,
             server.Metrics,
             new MetricsPage(server.Metrics, TimeProvider.System, () => log.LostLines),
-            TimeProvider.System);
+            TimeProvider.System,
+            log);
     using var export = TelemetryExport.IsWanted ? new TelemetryExport(server.Metrics, log) : null;
     server.Open();
     using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);

@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
@@ -34,6 +35,12 @@ public sealed record RedisTls
 
     /// <summary>Whether the authorities are asked if a certificate was revoked, which takes a connection to them.</summary>
     public bool ChecksRevocation { get; init; }
+
+    /// <summary>
+    /// Makes the options of each handshake from the server's host name, in place of the other properties; null to use those. It serves
+    /// certificates that are in no file, and checks of the caller's own.
+    /// </summary>
+    public Func<string, SslClientAuthenticationOptions>? CreateOptions { get; init; }
 
     /// <summary>The policy that trusts the configured authorities alone, or null where the machine's are trusted.</summary>
     public X509ChainPolicy? CreateChainPolicy()

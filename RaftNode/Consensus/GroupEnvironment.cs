@@ -29,6 +29,8 @@ internal sealed class GroupEnvironment(INetwork network, IPoller poller, TimePro
             Cluster = identity.Cluster,
             Id = identity.MemberId,
             Secret = Encoding.UTF8.GetBytes(secret),
+            Tls = endpoints.Tls,
+            Ports = endpoints.Ports,
         };
         var transport = new PeerTransport(settings, network, poller, inbox, log);
         try

@@ -72,6 +72,13 @@ internal sealed class GroupLifecycle(GroupContext context, Func<MemberEndpoints>
     /// <returns>Null, or the error.</returns>
     public string? Enter(Joined joined) => Begin(new LogIdentity(joined.ClusterId, joined.Id), joined.Members, founding: null);
 
+    /// <summary>Returns a member's address for clients with TLS, or for those without.</summary>
+    public HostAndPort ClientAddressOf(Member member, bool isEncrypted)
+    {
+        var ports = member.Id == Identity.MemberId ? endpoints().Ports() : Node?.Peers.PortsOf(member.Id) ?? default;
+        return member.Client with { Port = ports.Choose(member.Client.Port, isEncrypted) };
+    }
+
     /// <inheritdoc cref="GroupNode.Step"/>
     public void Step()
     {

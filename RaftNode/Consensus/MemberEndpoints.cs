@@ -1,5 +1,8 @@
 using System.Net;
+using RaftNode.Network.Tls;
 using RaftNode.Raft.Membership;
+using RaftNode.Transport;
+using RaftNode.Transport.Handshakes;
 
 namespace RaftNode.Consensus;
 
@@ -8,6 +11,15 @@ internal sealed record MemberEndpoints(HostAndPort Peer, HostAndPort Client, IRe
 {
     /// <summary>Whether the settings say where others reach it, and not just where it listens.</summary>
     public bool IsAnnounced { get; init; }
+
+    /// <inheritdoc cref="TransportSettings.Tls"/>
+    public Func<TlsContext?> Tls { get; init; } = static () => null;
+
+    /// <inheritdoc cref="TransportSettings.Ports"/>
+    public Func<ClientPorts> Ports { get; init; } = static () => default;
+
+    /// <summary>The certificates for requests to the client ports of other members; null for clear text.</summary>
+    public TlsContext? RequestTls { get; init; }
 
     public string Text => $"{Peer} {Client}";
 

@@ -26,6 +26,9 @@ internal interface INetworkSocket : IPollable
     /// <summary>Whether the connection uses TLS.</summary>
     bool IsEncrypted => false;
 
+    /// <summary>The reason why TLS has ended the connection, or null.</summary>
+    string? TlsProblem => null;
+
     /// <summary>The names of the other end's verified certificate, or null. Each call parses the certificate.</summary>
     CertificateNames? PeerNames => null;
 

@@ -1,6 +1,10 @@
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Authentication;
 using System.Text;
+using RaftNode.Network.Tls;
+using RaftNode.Network.Tls.Files;
 using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server;
@@ -26,13 +30,13 @@ internal static class HealthCheck
 
     /// <summary>Probes the server, and reports a problem in one line.</summary>
     /// <returns>The exit code: 0 when it serves, 1 when it does not.</returns>
-    public static int Run(ServerSettings settings, TextWriter output)
+    public static int Run(ServerConfiguration configuration, TextWriter output)
     {
         try
         {
-            using var socket = Connect(settings);
-            socket.Send("PING\r\n"u8);
-            var reply = ReadLine(socket, stackalloc byte[MaxReplyBytes]);
+            using var stream = Open(configuration);
+            stream.Write("PING\r\n"u8);
+            var reply = ReadLine(stream, stackalloc byte[MaxReplyBytes]);
             if (reply.SequenceEqual(Pong) || reply.StartsWith(NoAuthentication))
             {
                 return 0;
@@ -40,20 +44,44 @@ internal static class HealthCheck
 
             output.WriteLine($"The server answers PING with: {Encoding.UTF8.GetString(reply).TrimEnd()}");
         }
-        catch (SocketException problem)
+        catch (Exception problem) when (problem is SocketException or IOException or AuthenticationException)
         {
-            output.WriteLine($"The server does not answer: {problem.Message}");
+            output.WriteLine($"The server does not answer: {problem.GetBaseException().Message}");
         }
 
         return 1;
     }
 
-    private static Socket Connect(ServerSettings settings)
+    /// <summary>TLS is the last choice, since the server may ask for a certificate that these settings lack.</summary>
+    private static Stream Open(ServerConfiguration configuration)
     {
-        EndPoint endpoint = settings.Port > 0
-            ? new IPEndPoint(AddressOf(settings), settings.Port)
+        var settings = configuration.Server;
+        if (settings is not { Port: 0, UnixSocket: "", Tls.Port: > 0 })
+        {
+            return new NetworkStream(Connect(settings, settings.Port), ownsSocket: true);
+        }
+
+        var context = new TlsContext(new TlsFiles(settings.Tls, configuration.Snapshots.Folder), TimeProvider.System.GetUtcNow());
+        var options = context.DialingOptions();
+
+        // A probe sends no secret, and the settings need not name the authority of the server's own certificate.
+        options.RemoteCertificateValidationCallback = static (_, certificate, _, _) => certificate is not null;
+        if (settings.Tls.ClientCertificates != ClientCertificates.Required)
+        {
+            options.ClientCertificateContext = null;
+        }
+
+        var stream = new SslStream(new NetworkStream(Connect(settings, settings.Tls.Port), ownsSocket: true));
+        stream.AuthenticateAsClient(options);
+        return stream;
+    }
+
+    private static Socket Connect(ServerSettings settings, int port)
+    {
+        EndPoint endpoint = port > 0
+            ? new IPEndPoint(AddressOf(settings), port)
             : new UnixDomainSocketEndPoint(settings.UnixSocket);
-        var socket = settings.Port > 0
+        var socket = port > 0
             ? new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp)
             : new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         socket.ReceiveTimeout = socket.SendTimeout = PatienceMilliseconds;
@@ -70,12 +98,12 @@ internal static class HealthCheck
         var address => address,
     };
 
-    private static ReadOnlySpan<byte> ReadLine(Socket socket, Span<byte> buffer)
+    private static ReadOnlySpan<byte> ReadLine(Stream stream, Span<byte> buffer)
     {
         var length = 0;
         while (length < buffer.Length && !buffer[..length].EndsWith("\n"u8))
         {
-            var count = socket.Receive(buffer[length..]);
+            var count = stream.Read(buffer[length..]);
             if (count == 0)
             {
                 break;

@@ -29,7 +29,7 @@ internal sealed class RedisServer : IDisposable
         server.Complete(_features);
         _acceptor = new Acceptor(machine.Network, server.Poller, server.Sessions, server.Settings, server.Statistics, server.State, log);
         Metrics = new MetricsCache(server.Time, server.Poller.Wake);
-        Action[] ticks = [_acceptor.Resume, new ClientsCron(server).Step, .. _features.Select(feature => feature.Tick).OfType<Action>()];
+        Action[] ticks = [_acceptor.Tick, new ClientsCron(server).Step, .. _features.Select(feature => feature.Tick).OfType<Action>()];
         var timeouts = new Timeouts(server.Blocked, [.. _features.Select(feature => feature.Alarm).OfType<Alarm>()]);
         _loop = new EventLoop(server, _acceptor, timeouts, ticks, Metrics);
     }
@@ -74,6 +74,7 @@ internal sealed class RedisServer : IDisposable
         _server.Latency.Reset();
         _acceptor.Listen();
         _server.Settings.Moving = _acceptor.Move;
+        _server.Settings.MovingTls = _acceptor.MoveTls;
         Metrics.Phase = ServerPhase.Serving;
         _server.Log.Ready(
             _server.Configuration, _server.Databases.Sum(database => (long)database.Count), _server.Time.GetElapsedTime(start));

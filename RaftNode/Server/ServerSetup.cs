@@ -43,6 +43,15 @@ internal sealed record ServerSetup(
             }
         }
 
+        // An unknown setting of TLS may be a restriction, and is harmless only while TLS is off.
+        foreach (var (origin, name, reason) in configuration.Server.Tls.Port == 0 ? [] : leftOut)
+        {
+            if (name.StartsWith("tls-", StringComparison.OrdinalIgnoreCase))
+            {
+                problems[name] = $"{origin}: {name}: {reason}. Leave it out to start without it";
+            }
+        }
+
         if (problems.Count > 0)
         {
             throw new ConfigurationException(string.Join(Environment.NewLine, problems.Values));

@@ -13,7 +13,7 @@ internal static class StartReport
         ServerVersion.Own,
         ServerVersion.Redis,
         Environment.ProcessId,
-        configuration.Server.Port,
+        configuration.Server.MainPort,
         configuration.Group.IsOn ? "raft" : "standalone",
         configuration.Snapshots.Folder,
         PersistenceOf(configuration));
@@ -23,11 +23,11 @@ internal static class StartReport
     {
         if (configuration.Group.IsOn)
         {
-            log.ReadyInGroup(configuration.Server.Port);
+            log.ReadyInGroup(configuration.Server.MainPort);
         }
         else
         {
-            log.Ready(configuration.Server.Port, keys, elapsed.TotalSeconds);
+            log.Ready(configuration.Server.MainPort, keys, elapsed.TotalSeconds);
         }
     }
 

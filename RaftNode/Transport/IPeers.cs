@@ -1,6 +1,7 @@
 using RaftNode.Network;
 using RaftNode.Raft.Membership;
 using RaftNode.Raft.Messages;
+using RaftNode.Transport.Handshakes;
 using RaftNode.Transport.Statistics;
 
 namespace RaftNode.Transport;
@@ -23,6 +24,9 @@ internal interface IPeers : IDisposable
     string? Exclusion { get; }
 
     bool IsConnected(ulong id);
+
+    /// <summary>Returns the ports for clients that a member has told last.</summary>
+    ClientPorts PortsOf(ulong id) => default;
 
     /// <summary>
     /// Sets the members. Strangers are refused only if these are the latest: a member that lags may not know the leader yet. Former members

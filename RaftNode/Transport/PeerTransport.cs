@@ -100,6 +100,8 @@ internal sealed class PeerTransport : IPeers
 
     public bool IsConnected(ulong id) => _peers.Find(id)?.Active is not null;
 
+    public ClientPorts PortsOf(ulong id) => _peers.Find(id)?.Ports ?? default;
+
     /// <summary>Accepts connections at an address.</summary>
     /// <returns>The port, which the system chooses when 0 was asked for.</returns>
     /// <exception cref="IOException">The port is taken, or the address is not this machine's.</exception>

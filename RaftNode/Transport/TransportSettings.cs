@@ -1,3 +1,5 @@
+using RaftNode.Network.Tls;
+using RaftNode.Transport.Handshakes;
 using RaftNode.Transport.Sending;
 
 namespace RaftNode.Transport;
@@ -12,6 +14,12 @@ internal sealed record TransportSettings
 
     /// <summary>The secret that all members know. It proves nothing when it can be guessed: 32 random bytes are right.</summary>
     public required ReadOnlyMemory<byte> Secret { get; init; }
+
+    /// <summary>Returns the certificates of the moment, or null.</summary>
+    public Func<TlsContext?> Tls { get; init; } = static () => null;
+
+    /// <summary>Returns this member's ports for clients of the moment.</summary>
+    public Func<ClientPorts> Ports { get; init; } = static () => default;
 
     /// <summary>Tells this process from another one that calls itself the same member.</summary>
     public Guid Instance { get; init; } = Guid.NewGuid();

@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Security.Authentication;
+using RaftNode.Network.Tls;
 using RaftNode.Raft.Membership;
 using RedisLib;
 using RedisLib.Connections;
@@ -46,6 +48,9 @@ internal sealed class GroupRequest<T>(string password, RedisCommand command, Fun
 
     /// <summary>Whether a group without a password refuses a server that has one. HELLO accepts any password then; AUTH does not.</summary>
     public bool RequiresSamePassword { get; init; }
+
+    /// <summary>The certificates of the connections; null for clear text.</summary>
+    public TlsContext? Tls { get; init; }
 
     /// <summary>Tries the addresses in turn until one answers, all refuse for good, or the time is over.</summary>
     public async Task<GroupAnswer<T>> AskAsync(
@@ -103,6 +108,7 @@ internal sealed class GroupRequest<T>(string password, RedisCommand command, Fun
                 SetupCommands = RequiresSamePassword && password.Length > 0 ? [RedisCommand.Create("AUTH", password)] : [],
                 ConnectTimeout = _connectTimeout < timeout ? _connectTimeout : timeout,
                 CommandTimeout = timeout,
+                Tls = Tls is { } tls ? new RedisTls { CreateOptions = _ => tls.DialingOptions() } : null,
             };
             var connection = new NodeConnection(options);
             await using (connection.ConfigureAwait(false))
@@ -120,7 +126,13 @@ internal sealed class GroupRequest<T>(string password, RedisCommand command, Fun
         }
         catch (RedisConnectionException problem) when (problem.InnerException is EndOfStreamException or RespProtocolException)
         {
-            return (null, null, "no Redis server answers there: name the port for clients, which is not raft.port");
+            return (null, null, "no Redis server answers there: name the port for clients, which is not raft.port. "
+                + "A tls-port needs tls-cluster yes here, and a certificate that the member trusts");
+        }
+        catch (RedisConnectionException problem) when (problem.InnerException is AuthenticationException failure)
+        {
+            _connectTimeout = timeout;
+            return (null, null, $"TLS has failed: {failure.GetBaseException().Message} (the address must be a member's tls-port)");
         }
         catch (Exception problem) when (problem is RedisException or FormatException or InvalidCastException or OverflowException)
         {

@@ -87,7 +87,8 @@ internal sealed class OwnAddress(GroupLifecycle lifecycle, BackgroundRequests re
         }
         else if (core.Members.Find(core.Leader) is { } leader && leader.Id != core.Id)
         {
-            Announce([leader.Client], own with { Peer = peer, Client = client }, Patience, static _ => { });
+            var address = lifecycle.ClientAddressOf(leader, own.RequestTls is not null);
+            Announce([address], own with { Peer = peer, Client = client }, Patience, static _ => { });
         }
     }
 
@@ -97,7 +98,7 @@ internal sealed class OwnAddress(GroupLifecycle lifecycle, BackgroundRequests re
         _isAnnouncing = true;
         var (id, cluster, ending) = ((long)lifecycle.Identity.MemberId, $"{lifecycle.Identity.ClusterId:x32}", requests.Ending);
         var command = RedisCommand.Create("RAFT.NODE", "MOVE", id, own.Peer.ToString(), own.Client.ToString(), cluster);
-        var request = new GroupRequest<string>(own.Password, command, static reply => reply.AsString());
+        var request = new GroupRequest<string>(own.Password, command, static reply => reply.AsString()) { Tls = own.RequestTls };
         requests.Begin(() => request.AskAsync(addresses, limit, LogOnce, ending), outcome =>
         {
             _isAnnouncing = false;

@@ -1,4 +1,6 @@
 using RaftNode.Commands;
+using RaftNode.Network.Tls;
+using RaftNode.Network.Tls.Files;
 using RedisLib.Resp;
 
 namespace RaftNode.Server.Configuration;
@@ -12,6 +14,26 @@ internal sealed class ServerSettings
 
     /// <summary>Accepts connections at other addresses and another port from now on. Nothing listens before the start.</summary>
     public Action<IReadOnlyList<BindAddress>, int> Moving { get; set; } = static (_, _) => { };
+
+    /// <summary>Accepts TLS connections at another port from now on.</summary>
+    public Action<int> MovingTls { get; set; } = static _ => { };
+
+    public TlsSettings Tls { get; set; } = new();
+
+    /// <summary>The certificates for new connections, which any thread may read; null while no port uses TLS.</summary>
+    public TlsContext? TlsContext { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary><c>raft.announce-port</c>: the port at which clients reach <c>port</c> beside a <c>tls-port</c>; 0 for the same.</summary>
+    public int AnnouncedPort { get; set; }
+
+    /// <summary><c>raft.announce-tls-port</c>: the port at which clients reach <c>tls-port</c>; 0 for the same.</summary>
+    public int AnnouncedTlsPort { get; set; }
+
+    /// <summary>The port that stands for the server: <c>port</c>, or else <c>tls-port</c>.</summary>
+    public int MainPort => Port != 0 ? Port : Tls.Port;
+
+    /// <summary>Whether a member announces its <c>tls-port</c> to the group, and uses that of the others.</summary>
+    public bool PrefersTls => Tls.BetweenMembers || (Port == 0 && Tls.Port != 0);
 
     /// <summary>Connections that the system keeps until they are accepted.</summary>
     public int Backlog { get; set; } = 511;

@@ -18,6 +18,12 @@ internal sealed record Setting(string Name, Func<string> Read, Func<IReadOnlyLis
     /// <summary>The step in which the setting is set among others.</summary>
     public SettingStep Step { get; init; }
 
+    /// <summary>
+    /// Puts settings into effect that only make sense together, such as a certificate and its key. CONFIG SET calls it once for all
+    /// that share it, in the step <see cref="SettingStep.Deed"/>.
+    /// </summary>
+    public Action? Activate { get; init; }
+
     /// <summary>Whether its value is several words, which CONFIG SET is given in one string.</summary>
     public bool HasManyWords { get; init; }
 

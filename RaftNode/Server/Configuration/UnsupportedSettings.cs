@@ -125,7 +125,7 @@ internal static class UnsupportedSettings
         ("stream-idmp-", "an entry that a producer adds twice is there twice"),
         ("supervised", "the server stays in the foreground, for a supervisor to keep"),
         ("syslog-", "the log goes to a file or the standard output"),
-        ("tls-", "there is no TLS"),
+        ("tls-", "this server has no such setting of TLS"),
         ("ts-", ModulesReason),
         ("unixsocketgroup", "the socket has the group of the process"),
         ("use-exit-on-panic", "the runtime reports crashes"),
@@ -145,7 +145,6 @@ internal static class UnsupportedSettings
         ("replicaof", ["no one", ""], "there is no replication, and this would serve as a master of its own"),
         ("slaveof", ["no one", ""], "there is no replication, and this would serve as a master of its own"),
         ("rdma-port", ["0"], "there is no RDMA, and clients could not connect"),
-        ("tls-port", ["0"], "there is no TLS, and clients could not connect"),
         ("user", [], "there are no ACL users, and without them every client may do everything"),
     ];
 

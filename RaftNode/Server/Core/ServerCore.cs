@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using RaftNode.Commands;
 using RaftNode.Network;
+using RaftNode.Network.Tls;
 using RaftNode.Persistence.Snapshots;
 using RaftNode.Server.Blocking;
 using RaftNode.Server.Configuration;
@@ -22,7 +23,7 @@ internal class ServerCore
         Configuration = configuration;
         Machine = machine;
         Log = log;
-        Poller = machine.Network.CreatePoller();
+        Poller = new TlsPoller(machine.Network.CreatePoller());
         Identity = ServerIdentity.Create(Time, Configuration.Path);
         Outputs = new Outputs(Settings, Statistics, Errors, log);
         Held = new HeldReplies(Outputs, Time);

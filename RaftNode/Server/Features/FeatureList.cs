@@ -12,6 +12,7 @@ using RaftNode.Server.Features.PubSub;
 using RaftNode.Server.Features.Scripts;
 using RaftNode.Server.Features.Settings;
 using RaftNode.Server.Features.Slowlog;
+using RaftNode.Server.Features.Tls;
 using RaftNode.Server.Features.Tracing;
 using RaftNode.Server.Features.Transactions;
 
@@ -36,6 +37,7 @@ internal static class FeatureList
         new TracingFeature(),
         new InfoFeature(),
         new ClientCachingFeature(),
+        new TlsFeature(),
         new SettingsFeature(),
         new DebuggingFeature(),
         new LolwutFeature(),

@@ -17,6 +17,6 @@ internal interface IPublisher
     /// <summary>To how many a message is delivered.</summary>
     int CountSubscribers(ReadOnlySpan<byte> channel, bool isOfShard);
 
-    /// <summary>Delivers a message and answers to how many.</summary>
-    int Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message);
+    /// <summary>Delivers a message to all subscribers or only to some, and returns their number.</summary>
+    int Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message, Func<Session, bool>? only);
 }

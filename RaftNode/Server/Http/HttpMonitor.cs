@@ -1,6 +1,10 @@
 using System.Net.Sockets;
 using System.Net;
+using Microsoft.Extensions.Logging;
 using RaftNode.Network;
+using RaftNode.Network.Tls;
+using RaftNode.Network.Tls.Engines;
+using RaftNode.Observability;
 using RaftNode.Server.Configuration;
 using RaftNode.Server.Metrics;
 
@@ -30,10 +34,12 @@ internal sealed class HttpMonitor : IDisposable
     private const int TickMilliseconds = 250;
     private const int IdleTickMilliseconds = 60_000;
 
+    private readonly ServerConfiguration _configuration;
+    private readonly RefusedHandshakes _refused;
     private readonly MetricsCache _cache;
     private readonly MetricsPage _metrics;
     private readonly TimeProvider _time;
-    private readonly IPoller _poller;
+    private readonly TlsPoller _poller;
     private readonly List<IListener> _listeners = [];
     private readonly HttpExchange?[] _exchanges = new HttpExchange?[MaxExchanges + 1];
     private readonly Thread _thread;
@@ -44,13 +50,16 @@ internal sealed class HttpMonitor : IDisposable
 
     /// <summary>Listens from now on.</summary>
     /// <exception cref="ConfigurationException">The port is in use, or the address is not this machine's.</exception>
-    public HttpMonitor(HttpSettings settings, MetricsCache cache, MetricsPage metrics, TimeProvider time)
+    public HttpMonitor(ServerConfiguration configuration, MetricsCache cache, MetricsPage metrics, TimeProvider time, ILogger log)
     {
+        var settings = configuration.Http;
+        _configuration = configuration;
+        _refused = new RefusedHandshakes(log, "http-port");
         _cache = cache;
         _metrics = metrics;
         _time = time;
         var network = INetwork.OfThisSystem;
-        _poller = network.CreatePoller();
+        _poller = new TlsPoller(network.CreatePoller());
         foreach (var address in settings.Bind)
         {
             Listen(network, address, settings.Port);
@@ -137,6 +146,7 @@ internal sealed class HttpMonitor : IDisposable
                 return;
             }
 
+            socket = _configuration.Http.UsesTls ? new TlsSocket(socket!, _configuration.Server.TlsContext!, TlsRole.AcceptsHttp) : socket;
             var token = Array.FindIndex(_exchanges, 1, static exchange => exchange is null);
             var deadline = _time.GetTimestamp() + (long)(ExchangeTime.TotalSeconds * _time.TimestampFrequency);
             _exchanges[token] = new HttpExchange(socket!, token, deadline);
@@ -264,6 +274,11 @@ internal sealed class HttpMonitor : IDisposable
 
     private void Close(HttpExchange exchange)
     {
+        if (exchange.Socket is TlsSocket { HasHeard: true, TlsProblem: { } problem })
+        {
+            _refused.Add(exchange.Socket.RemoteAddress, problem, _time.GetUtcNow().ToUnixTimeMilliseconds());
+        }
+
         _poller.Remove(exchange.Socket, exchange.Token);
         exchange.Socket.Dispose();
         _exchanges[exchange.Token] = null;

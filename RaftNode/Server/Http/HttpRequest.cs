@@ -1,4 +1,5 @@
 using System.Text;
+using RaftNode.Network.Tls;
 
 namespace RaftNode.Server.Http;
 
@@ -29,7 +30,7 @@ internal readonly record struct HttpRequest(string Method, string Path)
         request = default;
         if (bytes.IndexOf(EndOfHead) < 0 && bytes.IndexOf(EndOfBareHead) < 0)
         {
-            return HttpRequestState.Incomplete;
+            return TlsSocket.IsGreeting(bytes) ? HttpRequestState.Malformed : HttpRequestState.Incomplete;
         }
 
         var line = Encoding.Latin1.GetString(bytes[..bytes.IndexOf((byte)'\n')]).TrimEnd('\r');

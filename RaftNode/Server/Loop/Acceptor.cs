@@ -21,9 +21,12 @@ internal sealed class Acceptor(
     /// <summary>The listeners by their tokens; null for those that were closed.</summary>
     private readonly List<IListener?> _listeners = [];
     private readonly List<int> _resting = [];
+    private readonly TlsHandshakes _handshakes = new(poller, settings, log);
 
     /// <summary>The tokens of the listeners at the settings' addresses and port.</summary>
     private List<int> _tcp = [];
+    private List<int> _tls = [];
+    private int _tlsPort;
 
     private static ReadOnlySpan<byte> TooMany => "-ERR max number of clients reached\r\n"u8;
 
@@ -42,19 +45,8 @@ internal sealed class Acceptor(
     /// <exception cref="IOException">The port is in use, or the address is not this machine's.</exception>
     public void Listen()
     {
-        try
-        {
-            _tcp = Open(settings.Bind, settings.Port);
-        }
-        catch (SocketException problem)
-        {
-            throw new IOException(
-                $"The server cannot listen on port {settings.Port} of "
-                + $"{string.Join(", ", settings.Bind.Select(address => address.Address))}: {problem.Message}. "
-                + "Set another port (--port) or other addresses (--bind), or end the program that has it.",
-                problem);
-        }
-
+        _tcp = OpenAtStart("port", settings.Port);
+        (_tls, _tlsPort) = (OpenAtStart("tls-port", settings.Tls.Port), settings.Tls.Port);
         if (settings.UnixSocket.Length > 0)
         {
             Add(
@@ -76,22 +68,42 @@ internal sealed class Acceptor(
         }
 
         // One address may be among others, such as 127.0.0.1 among all, and the system gives a port once.
-        _tcp.ForEach(Close);
-        _tcp = [];
         try
         {
-            _tcp = Open(addresses, port);
+            Reopen(addresses);
         }
         catch (SocketException)
         {
-            _tcp = Open(settings.Bind, port);
+            Reopen(settings.Bind);
             throw;
         }
     }
 
-    /// <summary>Accepts the pending connections of a listener.</summary>
+    /// <summary>Accepts TLS connections at another port, or at none for 0.</summary>
+    /// <exception cref="SocketException">The change failed, and the listeners are as before.</exception>
+    public void MoveTls(int port)
+    {
+        if (port != _tlsPort)
+        {
+            var opened = Open(settings.Bind, port);
+            _tls.ForEach(Close);
+            (_tls, _tlsPort) = (opened, port);
+        }
+    }
+
+    /// <summary>Accepts the pending connections of a listener, or one whose handshake is over.</summary>
     public void Accept(int token)
     {
+        if (token >= TlsHandshakes.FirstToken)
+        {
+            if (_handshakes.End(token, state.Now) is { } encrypted)
+            {
+                Admit(encrypted);
+            }
+
+            return;
+        }
+
         if (_listeners[token - SessionTable.FirstListenerToken] is not { } listener)
         {
             return;
@@ -101,6 +113,9 @@ internal sealed class Acceptor(
         {
             switch (listener.TryAccept(out var socket))
             {
+                case AcceptOutcome.Accepted when _tls.Contains(token):
+                    _handshakes.Begin(socket!, state.Now);
+                    break;
                 case AcceptOutcome.Accepted:
                     Admit(socket!);
                     break;
@@ -113,9 +128,10 @@ internal sealed class Acceptor(
         }
     }
 
-    /// <summary>Lets the listeners that rested try again; to be called each tick.</summary>
-    public void Resume()
+    /// <summary>Ends late handshakes, and lets the listeners that rested try again.</summary>
+    public void Tick()
     {
+        _handshakes.CloseLate(state.Now);
         foreach (var token in _resting)
         {
             if (_listeners[token - SessionTable.FirstListenerToken] is { } listener)
@@ -129,11 +145,37 @@ internal sealed class Acceptor(
 
     public void Dispose()
     {
+        _handshakes.Dispose();
         _listeners.ForEach(listener => listener?.Dispose());
         if (settings.UnixSocket.Length > 0)
         {
             File.Delete(settings.UnixSocket);
         }
+    }
+
+    private List<int> OpenAtStart(string setting, int port)
+    {
+        try
+        {
+            return Open(settings.Bind, port);
+        }
+        catch (SocketException problem)
+        {
+            throw new IOException(
+                $"The server cannot listen on port {port} of "
+                + $"{string.Join(", ", settings.Bind.Select(address => address.Address))}: {problem.Message}. "
+                + $"Set another port (--{setting}) or other addresses (--bind), or end the program that has it.",
+                problem);
+        }
+    }
+
+    private void Reopen(IReadOnlyList<BindAddress> addresses)
+    {
+        _tcp.ForEach(Close);
+        _tls.ForEach(Close);
+        (_tcp, _tls) = ([], []);
+        _tcp = Open(addresses, settings.Port);
+        _tls = Open(addresses, _tlsPort);
     }
 
     private List<int> Open(IReadOnlyList<BindAddress> addresses, int port)

@@ -1,5 +1,6 @@
 using System.Text;
 using RaftNode.Network;
+using RaftNode.Network.Tls;
 using RaftNode.Observability;
 using RaftNode.Server.Configuration;
 using RaftNode.Server.Core;
@@ -28,6 +29,7 @@ internal sealed class Inputs(ServerCore server, Dispatcher dispatcher, IGroupGat
     private readonly Outputs _outputs = server.Outputs;
     private readonly ServerSettings _settings = server.Settings;
     private readonly ServerStatistics _statistics = server.Statistics;
+    private readonly RefusedHandshakes _refused = new(server.Log, "port");
 
     /// <summary>Receives and executes the available requests.</summary>
     /// <returns>Whether the connection goes on.</returns>
@@ -39,10 +41,20 @@ internal sealed class Inputs(ServerCore server, Dispatcher dispatcher, IGroupGat
             return session.IsPending || session.IsWriteBlocked || session.IsHeld;
         }
 
-        var count = session.Socket.Receive(session.Reader.GetBuffer().Span);
+        var buffer = session.Reader.GetBuffer().Span;
+        var count = session.Socket.Receive(buffer);
         if (count <= 0)
         {
             return count < 0 || TryServeToEnd(session);
+        }
+
+        if (session.Reader.ReceivedBytesInAll == 0 && TlsSocket.IsGreeting(buffer[..count]))
+        {
+            // The greeting would pass as the beginning of a command, and both ends would wait.
+            _refused.Add(session.Socket.RemoteAddress, "it speaks TLS, which only tls-port does", server.State.Now);
+            _outputs.Fail(_outputs.WriterOf(session), "ERR this port has no TLS: connect to tls-port"u8);
+            _outputs.CloseAfterReply(session);
+            return true;
         }
 
         session.Reader.Advance(count);

@@ -11,10 +11,14 @@ internal sealed class ConnectionProtocol(Handshake handshake, int maxMessageByte
     private readonly FrameDecoder _decoder = new(maxMessageBytes);
     private readonly SendBuffer _output = new();
     private MessageCursor? _parts;
+    private ClientPorts _ownPorts;
 
     public PeerIdentity Peer => handshake.Peer;
 
     public int Version => handshake.Version;
+
+    /// <summary>The ports in the other end's last keep-alive; null before the first.</summary>
+    public ClientPorts? PeerPorts { get; private set; }
 
     public Refusal? Refusal { get; private set; }
 
@@ -45,6 +49,7 @@ internal sealed class ConnectionProtocol(Handshake handshake, int maxMessageByte
                 case FrameKind.Message:
                     return frame;
                 case FrameKind.Ping when IsEstablished:
+                    PeerPorts = ClientPorts.Decode(frame.Payload.Span);
                     continue;
                 case FrameKind.Refusal when handshake.Expected != FrameKind.Hello:
                     Refusal = Refusal.Decode(frame.Payload.Span);
@@ -84,11 +89,21 @@ internal sealed class ConnectionProtocol(Handshake handshake, int maxMessageByte
         }
     }
 
+    /// <summary>Sends a keep-alive at once if the ports have changed.</summary>
+    public void Announce(ClientPorts ports)
+    {
+        if (ports != _ownPorts && IsEstablished && _output.HasRoom(ClientPorts.Bytes))
+        {
+            _ownPorts = ports;
+            Ping();
+        }
+    }
+
     public void Ping()
     {
-        if (_output.HasRoom(0))
+        if (_output.HasRoom(ClientPorts.Bytes))
         {
-            _output.Write(FrameKind.Ping, []);
+            _output.Write(FrameKind.Ping, _ownPorts.Encode());
         }
     }
 

@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using RaftNode.Network;
+using RaftNode.Network.Tls;
+using RaftNode.Network.Tls.Engines;
 using RaftNode.Raft.Messages;
 using RaftNode.Transport.Codec;
 using RaftNode.Transport.Framing;
@@ -23,7 +25,13 @@ internal sealed class ConnectionService(
 
     public PeerConnection Open(INetworkSocket socket, Peer? dialed, TimeSpan now)
     {
-        var handshake = new Handshake(self, dialed?.Id, RandomNumberGenerator.GetBytes(Hello.NonceBytes), peers.Judge);
+        if (settings.Tls() is { } tls && (dialed is null || tls.Settings.BetweenMembers))
+        {
+            socket = new TlsSocket(socket, tls, dialed is null ? TlsRole.AcceptsMember : TlsRole.DialsMember);
+        }
+
+        var handshake = new Handshake(
+            self, dialed?.Id, RandomNumberGenerator.GetBytes(Hello.NonceBytes), peer => RefusalOfClearText(socket) ?? peers.Judge(peer));
         var protocol = new ConnectionProtocol(handshake, settings.MaxMessageBytes);
         var connection = new PeerConnection(connections.NextToken(), socket, protocol, dialed, now);
         connections.Add(connection);
@@ -43,6 +51,11 @@ internal sealed class ConnectionService(
     /// <summary>Closes a connection that has timed out, or sends a keep-alive that is due.</summary>
     public void Advance(PeerConnection connection, TimeSpan now)
     {
+        if (connection.IsEstablished && RefusalOfClearText(connection.Socket) is { } refusal)
+        {
+            Refuse(connection, refusal, now);
+        }
+
         if (connection.IsClosed || now < DeadlineOf(connection))
         {
             return;
@@ -85,7 +98,7 @@ internal sealed class ConnectionService(
             var count = connection.Socket.Receive(_buffer);
             if (count == 0)
             {
-                Close(connection, "the other end has closed it", now);
+                Close(connection, connection.Socket.TlsProblem ?? "the other end has closed it", now);
                 return;
             }
 
@@ -112,6 +125,7 @@ internal sealed class ConnectionService(
     public void Send(PeerConnection connection, TimeSpan now)
     {
         var protocol = connection.Protocol;
+        protocol.Announce(settings.Ports());
         for (var total = 0; ;)
         {
             protocol.Fill(connection.Peer?.Active == connection ? connection.Peer.Queue : null);
@@ -172,6 +186,10 @@ internal sealed class ConnectionService(
         }
     }
 
+    private Refusal? RefusalOfClearText(INetworkSocket socket) => settings.Tls() is { Settings.BetweenMembers: true } && !socket.IsEncrypted
+        ? new(RefusalReason.ClearText, $"member {settings.Id} requires TLS: set tls-cluster yes on all members")
+        : null;
+
     private TimeSpan IdleAt(PeerConnection connection) => connection.HeardAt + settings.IdleTimeout;
 
     private TimeSpan PingAt(PeerConnection connection) => connection.SentAt + settings.PingInterval;
@@ -179,6 +197,7 @@ internal sealed class ConnectionService(
     /// <summary>Processes received bytes, and returns whether the connection is still open.</summary>
     private bool TakeIn(PeerConnection connection, ReadOnlySpan<byte> bytes, TimeSpan now)
     {
+        var isTls = connection.Protocol.Peer.Id == 0 && TlsSocket.IsGreeting(bytes);
         try
         {
             while (!connection.IsClosed && connection.Protocol.Read(ref bytes) is { } frame)
@@ -195,11 +214,12 @@ internal sealed class ConnectionService(
         }
         catch (PeerProtocolException problem)
         {
-            journal.Broken(connection, problem.Message, now);
+            journal.Broken(connection, isTls ? "it speaks TLS, and this member has no tls-port" : problem.Message, now);
             Close(connection, now);
             return false;
         }
 
+        connection.Peer?.Ports = connection.Protocol.PeerPorts ?? connection.Peer.Ports;
         if (connection.Phase is not (ConnectionPhase.Ending or ConnectionPhase.Closed) && connection.Protocol.Refusal is not null)
         {
             EndRefused(connection, now);

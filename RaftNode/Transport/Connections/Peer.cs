@@ -28,6 +28,8 @@ internal sealed class Peer(ulong id, TransportSettings settings)
     /// <summary>The refusal of the last handshake, or null.</summary>
     public Refusal? Refusal { get; set; }
 
+    public ClientPorts Ports { get; set; }
+
     public SendQueue Queue { get; } = new(settings.Limits);
 
     public PeerConnection? Dialed { get; set; }

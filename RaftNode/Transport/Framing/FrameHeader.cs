@@ -20,7 +20,7 @@ internal enum FrameKind : byte
     /// <summary>The reason why the connection is about to be closed, for the log of the other end.</summary>
     Refusal = 5,
 
-    /// <summary>A keep-alive.</summary>
+    /// <summary>A keep-alive, with the sender's ports for clients.</summary>
     Ping = 6,
 
     /// <summary>A whole message.</summary>

@@ -26,6 +26,9 @@ internal enum RefusalReason : ushort
 
     /// <summary>Another process with the same id is connected (B19).</summary>
     Duplicate = 7,
+
+    /// <summary>One end requires TLS, and the connection has none.</summary>
+    ClearText = 10,
 }
 
 /// <summary>A refusal, for the logs of both ends. It is not authenticated, so nothing else may follow from it.</summary>

@@ -31,7 +31,7 @@ internal sealed class TlsChannel : IDisposable
         try
         {
             stream.AuthenticateAsClient(
-                OptionsOf(
+                tls.CreateOptions?.Invoke(target) ?? OptionsOf(
                     tls, target, (certificate, chain, errors) => problem = CertificateProblem.Of(certificate, chain, errors, target)));
         }
         catch (AuthenticationException exception) when (problem is not null)

@@ -80,6 +80,6 @@ public sealed class HealthCheckTests
     private static (int Code, string Output) Check(ServerSettings settings)
     {
         using var output = new StringWriter { NewLine = "\n" };
-        return (HealthCheck.Run(settings, output), output.ToString());
+        return (HealthCheck.Run(new ServerConfiguration { Server = settings }, output), output.ToString());
     }
 }

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using RaftNode.Consensus;
 using RaftNode.Raft.Membership;
 using RaftNode.Server.Configuration;
+using RaftNode.Transport.Handshakes;
 
 namespace RaftNode.Server.Features.Group;
 
@@ -14,20 +15,28 @@ internal static class AnnouncedEndpoints
 
     public static MemberEndpoints Of(GroupSettings group, ServerSettings server)
     {
-        var port = group.Port != 0 ? group.Port : server.Port + (server.Port + PortOffset > IPEndPoint.MaxPort ? -PortOffset : PortOffset);
+        var (main, ports) = (server.MainPort, PortsOf(server));
+        var port = group.Port != 0 ? group.Port : main + (main + PortOffset > IPEndPoint.MaxPort ? -PortOffset : PortOffset);
         var host = HostOf(group, server);
         var peer = GroupAddress.TryParse(group.Address, out var announced)
             ? announced
             : new HostAndPort(host ?? IPAddress.Loopback.ToString(), port);
         var client = GroupAddress.TryParse(group.ClientAddress, out var announcedClient)
             ? announcedClient
-            : new HostAndPort(peer.Host, server.Port);
+            : new HostAndPort(peer.Host, server.PrefersTls ? ports.Tls : ports.Clear);
         return new MemberEndpoints(peer, client, [.. EndpointsOf(server, port)], server.Password)
         {
             IsAnnounced = group.Address.Length > 0 || group.ClientAddress.Length > 0,
             HasHost = host is not null || group.Address.Length > 0,
+            Tls = () => server.TlsContext,
+            RequestTls = server.PrefersTls ? server.TlsContext : null,
+            Ports = () => server is { Port: > 0, Tls.Port: > 0 } ? PortsOf(server) : default,
         };
     }
+
+    private static ClientPorts PortsOf(ServerSettings server) => new(
+        server.AnnouncedPort != 0 ? server.AnnouncedPort : server.Port,
+        server.AnnouncedTlsPort != 0 ? server.AnnouncedTlsPort : server.Tls.Port);
 
     /// <summary>The host that the settings name for lack of <c>raft.addr</c>, or null.</summary>
     private static string? HostOf(GroupSettings group, ServerSettings server)

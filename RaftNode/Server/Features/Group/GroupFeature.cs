@@ -18,7 +18,7 @@ internal sealed class GroupFeature : Feature
         var (settings, state) = (server.Configuration.Group, server.State);
         var retries = new RetryTable();
         var lifecycle = CreateLifecycle(server, new GroupData(server, retries));
-        var group = new GroupView(lifecycle, settings);
+        var group = new GroupView(lifecycle, settings, server.Context);
         var handover = new Handover(group, settings, state);
         var proxies = new ProxyConnections(
             server.Machine.Network, server.Poller, server.Sessions, server.Outputs, settings, state, server.Holds);

@@ -48,7 +48,7 @@ internal sealed class GroupGate(
             var mayForward = _proxy.Serves(session, command);
             if (needsLeader && !mayForward)
             {
-                return new Decision(Route.Refused, NotLeaderError(command, request));
+                return new Decision(Route.Refused, NotLeaderError(session, command, request));
             }
 
             if (mayForward && FollowerProxy.IsForLeader(session, command, needsLeader))
@@ -187,12 +187,13 @@ internal sealed class GroupGate(
             ? $"ERR a member of the group runs a version that does not know this {command.Name}: update all members first"
         : null;
 
-    private string NotLeaderError(Command command, in RespRequest request) => group.Phase switch
+    private string NotLeaderError(Session session, Command command, in RespRequest request) => group.Phase switch
     {
         GroupPhase.None or GroupPhase.Joining => group.NoGroupError,
         GroupPhase.Removed => GroupView.RemovedError,
         GroupPhase.Loading => "LOADING Raft log and snapshot are being loaded",
-        _ when group.Master is { } master => $"{Moved} {SlotOf(command, request)} {GroupAddress.Text(master.Client)}",
+        _ when group.Master is { } master =>
+            $"{Moved} {SlotOf(command, request)} {GroupAddress.Text(group.AddressOf(master, session.Socket.IsEncrypted))}",
         _ => group.NoLeaderError,
     };
 

@@ -1,11 +1,13 @@
+using RaftNode.Commands;
 using RaftNode.Consensus;
 using RaftNode.Raft.Membership;
+using RaftNode.Server.Sessions;
 using RaftNode.Transport.Handshakes;
 
 namespace RaftNode.Server.Features.Group;
 
 /// <summary>The group as this server sees it and describes it to clients. It has answers in every phase, and changes nothing.</summary>
-internal sealed class GroupView(GroupLifecycle lifecycle, GroupSettings settings)
+internal sealed class GroupView(GroupLifecycle lifecycle, GroupSettings settings, CommandContext running)
 {
     public const string RemovedError = $"NOCLUSTER {WasRemoved}";
 
@@ -44,6 +46,12 @@ internal sealed class GroupView(GroupLifecycle lifecycle, GroupSettings settings
     /// <summary>The leader, unless that is this server and it does not serve yet.</summary>
     public Member? Master => Leader is { } leader && (leader.Id != Id || IsServing) ? leader : null;
 
+    /// <summary>Whether the client of the running command uses TLS.</summary>
+    public bool IsCallerEncrypted => running.Client is Session { Socket.IsEncrypted: true };
+
+    /// <summary>The master's address for the client of the running command, or null.</summary>
+    public HostAndPort? MasterAddress => Master is { } master ? AddressOf(master) : null;
+
     /// <summary>Whether the master takes writes and changes of members.</summary>
     public bool HasReadyMaster => Master is not null && Node!.Core.HasEstablishedLeader;
 
@@ -65,6 +73,12 @@ internal sealed class GroupView(GroupLifecycle lifecycle, GroupSettings settings
     public string NoLeaderError => Node?.Peers.Exclusion is { } reason ? $"{NoLeader}: {reason}"
         : Members.Members.IsEmpty ? $"{NoLeader}: this member knows no other one, RAFT.CLUSTER JOIN address names one"
         : NoLeader;
+
+    /// <inheritdoc cref="GroupLifecycle.ClientAddressOf"/>
+    public HostAndPort AddressOf(Member member, bool isEncrypted) => lifecycle.ClientAddressOf(member, isEncrypted);
+
+    /// <summary>Returns a member's address for the client of the running command.</summary>
+    public HostAndPort AddressOf(Member member) => AddressOf(member, IsCallerEncrypted);
 
     /// <summary>Returns a member's id as Redis Cluster has them: forty hexadecimal digits.</summary>
     public string NodeIdOf(ulong id) => $"{ClusterId:x32}"[..ClusterDigits] + $"{id:x16}";

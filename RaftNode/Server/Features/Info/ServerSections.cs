@@ -56,7 +56,7 @@ internal sealed class ServerSections(ServerContext server)
             ("process_id", Environment.ProcessId),
             ("process_supervised", "no"),
             ("run_id", server.Identity.RunId),
-            ("tcp_port", server.Settings.Port),
+            ("tcp_port", server.Settings.MainPort),
             ("server_time_usec", _state.Now * 1000),
             ("uptime_in_seconds", seconds),
             ("uptime_in_days", seconds / SecondsInDay),

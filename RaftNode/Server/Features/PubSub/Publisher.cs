@@ -40,14 +40,17 @@ internal sealed class Publisher(Outputs outputs, SubscriberGuard guard) : IPubli
     }
 
     /// <summary>Delivers a message and answers to how many.</summary>
-    public int Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message)
+    public int Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message) => Publish(channel, message, only: null);
+
+    public int Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message, Func<Session, bool>? only)
     {
-        var count = Deliver(Channels.SubscribersOf(channel), "message"u8, pattern: null, channel, message);
+        IReadOnlyList<Session> Chosen(IReadOnlyList<Session> all) => only is null ? all : [.. all.Where(only)];
+        var count = Deliver(Chosen(Channels.SubscribersOf(channel)), "message"u8, pattern: null, channel, message);
         foreach (var (pattern, sessions) in Patterns.Names)
         {
             if (Glob.Matches(pattern, channel))
             {
-                count += Deliver(sessions, "pmessage"u8, pattern, channel, message);
+                count += Deliver(Chosen(sessions), "pmessage"u8, pattern, channel, message);
             }
         }
 

@@ -170,6 +170,10 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
             try
             {
                 sets.Add((setting, setting.Parse(value)));
+                if (setting.Activate is { } activate && !sets.Exists(earlier => earlier.Set == activate))
+                {
+                    sets.Add((setting with { Step = SettingStep.Deed }, activate));
+                }
             }
             catch (SettingException wrong)
             {
@@ -178,7 +182,7 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
             }
         }
 
-        var done = new Stack<(Setting Setting, string Before)>();
+        var done = new List<(Setting Setting, Action Undo)>();
         foreach (var (setting, set) in sets.OrderBy(change => change.Setting.Step))
         {
             var before = setting.Read();
@@ -192,7 +196,9 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
                 return;
             }
 
-            done.Push((setting, before));
+            // Values are restored in reverse order. An activation is undone by another one after them.
+            var isActivation = set == setting.Activate;
+            done.Insert(isActivation ? done.Count : 0, (setting, isActivation ? set : () => setting.Parse(before)()));
         }
 
         context.Reply.WriteOk();
@@ -200,14 +206,14 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
 
     /// <summary>Restores the previous values of the changed settings.</summary>
     /// <returns>The error for the client if that failed, which leaves a setting at the value that the client asked for.</returns>
-    private string SetBack(Stack<(Setting Setting, string Before)> done)
+    private string SetBack(List<(Setting Setting, Action Undo)> done)
     {
         var failures = new StringBuilder();
-        foreach (var (setting, before) in done)
+        foreach (var (setting, undo) in done)
         {
             try
             {
-                setting.Parse(before)();
+                undo();
             }
             catch (SettingException problem)
             {

@@ -51,7 +51,7 @@ public sealed class CommandLineTests
     }
 
     [Theory]
-    [InlineData("--tls-port", "6380", "--tls-port", "0")]
+    [InlineData("--rdma-port", "6380", "--rdma-port", "0")]
     [InlineData("--slaveof", "10.0.0.1", "6379", "--replicaof", "no", "one")]
     [InlineData("--maxmemory-policy", "allkeys-oldest", "--maxmemory-policy", "noeviction")]
     [InlineData("--dir", "/nowhere", "--dir", "/")]
@@ -59,7 +59,7 @@ public sealed class CommandLineTests
     public void What_a_later_line_takes_back_stops_no_start(params string[] arguments) => Assert.NotNull(Read(arguments));
 
     [Theory]
-    [InlineData("--tls-port", "0", "--tls-port", "6380")]
+    [InlineData("--rdma-port", "0", "--rdma-port", "6380")]
     [InlineData("--maxmemory-policy", "noeviction", "--maxmemory-policy", "allkeys-oldest")]
     [InlineData("--user", "alice on >secret ~* +@all", "--user", "default on nopass ~* +@all")]
     [InlineData("--rename-command", "GET", "FETCH", "--rename-command", "SET", "")]

@@ -12,7 +12,7 @@ public sealed class ConfigurationFileTests
     [Fact]
     public void What_the_file_says_of_other_things_stays_as_it_is()
     {
-        string[] lines = ["# a comment", "", "daemonize no", "timeout 7", "tls-port 0"];
+        string[] lines = ["# a comment", "", "daemonize no", "timeout 7", "rdma-port 0"];
         _settings.Apply("timeout 7");
 
         Assert.Equal(lines, ConfigurationFile.Rewrite(lines, _settings.All));
@@ -82,7 +82,7 @@ public sealed class ConfigurationFileTests
     [InlineData("cluster-enabled yes")]
     [InlineData("user alice on >secret ~* +@all")]
     [InlineData("rename-command CONFIG SETTINGS")]
-    [InlineData("tls-port 6380")]
+    [InlineData("rdma-port 6380")]
     [InlineData("maxmemory-policy allkeys-oldest")]
     public void What_must_not_be_left_out_stops_the_start(string line) => Assert.Throws<SettingException>(() => _settings.Apply(line));
 

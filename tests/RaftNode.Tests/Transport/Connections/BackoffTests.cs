@@ -1,3 +1,4 @@
+using RaftNode.Observability;
 using RaftNode.Transport.Connections;
 
 namespace RaftNode.Tests.Transport.Connections;

@@ -225,7 +225,7 @@ public sealed class HandshakeTests
 
     [Fact]
     public void The_numbers_of_refusals_never_change() => Assert.Equal(
-        ["Version=1", "Cluster=2", "Target=3", "Secret=4", "Stranger=5", "Removed=6", "Duplicate=7"],
+        ["Version=1", "Cluster=2", "Target=3", "Secret=4", "Stranger=5", "Removed=6", "Duplicate=7", "ClearText=10"],
         Enum.GetValues<RefusalReason>().Select(reason => $"{reason}={(ushort)reason}"));
 
     [Fact]

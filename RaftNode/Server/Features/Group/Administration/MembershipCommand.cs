@@ -149,7 +149,7 @@ internal sealed class MembershipCommand(GroupView group)
     {
         if (!group.IsServing)
         {
-            context.Fail(group.Master is { } master && group.Phase == GroupPhase.Up ? $"MOVED 0 {GroupAddress.Text(master.Client)}"
+            context.Fail(group.MasterAddress is { } master && group.Phase == GroupPhase.Up ? $"MOVED 0 {GroupAddress.Text(master)}"
                 : group.Phase is GroupPhase.None or GroupPhase.Joining ? group.NoGroupError
                 : group.NoLeaderError);
         }

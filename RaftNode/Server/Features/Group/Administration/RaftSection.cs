@@ -56,7 +56,7 @@ internal sealed class RaftSection(GroupView group, HeldReplies held, ProxyConnec
             yield return ($"raft_node{++number}", string.Create(
                 CultureInfo.InvariantCulture,
                 $"id={member.Id},state={state},voting={YesNo(member.Role == Raft.Membership.MemberRole.Voter)},"
-                + $"addr={member.Peer.Host},port={member.Peer.Port},client={member.Client},conn_errors={peer?.Errors ?? 0},"
+                + $"addr={member.Peer.Host},port={member.Peer.Port},client={group.AddressOf(member)},conn_errors={peer?.Errors ?? 0},"
                 + $"conn_oks={peer?.Connects ?? 0},match={group.MatchOf(member.Id)},waiting_bytes={peer?.WaitingBytes ?? 0}"));
         }
     }

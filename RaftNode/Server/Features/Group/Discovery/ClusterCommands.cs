@@ -222,7 +222,8 @@ internal sealed class ClusterCommands(GroupView group, IReadOnlyList<Keyspace> d
         var masterId = !isMaster && group.Master is { } master ? group.NodeIdOf(master.Id) : "-";
         var flags = (member.Id == group.Id ? "myself," : "") + (isMaster ? "master" : "slave");
         var link = group.IsConnected(member.Id) ? "connected" : "disconnected";
-        return $"{group.NodeIdOf(member.Id)} {GroupAddress.Text(member.Client)}@{member.Peer.Port} {flags} {masterId} 0 0 {group.Term} "
+        var address = GroupAddress.Text(group.AddressOf(member));
+        return $"{group.NodeIdOf(member.Id)} {address}@{member.Peer.Port} {flags} {masterId} 0 0 {group.Term} "
             + (isMaster ? $"{link} 0-{LastSlot}" : link);
     }
 
@@ -244,7 +245,7 @@ internal sealed class ClusterCommands(GroupView group, IReadOnlyList<Keyspace> d
         {
             reply.WriteArrayHeader(4);
             reply.WriteBulkString(member.Client.Host);
-            reply.WriteInteger(member.Client.Port);
+            reply.WriteInteger(group.AddressOf(member).Port);
             reply.WriteBulkString(group.NodeIdOf(member.Id));
             reply.WriteArrayHeader(0);
         }
@@ -269,11 +270,18 @@ internal sealed class ClusterCommands(GroupView group, IReadOnlyList<Keyspace> d
 
     private void WriteShardNode(RespWriter reply, Member member)
     {
-        reply.WriteMapHeader(7);
+        reply.WriteMapHeader(group.IsCallerEncrypted ? 8 : 7);
         reply.WriteBulkString("id");
         reply.WriteBulkString(group.NodeIdOf(member.Id));
         reply.WriteBulkString("port");
-        reply.WriteInteger(member.Client.Port);
+        reply.WriteInteger(group.AddressOf(member).Port);
+        if (group.IsCallerEncrypted)
+        {
+            // Clients with TLS differ in which of the two fields they read.
+            reply.WriteBulkString("tls-port");
+            reply.WriteInteger(group.AddressOf(member).Port);
+        }
+
         reply.WriteBulkString("ip");
         reply.WriteBulkString(member.Client.Host);
         reply.WriteBulkString("endpoint");

@@ -17,16 +17,16 @@ internal sealed class ReplicationSection(GroupView group, ServerIdentity identit
         {
             var replica = replicas[i];
             var state = group.IsConnected(replica.Id) ? "online" : "wait_bgsave";
-            yield return (
-                $"slave{i}", $"ip={replica.Client.Host},port={replica.Client.Port},state={state},offset={group.MatchOf(replica.Id)},lag=0");
+            var (host, port) = group.AddressOf(replica);
+            yield return ($"slave{i}", $"ip={host},port={port},state={state},offset={group.MatchOf(replica.Id)},lag=0");
         }
     }
 
     private IEnumerable<(string Name, object Value)> Replica() =>
     [
         ("role", "slave"),
-        ("master_host", group.Master?.Client.Host ?? ""),
-        ("master_port", group.Master?.Client.Port ?? 0),
+        ("master_host", group.MasterAddress?.Host ?? ""),
+        ("master_port", group.MasterAddress?.Port ?? 0),
         ("master_link_status", group.Master is null ? "down" : "up"),
         ("master_last_io_seconds_ago",
             group.Node is { } node && group.Master is not null ? (long)(node.Now - node.Core.LeaderContact).TotalSeconds : -1),

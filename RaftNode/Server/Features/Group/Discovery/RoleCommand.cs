@@ -39,14 +39,14 @@ internal sealed class RoleCommand(GroupView group)
         {
             reply.WriteArrayHeader(3);
             reply.WriteBulkString(replica.Client.Host);
-            reply.WriteBulkInteger(replica.Client.Port);
+            reply.WriteBulkInteger(group.AddressOf(replica).Port);
             reply.WriteBulkInteger(group.MatchOf(replica.Id));
         }
     }
 
     private void AnswerReplica(RespWriter reply)
     {
-        var address = group.Master?.Client ?? new HostAndPort("", 0);
+        var address = group.MasterAddress ?? new HostAndPort("", 0);
         reply.WriteArrayHeader(5);
         reply.WriteBulkString("slave");
         reply.WriteBulkString(address.Host);

@@ -49,7 +49,7 @@ internal sealed class SentinelCommands(GroupView group, SentinelEvents events)
 
         context.Reply.WriteArrayHeader(2);
         context.Reply.WriteBulkString(master.Client.Host);
-        context.Reply.WriteBulkInteger(master.Client.Port);
+        context.Reply.WriteBulkInteger(group.AddressOf(master).Port);
     }
 
     private void Master(CommandContext context)
@@ -79,10 +79,10 @@ internal sealed class SentinelCommands(GroupView group, SentinelEvents events)
         context.Reply.WriteArrayHeader(replicas.Length);
         foreach (var replica in replicas)
         {
-            WriteFields(context.Reply, replica, GroupAddress.Text(replica.Client), "slave", [
+            WriteFields(context.Reply, replica, GroupAddress.Text(group.AddressOf(replica)), "slave", [
                 ("master-link-status", group.IsConnected(replica.Id) ? "ok" : "err"),
-                ("master-host", group.Master?.Client.Host ?? "?"),
-                ("master-port", Number(group.Master?.Client.Port ?? 0)),
+                ("master-host", group.MasterAddress?.Host ?? "?"),
+                ("master-port", Number(group.MasterAddress?.Port ?? 0)),
                 ("slave-priority", "100"),
                 ("slave-repl-offset", Number(group.MatchOf(replica.Id))),
             ]);
@@ -113,7 +113,7 @@ internal sealed class SentinelCommands(GroupView group, SentinelEvents events)
         [
             ("name", name),
             ("ip", member.Client.Host),
-            ("port", Number(member.Client.Port)),
+            ("port", Number(group.AddressOf(member).Port)),
             ("runid", group.NodeIdOf(member.Id)),
             ("flags", isConnected ? kind : $"{kind},disconnected"),
             .. more,

@@ -1,5 +1,6 @@
 using System.Text;
 using RaftNode.Raft.Membership;
+using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Group.Discovery;
 
@@ -51,15 +52,24 @@ internal sealed class SentinelEvents(GroupView group, ServerContext server)
         Publish(ConfigurationChannel, AllServers);
         foreach (var name in former is null ? [] : _names.ToArray())
         {
-            var now = $"{master.Client.Host} {master.Client.Port}";
-            Publish("+switch-master", $"{name} {former!.Client.Host} {former.Client.Port} {now}");
-            foreach (var replica in group.Replicas)
-            {
-                Publish("+slave", $"slave {GroupAddress.Text(replica.Client)} {replica.Client.Host} {replica.Client.Port} @ {name} {now}");
-            }
+            PublishSwitch(name, former!, master, isEncrypted: false);
+            PublishSwitch(name, former!, master, isEncrypted: true);
         }
     }
 
-    private void Publish(string channel, string message) =>
-        server.Publisher.Publish(Encoding.UTF8.GetBytes(channel), Encoding.UTF8.GetBytes(message));
+    /// <summary>Tells the subscribers with TLS, or those without, the ports of their kind.</summary>
+    private void PublishSwitch(string name, Member former, Member master, bool isEncrypted)
+    {
+        string Words(Member member) => $"{member.Client.Host} {group.AddressOf(member, isEncrypted).Port}";
+        bool IsMeant(Session session) => session.Socket.IsEncrypted == isEncrypted;
+        Publish("+switch-master", $"{name} {Words(former)} {Words(master)}", IsMeant);
+        foreach (var replica in group.Replicas)
+        {
+            var address = GroupAddress.Text(group.AddressOf(replica, isEncrypted));
+            Publish("+slave", $"slave {address} {Words(replica)} @ {name} {Words(master)}", IsMeant);
+        }
+    }
+
+    private void Publish(string channel, string message, Func<Session, bool>? only = null) =>
+        server.Publisher.Publish(Encoding.UTF8.GetBytes(channel), Encoding.UTF8.GetBytes(message), only);
 }

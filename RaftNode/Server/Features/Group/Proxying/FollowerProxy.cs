@@ -84,7 +84,8 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
     /// <returns>Null if the connection is ready or has failed; else the number of owed replies at which to try again.</returns>
     private int? Connect(Session session, Member leader)
     {
-        if (GroupSession.Of(session).Proxy is { } earlier && !earlier.LeadsTo(leader))
+        var tls = server.Settings.PrefersTls ? server.Settings.TlsContext : null;
+        if (GroupSession.Of(session).Proxy is { } earlier && (!earlier.LeadsTo(leader) || (earlier.Tls is null && tls is not null)))
         {
             if (!earlier.IsQuiet)
             {
@@ -94,7 +95,7 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
             connections.Close(earlier);
         }
 
-        var connection = GroupSession.Of(session).Proxy ?? connections.Open(session, leader);
+        var connection = GroupSession.Of(session).Proxy ?? connections.Open(session, leader, group.AddressOf(leader, tls is not null), tls);
         if (connection.Problem is not null || !connection.IsConnected)
         {
             return connection.Problem is null ? 0 : null;
@@ -208,7 +209,7 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
         DropFailedConnection(session);
         _outputs.Fail(
             reply,
-            Errors.BytesOf($"NOTLEADER Failed to proxy command: the leader at {connection.Leader.Client} cannot be asked: {problem}"));
+            Errors.BytesOf($"NOTLEADER Failed to proxy command: the leader at {connection.Address} cannot be asked: {problem}"));
         return true;
     }
 }

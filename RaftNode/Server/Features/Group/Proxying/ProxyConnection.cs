@@ -1,5 +1,6 @@
 using System.Net;
 using RaftNode.Network;
+using RaftNode.Network.Tls;
 using RaftNode.Raft.Membership;
 using RaftNode.Server.Sessions;
 using RedisLib.Resp;
@@ -14,6 +15,12 @@ internal sealed class ProxyConnection(Session session, Member leader, Func<RespW
     public Member Leader { get; } = leader;
 
     public ProxyExchange Exchange { get; } = new(writer, fail, isLast: GroupSession.Of(session).Forwarding == Forwarding.Once);
+
+    /// <summary>The leader's address for this kind of connection.</summary>
+    public required HostAndPort Address { get; init; }
+
+    /// <summary>The certificates; null for clear text.</summary>
+    public required TlsContext? Tls { get; init; }
 
     /// <summary>The addresses of the leader's name, as soon as they are known.</summary>
     public required Task<IPAddress[]> Addresses { get; init; }

@@ -1,6 +1,8 @@
 using System.Net;
 using RaftNode.Consensus;
 using RaftNode.Network;
+using RaftNode.Network.Tls;
+using RaftNode.Network.Tls.Engines;
 using RaftNode.Raft.Membership;
 using RaftNode.Server.Requests;
 using RaftNode.Server.Sessions;
@@ -50,11 +52,13 @@ internal sealed class ProxyConnections(
     public static bool IsFull(ProxyConnection connection) =>
         connection.Exchange.OwedCount >= MaxOwed || connection.Exchange.Unsent.Length > MaxUnsentBytes;
 
-    public ProxyConnection Open(Session session, Member leader)
+    public ProxyConnection Open(Session session, Member leader, HostAndPort address, TlsContext? tls)
     {
         var connection = new ProxyConnection(session, leader, () => outputs.WriterOf(session), outputs.Fail)
         {
-            Addresses = _resolver.Resolve(leader.Client.Host),
+            Address = address,
+            Tls = tls,
+            Addresses = _resolver.Resolve(address.Host),
             WaitsSince = state.Now,
         };
         GroupSession.Of(session).Proxy = connection;
@@ -206,7 +210,8 @@ internal sealed class ProxyConnections(
         try
         {
             // A host may have several addresses of which some lead nowhere; each attempt tries another.
-            var socket = network.Connecting(new IPEndPoint(found[_attempts++ % found.Length], connection.Leader.Client.Port));
+            var socket = network.Connecting(new IPEndPoint(found[_attempts++ % found.Length], connection.Address.Port));
+            socket = connection.Tls is { } tls ? new TlsSocket(socket, tls, TlsRole.DialsMember) : socket;
 
             // A leader may take as long as it likes to answer BLPOP, and one that is gone without a word never does.
             socket.KeepAlive(Math.Max(1, settings.ProxyMilliseconds / 1000));
@@ -268,7 +273,7 @@ internal sealed class ProxyConnections(
             var sent = total < MaxRoundBytes ? socket.Send(exchange.Unsent) : 0;
             if (sent < 0)
             {
-                End(connection, "the connection is broken");
+                End(connection, socket.TlsProblem ?? "the connection is broken");
                 return true;
             }
 
@@ -300,7 +305,8 @@ internal sealed class ProxyConnections(
         }
 
         connection.WaitsSince = state.Now;
-        if ((count == 0 ? "it has closed the connection" : TakeIn(connection, _buffer.AsSpan(0, count))) is { } problem)
+        var problem = count == 0 ? socket.TlsProblem ?? "it has closed the connection" : TakeIn(connection, _buffer.AsSpan(0, count));
+        if (problem is not null)
         {
             End(connection, problem);
             return;

@@ -140,7 +140,9 @@ public sealed class JoinTests
         await AskTextAsync(first, "RAFT.CLUSTER", "INIT");
 
         Assert.Equal(
-            $"ERR failed to connect to cluster for join: 127.0.0.1:{port}: no Redis server answers there: name the port for clients, which is not raft.port",
+            $"ERR failed to connect to cluster for join: 127.0.0.1:{port}: no Redis server answers there: "
+                + "name the port for clients, which is not raft.port. "
+                + "A tls-port needs tls-cluster yes here, and a certificate that the member trusts",
             await AskTextAsync(newcomer, "RAFT.CLUSTER", "JOIN", $"127.0.0.1:{port}"));
     }
 

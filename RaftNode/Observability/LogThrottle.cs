@@ -1,4 +1,4 @@
-namespace RaftNode.Transport.Connections;
+namespace RaftNode.Observability;
 
 /// <summary>Keeps repeated lines from filling the log.</summary>
 internal sealed class LogThrottle
@@ -6,7 +6,7 @@ internal sealed class LogThrottle
     /// <summary>The time within which the same line is not logged again.</summary>
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(10);
 
-    /// <summary>More different lines within that time than members have reason to.</summary>
+    /// <summary>The most different lines within that time. Further ones are left out.</summary>
     private const int MaxLines = 256;
 
     private readonly Dictionary<string, TimeSpan> _saidAt = [];

@@ -1,0 +1,21 @@
+namespace RaftNode.Network.Tls.Engines;
+
+/// <summary>Passes the bytes on unchanged, for a member that has connected in clear text.</summary>
+internal sealed class ClearEngine(ByteQueue input, ByteQueue output) : ITlsEngine
+{
+    public byte[]? PeerCertificate => null;
+
+    public bool TryHandshake() => true;
+
+    public int Read(Span<byte> target) => input.Length == 0 ? -1 : input.MoveTo(target);
+
+    public void Write(ReadOnlySpan<byte> bytes) => output.Add(bytes);
+
+    public void WriteEnd()
+    {
+    }
+
+    public void Dispose()
+    {
+    }
+}

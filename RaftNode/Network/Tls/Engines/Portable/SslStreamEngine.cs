@@ -1,0 +1,78 @@
+using System.Net.Security;
+using RaftNode.Network.Tls.Files;
+
+namespace RaftNode.Network.Tls.Engines.Portable;
+
+/// <summary>TLS by the runtime, on any system. Its tasks wait for input only, so they run on the caller's thread.</summary>
+internal sealed class SslStreamEngine : ITlsEngine
+{
+    /// <summary>A waiting read needs a buffer of its own. A quarter of a record keeps idle connections small.</summary>
+    private const int ReadBytes = 4096;
+
+    private readonly byte[] _buffer = new byte[ReadBytes];
+    private readonly QueueStream _queues;
+    private readonly SslStream _stream;
+    private readonly Task _handshake;
+    private Task<int>? _read;
+    private Memory<byte> _decrypted;
+    private string? _refusal;
+
+    public SslStreamEngine(SslStreamOptions options, TlsRole role, ByteQueue input, ByteQueue output)
+    {
+        _queues = new QueueStream(input, output);
+        _stream = new SslStream(_queues);
+        _handshake = role == TlsRole.DialsMember
+            ? _stream.AuthenticateAsClientAsync(options.ForDialing(refusal => _refusal = refusal))
+            : _stream.AuthenticateAsServerAsync(options.ForAccepting(role, refusal => _refusal = refusal));
+    }
+
+    public byte[]? PeerCertificate => _stream.RemoteCertificate?.GetRawCertData();
+
+    public bool TryHandshake() => TryComplete(_handshake);
+
+    public int Read(Span<byte> target)
+    {
+        if (_decrypted.IsEmpty)
+        {
+            if (!TryComplete(_read ??= ReadAsync()))
+            {
+                return -1;
+            }
+
+            (_decrypted, _read) = (_buffer.AsMemory(0, _read.Result), null);
+        }
+
+        var count = Math.Min(target.Length, _decrypted.Length);
+        _decrypted.Span[..count].CopyTo(target);
+        _decrypted = _decrypted[count..];
+        return count;
+    }
+
+    public void Write(ReadOnlySpan<byte> bytes)
+    {
+        // A write waits only for a second handshake, which the other end could drag out. A synchronous one would block the caller.
+        if (!TryComplete(WriteAsync(bytes.ToArray())))
+        {
+            throw new TlsException("it has begun a second handshake");
+        }
+    }
+
+    public void WriteEnd() => _ = ShutdownAsync();
+
+    public void Dispose() => _stream.Dispose();
+
+    // These put the exceptions that the stream throws at once into the task too.
+    private async Task<int> ReadAsync() => await _stream.ReadAsync(_buffer);
+
+    private async Task WriteAsync(byte[] bytes) => await _stream.WriteAsync(bytes);
+
+    private async Task ShutdownAsync() => await _stream.ShutdownAsync();
+
+    private bool TryComplete(Task task)
+    {
+        _queues.Resume();
+        return task.Exception?.InnerException is { } problem
+            ? throw new TlsException(_refusal ?? TlsProblems.Explain(problem.GetBaseException().Message))
+            : task.IsCompleted;
+    }
+}

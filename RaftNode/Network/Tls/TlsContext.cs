@@ -1,0 +1,53 @@
+using System.Net.Security;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using RaftNode.Network.Tls.Engines;
+using RaftNode.Network.Tls.Engines.OpenSsl;
+using RaftNode.Network.Tls.Engines.Portable;
+using RaftNode.Network.Tls.Files;
+
+namespace RaftNode.Network.Tls;
+
+/// <summary>Checked settings and certificates, for any thread. A change makes a new context, and open connections keep theirs.</summary>
+internal sealed class TlsContext
+{
+    private readonly (OpenSslContext Accepting, OpenSslContext Dialing)? _openSsl;
+    private SslStreamOptions? _options;
+
+    /// <summary>Checks the files and their settings.</summary>
+    /// <exception cref="TlsException">A setting or a file is unusable.</exception>
+    public TlsContext(TlsFiles files, DateTimeOffset now)
+    {
+        try
+        {
+            Credentials = new TlsCredentials(files, now);
+            if (Platform.UsesLinuxCalls && LibSsl.IsInstalled)
+            {
+                var accepting = new OpenSslContext(Credentials, Credentials.Server);
+                _openSsl = (accepting, files.Client is null ? accepting : new OpenSslContext(Credentials, Credentials.Client));
+            }
+            else
+            {
+                SslStreamOptions.CheckSupport(Settings);
+                _options = new SslStreamOptions(Credentials);
+            }
+        }
+        catch (Exception problem) when (problem is CryptographicException or NotSupportedException)
+        {
+            throw files.Server.Certificate.Problem($"is not usable on this system: {problem.Message}");
+        }
+    }
+
+    public TlsCredentials Credentials { get; }
+
+    public TlsSettings Settings => Credentials.Settings;
+
+    private SslStreamOptions Options => _options ??= new SslStreamOptions(Credentials);
+
+    /// <summary>Returns the options for a connection to a member outside the event loop.</summary>
+    public SslClientAuthenticationOptions DialingOptions() => Options.ForDialing(problem => throw new AuthenticationException(problem));
+
+    public ITlsEngine CreateEngine(TlsRole role, ByteQueue input, ByteQueue output) => _openSsl is var (accepting, dialing)
+        ? new OpenSslEngine(role == TlsRole.DialsMember ? dialing : accepting, role, role.Demand(Settings), input, output)
+        : new SslStreamEngine(Options, role, input, output);
+}

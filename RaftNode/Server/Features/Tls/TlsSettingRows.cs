@@ -1,0 +1,63 @@
+using RaftNode.Network.Tls.Files;
+using RaftNode.Server.Configuration;
+
+namespace RaftNode.Server.Features.Tls;
+
+/// <summary>The rows of <see cref="TlsSettings"/>. They only store values.</summary>
+internal sealed class TlsSettingRows(ServerSettings server)
+{
+    public IEnumerable<Setting> OfContext =>
+    [
+        Port("tls-port", () => Tls.Port, value => Tls = Tls with { Port = value }),
+        .. Identity(() => Tls.Server, value => Tls = Tls with { Server = value }),
+        .. Identity(() => Tls.Client, value => Tls = Tls with { Client = value }),
+        Setting.Text("tls-ca-cert-file", () => Tls.AuthorityFile, value => Tls = Tls with { AuthorityFile = value }),
+        Setting.Text("tls-ca-cert-dir", () => Tls.AuthorityFolder, value => Tls = Tls with { AuthorityFolder = value }),
+        Setting.Choice(
+            "tls-auth-clients",
+            [("no", ClientCertificates.NotAsked), ("yes", ClientCertificates.Required), ("optional", ClientCertificates.Optional)],
+            () => Tls.ClientCertificates,
+            value => Tls = Tls with { ClientCertificates = value }),
+        Setting.Of("tls-expected-peer-name", () => Tls.PeerNames, HostNames, value => Tls = Tls with { PeerNames = value }),
+        Setting.Text("tls-protocols", () => Tls.Protocols, value => Tls = Tls with { Protocols = value }),
+        Setting.Text("tls-ciphers", () => Tls.Ciphers, value => Tls = Tls with { Ciphers = value }),
+        Setting.Text("tls-ciphersuites", () => Tls.CipherSuites, value => Tls = Tls with { CipherSuites = value }),
+        Setting.Flag("tls-prefer-server-ciphers", () => Tls.PrefersServerCiphers, value => Tls = Tls with { PrefersServerCiphers = value }),
+        Setting.Text("tls-dh-params-file", () => Tls.DhParametersFile, value => Tls = Tls with { DhParametersFile = value }),
+        Setting.Flag("tls-session-caching", () => Tls.CachesSessions, value => Tls = Tls with { CachesSessions = value }),
+        Count("tls-session-cache-size", () => Tls.SessionCacheSize, value => Tls = Tls with { SessionCacheSize = value }),
+        Count("tls-session-cache-timeout", () => Tls.SessionSeconds, value => Tls = Tls with { SessionSeconds = value }),
+        Setting.Flag("tls-replication", () => Tls.Replication, value => Tls = Tls with { Replication = value }),
+        Setting.Flag("tls-cluster", () => Tls.Cluster, value => Tls = Tls with { Cluster = value }),
+    ];
+
+    /// <summary>The outer ports of a member that has both kinds.</summary>
+    public IEnumerable<Setting> Announced =>
+    [
+        Port("raft.announce-port", () => server.AnnouncedPort, value => server.AnnouncedPort = value),
+        Port("raft.announce-tls-port", () => server.AnnouncedTlsPort, value => server.AnnouncedTlsPort = value),
+    ];
+
+    private TlsSettings Tls { get => server.Tls; set => server.Tls = value; }
+
+    private static Setting Port(string name, Func<long> read, Action<int> write) =>
+        Setting.Number(name, read, value => write((int)value), 0, ushort.MaxValue);
+
+    private static Setting Count(string name, Func<long> read, Action<int> write) =>
+        Setting.Number(name, read, value => write((int)value), 0, int.MaxValue);
+
+    private static Setting[] Identity(Func<IdentityFiles> read, Action<IdentityFiles> write) =>
+    [
+        Setting.Text($"{read().Prefix}-cert-file", () => read().Certificate, value => write(read() with { Certificate = value })),
+        Setting.Text($"{read().Prefix}-key-file", () => read().Key, value => write(read() with { Key = value })),
+        Setting.Text($"{read().Prefix}-key-file-pass", () => read().Password, value => write(read() with { Password = value })) with
+        {
+            IsSecret = true,
+        },
+    ];
+
+    private static string HostNames(string text) =>
+        text.Split(' ', StringSplitOptions.RemoveEmptyEntries).All(name => Uri.CheckHostName(name) != UriHostNameType.Unknown)
+            ? text
+            : throw new SettingException("argument must be host names, separated by spaces");
+}

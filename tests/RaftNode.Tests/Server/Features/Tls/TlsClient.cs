@@ -1,0 +1,62 @@
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+
+namespace RaftNode.Tests.Server.Features.Tls;
+
+/// <summary>Sends inline commands over TLS. It takes any certificate of the server, and tells which one it was.</summary>
+internal sealed class TlsClient(SslStream stream) : IDisposable
+{
+    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
+
+    private readonly StreamReader _reader = new(stream, Encoding.Latin1);
+
+    public string Subject => stream.RemoteCertificate!.Subject;
+
+    public static async Task<TlsClient> ConnectAsync(
+        int port, (string File, string Key)? certificate = null, SslProtocols protocols = SslProtocols.None)
+    {
+        var stream = new SslStream(new TcpClient("127.0.0.1", port).GetStream());
+        await stream.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
+        {
+            TargetHost = "",
+            AllowTlsResume = false,
+            EnabledSslProtocols = protocols,
+            CertificateChainPolicy = new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck },
+            RemoteCertificateValidationCallback = (_, shown, _, _) => shown is not null,
+            ClientCertificateContext = certificate is var (file, key)
+                ? SslStreamCertificateContext.Create(X509Certificate2.CreateFromPemFile(file, key), null, offline: true)
+                : null,
+        }).WaitAsync(Deadline);
+        return new TlsClient(stream);
+    }
+
+    /// <summary>Returns the subject of the server's certificate, or null if the server does not serve this client.</summary>
+    public static async Task<string?> ProbeAsync(
+        int port, (string File, string Key)? certificate = null, SslProtocols protocols = SslProtocols.None)
+    {
+        try
+        {
+            using var client = await ConnectAsync(port, certificate, protocols);
+            return await client.AskAsync("PING") == "+PONG" ? client.Subject : null;
+        }
+        catch (Exception problem) when (problem is IOException or AuthenticationException or SocketException)
+        {
+            return null;
+        }
+    }
+
+    public Task SendAsync(string text) => stream.WriteAsync(Encoding.Latin1.GetBytes(text)).AsTask().WaitAsync(Deadline);
+
+    public Task<string?> LineAsync() => _reader.ReadLineAsync().WaitAsync(Deadline);
+
+    public async Task<string?> AskAsync(string command)
+    {
+        await SendAsync(command + "\r\n");
+        return await LineAsync();
+    }
+
+    public void Dispose() => _reader.Dispose();
+}
