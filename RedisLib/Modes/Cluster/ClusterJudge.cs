@@ -22,7 +22,9 @@ internal static class ClusterJudge
         }
 
         var replicas = nodes.Where(node => node.Role == NodeRole.Replica).ToList();
-        problems.AddRange(owners
+
+        // A cluster whose nodes are all masters was made without replicas, and misses none.
+        problems.AddRange((owners.Count == reports.Count ? [] : owners)
             .Where(owner => !replicas.Exists(replica => replica.MasterEndpoint == owner.Endpoint && replica.Problem is null))
             .Select(owner => $"{owner.Endpoint}: no replica is ready to take over from it"));
         problems.AddRange(OpenSlots(reports));

@@ -41,6 +41,10 @@ public sealed class ClusterJudgeTests
         Assert.Equal(["h:3: takes the cluster for down (cluster_state:fail)"], description.Problems);
     }
 
+    [Fact]
+    public void A_cluster_that_was_made_without_replicas_is_healthy() =>
+        Assert.Equal(TopologyHealth.Healthy, ClusterJudge.Describe([Owner(1, 0, 8000), Owner(2, 8001, 16383)]).Health);
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
