@@ -12,7 +12,13 @@ namespace RedisTopologies.Hosting.Figures;
 internal sealed record NodeFigures(long Keys, long Memory, long Operations, long Offset, RedisEndpoint? Master)
 {
     /// <summary>The question to a server: of INFO only the sections that are read here.</summary>
-    public static RedisCommand Question { get; } = RedisCommand.Create("INFO", "memory", "stats", "replication", "keyspace");
+    public static RedisCommand Question { get; } = RedisCommand.Create("INFO", "clients", "memory", "stats", "replication", "keyspace");
+
+    /// <summary>The connections that have CLIENT TRACKING on.</summary>
+    public long CachingClients { get; init; }
+
+    /// <summary>The keys that the server tracks for them.</summary>
+    public long CachedKeys { get; init; }
 
     /// <summary>Reads the fields of INFO. A field that a server does not have counts as 0.</summary>
     public static NodeFigures Read(IReadOnlyDictionary<string, string> info)
@@ -24,7 +30,11 @@ internal sealed record NodeFigures(long Keys, long Memory, long Operations, long
             Number(info, "instantaneous_ops_per_sec"),
             Number(info, isReplica ? "slave_repl_offset" : "master_repl_offset"),
             isReplica && RedisEndpoint.TryParse(
-                $"{info.GetValueOrDefault("master_host")}:{info.GetValueOrDefault("master_port")}", out var master) ? master : null);
+                $"{info.GetValueOrDefault("master_host")}:{info.GetValueOrDefault("master_port")}", out var master) ? master : null)
+        {
+            CachingClients = Number(info, "tracking_clients"),
+            CachedKeys = Number(info, "tracking_total_keys"),
+        };
     }
 
     /// <summary>Reads <c>keys=12,expires=0,avg_ttl=0</c>.</summary>

@@ -11,6 +11,7 @@ internal sealed class TopologyFigures(IReadOnlyDictionary<RedisEndpoint, NodeFig
     public const string MemoryProperty = NodeStatus.PropertyPrefix + "memory";
     public const string OperationsProperty = NodeStatus.PropertyPrefix + "operations-per-second";
     public const string LagProperty = NodeStatus.PropertyPrefix + "lag";
+    public const string NearCachesProperty = NodeStatus.PropertyPrefix + "near-caches";
 
     /// <summary>
     /// Below it a server does little more than answer this package and sentinels, which would move the figure all the time.
@@ -36,7 +37,7 @@ internal sealed class TopologyFigures(IReadOnlyDictionary<RedisEndpoint, NodeFig
     /// <summary>The properties of a node, rounded so that they change only when they say something new.</summary>
     public IReadOnlyDictionary<string, string> PropertiesOf(RedisEndpoint node)
     {
-        var properties = Nodes.GetValueOrDefault(node) is { } figures ? Properties(figures.Keys, figures.Memory, figures.Operations) : [];
+        var properties = Nodes.GetValueOrDefault(node) is { } figures ? Properties(figures.Keys, [figures]) : [];
         if (LagOf(node) is { } lag)
         {
             properties[LagProperty] = Bytes(lag);
@@ -45,13 +46,10 @@ internal sealed class TopologyFigures(IReadOnlyDictionary<RedisEndpoint, NodeFig
         return properties;
     }
 
-    /// <summary>The properties of the topology: the keys of its masters, and the memory and operations of all nodes.</summary>
+    /// <summary>The properties of the topology: the keys of its masters, and the other figures of all nodes.</summary>
     public IReadOnlyDictionary<string, string> PropertiesOf(IReadOnlyList<RedisEndpoint> masters) => Nodes.Count == 0
         ? []
-        : Properties(
-            masters.Sum(master => Nodes.GetValueOrDefault(master)?.Keys ?? 0),
-            Nodes.Values.Sum(node => node.Memory),
-            Nodes.Values.Where(node => node.Operations >= FewOperations).Sum(node => node.Operations));
+        : Properties(masters.Sum(master => Nodes.GetValueOrDefault(master)?.Keys ?? 0), [.. Nodes.Values]);
 
     /// <summary>A size with two significant digits, such as <c>1.2 MB</c>.</summary>
     internal static string Bytes(long bytes)
@@ -78,10 +76,24 @@ internal sealed class TopologyFigures(IReadOnlyDictionary<RedisEndpoint, NodeFig
         return (operations / step * step).ToString("N0", CultureInfo.InvariantCulture);
     }
 
-    private static Dictionary<string, string> Properties(long keys, long memory, long operations) => new(StringComparer.Ordinal)
+    private static Dictionary<string, string> Properties(long keys, NodeFigures[] servers)
     {
-        [KeysProperty] = keys.ToString("N0", CultureInfo.InvariantCulture),
-        [MemoryProperty] = Bytes(memory),
-        [OperationsProperty] = Operations(operations),
-    };
+        var properties = new Dictionary<string, string>(StringComparer.Ordinal)
+        {
+            [KeysProperty] = keys.ToString("N0", CultureInfo.InvariantCulture),
+            [MemoryProperty] = Bytes(servers.Sum(server => server.Memory)),
+            [OperationsProperty] = Operations(servers.Where(server => server.Operations >= FewOperations).Sum(server => server.Operations)),
+        };
+
+        // Redis goes on counting the keys of clients that have left, until those keys change.
+        if (Array.FindAll(servers, server => server.CachingClients > 0) is [_, ..] caching)
+        {
+            var (clients, cached) = (caching.Sum(server => server.CachingClients), caching.Sum(server => server.CachedKeys));
+            properties[NearCachesProperty] = string.Create(
+                CultureInfo.InvariantCulture,
+                $"{clients:N0} {(clients == 1 ? "client caches" : "clients cache")} {cached:N0} {(cached == 1 ? "key" : "keys")}");
+        }
+
+        return properties;
+    }
 }

@@ -26,6 +26,20 @@ public sealed class TopologyFiguresTests
         }),
     });
 
+    [Theory]
+    [InlineData("2", "3 clients cache 1,201 keys")]
+    [InlineData("0", "1 client caches 1 key")]
+    public void A_topology_shows_the_near_caches_of_all_servers_that_have_caching_clients(string clients, string shown)
+    {
+        var figures = new TopologyFigures(new Dictionary<RedisEndpoint, NodeFigures>
+        {
+            [Master] = NodeFigures.Read(new Dictionary<string, string> { ["tracking_clients"] = "1", ["tracking_total_keys"] = "1" }),
+            [Replica] = NodeFigures.Read(
+                new Dictionary<string, string> { ["tracking_clients"] = clients, ["tracking_total_keys"] = "1200" }),
+        });
+        Assert.Equal(shown, figures.PropertiesOf([Master])["redis.near-caches"]);
+    }
+
     [Fact]
     public void A_master_shows_its_keys_memory_and_operations() => Assert.Equal(
         new Dictionary<string, string>
