@@ -13,9 +13,10 @@ COPY RaftNode RaftNode
 RUN dotnet publish RaftNode -c Release -r ${RUNTIME_IDENTIFIER} --self-contained -p:RunAnalyzers=false -p:DebugType=none -o /app
 
 FROM ${BASE_IMAGE}
-# Members prove to each other by it that they know the secret of their group. A base that has it needs no network here.
-RUN dpkg --status libssl3 >/dev/null 2>&1 || \
-    { apt-get update && apt-get install --yes --no-install-recommends libssl3 && rm -rf /var/lib/apt/lists/*; }
+# The server needs the library of OpenSSL, and the script of a published node with TLS needs its program.
+# A base that has it needs no network here.
+RUN dpkg --status openssl >/dev/null 2>&1 || \
+    { apt-get update && apt-get install --yes --no-install-recommends openssl && rm -rf /var/lib/apt/lists/*; }
 # By number, so that an orchestrator sees that it is not root; the official images of Redis have the same one.
 RUN useradd --system --uid 999 --user-group --no-create-home --home-dir /data raftnode && install --directory --owner 999 --group 999 /data
 COPY --from=build /app /app

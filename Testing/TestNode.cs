@@ -98,6 +98,7 @@ public sealed class TestNode
         var connection = new NodeConnection(new NodeConnectionOptions
         {
             Endpoint = new RedisEndpoint(endpoint.Host, endpoint.Port),
+            Tls = endpoint.TlsEnabled ? node.Topology.Tls : null,
             Password = node.Topology.PasswordParameter is { } password
                 ? await password.GetValueAsync(cancellationToken).ConfigureAwait(false)
                 : null,

@@ -30,6 +30,9 @@ public sealed class TestTopology
     /// <summary>The connection string for RedisLib and StackExchange.Redis: <c>host:port,host:port,password=...</c></summary>
     public string ConnectionString { get; }
 
+    /// <summary>The options of a connection of RedisLib. They also trust a certificate that was made for this run.</summary>
+    public RedisOptions Options => RedisConnectionString.Parse(Resource.Mode, ConnectionString) with { Name = Name, Tls = Resource.Tls };
+
     /// <summary>The servers that hold data, then the sentinels, each in the order of their names.</summary>
     public IReadOnlyList<TestNode> Nodes { get; }
 

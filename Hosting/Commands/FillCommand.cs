@@ -28,6 +28,7 @@ internal static class FillCommand
             var options = RedisConnectionString.Parse(topology.Mode, connectionString ?? string.Empty) with
             {
                 Name = topology.Name,
+                Tls = topology.Tls,
                 OperationTimeout = WriteTimeout,
             };
             var connection = RedisConnection.Create(options, context.Services.GetService<ILoggerFactory>());

@@ -21,7 +21,7 @@ internal sealed class ConfigurationText(string remark)
 
     public override string ToString() => _text.ToString();
 
-    private static string Quote(string value)
+    public static string Quote(string value)
     {
         var isPlain = value.Length > 0 && value.All(character => char.IsAsciiLetterOrDigit(character) || "/._-:+@".Contains(character));
         return isPlain

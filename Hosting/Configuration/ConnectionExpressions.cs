@@ -7,16 +7,26 @@ namespace RedisTopologies.Hosting.Configuration;
 /// </summary>
 internal static class ConnectionExpressions
 {
-    public static ReferenceExpression ConnectionString(RedisTopologyResource topology)
+    public static ReferenceExpression ConnectionString(RedisTopologyResource topology, TopologyUser? user = null)
     {
         var builder = new ReferenceExpressionBuilder();
-        AppendEndpoints(builder, topology);
+        AppendEndpoints(builder, topology.SeedAddresses(topology.AnnouncedEndpointName));
         if (topology.ServiceName is { } serviceName)
         {
             builder.AppendLiteral($",serviceName={serviceName}");
         }
 
-        if (topology.PasswordParameter is { } password)
+        if (topology.ClientTls is { } tls)
+        {
+            builder.AppendLiteral($",ssl=true,sslHost={tls.Host}");
+        }
+
+        if (user is not null)
+        {
+            builder.AppendLiteral($",user={user.Name}");
+        }
+
+        if ((user?.Password ?? topology.PasswordParameter) is { } password)
         {
             builder.AppendLiteral(",password=");
             builder.AppendFormatted(password);
@@ -25,36 +35,50 @@ internal static class ConnectionExpressions
         return builder.Build();
     }
 
-    public static IEnumerable<KeyValuePair<string, ReferenceExpression>> Properties(RedisTopologyResource topology)
+    public static IEnumerable<KeyValuePair<string, ReferenceExpression>> Properties(
+        RedisTopologyResource topology, TopologyUser? user = null)
     {
-        var first = topology.SeedAddresses[0];
+        // A program that reads a host and a port does not learn of TLS that came on by itself, so the parts name the clear ports then.
+        var servers = topology.SeedAddresses(RedisTopologyResource.EndpointName);
+        var first = servers[0];
+        var password = user?.Password ?? topology.PasswordParameter;
         yield return new("Host", Expression(first(EndpointProperty.Host)));
         yield return new("Port", Expression(first(EndpointProperty.Port)));
-        if (topology.PasswordParameter is { } password)
+        if (user is not null)
+        {
+            yield return new("Username", ReferenceExpression.Create($"{user.Name}"));
+        }
+
+        if (password is not null)
         {
             yield return new("Password", ReferenceExpression.Create($"{password}"));
         }
 
-        yield return new("Uri", Uri(first, topology.PasswordParameter));
-        yield return new("Endpoints", Endpoints(topology));
+        yield return new("Uri", Uri(topology.Scheme, first, user?.Name, password));
+        yield return new("Endpoints", Endpoints(servers));
         yield return new("Mode", ReferenceExpression.Create($"{ModeNames.Of(topology.Mode)}"));
         if (topology.ServiceName is { } serviceName)
         {
             yield return new("ServiceName", ReferenceExpression.Create($"{serviceName}"));
         }
+
+        if (topology.ClientTls is { } tls)
+        {
+            yield return new("TlsAuthority", tls.Authority);
+        }
     }
 
-    private static ReferenceExpression Endpoints(RedisTopologyResource topology)
+    private static ReferenceExpression Endpoints(IReadOnlyList<SeedAddress> servers)
     {
         var builder = new ReferenceExpressionBuilder();
-        AppendEndpoints(builder, topology);
+        AppendEndpoints(builder, servers);
         return builder.Build();
     }
 
-    private static ReferenceExpression Uri(SeedAddress server, ParameterResource? password)
+    private static ReferenceExpression Uri(string scheme, SeedAddress server, string? user, ParameterResource? password)
     {
         var builder = new ReferenceExpressionBuilder();
-        builder.AppendLiteral("redis://");
+        builder.AppendLiteral($"{scheme}://{user}");
         if (password is not null)
         {
             builder.Append($":{password:uri}@");
@@ -64,9 +88,9 @@ internal static class ConnectionExpressions
         return builder.Build();
     }
 
-    private static void AppendEndpoints(ReferenceExpressionBuilder builder, RedisTopologyResource topology)
+    private static void AppendEndpoints(ReferenceExpressionBuilder builder, IReadOnlyList<SeedAddress> servers)
     {
-        foreach (var (index, server) in topology.SeedAddresses.Index())
+        foreach (var (index, server) in servers.Index())
         {
             if (index > 0)
             {

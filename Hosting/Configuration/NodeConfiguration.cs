@@ -10,6 +10,7 @@ namespace RedisTopologies.Hosting.Configuration;
 internal sealed record NodeConfiguration
 {
     public const string ContainerDataDirectory = "/data";
+    public const string ContainerConfigurationDirectory = "/conf";
 
     public required NodeAddress Address { get; init; }
 
@@ -23,6 +24,14 @@ internal sealed record NodeConfiguration
     public required bool IsContainer { get; init; }
 
     public required string? Password { get; init; }
+
+    public IReadOnlyList<NodeUser> Users { get; init; } = [];
+
+    /// <summary>The rights that clients need beside those of their user.</summary>
+    public string ClientRules { get; init; } = NodeUser.ClientRules;
+
+    /// <summary>The directory of the node's <see cref="TlsFiles"/>, as the node sees it, or null without TLS.</summary>
+    public string? TlsDirectory { get; init; }
 
     /// <summary>The secret that the nodes prove to know to each other, or null.</summary>
     public string? PeerSecret { get; init; }
@@ -55,6 +64,11 @@ internal sealed record NodeConfiguration
     {
         var text = Begin(Name is null ? "Written by the AppHost at every start of the node." : "Written at every start of the node.")
             .AddText("requirepass", Password);
+        foreach (var user in Users)
+        {
+            user.AddTo(text, $"{user.Rules} {ClientRules}");
+        }
+
         addLines(text);
         text.AddText("shutdown-on-sigterm", EndsUnsaved ? "force" : null);
         foreach (var (key, value) in Extra)
@@ -66,8 +80,7 @@ internal sealed record NodeConfiguration
     }
 
     /// <summary>Begins a file with where the node listens and where it has its data.</summary>
-    public ConfigurationText Begin(string remark) => new ConfigurationText(remark)
-        .Add("port", Address.Port)
+    public ConfigurationText Begin(string remark) => AddPorts(new ConfigurationText(remark))
         .Add("bind", IsContainer ? "* -::*" : Address.Host is "127.0.0.1" or "::1" ? "127.0.0.1 -::1" : $"127.0.0.1 {Address.Host}")
         // The bind addresses limit access; protected mode would also refuse the other containers.
         .Add("protected-mode", "no")
@@ -93,4 +106,7 @@ internal sealed record NodeConfiguration
         text.Add("replica-announce-ip", AnnouncedHost).Add("replica-announce-port", Address.Port);
         return Master is { } master ? text.Add("replicaof", $"{master.Host} {master.Port}") : text;
     }
+
+    private ConfigurationText AddPorts(ConfigurationText text) =>
+        TlsDirectory is null ? text.Add("port", Address.Port) : TlsFiles.AddTo(text, Address, TlsDirectory);
 }

@@ -9,8 +9,12 @@ internal sealed record NodePorts(int Port, int? BusPort)
 {
     private const int Highest = 65_535;
 
+    /// <summary>The further client port of TLS that has come on by itself, in this run or an earlier one; else null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? TlsPort { get; init; }
+
     [JsonIgnore]
-    public IReadOnlyList<int> All => BusPort is { } bus ? [Port, bus] : [Port];
+    public IReadOnlyList<int> All => [.. new[] { Port, BusPort, TlsPort }.OfType<int>()];
 
     /// <summary>Whether there can be such ports.</summary>
     [JsonIgnore]

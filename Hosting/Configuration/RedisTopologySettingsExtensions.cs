@@ -22,6 +22,16 @@ public static class RedisTopologySettingsExtensions
         return builder;
     }
 
+    /// <summary>
+    /// Encrypts all connections of clients and between the nodes, and leaves no clear port. The nodes have the trusted developer
+    /// certificate, else one that is made for the run; published nodes get theirs as parameters.
+    /// </summary>
+    /// <remarks>Without this call, TLS comes on beside the clear ports where that certificate is trusted, but not with sentinels.</remarks>
+    /// <param name="builder">The topology.</param>
+    /// <param name="enabled">False for no TLS on any machine.</param>
+    public static IResourceBuilder<T> WithTls<T>(this IResourceBuilder<T> builder, bool enabled = true)
+        where T : RedisTopologyResource => Change(builder, settings => settings.Tls = enabled);
+
     /// <summary>Sets whether the nodes run as containers, as processes, or as this machine allows.</summary>
     public static IResourceBuilder<T> WithRuntime<T>(this IResourceBuilder<T> builder, RedisRuntime runtime)
         where T : RedisTopologyResource => Change(builder, settings => settings.Runtime = runtime);

@@ -30,6 +30,7 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
         nameof(TopologySettings.Runtime), "Image", "Tag", nameof(TopologySettings.Executable), PasswordKey,
         nameof(TopologySettings.FirstPort), nameof(TopologySettings.AnnounceAddress), nameof(TopologySettings.DataDirectory),
         "DataVolume", "Configuration", "DownAfterMilliseconds", "FailoverTimeoutMilliseconds", "ClusterNodeTimeoutMilliseconds",
+        nameof(TopologySettings.Tls),
     ];
 
     /// <summary>Copies the configured values into <paramref name="settings"/>, and leaves the others unchanged.</summary>
@@ -51,6 +52,7 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
 
         settings.FirstPort = Number(nameof(TopologySettings.FirstPort), 1, HighestFirstPort(nodePorts)) ?? settings.FirstPort;
         settings.AnnounceAddress = Address(nameof(TopologySettings.AnnounceAddress)) ?? settings.AnnounceAddress;
+        settings.Tls = Flag(nameof(TopologySettings.Tls)) ?? settings.Tls;
         settings.DownAfter = Milliseconds("DownAfterMilliseconds") ?? settings.DownAfter;
         settings.FailoverTimeout = Milliseconds("FailoverTimeoutMilliseconds") ?? settings.FailoverTimeout;
         settings.ClusterNodeTimeout = Milliseconds("ClusterNodeTimeoutMilliseconds") ?? settings.ClusterNodeTimeout;
@@ -69,8 +71,7 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
         }
     }
 
-    public bool WantsDataVolume() => Text("DataVolume") is { } text
-        && (bool.TryParse(text, out var value) ? value : throw Wrong(Path("DataVolume"), $"'{text}' is neither true nor false"));
+    public bool WantsDataVolume() => Flag("DataVolume") == true;
 
     /// <summary>The password: null when it is not configured, empty for no password.</summary>
     public string? Password() => Find(PasswordKey)?.Value?.TrimEnd('\r', '\n');
@@ -113,6 +114,9 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
             ? value
             : throw Wrong(Path(key), $"'{text}' is none of {string.Join(", ", Enum.GetNames<TEnum>())}");
     }
+
+    private bool? Flag(string key) => Text(key) is not { } text ? null
+        : bool.TryParse(text, out var value) ? value : throw Wrong(Path(key), $"'{text}' is neither true nor false");
 
     private int? Number(string key, int lowest, int highest)
     {

@@ -44,6 +44,17 @@ internal sealed class TopologySettings
     /// <summary>The port of the first node; the others follow it. Null for free ports.</summary>
     public int? FirstPort { get; set; }
 
+    /// <summary>
+    /// The port of the managed service that the topology stands for, or null. The first node has it where it is free, and programs get that
+    /// node alone.
+    /// </summary>
+    public int? ServicePort { get; set; }
+
+    /// <summary>True for TLS alone, false for none, null for TLS beside the clear ports where there is a developer certificate.</summary>
+    public bool? Tls { get; set; }
+
+    public List<TopologyUser> Users { get; } = [];
+
     /// <summary>The address that the nodes announce, or null for the default of the runtime.</summary>
     public IPAddress? AnnounceAddress { get; set; }
 

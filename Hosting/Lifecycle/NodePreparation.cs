@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using RedisTopologies.Hosting.Configuration;
+using RedisTopologies.Hosting.Files;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Runtime;
 
@@ -32,6 +33,12 @@ internal sealed class NodePreparation(RedisTopologyResource topology, TopologyPl
             var text = await TextAsync(node, master, cancellationToken).ConfigureAwait(false);
             await plan.Directory.WriteConfigurationAsync(node.Name, text, cancellationToken).ConfigureAwait(false);
         }
+
+        foreach (var (name, content) in plan.TlsFiles)
+        {
+            PrivateFiles.CreateDirectory(TlsDirectoryOf(node));
+            PrivateFiles.Write(Path.Combine(TlsDirectoryOf(node), name), content);
+        }
     }
 
     /// <summary>The configuration file of a node.</summary>
@@ -44,6 +51,9 @@ internal sealed class NodePreparation(RedisTopologyResource topology, TopologyPl
             Directory = plan.Decision.IsContainer ? NodeConfiguration.ContainerDataDirectory : plan.Directory.OfNode(node.Name),
             IsContainer = plan.Decision.IsContainer,
             Password = await PasswordAsync(cancellationToken).ConfigureAwait(false),
+            Users = await Task.WhenAll(topology.Settings.Users.Select(async user => new NodeUser(
+                user.Name, user.Rules, await ValueAsync(user.Password, cancellationToken).ConfigureAwait(false)))).ConfigureAwait(false),
+            TlsDirectory = plan.Tls is null ? null : TlsDirectoryOf(node),
             PeerSecret = topology.PeerSecret is { } secret ? await secret.GetValueAsync(cancellationToken).ConfigureAwait(false) : null,
             Departures = plan.Membership.Departures.GetValueOrDefault(node.Name),
             Master = node.IsSentinel || master is null || master == node.Name
@@ -64,28 +74,21 @@ internal sealed class NodePreparation(RedisTopologyResource topology, TopologyPl
         var ports = node.Annotations.OfType<EndpointAnnotation>()
             .ToDictionary(endpoint => endpoint.Name, endpoint => endpoint.Port ?? 0, StringComparer.Ordinal);
         return new NodeAddress(
-            plan.AnnounceAddress.ToString(), ports[RedisTopologyResource.EndpointName], ports.GetValueOrDefault(topology.BusEndpointName));
+            plan.AnnounceAddress.ToString(),
+            ports[topology.AnnouncedEndpointName],
+            ports.GetValueOrDefault(topology.BusEndpointName),
+            ClearPort: plan.Tls is { KeepsClearPorts: true } ? ports[RedisTopologyResource.EndpointName] : 0);
     }
 
-    public async Task<string?> PasswordAsync(CancellationToken cancellationToken)
-    {
-        if (topology.PasswordParameter is not { } parameter)
-        {
-            return null;
-        }
-
-        var password = await parameter.GetValueAsync(cancellationToken).ConfigureAwait(false);
-        return PasswordRules.Problem(password) is { } problem
-            ? throw new DistributedApplicationException($"The password of {topology.Name}, parameter {parameter.Name}, {problem}.")
-            : password;
-    }
+    public async Task<string?> PasswordAsync(CancellationToken cancellationToken) =>
+        topology.PasswordParameter is { } parameter ? await ValueAsync(parameter, cancellationToken).ConfigureAwait(false) : null;
 
     /// <summary>Waits until the node's ports are free.</summary>
     /// <exception cref="DistributedApplicationException">Another process keeps one of them.</exception>
     public async Task WaitForPortsAsync(IRedisNodeResource node, CancellationToken cancellationToken)
     {
         var address = AddressOf(node);
-        foreach (var port in address.BusPort == 0 ? [address.Port] : (int[])[address.Port, address.BusPort])
+        foreach (var port in new[] { address.Port, address.BusPort, address.ClearPort }.Where(port => port != 0))
         {
             var start = time.GetTimestamp();
             while (!FreePorts.IsFree(port))
@@ -102,4 +105,15 @@ internal sealed class NodePreparation(RedisTopologyResource topology, TopologyPl
             }
         }
     }
+
+    private async Task<string> ValueAsync(ParameterResource parameter, CancellationToken cancellationToken)
+    {
+        var password = await parameter.GetValueAsync(cancellationToken).ConfigureAwait(false);
+        return PasswordRules.Problem(password) is { } problem
+            ? throw new DistributedApplicationException($"The password of {topology.Name}, parameter {parameter.Name}, {problem}.")
+            : password!;
+    }
+
+    private string TlsDirectoryOf(IRedisNodeResource node) =>
+        plan.Decision.IsContainer ? NodeConfiguration.ContainerConfigurationDirectory : plan.KeyDirectory.OfNode(node.Name);
 }

@@ -82,8 +82,12 @@ internal sealed class TopologyController : IAsyncDisposable
     public async Task PrepareProcessAsync(IRedisNodeResource node, CancellationToken cancellationToken)
     {
         _plan.Membership.Join(node.Name);
-        _plan.Directory.Hold();
-        Remover.Shared.RemoveDirectoryAtExit(_plan.Directory);
+        foreach (var directory in Directories)
+        {
+            directory.Hold();
+            Remover.Shared.RemoveDirectoryAtExit(directory);
+        }
+
         await ShowUnhinderedAsync(node).ConfigureAwait(false);
         var master = await MasterToCopyAsync(node, cancellationToken).ConfigureAwait(false);
         await _preparation.PrepareProcessAsync(node, master, cancellationToken).ConfigureAwait(false);
@@ -146,6 +150,7 @@ internal sealed class TopologyController : IAsyncDisposable
         {
             Endpoint = EndpointOf(node),
             Password = await _preparation.PasswordAsync(cancellationToken).ConfigureAwait(false),
+            Tls = _topology.Tls,
             ConnectTimeout = patience,
             CommandTimeout = patience,
             TopologyName = _topology.Name,
@@ -203,9 +208,15 @@ internal sealed class TopologyController : IAsyncDisposable
         }
 
         TemporaryVolumes.RemoveNoted(_topology.TemporaryPath);
-        _plan.Directory.Dispose();
+        foreach (var directory in Directories)
+        {
+            directory.Dispose();
+        }
+
         _ending.Dispose();
     }
+
+    private IEnumerable<TopologyDirectory> Directories => new[] { _plan.Directory, _plan.KeyDirectory }.Distinct();
 
     private TopologyWatcher Formed => Description is not null && _watcher is { } watcher
         ? watcher
@@ -239,6 +250,11 @@ internal sealed class TopologyController : IAsyncDisposable
         if (_plan.Directory.IsKept)
         {
             _plan.Directory.Hold();
+        }
+
+        if (_plan.Tls is { } tls)
+        {
+            HostingLog.Encrypted(_logger, _topology.Name, tls.ToString());
         }
 
         // The value is there as soon as the endpoints of all nodes are allocated.
@@ -298,6 +314,7 @@ internal sealed class TopologyController : IAsyncDisposable
         LastInSync = EndpointsOf(_plan.Kept?.InSync ?? []),
         LastCurrent = _plan.Kept is { Current: { Count: > 0 } current } ? EndpointsOf(current) : null,
         Sentinels = [.. _topology.Sentinels.Select(NodeOf)],
+        Tls = _topology.Tls,
         Masters = _topology.Shape.Masters,
         Password = await _preparation.PasswordAsync(cancellationToken).ConfigureAwait(false),
     });

@@ -138,7 +138,7 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
         }
 
         // Aspire hides the addresses of an ended resource. This one stays: the node comes back at it.
-        var link = NodeStatus.LinkText(topology, node, hindrance);
+        var link = NodeStatus.LinkText(topology, node with { Endpoint = LinkOf(resource) }, hindrance);
         KeepLinkText(resource, link);
         await notifications.PublishUpdateAsync(
             resource, snapshot => IsShown(snapshot, link) && !isNew && !hasMoved ? snapshot : snapshot with
@@ -163,7 +163,7 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
         }
 
         _shown.Remove(FiguresKey(node));
-        var link = $"{NodeStatus.NoMemberRole} {EndpointOf(node.Name)}";
+        var link = $"{NodeStatus.NoMemberRole} {LinkOf(node)}";
         KeepLinkText(node, link);
         return notifications.PublishUpdateAsync(node, snapshot => snapshot with
         {
@@ -175,6 +175,11 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
             ],
         });
     }
+
+    /// <summary>The address of a row is the clear one where TLS has come on beside it.</summary>
+    private RedisEndpoint LinkOf(IRedisNodeResource node) => topology.Plan!.Tls is { KeepsClearPorts: true }
+        ? _endpoints[node.Name] with { Port = node.GetEndpoint(RedisTopologyResource.EndpointName).Port }
+        : _endpoints[node.Name];
 
     private static string FiguresKey(IRedisNodeResource node) => $"{node.Name}/figures";
 

@@ -1,5 +1,6 @@
 using Aspire.Hosting.Eventing;
 using Aspire.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Encryption;
 
 namespace RedisTopologies.Hosting.Model;
 
@@ -16,7 +17,10 @@ internal sealed class NodePlacement(DistributedApplicationModel model) : IDistri
     {
         foreach (var topology in model.Resources.OfType<RedisTopologyResource>().ToArray())
         {
-            topology.NodesInModel?.Place();
+            if (topology.NodesInModel?.Place().Plan.Tls is { IsGenerated: true } tls)
+            {
+                ProgramTrust.Add(model, topology.Name, tls.Server);
+            }
         }
 
         RefuseSharedPorts(

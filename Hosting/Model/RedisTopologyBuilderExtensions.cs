@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using RedisTopologies.Hosting.Commands;
+using RedisTopologies.Hosting.Encryption;
 using RedisTopologies.Hosting.Lifecycle;
 using RedisTopologies.Hosting.Model;
 using RedisTopologies.Hosting.Publishing;
@@ -36,6 +37,7 @@ public static partial class RedisTopologyBuilderExtensions
             services.GetRequiredService<ResourceLoggerService>(),
             services.GetRequiredService<ILoggerFactory>(),
             services.GetService<TimeProvider>() ?? TimeProvider.System));
+        topology.FindDeveloperCertificate = () => DeveloperCertificate.Find(builder);
         topology.NodesInModel = new TopologyNodes(builder, topology);
         builder.Services.TryAddEventingSubscriber<SecondStart>();
         builder.Services.TryAddEventingSubscriber<NodePlacement>();

@@ -39,6 +39,9 @@ public abstract partial class RedisTopologyResource
     /// <summary>Whether the nodes send metrics, logs and traces themselves.</summary>
     internal virtual bool SendsTelemetry => false;
 
+    /// <summary>Whether clients of the clear ports still find the nodes when there are ports of TLS beside them.</summary>
+    internal virtual bool ServesClearAndTlsClients => true;
+
     /// <summary>The secret that the nodes prove to know when they connect to each other, or null.</summary>
     internal virtual ParameterResource? PeerSecret => null;
 

@@ -1,9 +1,11 @@
 using RedisLib;
 using RedisTopologies.Hosting.Configuration;
+using RedisTopologies.Hosting.Encryption;
 using RedisTopologies.Hosting.Files;
 using RedisTopologies.Hosting.Model;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Publishing;
+using RedisTopologies.Hosting.Runtime;
 
 namespace Aspire.Hosting.ApplicationModel;
 
@@ -17,6 +19,9 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     : Resource(name), IResourceWithConnectionString, IResourceWithWaitSupport
 {
     internal const string EndpointName = "tcp";
+
+    /// <summary>The further endpoint of nodes whose TLS has come on by itself.</summary>
+    internal const string TlsEndpointName = "tls";
 
     private readonly Dictionary<string, NodePorts> _chosenPorts = new(StringComparer.Ordinal);
 
@@ -48,6 +53,22 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     /// </summary>
     public ReferenceExpression ConnectionStringExpression => Publication?.ConnectionString ?? ConnectionExpressions.ConnectionString(this);
 
+    /// <summary>
+    /// The options with which RedisLib trusts the servers of the connection string; null without TLS, and in publish mode.
+    /// </summary>
+    public RedisTls? Tls => Plan?.Tls?.Client;
+
+    internal ClientTls? ClientTls =>
+        Tls is { } tls ? new(tls.Host!, ReferenceExpression.Create($"{tls.Authority}")) : Publication?.Certificates?.Client;
+
+    internal Func<KeyPair?> FindDeveloperCertificate { get; set; } = () => null;
+
+    /// <summary>The scheme of the endpoint <see cref="EndpointName"/>.</summary>
+    internal string Scheme => Settings.Tls == true ? "rediss" : "redis";
+
+    /// <summary>The endpoint by which nodes know each other, and which the connection string names.</summary>
+    internal string AnnouncedEndpointName => Plan?.Tls is { KeepsClearPorts: true } ? TlsEndpointName : EndpointName;
+
     /// <summary>The published form of the topology; absent when the application runs.</summary>
     internal Publication? Publication { get; set; }
 
@@ -66,11 +87,12 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     internal IReadOnlyList<IRedisNodeResource> Members => [.. Nodes.Where(node => Plan!.Membership.Includes(node.Name))];
 
     /// <summary>The nodes in the connection string.</summary>
-    internal IReadOnlyList<IRedisNodeResource> Seeds => Sentinels.Count > 0 ? Sentinels : Members;
+    internal IReadOnlyList<IRedisNodeResource> Seeds =>
+        Sentinels.Count > 0 ? Sentinels : Settings.ServicePort is null ? Members : [Members[0]];
 
-    /// <summary>The addresses in the connection string.</summary>
-    internal IReadOnlyList<SeedAddress> SeedAddresses =>
-        Publication?.SeedAddresses ?? [.. Seeds.Select(SeedAddress (node) => node.GetEndpoint(EndpointName).Property)];
+    /// <summary>The addresses of an endpoint of those nodes.</summary>
+    internal IReadOnlyList<SeedAddress> SeedAddresses(string endpoint) =>
+        Publication?.SeedAddresses ?? [.. Seeds.Select(SeedAddress (node) => node.GetEndpoint(endpoint).Property)];
 
     /// <summary>Free ports for a node, the same ones whenever the nodes are made anew.</summary>
     internal NodePorts ChosenPorts(string node, int index)
@@ -78,6 +100,11 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
         if (!_chosenPorts.TryGetValue(node, out var ports))
         {
             ports = Shape.TakeFreePortsAt(index);
+            if (index == 0 && Settings.ServicePort is { } wanted && FreePorts.TryTake(wanted))
+            {
+                ports = ports with { Port = wanted };
+            }
+
             _chosenPorts.Add(node, ports);
         }
 

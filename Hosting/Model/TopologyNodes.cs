@@ -18,8 +18,6 @@ namespace RedisTopologies.Hosting.Model;
 /// </remarks>
 internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, RedisTopologyResource topology)
 {
-    public const string ContainerConfigurationDirectory = "/conf";
-
     private PlacedNodes? _placed;
 
     /// <summary>Puts the nodes into the model unless they are there.</summary>
@@ -75,20 +73,13 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
     {
         var resource = builder.AddResource(node).WithImage(topology.Settings.Image!.Name, topology.Settings.Image.Tag);
         Describe(resource, plan, AnnounceAddresses.PublishedOn(plan.AnnounceAddress));
-        resource.WithArgs($"{ContainerConfigurationDirectory}/{TopologyDirectory.ConfigurationFile}");
+        resource.WithArgs($"{NodeConfiguration.ContainerConfigurationDirectory}/{TopologyDirectory.ConfigurationFile}");
         resource.WithArgs([.. topology.ArgumentsOf(node)]);
-        resource.WithContainerFiles(ContainerConfigurationDirectory, async (context, cancellationToken) =>
+        resource.WithContainerFiles(NodeConfiguration.ContainerConfigurationDirectory, async (context, cancellationToken) =>
         {
             var text = await Controller(context.Services).ContainerConfigurationAsync(node, cancellationToken).ConfigureAwait(false);
-            return
-            [
-                new ContainerFile
-                {
-                    Name = TopologyDirectory.ConfigurationFile,
-                    Contents = text,
-                    Mode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-                },
-            ];
+            return plan.TlsFiles.Prepend(new(TopologyDirectory.ConfigurationFile, text))
+                .Select(file => new ContainerFile { Name = file.Key, Contents = file.Value, Mode = PrivateFiles.FileMode });
         }, defaultOwner: topology.Settings.ContainerUser, defaultGroup: topology.Settings.ContainerUser);
         // An image's own check starts a program every few seconds, which asks at the port that the image has by default.
         resource.WithContainerRuntimeArgs("--no-healthcheck");
@@ -113,7 +104,12 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
         node.WithParentRelationship(topology)
             .WithIconName(node.Resource.IsSentinel ? "Eye" : "Database")
             .WithHealthCheck(TopologyHealthChecks.NodeKey(node.Resource.Name));
-        WithPort(node, RedisTopologyResource.EndpointName, "redis", ports.Port, host);
+        WithPort(node, RedisTopologyResource.EndpointName, topology.Scheme, ports.Port, host);
+        if (plan.Tls is { KeepsClearPorts: true })
+        {
+            WithPort(node, RedisTopologyResource.TlsEndpointName, "rediss", ports.TlsPort, host);
+        }
+
         if (topology.Shape.HasBus && !node.Resource.IsSentinel)
         {
             WithPort(node, topology.BusEndpointName, "tcp", ports.BusPort, host);
@@ -133,7 +129,7 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
         where T : IResourceWithEndpoints
     {
         node.WithEndpoint(port: port, targetPort: port, scheme: scheme, name: name, isProxied: false);
-        node.WithEndpoint(name, endpoint => endpoint.TargetHost = host);
+        node.WithEndpoint(name, endpoint => (endpoint.TargetHost, endpoint.TlsEnabled) = (host, scheme == "rediss"));
     }
 
     private TopologyController Controller(IServiceProvider services) =>

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Net;
 using RedisLib;
 using RedisTopologies.Hosting.Configuration;
+using RedisTopologies.Hosting.Encryption;
 using RedisTopologies.Hosting.Files;
 using RedisTopologies.Hosting.Runtime;
 
@@ -49,6 +50,15 @@ internal sealed class TopologyPlan
     /// <summary>The release of Redis or Valkey that the nodes run, or null where that is not known.</summary>
     public ServerRelease? Server { get; private init; }
 
+    /// <summary>The encryption, or null for none.</summary>
+    public TlsPlan? Tls { get; private init; }
+
+    /// <summary>The directory of the keys of processes. It is never kept, since people copy kept data and hand it on.</summary>
+    public required TopologyDirectory KeyDirectory { get; init; }
+
+    /// <summary>The files that each node has beside its configuration, by their names.</summary>
+    public IReadOnlyDictionary<string, string> TlsFiles => Tls?.Files ?? ImmutableDictionary<string, string>.Empty;
+
     /// <summary>Decides about the nodes from the settings, the kept state and the programs of this machine.</summary>
     /// <exception cref="DistributedApplicationException">The settings do not fit together, or not to what is kept.</exception>
     public static TopologyPlan Make(RedisTopologyResource topology)
@@ -74,16 +84,20 @@ internal sealed class TopologyPlan
         }
 
         var server = decision.IsContainer ? ServerRelease.OfImage(settings.Image) : Machine.ServerProgram(settings.Executable).Release;
+        var tls = TlsPlan.Decide(topology, decision, announced);
+        var ports = Ports(topology, directory, kept, decision);
         var plan = new TopologyPlan(
             decision,
             directory,
             kept,
             announced,
-            Ports(topology, directory, kept, decision),
+            tls is { KeepsClearPorts: true } ? WithTlsPorts(ports, kept) : ports,
             settings.CommandInContainer,
             Membership.Of(topology.Shape, topology.Name, kept))
         {
             Server = server,
+            Tls = tls,
+            KeyDirectory = directory.IsKept && tls is not null ? new(topology.TemporaryPath, topology.Name, isKept: false) : directory,
         };
         return plan.FormatProblem(settings) is { } unfit ? throw new DistributedApplicationException($"{topology.Name}: {unfit}") : plan;
     }
@@ -101,6 +115,21 @@ internal sealed class TopologyPlan
 
     /// <summary>A volume that is removed with this process.</summary>
     public string TemporaryVolumeOf(string node) => TemporaryVolumes.NameOf(Directory.Path, node);
+
+    /// <summary>Adds kept or free ports for TLS. Those behind fixed ports may belong to the next topology.</summary>
+    private static Dictionary<string, NodePorts> WithTlsPorts(Dictionary<string, NodePorts> ports, KeptState? kept)
+    {
+        FreePorts.LeaveOut(ports.Values.SelectMany(node => node.All));
+        return ports.ToDictionary(
+            node => node.Key,
+            node => node.Value with
+            {
+                TlsPort = kept?.Ports.GetValueOrDefault(node.Key) is { TlsPort: { } port } had && had.Port == node.Value.Port
+                    ? port
+                    : FreePorts.Take(1)[0],
+            },
+            StringComparer.Ordinal);
+    }
 
     private string? FormatProblem(TopologySettings settings)
     {

@@ -15,6 +15,9 @@ internal sealed record NodeScript(params string[] Parts)
     /// <summary>The functions for RaftNode's image.</summary>
     public const string RaftNode = "raftnode.sh";
 
+    /// <summary>The functions of nodes with TLS.</summary>
+    public const string Tls = "tls.sh";
+
     /// <summary>The script's arguments for the health checks and the hand-over.</summary>
     public const string Ready = "ready";
     public const string Alive = "alive";

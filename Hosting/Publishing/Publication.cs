@@ -12,6 +12,9 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
 {
     private readonly bool _isForAzure = PublishingSteps.WriteManifest(builder);
 
+    /// <summary>The certificates of the nodes, or null unless TLS was asked for.</summary>
+    public PublishedCertificates? Certificates => topology.Settings.Tls == true ? field ??= new(topology.Name) : null;
+
     public TopologyOmissions Omissions { get; } = new(topology);
 
     /// <summary>The parameter that holds the connection string of existing servers, where the application uses those.</summary>

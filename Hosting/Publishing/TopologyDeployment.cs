@@ -67,13 +67,17 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
             Directory = NodeConfiguration.ContainerDataDirectory,
             IsContainer = true,
             Password = topology.PasswordParameter is null ? null : "$password",
+            Users = [.. topology.Settings.Users.Select(
+                user => new NodeUser(user.Name, NodeScript.Literal(user.Rules), $"$(secret {VariableOf(user)})"))],
+            TlsDirectory = topology.Settings.Tls == true ? PublishedCertificates.Directory : null,
             PeerSecret = topology.PeerSecret is null ? null : "$peer_secret",
             Master = node.IsSentinel ? null : new NodeAddress("$(believed_master)", ServerPort),
             Snapshots = topology.Settings.Snapshots,
             Extra = [.. topology.Settings.Configuration.Select(
                 line => KeyValuePair.Create(NodeScript.Literal(line.Key), NodeScript.Literal(line.Value)))],
         };
-        return topology.ScriptOf(node).Write(
+        var script = topology.ScriptOf(node);
+        return (configuration.TlsDirectory is null ? script : script with { Parts = [.. script.Parts, NodeScript.Tls] }).Write(
             $"Starts a node of {topology.Name}, forms the topology with the others and mends it: "
             + $"sh FILE [start|{NodeScript.Ready}|{NodeScript.Alive}|{NodeScript.Leave}].",
             [
@@ -85,6 +89,7 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
                 new("server_port", $"{ServerPort}"),
                 new("sentinels", string.Join(' ', sentinels)),
                 new("sentinel_port", $"{SentinelPort}"),
+                new("user_passwords", string.Join(' ', topology.Settings.Users.Select(VariableOf))),
             ],
             topology.ConfigurationOf(node, configuration));
     }
@@ -102,8 +107,12 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
             secrets.Add(PeerSecretVariable, secret);
         }
 
-        return secrets;
+        return secrets.Concat(topology.Settings.Users.Select(user => KeyValuePair.Create(VariableOf(user), user.Password)))
+            .Concat(topology.Publication?.Certificates?.Secrets.AsEnumerable() ?? [])
+            .ToDictionary(StringComparer.Ordinal);
     }
+
+    private static string VariableOf(TopologyUser user) => $"PASSWORD_OF_{PublishedApplication.VariableOf(user.Name)}";
 }
 
 /// <summary>Nodes of one sort, which differ in nothing but their names.</summary>

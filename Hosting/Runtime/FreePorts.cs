@@ -41,6 +41,15 @@ internal static class FreePorts
         }
     }
 
+    /// <summary>Takes the first port of a block, unless a program, another topology or another AppHost has it.</summary>
+    public static bool TryTake(int port)
+    {
+        lock (Gate)
+        {
+            return IsFree(port) && PortBlocks.OfThisUser.TryHold(port);
+        }
+    }
+
     /// <summary>Reserves the ports of kept data, against this process and other AppHosts, while this process lives.</summary>
     public static void LeaveOut(IEnumerable<int> ports)
     {

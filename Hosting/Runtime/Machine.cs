@@ -19,6 +19,7 @@ internal static class Machine
     private static readonly Lazy<ContainerRuntime> RuntimeFound = new(FindRuntime);
     private static readonly ConcurrentDictionary<string, string?> Images = new(StringComparer.Ordinal);
     private static readonly ConcurrentDictionary<string, ServerProgram> Programs = new(StringComparer.Ordinal);
+    private static readonly ConcurrentDictionary<string, bool> TlsOfPrograms = new(StringComparer.Ordinal);
 
     /// <summary>The container runtime, or why there is none.</summary>
     public static ContainerRuntime ContainerRuntime => RuntimeFound.Value;
@@ -29,6 +30,9 @@ internal static class Machine
 
     /// <summary>The server's executable on this machine, or why there is none.</summary>
     public static ServerProgram ServerProgram(string command) => Programs.GetOrAdd(command, ProbeProgram);
+
+    /// <summary>Whether a server was built with TLS, which Redis's own build leaves out unless asked.</summary>
+    public static bool HasTls(string command) => TlsOfPrograms.GetOrAdd(command, ProbeTls);
 
     /// <summary>Returns the command line that starts an executable: itself, or dotnet when it is an assembly.</summary>
     public static string[] CommandLineOf(string executable) =>
@@ -67,6 +71,15 @@ internal static class Machine
         return BoundedProcess.Run(RegistryProbeLimit, runtime.Command, "manifest", "inspect", image).Succeeded
             ? null
             : $"the image {image} is not on this machine and can not be pulled";
+    }
+
+    /// <summary>No server starts with these settings, and only one with TLS misses its certificate.</summary>
+    private static bool ProbeTls(string command)
+    {
+        var line = CommandLineOf(command);
+        var result = BoundedProcess.Run(
+            VersionProbeLimit, line[0], [.. line[1..], "--bind", "127.0.0.1", "--port", "0", "--tls-port", $"{FreePorts.Take(1)[0]}"]);
+        return (result.Output + result.Problem).Contains("tls-cert-file", StringComparison.Ordinal);
     }
 
     private static ServerProgram ProbeProgram(string command)

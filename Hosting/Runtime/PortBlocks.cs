@@ -32,7 +32,6 @@ internal sealed class PortBlocks(string directory) : IDisposable
     /// <exception cref="DistributedApplicationException">All blocks are held.</exception>
     public IEnumerable<int> Take()
     {
-        PrivateFiles.CreateDirectory(directory);
         for (var tried = 0; tried < Count; tried++)
         {
             _next = (_next + 1) % Count;
@@ -53,15 +52,16 @@ internal sealed class PortBlocks(string directory) : IDisposable
     {
         if (port is >= Lowest and < Lowest + (Count * Size))
         {
-            PrivateFiles.CreateDirectory(directory);
             TryHold(port - (port % Size));
         }
     }
 
     public void Dispose() => _held.ForEach(file => file.Dispose());
 
-    private bool TryHold(int first)
+    /// <summary>Reserves the block that begins with a port; false where it is held already.</summary>
+    public bool TryHold(int first)
     {
+        PrivateFiles.CreateDirectory(directory);
         var file = LockFile.TryHold(Path.Combine(directory, $"{first}"), FileMode.OpenOrCreate);
         if (file is not null)
         {

@@ -15,6 +15,12 @@ internal static class ToolConnections
             variables[$"RI_REDIS_HOST{number}"] = endpoint.Property(EndpointProperty.Host);
             variables[$"RI_REDIS_PORT{number}"] = endpoint.Property(EndpointProperty.Port);
             variables[$"RI_REDIS_ALIAS{number}"] = server.Name;
+            if (endpoint.TlsEnabled)
+            {
+                variables[$"RI_REDIS_TLS{number}"] = "true";
+                variables[$"RI_REDIS_TLS_CA_BASE64{number}"] = server.Topology.Tls!.Authority!;
+            }
+
             if (server.Topology.PasswordParameter is { } password)
             {
                 variables[$"RI_REDIS_PASSWORD{number}"] = password;
@@ -29,6 +35,12 @@ internal static class ToolConnections
         foreach (var (index, server) in Servers(topologies).Index())
         {
             var endpoint = server.GetEndpoint(RedisTopologyResource.EndpointName);
+            if (endpoint.TlsEnabled)
+            {
+                throw new DistributedApplicationException(
+                    $"{server.Topology.Name} takes TLS alone, which Redis Commander's list of servers can not say: take WithRedisInsight.");
+            }
+
             hosts.AppendLiteral($"{(index > 0 ? "," : "")}{server.Name}:");
             hosts.AppendFormatted(endpoint.Property(EndpointProperty.Host));
             hosts.AppendLiteral(":");

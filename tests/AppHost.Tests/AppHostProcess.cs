@@ -90,6 +90,9 @@ public sealed partial class AppHostProcess : IAsyncDisposable
         start.Environment[MarkVariable] = mark;
         start.Environment["ASPNETCORE_URLS"] = $"http://localhost:{dashboardPort}";
 
+        // A run is the same on machines with and without a developer certificate.
+        start.Environment["ASPIRE_DEVELOPER_CERTIFICATE_DEFAULT_HTTPS_TERMINATION"] = "false";
+
         // The test runner's own settings are not a user's.
         foreach (var name in start.Environment.Keys.Where(name => name.StartsWith("MSBUILD", StringComparison.OrdinalIgnoreCase)
             || name.StartsWith("VSTEST", StringComparison.OrdinalIgnoreCase)).ToArray())

@@ -7,12 +7,13 @@ namespace Hosting.Tests;
 /// <summary>The checks of a topology that hold whether its nodes are processes or containers.</summary>
 internal static class TestTopologies
 {
-    public static IResourceBuilder<RedisTopologyResource> Add(IDistributedApplicationBuilder builder, RedisMode mode) => mode switch
+    public static IResourceBuilder<RedisTopologyResource> Add(
+        IDistributedApplicationBuilder builder, RedisMode mode, string name = "cache") => mode switch
     {
-        RedisMode.Sentinel => builder.AddRedisSentinel("cache"),
-        RedisMode.Cluster => builder.AddRedisCluster("cache"),
-        RedisMode.Raft => builder.AddRedisRaft("cache"),
-        _ => builder.AddRedisReplication("cache"),
+        RedisMode.Sentinel => builder.AddRedisSentinel(name),
+        RedisMode.Cluster => builder.AddRedisCluster(name),
+        RedisMode.Raft => builder.AddRedisRaft(name),
+        _ => builder.AddRedisReplication(name),
     };
 
     /// <summary>The node that leads a Raft group, as the dashboard shows it; waits until there is one.</summary>

@@ -2,7 +2,7 @@
 # Publishes this application for Docker Compose, and has each of its topologies live through what happens where servers live for good: their
 # master is killed, all are restarted one after the other, all get new addresses, a volume is lost. The machines are network namespaces, so
 # that this needs root and redis-server, but no container engine.
-#   tests/deployment/check-deployment.sh [TOPOLOGY...]      all of them unless named
+#   tests/deployment/check-deployment.sh [--tls] [TOPOLOGY...]      all of them unless named
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . scripts/prerequisites.sh
@@ -15,7 +15,15 @@ need_dotnet
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-(cd AppHost && dotnet bin/Release/net10.0/AppHost.dll --publisher compose --output-path "$work") >"$work/log" 2>&1 ||
+has_tls=false
+if [ "${1-}" = --tls ]; then
+  shift
+  has_tls=true
+  install openssl openssl
+  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=trial -keyout "$work/key.pem" -out "$work/certificate.pem"
+  export certificates=$work
+fi
+(cd AppHost && dotnet bin/Release/net10.0/AppHost.dll --publisher compose --output-path "$work" "--Topologies:Defaults:Tls=$has_tls") >"$work/log" 2>&1 ||
   { cat "$work/log" >&2 && fail 'The application cannot be published.'; }
 
 topologies=("$@")

@@ -13,7 +13,7 @@ lost=cluster-2
 mkdir -p "$published"
 sed "s/^\(nodes\|servers\)=.*/\1='${machines[*]}'/" "$1/cluster.sh" >"$published/cluster.sh"
 
-ask() { timeout 3 redis-cli -c -h "$@" 2>/dev/null; }
+ask() { timeout 3 "${cli[@]}" -c -h "$@" 2>/dev/null; }
 end() {
   printf 'cluster without replicas: %s\n' "$*" >&2
   ask cluster-1 cluster nodes >&2

@@ -31,7 +31,7 @@ end() {
   done >&2
   exit 1
 }
-ask() { timeout 3 redis-cli -c -h "$@" 2>/dev/null; }
+ask() { timeout 3 "${cli[@]}" -c -h "$@" 2>/dev/null; }
 milliseconds() { date +%s%3N; }
 start() { start_machine "$1" "${script_of[$1]}"; }
 is_ready() { on "$1" "${script_of[$1]}" ready >/dev/null 2>&1; }
@@ -66,7 +66,7 @@ write() {
   while [ -e "$world/writing" ] && [ "$key" -lt $(($1 + 100000)) ]; do
     for one in "${servers[@]}"; do
       # A request that found nobody is told of on the standard error, and the next one may find somebody.
-      written=$(seq "$key" $((key + 49)) | sed 's/.*/set key-& &/' | timeout 3 redis-cli -c -h "$one" 2>&1 | awk '/^OK$/ { written++; next } !/^->/ { exit } END { print written + 0 }')
+      written=$(seq "$key" $((key + 49)) | sed 's/.*/set key-& &/' | timeout 3 "${cli[@]}" -c -h "$one" 2>&1 | awk '/^OK$/ { written++; next } !/^->/ { exit } END { print written + 0 }')
       [ "$written" -gt 0 ] || continue
       seq "$key" $((key + written - 1)) >>"$world/acknowledged"
       key=$((key + written))
@@ -97,7 +97,7 @@ check_writes() {
   local lost count
   sort "$world/acknowledged" >"$world/checked"
   count=$(wc -l <"$world/checked")
-  lost=$(sed 's/.*/get key-&/' "$world/checked" | timeout 30 redis-cli -c -h "$(master)" | grep -xE '[0-9]+' | sort | comm -13 - "$world/checked" | wc -l)
+  lost=$(sed 's/.*/get key-&/' "$world/checked" | timeout 30 "${cli[@]}" -c -h "$(master)" | grep -xE '[0-9]+' | sort | comm -13 - "$world/checked" | wc -l)
   [ "$lost" = 0 ] || end "$1: $lost of $count acknowledged writes are lost"
   printf '%-16s %-28s whole after %5s ms, all %s acknowledged writes are there\n' "$topology" "$1" "$took" "$count"
 }

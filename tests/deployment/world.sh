@@ -3,9 +3,18 @@
 #   published   the folder that 'aspire publish' wrote for Docker Compose
 #   server      the folder of RaftNode's program
 #   world       a folder for the state of the machines
+#   certificates  where nodes have TLS: the folder of key.pem and of the self-signed certificate.pem
 
 network=10.40.0
 export REDISCLI_AUTH=pass REDIS_PASSWORD='pass' PEER_SECRET='secret'
+
+cli=(redis-cli) tls_variables=()
+if [ -n "${certificates-}" ]; then
+  cli+=(--tls --cacert "$certificates/certificate.pem")
+  # Each file comes in another of the forms that nodes take.
+  tls_variables=("TLS_KEY=$(base64 -w0 "$certificates/key.pem")" "TLS_CERTIFICATE=$(cat "$certificates/certificate.pem")"
+    "TLS_AUTHORITY=$(sed '1s/^/\xef\xbb\xbf/; s/$/\r/' "$certificates/certificate.pem" | base64)")
+fi
 
 make_world() {
   mount -t tmpfs tmpfs /run
@@ -53,7 +62,7 @@ start_machine() {
   ip netns exec "$1" unshare --pid --fork --kill-child chroot "$world/$1/root" /bin/sh -c 'mount -t proc proc /proc; exec env -i "$@"' start \
     PATH=/usr/bin:/bin DOTNET_ROOT=/usr/share/dotnet DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 \
     "NODE=$node" "REDIS_PASSWORD=$REDIS_PASSWORD" "PEER_SECRET=$PEER_SECRET" "CONTAINER_APP_REVISION=${4-}" \
-    /bin/sh "/topology/$2" >>"$world/$1/log" 2>&1 &
+    "${tls_variables[@]}" /bin/sh "/topology/$2" >>"$world/$1/log" 2>&1 &
   echo $! >"$world/$1/pid"
 }
 

@@ -24,6 +24,8 @@ internal sealed class TopologyOmissions(RedisTopologyResource topology)
         [nameof(TopologySettings.ClusterNodeTimeout)] = ("WithFailoverTimes", null),
         [nameof(TopologySettings.UseDataVolumes)] = ("WithDataVolume", null),
         [nameof(RedisTopologyResource.PasswordParameter)] = ("WithPassword", null),
+        [nameof(TopologySettings.Tls)] = ("WithTls", null),
+        [nameof(TopologySettings.Users)] = ("WithUser (and AsUser)", null),
         [nameof(TopologySettings.Runtime)] = ("WithRuntime", "Published nodes are containers."),
         [nameof(TopologySettings.FirstPort)] = ("WithPorts (or WithHostPort)", Network),
         [nameof(TopologySettings.AnnounceAddress)] = ("WithAnnounceAddress", Network),
@@ -31,10 +33,13 @@ internal sealed class TopologyOmissions(RedisTopologyResource topology)
         [nameof(TopologySettings.VolumeName)] = ("The name in WithDataVolume", Disks),
     };
 
-    private readonly Dictionary<string, object?> _atFirst = SettingsOf(topology);
+    private Dictionary<string, object?> _atFirst = SettingsOf(topology);
 
     /// <summary>The names of the tools that browse the topology while the AppHost runs.</summary>
     public List<string> Tools { get; } = [];
+
+    /// <summary>Keeps the settings so far out of the report, since they are not the user's.</summary>
+    public void TakeSettingsAsDefaults() => _atFirst = SettingsOf(topology);
 
     public void Report(PublicationLog log)
     {

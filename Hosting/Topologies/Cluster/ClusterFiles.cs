@@ -26,10 +26,14 @@ internal sealed class ClusterFiles(TopologyDirectory directory)
 
         // A line per node, with "ip:port@busport" as its second field. A file that can not be read may name every node.
         return missing
-            .Where(node =>
-                others.Any(text => text?.Contains(FormattableString.Invariant($":{ports[node].Port}@"), StringComparison.Ordinal) != false))
+            .Where(node => others.Any(text => text is null || Names(text, ports[node])))
             .ToDictionary(node => node, PathOf, StringComparer.Ordinal);
     }
+
+    /// <summary>With TLS the port before the @ depends on the server's version: that of TLS, the clear one, or 0.</summary>
+    private static bool Names(string text, NodePorts ports) => ports.All.Any(port =>
+        text.Contains(FormattableString.Invariant($":{port}@"), StringComparison.Ordinal)
+        || text.Contains(FormattableString.Invariant($"@{port},"), StringComparison.Ordinal));
 
     private string PathOf(string node) => Path.Combine(directory.OfNode(node), Name);
 

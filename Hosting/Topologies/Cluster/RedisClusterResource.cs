@@ -36,7 +36,9 @@ public sealed class RedisClusterResource(string name, int masters, int replicasP
         configuration.Server(text =>
             ClusterConfiguration.AddTo(configuration.AddReplication(text), configuration, Settings.ClusterNodeTimeout));
 
-    internal override ManagedRedis ManagedRedis { get; } = new("OSSCluster", RedisMode.Cluster);
+    internal override ManagedRedis ManagedRedis => Service;
+
+    internal ManagedRedis Service { get; init; } = new("OSSCluster", RedisMode.Cluster);
 
     internal override string ContainerAppsProblem =>
         "the nodes of a Redis Cluster tell clients their IP addresses, and container apps have none of their own. "

@@ -19,7 +19,7 @@ wait_to_start() {
   wait $waiting_id
 }
 waiting_settings() {
-  echo "port $port"
+  settings | grep -E '^(port |tls-)'
   echo 'protected-mode no'
   echo 'save ""'
   echo "replicaof 127.0.0.1 $port"

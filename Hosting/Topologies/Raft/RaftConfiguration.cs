@@ -9,10 +9,12 @@ internal static class RaftConfiguration
 {
     public static void AddTo(ConfigurationText text, NodeConfiguration node)
     {
+        // The group keeps this address, so it stays when TLS comes on beside it. Each client is told the port of its own kind.
+        var clientPort = node.Address.ClearPort == 0 ? node.Address.Port : node.Address.ClearPort;
         text.Add("raft.enabled", "yes")
             .Add("raft.port", node.Address.BusPort)
             .Add("raft.addr", $"{node.AnnouncedHost}:{node.Address.BusPort}")
-            .Add("raft.client-addr", $"{node.AnnouncedHost}:{node.Address.Port}");
+            .Add("raft.client-addr", $"{node.AnnouncedHost}:{clientPort}");
         if (node.Departures > 0)
         {
             text.Add("raft.folder", $"raft-{node.Departures + 1}");

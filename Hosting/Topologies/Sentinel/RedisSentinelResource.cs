@@ -30,6 +30,9 @@ public sealed class RedisSentinelResource(string name, int replicas, int sentine
 
     internal override NodeTable NodeTable { get; } = new SentinelTable();
 
+    /// <summary>Sentinels know one port of each server, and would send clients of clear text to that of TLS.</summary>
+    internal override bool ServesClearAndTlsClients => false;
+
     internal override bool DemotesSecondMaster => true;
 
     internal override IReadOnlyList<string> ArgumentsOf(IRedisNodeResource node) => node.IsSentinel ? ["--sentinel"] : [];

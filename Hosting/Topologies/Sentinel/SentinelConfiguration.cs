@@ -9,6 +9,11 @@ namespace RedisTopologies.Hosting.Topologies.Sentinel;
 /// </remarks>
 internal static class SentinelConfiguration
 {
+    /// <summary>Clients sign in to sentinels as they do to servers. They may ask and listen there, and change nothing.</summary>
+    private const string UserRules = "&* +ping +role +info +subscribe +psubscribe +unsubscribe +punsubscribe +client|setname +client|id "
+        + "+sentinel|get-master-addr-by-name +sentinel|master +sentinel|masters +sentinel|replicas +sentinel|slaves +sentinel|sentinels "
+        + "+sentinel|myid +sentinel|ckquorum";
+
     public static string Of(NodeConfiguration node)
     {
         var text = node.Begin("Written by the AppHost at the first start; the sentinel keeps its state here.")
@@ -16,6 +21,11 @@ internal static class SentinelConfiguration
             .Add("sentinel announce-port", node.Address.Port)
             .AddText("requirepass", node.Password)
             .AddText("sentinel sentinel-pass", node.Password);
+        foreach (var user in node.Users)
+        {
+            user.AddTo(text, UserRules);
+        }
+
         return (node.Name is null ? text : text.Add("sentinel resolve-hostnames", "yes").Add("sentinel announce-hostnames", "yes"))
             .ToString();
     }

@@ -21,7 +21,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "0460119d"
+      redis-topologies.script: c1fce4b2
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-1:
@@ -46,7 +46,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: f8e7de9c
+      redis-topologies.script: c9f62b76
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:
@@ -78,7 +78,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: adc9eeec
+      redis-topologies.script: "0a03eb5e"
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-2:
@@ -117,7 +117,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "8e11c208"
+      redis-topologies.script: "78a6b786"
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-sentinel-2:
@@ -156,7 +156,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "7dcc3e8f"
+      redis-topologies.script: "43054928"
     stop_grace_period: "40s"
     restart: unless-stopped
   cluster-2:
@@ -217,7 +217,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "78080e1f"
+      redis-topologies.script: "74b1ecbe"
     stop_grace_period: "40s"
     restart: unless-stopped
   group-2:

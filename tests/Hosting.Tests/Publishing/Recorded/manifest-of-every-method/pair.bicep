@@ -34,6 +34,7 @@ servers='pair-1 pair-2'
 server_port='6379'
 sentinels=''
 sentinel_port='26379'
+user_passwords=''
 
 node=$NODE
 configuration=/tmp/node.conf
@@ -56,10 +57,17 @@ esac
 quoted() { printf %s "$1" | sed 's/[\\"]/\\&/g'; }
 password=$(quoted "${REDIS_PASSWORD-}")
 peer_secret=$(quoted "${PEER_SECRET-}")
+secret() { quoted "$(trimmed "$(printenv "$1")")"; }
+for variable in $user_passwords; do
+  case $(secret "$variable") in
+    '' | *[$line_ends]*) say "does not start: $variable is empty or has several lines. Give it a value of one line." && exit 1 ;;
+  esac
+done
 # redis-cli reads it.
 [ -z "$password" ] || export REDISCLI_AUTH="$REDIS_PASSWORD"
 
-# The functions that all kinds of nodes share. A kind defines those of the first five functions anew in which it has more to do.
+# The functions that all kinds of nodes share. A kind defines those of the first six functions anew in which it has more to do.
+write_files() { :; }     # writes the files that the settings name
 wait_to_start() { :; }   # returns when the server may start
 note() { :; }            # notes what the next start of this node has to know
 settle() { :; }          # takes one step towards a whole topology, and fails while there may be another to take
@@ -71,8 +79,9 @@ hand_over() { :; }       # gives the duty of this node to another one
 ask() {
   asked=$1
   shift
-  timeout 2 redis-cli -h "$asked" -p "$port" "$@" 2>/dev/null | tr -d '\r'
+  cli -h "$asked" -p "$port" "$@" 2>/dev/null | tr -d '\r'
 }
+cli() { timeout 2 redis-cli "$@"; }
 me() { ask 127.0.0.1 "$@"; }
 others() { for other in $nodes; do [ "$other" = "$node" ] || echo "$other"; done; }
 
@@ -112,6 +121,7 @@ tell() { [ "$(ask "$1" ping)" = PONG ] ||
   (REDISCLI_AUTH=$former && printf '>%s' "$REDIS_PASSWORD" | ask "$1" -x acl setuser default >/dev/null); }
 
 start() {
+  write_files
   take_folder
   wait_to_start
   write_settings

@@ -36,6 +36,7 @@ servers='group-1 group-2 group-3'
 server_port='6379'
 sentinels=''
 sentinel_port='26379'
+user_passwords=''
 
 node=$NODE
 configuration=/tmp/node.conf
@@ -58,10 +59,17 @@ esac
 quoted() { printf %s "$1" | sed 's/[\\"]/\\&/g'; }
 password=$(quoted "${REDIS_PASSWORD-}")
 peer_secret=$(quoted "${PEER_SECRET-}")
+secret() { quoted "$(trimmed "$(printenv "$1")")"; }
+for variable in $user_passwords; do
+  case $(secret "$variable") in
+    '' | *[$line_ends]*) say "does not start: $variable is empty or has several lines. Give it a value of one line." && exit 1 ;;
+  esac
+done
 # redis-cli reads it.
 [ -z "$password" ] || export REDISCLI_AUTH="$REDIS_PASSWORD"
 
-# The functions that all kinds of nodes share. A kind defines those of the first five functions anew in which it has more to do.
+# The functions that all kinds of nodes share. A kind defines those of the first six functions anew in which it has more to do.
+write_files() { :; }     # writes the files that the settings name
 wait_to_start() { :; }   # returns when the server may start
 note() { :; }            # notes what the next start of this node has to know
 settle() { :; }          # takes one step towards a whole topology, and fails while there may be another to take
@@ -73,8 +81,9 @@ hand_over() { :; }       # gives the duty of this node to another one
 ask() {
   asked=$1
   shift
-  timeout 2 redis-cli -h "$asked" -p "$port" "$@" 2>/dev/null | tr -d '\r'
+  cli -h "$asked" -p "$port" "$@" 2>/dev/null | tr -d '\r'
 }
+cli() { timeout 2 redis-cli "$@"; }
 me() { ask 127.0.0.1 "$@"; }
 others() { for other in $nodes; do [ "$other" = "$node" ] || echo "$other"; done; }
 
@@ -114,6 +123,7 @@ tell() { [ "$(ask "$1" ping)" = PONG ] ||
   (REDISCLI_AUTH=$former && printf '>%s' "$REDIS_PASSWORD" | ask "$1" -x acl setuser default >/dev/null); }
 
 start() {
+  write_files
   take_folder
   wait_to_start
   write_settings
@@ -178,9 +188,9 @@ patience=2
 ask() {
   asked=$1
   shift
-  { [ -z "$password" ] || printf 'AUTH "%s"\r\n' "$password"; printf '%s\r\nQUIT\r\n' "$*"; } |
-    timeout $patience bash -c 'exec 3<>"/dev/tcp/$0/$1" && cat >&3 && cat <&3' "$asked" "$port" 2>/dev/null | tr -d '\r'
+  { [ -z "$password" ] || printf 'AUTH "%s"\r\n' "$password"; printf '%s\r\nQUIT\r\n' "$*"; } | talk "$asked" 2>/dev/null | tr -d '\r'
 }
+talk() { timeout $patience bash -c 'exec 3<>"/dev/tcp/$0/$1" && cat >&3 && cat <&3' "$1" "$port"; }
 # It takes one password. Members need none for each other unless one has lost its data.
 keep_password() { :; }
 

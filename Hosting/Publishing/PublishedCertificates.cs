@@ -1,0 +1,27 @@
+using RedisTopologies.Hosting.Configuration;
+
+namespace RedisTopologies.Hosting.Publishing;
+
+/// <summary>The parameters that hold the PEM files of published nodes. Base64 fits each on one line of a .env file.</summary>
+internal sealed class PublishedCertificates(string topology)
+{
+    /// <summary>The directory into which tls.sh writes the files.</summary>
+    public const string Directory = "/tmp/tls";
+
+    private const string AuthorityVariable = "TLS_AUTHORITY";
+
+    /// <summary>The parameters by the variables in which nodes find them.</summary>
+    public Dictionary<string, ParameterResource> Secrets { get; } = new(StringComparer.Ordinal)
+    {
+        ["TLS_CERTIFICATE"] = Parameter($"{topology}-tls-certificate", $"The nodes' certificate, for the name {HostOf(topology)}"),
+        ["TLS_KEY"] = Parameter($"{topology}-tls-key", "The key of the nodes' certificate"),
+        [AuthorityVariable] = Parameter($"{topology}-tls-authority", "The authorities that nodes and programs trust"),
+    };
+
+    public ClientTls Client => new(HostOf(topology), ReferenceExpression.Create($"{Secrets[AuthorityVariable]}"));
+
+    private static string HostOf(string topology) => topology.ToLowerInvariant();
+
+    private static ParameterResource Parameter(string name, string description) =>
+        new(name, _ => string.Empty, secret: true) { Description = $"{description}: a PEM file in Base64, on one line." };
+}

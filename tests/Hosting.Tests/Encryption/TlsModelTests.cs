@@ -1,0 +1,99 @@
+using Hosting.Tests.Publishing;
+using RedisTopologies.Hosting.Encryption;
+using RedisTopologies.Hosting.Tools;
+
+namespace Hosting.Tests.Encryption;
+
+public sealed class TlsModelTests
+{
+    private readonly IDistributedApplicationBuilder _builder = TestApplication.NewBuilder("--Topologies:off:Tls=false");
+
+    [Fact]
+    public void With_a_developer_certificate_the_connection_string_has_tls_and_its_parts_keep_the_clear_port()
+    {
+        var cache = Server("cache").WithPorts(7500).WithPassword(null).Resource;
+        Assert.Equal(
+            "{cache-1.bindings.tls.host}:{cache-1.bindings.tls.port},ssl=true,sslHost=localhost",
+            cache.ConnectionStringExpression.ValueExpression);
+        Assert.Equal("redis://{cache-1.bindings.tcp.host}:{cache-1.bindings.tcp.port}", cache.GetConnectionProperty("Uri").ValueExpression);
+        Assert.Equal(7500, cache.DataNodes[0].Annotations.OfType<EndpointAnnotation>().Single(endpoint => !endpoint.TlsEnabled).Port);
+    }
+
+    [Fact]
+    public void Tls_does_not_come_on_where_it_is_switched_off_or_would_break_something() => Assert.All(
+        new IResourceBuilder<RedisTopologyResource>[]
+        {
+            _builder.AddRedisServer("no-certificate").WithRuntime(RedisRuntime.Process),
+            Server("method").WithTls(false),
+            Server("off").WithConfiguration(_builder.Configuration.GetSection("Topologies:off")),
+            Server("by-hand").WithRedisConfiguration("tls-port", "7600"),
+            Server("built-without").WithExecutable("false"),
+            Server("other-image").WithRuntime(RedisRuntime.Container).WithImage("own"),
+            _builder.AddRedisSentinel("watched").WithDeveloperCertificate(),
+        },
+        topology => Assert.Null(topology.Resource.Tls));
+
+    [Fact]
+    public void RedisInsight_gets_the_certificate_and_Redis_Commander_is_refused()
+    {
+        var cache = Server("cache").WithTls().Resource;
+        var variables = new Dictionary<string, object>();
+        ToolConnections.OfRedisInsight(variables, [cache]);
+        Assert.Equal("true", variables["RI_REDIS_TLS1"]);
+        Assert.Equal(cache.Tls!.Authority, variables["RI_REDIS_TLS_CA_BASE641"]);
+        Assert.Throws<DistributedApplicationException>(() => ToolConnections.OfRedisCommander(variables, [cache]));
+    }
+
+    [Fact]
+    public void Only_programs_that_refer_to_a_topology_trust_its_certificate()
+    {
+        var cache = Server("cache").WithTls().WithUser("shop", "+get");
+        var shop = _builder.AddContainer("shop", "shop").WithReference(cache.AsUser("shop"));
+        _builder.AddContainer("other", "other");
+        ProgramTrust.Add(new DistributedApplicationModel(_builder.Resources), "cache", cache.Resource.Plan!.Tls!.Server);
+        Assert.Equal([shop.Resource], _builder.Resources.Where(one => one.HasAnnotationOfType<CertificateAuthorityCollectionAnnotation>()));
+    }
+
+    [Theory]
+    [InlineData("default", "+get", "choose another name")]
+    [InlineData("Shop", "+get", "'shop' already")]
+    [InlineData("a,b", "+get", "letters and digits")]
+    [InlineData("other", "+get >hidden", "as a parameter")]
+    [InlineData("other", "NOPASS +get", "as a parameter")]
+    public void A_user_that_can_not_work_is_refused(string name, string rules, string advice)
+    {
+        var refusal = Assert.Throws<DistributedApplicationException>(() => Server("cache").WithUser("shop", "+get").WithUser(name, rules));
+        Assert.Contains(advice, refusal.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("hidden", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("compose", "compose/docker-compose.yaml")]
+    [InlineData("kubernetes", "kubernetes/shop.yaml")]
+    [InlineData("manifest", "shop.bicep")]
+    [InlineData("manifest", "aspire-manifest.json")]
+    public async Task A_published_program_gets_tls_and_its_own_user(string target, string file)
+    {
+        using var application = new PublishedApp();
+        var files = await application.PublishAsync(target, builder =>
+        {
+            var cache = builder.AddRedisServer("cache").WithTls().WithUser("shop", "~$a:* +get").PublishAsContainer();
+            builder.AddContainer("shop", "shop").WithReference(cache.AsUser("shop"));
+        });
+        Assert.Matches("(?i)cache-1:6379,ssl=true,sslHost=cache,user=shop,password=[^,]*cache.shop.user.password", files[file]);
+        Assert.Contains("CACHE_TLSAUTHORITY", files[file], StringComparison.Ordinal);
+        Assert.DoesNotContain("Warning", application.Log, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_emulator_is_published_as_the_service_with_its_policy()
+    {
+        using var application = new PublishedApp();
+        var files = await application.PublishAsync(
+            "manifest", builder => builder.AddAzureManagedRedisEmulator("cache", AzureManagedRedisClusteringPolicy.EnterpriseCluster));
+        Assert.Contains("\"clusteringPolicy\": \"EnterpriseCluster\"", files["aspire-manifest.json"], StringComparison.Ordinal);
+        Assert.DoesNotContain("Warning", application.Log, StringComparison.Ordinal);
+    }
+
+    private IResourceBuilder<RedisServerResource> Server(string name) => _builder.AddRedisServer(name).WithDeveloperCertificate();
+}
