@@ -6,7 +6,10 @@ namespace RaftNode.Consensus;
 /// </summary>
 /// <param name="Index">An entry that is committed.</param>
 /// <param name="Read">A check that this member still leads, confirmed by a majority or the lease; 0 for none.</param>
-internal readonly record struct Agreement(long Index, long Read)
+/// <param name="Invalidation">
+/// An invalidation that near caches have carried out; 0 for none. A commit includes that, but a key can expire without an entry.
+/// </param>
+internal readonly record struct Agreement(long Index, long Read, long Invalidation = 0)
 {
-    public bool Covers(Agreement needed) => Index >= needed.Index && Read >= needed.Read;
+    public bool Covers(Agreement needed) => Index >= needed.Index && Read >= needed.Read && Invalidation >= needed.Invalidation;
 }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using RedisLib.NearCaching;
 
 namespace RaftNode.Consensus;
 
@@ -6,8 +7,9 @@ namespace RaftNode.Consensus;
 internal sealed record GroupContext(
     GroupSettings Settings, IGroupData Data, IGroupEnvironment Environment, TimeProvider Time, ILogger Logger)
 {
-    private readonly long _start = Time.GetTimestamp();
+    private readonly LeaseClock _clock = new(Time);
+    private readonly TimeSpan _start = new LeaseClock(Time).Now;
 
-    /// <summary>The monotonic time, read anew at each use.</summary>
-    public TimeSpan Now => Time.GetElapsedTime(_start);
+    /// <summary>The monotonic time, read anew at each use. It goes on while the machine sleeps, as leases need.</summary>
+    public TimeSpan Now => _clock.Now - _start;
 }

@@ -1,4 +1,5 @@
 using RaftNode.Consensus.Entries;
+using RaftNode.Consensus.Leases;
 using RaftNode.Consensus.Snapshots;
 using RaftNode.Observability;
 using RaftNode.Persistence.ConsensusLog;
@@ -45,6 +46,8 @@ internal sealed class GroupNode : IDisposable
     /// <summary>The outcomes of <see cref="BeginRead"/> while this member does not serve.</summary>
     public Queue<ReadOutcome> ReadOutcomes { get; } = new();
 
+    public LeaseStatistics LeaseStatistics { get; } = new();
+
     public long ReadRounds { get; private set; }
 
     public long ElectionsWon { get; private set; }
@@ -54,7 +57,7 @@ internal sealed class GroupNode : IDisposable
 
     public TimeSpan Now => _context.Now;
 
-    public TimeSpan NextDeadline => Peers.NextDeadline is { } next && next < Core.NextDeadline ? next : Core.NextDeadline;
+    public TimeSpan NextDeadline => Earlier(Earlier(Core.NextDeadline, Peers.NextDeadline), Lead?.Leases.Deadline);
 
     /// <summary>The greatest age that a follower's data can have; null if it is unknown.</summary>
     public TimeSpan? DataAge => Execution.IsAgreed && Execution.Position.Index == Core.Commit ? Now - Core.CaughtUpAt : null;
@@ -82,6 +85,7 @@ internal sealed class GroupNode : IDisposable
     {
         var now = Now;
         Lead?.HasMemberChange = false;
+        Lead?.Leases.Settle(now);
         Inbox.Deliver(Core, now);
         TryTakeDurable();
         Core.Tick(now);
@@ -157,6 +161,8 @@ internal sealed class GroupNode : IDisposable
         Log.Dispose();
         Peers.Dispose();
     }
+
+    private static TimeSpan Earlier(TimeSpan one, TimeSpan? other) => other < one ? other.Value : one;
 
     /// <summary>
     /// Gives the transport the members. Only committed removals count, since others can be undone. The list may lack members unless it
@@ -273,7 +279,7 @@ internal sealed class GroupNode : IDisposable
     {
         if (Lead is null && Core.Role == RaftRole.Leader && Execution.IsComplete)
         {
-            Lead = new LeaderTerm(Core, Execution, Log, _context);
+            Lead = new LeaderTerm(Core, Execution, Log, LeaseStatistics, _context);
             ElectionsWon++;
         }
     }

@@ -68,6 +68,12 @@ internal sealed class GroupSettings
     /// </summary>
     public bool HasQuorumReads { get; set; } = true;
 
+    /// <summary>
+    /// <c>raft.cache-lease</c>: the longest wait for a near cache; 0 gives no leases. The default is the leader's own lease at the default
+    /// election timeout, which no client's lease can exceed.
+    /// </summary>
+    public int CacheLeaseMilliseconds { get; set; } = 240;
+
     /// <summary>Returns the core's settings: the given limits, with the times that follow from these settings.</summary>
     public RaftSettings ForCore(RaftSettings limits)
     {

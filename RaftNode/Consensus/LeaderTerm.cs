@@ -1,5 +1,6 @@
 using RaftNode.Commands;
 using RaftNode.Consensus.Entries;
+using RaftNode.Consensus.Leases;
 using RaftNode.Raft;
 using RaftNode.Raft.Log;
 using RaftNode.Raft.Membership;
@@ -7,7 +8,7 @@ using RaftNode.Raft.Membership;
 namespace RaftNode.Consensus;
 
 /// <summary>One term in which this member serves as the leader. It turns the changes of commands into entries and proposes them.</summary>
-internal sealed class LeaderTerm(RaftMember core, Execution execution, IGroupLog log, GroupContext context)
+internal sealed class LeaderTerm(RaftMember core, Execution execution, IGroupLog log, LeaseStatistics statistics, GroupContext context)
 {
     /// <summary>Writes wait while so many bytes are uncommitted. This bounds the memory that a lost quorum takes.</summary>
     private const long MaxInFlightBytes = 256L << 20;
@@ -18,6 +19,8 @@ internal sealed class LeaderTerm(RaftMember core, Execution execution, IGroupLog
     private long _inFlightBytes;
     private long _confirmedRead;
     private long _committedAtEnd;
+
+    public ClientLeases Leases { get; } = new(core, context.Environment.CoreLimits.Leases, statistics);
 
     /// <summary>Whether the core still leads in this term.</summary>
     public bool IsCurrent => core.Role == RaftRole.Leader && core.Term == _term;
@@ -39,7 +42,7 @@ internal sealed class LeaderTerm(RaftMember core, Execution execution, IGroupLog
     public long ChangedIndex { get; private set; } = execution.Position.Index;
 
     /// <summary>How far the group has agreed to this term's rounds. Entries that another leader has replaced do not count.</summary>
-    public Agreement Reached => new(IsCurrent ? core.Commit : _committedAtEnd, _confirmedRead);
+    public Agreement Reached => new(IsCurrent ? core.Commit : _committedAtEnd, _confirmedRead, Leases.Settled);
 
     /// <summary>Takes the changes of a command, which are proposed at the end of the round.</summary>
     public void Add(Effects effects)

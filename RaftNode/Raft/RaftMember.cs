@@ -63,6 +63,9 @@ internal sealed class RaftMember
     /// </summary>
     public bool HasLease => _roles.Leadership?.HasLease == true;
 
+    /// <summary>Whether it leads, and may not hand over yet because of a <see cref="Promise"/>.</summary>
+    public bool IsBoundByPromise => _roles.Leadership is { MayYield: false };
+
     /// <summary>The time at which a leader was heard of last.</summary>
     public TimeSpan LeaderContact => _state.LeaderContact;
 
@@ -243,6 +246,17 @@ internal sealed class RaftMember
         }
     }
 
+    /// <summary>Promises that no other member leads for a while. Transfers and this member's removal wait until that is over.</summary>
+    /// <returns>The promised time: at most the wanted one, and zero if this member cannot promise anything now.</returns>
+    public TimeSpan Promise(TimeSpan wanted, TimeSpan now)
+    {
+        _state.Now = Later(now);
+        return _roles.Leadership?.Promise(wanted) ?? TimeSpan.Zero;
+    }
+
+    /// <summary>Commits no entry after an index, until the limit is raised or the term ends. Entries are replicated as ever.</summary>
+    public void LimitCommit(long index) => _roles.Leadership?.LimitCommit(index);
+
     /// <summary>A write, <see cref="RaftEffects.Write"/>, and all before it are on disk.</summary>
     public void Persisted(long write)
     {
@@ -314,7 +328,7 @@ internal sealed class RaftMember
             // A former member's term is none of this group's (B2).
             if (Members.Contains(reply.From))
             {
-                _roles.Follow(reply.Term, leader: 0);
+                _roles.LearnTerm(reply.Term);
             }
         }
         else if (reply.Term == Term)

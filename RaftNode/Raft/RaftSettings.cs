@@ -70,6 +70,9 @@ internal sealed record RaftSettings
     /// <summary>The rules for the decisions of a leader. No setting of a server changes them.</summary>
     public LeaderRules Rules { get; init; } = LeaderRules.Raft;
 
+    /// <summary>The rules for the leases of clients. No setting of a server changes them.</summary>
+    public LeaseRules Leases { get; init; } = LeaseRules.Exact;
+
     /// <summary>
     /// The length of a lease. Once a quorum has answered a round of heartbeats, no other leader can be elected for this long after the
     /// round was sent.

@@ -5,7 +5,6 @@ using RaftNode.Network;
 using RaftNode.Persistence.Aof;
 using RaftNode.Persistence.Rdb;
 using RaftNode.Server.Core;
-using RaftNode.Server.Data;
 using RaftNode.Server.Features;
 using RaftNode.Server.Loop;
 using RaftNode.Server.Metrics;
@@ -33,6 +32,9 @@ internal sealed class RedisServer : IDisposable
         var timeouts = new Timeouts(server.Blocked, [.. _features.Select(feature => feature.Alarm).OfType<Alarm>()]);
         _loop = new EventLoop(server, _acceptor, timeouts, ticks, Metrics);
     }
+
+    /// <summary>Its parts, which the simulation inspects and breaks.</summary>
+    public ServerContext Context => _server;
 
     /// <summary>All commands that it knows.</summary>
     public CommandTable Commands => _server.Commands;
@@ -78,20 +80,6 @@ internal sealed class RedisServer : IDisposable
         Metrics.Phase = ServerPhase.Serving;
         _server.Log.Ready(
             _server.Configuration, _server.Databases.Sum(database => (long)database.Count), _server.Time.GetElapsedTime(start));
-    }
-
-    /// <summary>
-    /// A digest of all that the members of a group have in common: keys, as DEBUG DIGEST has them, scripts and functions.
-    /// </summary>
-    public string DigestOfData()
-    {
-        var digest = new DataDigest(_server.State.Objects).Of(_server.Databases);
-        foreach (var program in _server.State.Scripts.All.Concat(_server.State.Libraries.All))
-        {
-            digest.Add(program);
-        }
-
-        return digest.ToString();
     }
 
     /// <summary>Lets a client in that has not come through a listener.</summary>

@@ -1,3 +1,5 @@
+using Simulation.Mutants;
+
 namespace Simulation.Tests;
 
 /// <summary>Lives of groups of whole servers. Which scenario is in which of them is told in docs/scenarios.md.</summary>
@@ -5,21 +7,35 @@ public sealed class SeedTests
 {
     private const int SeedsATest = 50;
 
-    public static TheoryData<int> Batches => [.. Enumerable.Range(0, 10).Select(batch => batch * SeedsATest)];
+    public static TheoryData<int> Batches => [.. Enumerable.Range(1, 9).Select(batch => batch * SeedsATest)];
+
+    [Fact]
+    public void Whatever_happens_a_group_looks_like_one_server_that_loses_nothing() => Live(firstSeed: 0);
 
     [Theory]
+    [Trait("Duration", "Long")]
     [MemberData(nameof(Batches))]
-    public void Whatever_happens_a_group_looks_like_one_server_that_loses_nothing(int firstSeed)
+    public void That_holds_in_many_more_lives(int firstSeed) => Live(firstSeed);
+
+    [Fact]
+    public void A_stale_read_from_a_near_cache_is_found()
     {
-        var runs = new SeedRuns(firstSeed, SeedsATest);
+        var runs = new SeedRuns(first: 0, SeedsATest) { Mutant = () => new Mutant { ClientDefect = ClientDefect.KeepsEntries } };
         runs.Run((_, _) => { }, mostFailures: 1);
-        Assert.Empty(runs.Failed.Select(failure => $"seed {failure.Key}: {failure.Value}\ndotnet run -c Release --project tests/Simulation -- --seed {failure.Key} --trace"));
+        Assert.Contains(runs.Failed.Values, problem => problem.StartsWith("I2", StringComparison.Ordinal));
     }
 
     [Theory]
     [InlineData(3)]
     [InlineData(8)]
     public void A_seed_gives_the_same_life_again(int seed) => Assert.Equal(TraceOf(seed), TraceOf(seed));
+
+    private static void Live(int firstSeed)
+    {
+        var runs = new SeedRuns(firstSeed, SeedsATest);
+        runs.Run((_, _) => { }, mostFailures: 1);
+        Assert.Empty(runs.Failed.Select(failure => $"seed {failure.Key}: {failure.Value}\ndotnet run -c Release --project tests/Simulation -- --seed {failure.Key} --trace"));
+    }
 
     private static string TraceOf(int seed)
     {

@@ -44,7 +44,7 @@ internal sealed class Life
             machine => Nodes.ForEach(node => node.Wake(machine)),
             Logs.Appends,
             settings.Mutant,
-            settings.Tuning ?? Tuning.Draw(Random));
+            settings.Tuning ?? Tuning.Draw(Random, settings.HasCaches));
         Nodes.AddRange(Enumerable.Range(1, Places).Select(number => new SimulatedNode(this, number)));
     }
 

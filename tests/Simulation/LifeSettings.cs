@@ -5,6 +5,9 @@ namespace Simulation;
 /// <summary>The settings of a group's life: all of them follow from a number.</summary>
 internal sealed record LifeSettings(int Seed)
 {
+    /// <summary>Whether some clients have near caches. Half of the lives have none, since leases slow down changes of the lead.</summary>
+    public bool HasCaches => Seed % 2 == 1;
+
     /// <summary>The defect that the servers have on purpose.</summary>
     public Mutant Mutant { get; init; } = Mutant.None;
 

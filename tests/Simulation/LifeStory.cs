@@ -30,7 +30,10 @@ internal sealed class LifeStory(LifeSettings settings)
                 AskLeader(Operation.Request(request), replies: 1, $"an answer to {request[0]} LOAD");
             }
 
-            _life.Clients.Begin(_life.Random.Next(2, 8), new Workload(_life.Random));
+            var clients = _life.Random.Next(2, 8);
+            var workload = new Workload(_life.Random, isNarrow: settings.HasCaches && _life.Random.Next(3) == 0);
+            _life.Clients.Begin(clients, workload);
+            _life.Clients.BeginCaching(settings.HasCaches ? _life.Random.Next(1, 4) : 0, workload);
             var nemesis = new Nemesis(_life);
             nemesis.Act(settings.Trouble);
             nemesis.Rest();

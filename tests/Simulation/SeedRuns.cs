@@ -9,6 +9,7 @@ internal sealed class SeedRuns(int first, int count)
 {
     private readonly Lock _lock = new();
     private long _operations;
+    private long _localReads;
     private long _unknown;
     private int _undecided;
 
@@ -22,7 +23,8 @@ internal sealed class SeedRuns(int first, int count)
     public SortedDictionary<int, string> Failed { get; } = [];
 
     /// <summary>The summary of what happened in all lives.</summary>
-    public string Summary => $"{_operations} operations, {_unknown} with unknown outcome, {_undecided} histories undecided";
+    public string Summary =>
+        $"{_operations} operations, {_localReads} from near caches, {_unknown} with unknown outcome, {_undecided} histories undecided";
 
     /// <summary>Lives them.</summary>
     /// <param name="found">Told of each in which something was found.</param>
@@ -33,11 +35,18 @@ internal sealed class SeedRuns(int first, int count)
         var seeds = Partitioner.Create(Enumerable.Range(first, count), EnumerablePartitionerOptions.NoBuffering);
         Parallel.ForEach(seeds, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, (seed, loop) =>
         {
-            var story = new LifeStory(new LifeSettings(seed) { Mutant = Mutant() });
+            var settings = new LifeSettings(seed) { Mutant = Mutant() };
+            if (settings is { Mutant.NeedsCaches: true, HasCaches: false })
+            {
+                return;
+            }
+
+            var story = new LifeStory(settings);
             var problem = ProblemOf(story);
             lock (_lock)
             {
                 _operations += story.History.Succeeded;
+                _localReads += story.History.LocalReads;
                 _unknown += story.History.Unknown;
                 _undecided += story.Undecided;
                 Passed += problem is null ? 1 : 0;

@@ -18,7 +18,7 @@ internal sealed class SimulationCommand(string[] arguments)
     private const string Usage = """
         dotnet run -c Release --project tests/Simulation -- --seed 123 [--trace]   one life, which is the same each time
                                                             --seeds 10000 [--from 0]   many lives
-                                                            --mutants   defects that are there on purpose, each of which is found
+                                                            --mutants [part of a name]   planted defects, each of which is found
         With --mutant "its name" the servers of one life or of many have one of these defects.
         """;
 
@@ -75,17 +75,18 @@ internal sealed class SimulationCommand(string[] arguments)
         return runs.Failed.Count == 0 ? 0 : 1;
     }
 
-    private static int RunMutants()
+    private int RunMutants()
     {
+        var chosen = AllMutants.List.Where(mutant => mutant.Name.Contains(ValueOf("--mutants") ?? "", StringComparison.Ordinal)).ToList();
         var width = AllMutants.List.Max(mutant => mutant.Name.Length);
-        var found = AllMutants.List.Count(mutant =>
+        var found = chosen.Count(mutant =>
         {
             var seed = Find(mutant.Make, out var problem);
             Console.WriteLine($"{mutant.Name.PadRight(width)}  {(seed is null ? "  -" : $"{seed,3}")}  {problem}");
             return seed is not null;
         });
-        Console.WriteLine($"To see one again: {CommandOf(0, "its name")} with its seed\n{found} passed, {AllMutants.List.Count - found} failed");
-        return found == AllMutants.List.Count ? 0 : 1;
+        Console.WriteLine($"To see one again: {CommandOf(0, "its name")} with its seed\n{found} passed, {chosen.Count - found} failed");
+        return found > 0 && found == chosen.Count ? 0 : 1;
     }
 
     /// <summary>Looks for the first life that shows a defect, and in which nothing is wrong without it.</summary>

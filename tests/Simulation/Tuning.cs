@@ -38,8 +38,11 @@ internal sealed record Tuning
     /// <inheritdoc cref="RaftNode.Consensus.GroupSettings.ChunksInFlightBytes" />
     public long ChunksInFlightBytes { get; init; } = long.MaxValue / 4;
 
+    /// <summary><c>tracking-table-max-keys</c>; 0 for no limit.</summary>
+    public int TrackedKeys { get; init; }
+
     /// <summary>Limits so small that a life meets them all, and times so short that much happens in it.</summary>
-    public static Tuning Draw(Random random) => new()
+    public static Tuning Draw(Random random, bool hasCaches) => new()
     {
         ElectionMilliseconds = random.Next(2) == 0 ? GroupSettings.LeastElectionMilliseconds : 300,
         HasQuorumReads = random.Next(4) > 0,
@@ -62,5 +65,6 @@ internal sealed record Tuning
         LongRequestBytes = random.Next(2) == 0 ? int.MaxValue : random.Next(1, 20),
         ChunkBytes = random.Next(1, 50),
         ChunksInFlightBytes = random.Next(1, 200),
+        TrackedKeys = hasCaches && random.Next(4) == 0 ? random.Next(1, 5) : 0,
     };
 }

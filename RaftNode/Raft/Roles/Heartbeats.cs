@@ -19,7 +19,10 @@ internal sealed class Heartbeats(MemberState state, List<Progress> others, Major
     public long NextRound => _rounds.Last + 1;
 
     /// <summary>Whether a majority still refuses to vote, so that no other leader can have been elected except by a transfer.</summary>
-    public bool IsFresh => _rounds.ConfirmedSentAt is { } sentAt && state.Now - sentAt < state.Settings.LeaseDuration;
+    public bool IsFresh => FreshFor > TimeSpan.Zero;
+
+    /// <summary>The time for which <see cref="IsFresh"/> still holds; not positive if it does not.</summary>
+    public TimeSpan FreshFor => (_rounds.ConfirmedSentAt + state.Settings.LeaseDuration - state.Now) ?? TimeSpan.Zero;
 
     /// <summary>Begins the round that the clock asks for.</summary>
     public void BeginTimed()

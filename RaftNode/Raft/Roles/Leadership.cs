@@ -14,11 +14,16 @@ internal sealed class Leadership
     private readonly Majority _majority;
     private readonly FirstVoters _first;
     private readonly Heartbeats _heartbeats;
+    private readonly LeaderPromise _promise;
     private readonly LeadershipTransfer _transfer;
     private readonly MemberChanges _changes;
 
     /// <summary>The last entry whose execution by all members is awaited; 0 for none.</summary>
     private long _awaited;
+    private long _commitLimit = long.MaxValue;
+
+    /// <summary>A later term of another member, which this one takes once its promise has ended; 0 for none.</summary>
+    private long _laterTerm;
 
     public Leadership(MemberState state, RoleSwitch roles)
     {
@@ -29,7 +34,8 @@ internal sealed class Leadership
         _majority = new Majority(state, _replication.Others);
         _first = new FirstVoters(state, _replication.Others);
         _heartbeats = new Heartbeats(state, _replication.Others, _majority);
-        _transfer = new LeadershipTransfer(state);
+        _promise = new LeaderPromise(state);
+        _transfer = new LeadershipTransfer(state, _promise);
         _changes = new MemberChanges(state, _log, _replication);
     }
 
@@ -44,6 +50,11 @@ internal sealed class Leadership
 
     /// <summary>Whether no other leader can have been elected until now.</summary>
     public bool HasLease => _transfer is { Target: 0, HasAsked: false } && _heartbeats.IsFresh;
+
+    public bool MayYield => _promise.MayYield;
+
+    /// <summary>Whether the log has this member's removal.</summary>
+    private bool IsLeaving => !_state.Members.IsVoter(_state.Id);
 
     public void Begin()
     {
@@ -97,6 +108,34 @@ internal sealed class Leadership
         return TransferRefusal.None;
     }
 
+    /// <inheritdoc cref="RaftMember.Promise"/>
+    public TimeSpan Promise(TimeSpan wanted)
+    {
+        var isStaying = _transfer.Target == 0 && _laterTerm == 0 && !IsLeaving && _state.Settings.Leases.MayPromise(_transfer.HasAsked);
+        return isStaying && _heartbeats.IsFresh ? _promise.Extend(wanted, _heartbeats.FreshFor) : TimeSpan.Zero;
+    }
+
+    /// <inheritdoc cref="RaftMember.LimitCommit"/>
+    public void LimitCommit(long index)
+    {
+        var isRaised = index > _commitLimit;
+        _commitLimit = index;
+        if (isRaised)
+        {
+            AdvanceCommit();
+        }
+    }
+
+    /// <summary>Steps down for a later term, as soon as the promise allows it.</summary>
+    public void LearnTerm(long term)
+    {
+        _laterTerm = Math.Max(_laterTerm, term);
+        if (MayYield)
+        {
+            _roles.Follow(_laterTerm, leader: 0);
+        }
+    }
+
     /// <summary>Takes a read of this member.</summary>
     public void Read(long token, bool mayUseLease)
     {
@@ -137,6 +176,12 @@ internal sealed class Leadership
     /// <summary>Does what is to be done by the clock.</summary>
     public void Tick()
     {
+        if (_laterTerm != 0 && MayYield)
+        {
+            _roles.Follow(_laterTerm, leader: 0);
+            return;
+        }
+
         if (_state.Now - _majority.Contact() >= _state.Settings.ElectionTimeoutMaximum)
         {
             // Others may have elected another leader, and clients should ask elsewhere (check-quorum, Raft thesis 6.2).
@@ -160,6 +205,11 @@ internal sealed class Leadership
         {
             _changes.Promote();
             LeaveToWhoCanWrite();
+        }
+
+        if (IsLeaving)
+        {
+            AdvanceCommit();
         }
     }
 
@@ -229,7 +279,13 @@ internal sealed class Leadership
 
     public void AdvanceCommit()
     {
-        if (_log.Commit(_majority.Match()) && _state.AreMembersCommitted && !_state.Members.IsVoter(_state.Id))
+        if (!MayYield && IsLeaving)
+        {
+            // The commit of the removal ends the lead, so it waits for the end of the promise.
+            return;
+        }
+
+        if (_log.Commit(Math.Min(_majority.Match(), _commitLimit)) && _state.AreMembersCommitted && IsLeaving)
         {
             Leave();
         }

@@ -6,7 +6,7 @@ namespace RaftNode.Raft.Roles;
 /// Hands the leadership to another member: no more proposals, until it has everything and campaigns (Raft thesis 3.10). It ends with the
 /// leadership (F2).
 /// </summary>
-internal sealed class LeadershipTransfer(MemberState state)
+internal sealed class LeadershipTransfer(MemberState state, LeaderPromise promise)
 {
     private TimeSpan _deadline;
 
@@ -25,7 +25,7 @@ internal sealed class LeadershipTransfer(MemberState state)
         _deadline = state.Now + state.Settings.ElectionTimeoutMaximum;
     }
 
-    /// <summary>Asks the target to campaign if it has everything.</summary>
+    /// <summary>Asks the target to campaign if it has everything, and the leases of clients have ended.</summary>
     /// <param name="target">Its progress, or null when it is no member any more.</param>
     public void Step(Progress? target)
     {
@@ -39,7 +39,7 @@ internal sealed class LeadershipTransfer(MemberState state)
             Target = 0;
             state.Outbox.Filling.Transfer = TransferEnd.Aborted;
         }
-        else if (target.Match == state.Log.Last.Index)
+        else if (target.Match == state.Log.Last.Index && promise.MayYield)
         {
             Ask(Target);
         }

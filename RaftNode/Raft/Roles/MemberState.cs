@@ -61,6 +61,9 @@ internal sealed class MemberState
     /// <summary>The time at which a leader was heard of last.</summary>
     public TimeSpan LeaderContact { get; private set; }
 
+    /// <summary>Whether a leader's lease may depend on this member, which then helps no other candidate.</summary>
+    public bool IsLoyal => Now - LeaderContact < Settings.LoyaltyTime;
+
     /// <summary>The last time at which all was committed here that was on the leader; null when that is not known of this run.</summary>
     public TimeSpan? CaughtUpAt { get; private set; }
 

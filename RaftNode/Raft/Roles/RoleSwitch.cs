@@ -48,6 +48,21 @@ internal sealed class RoleSwitch(MemberState state)
         state.RestartElectionTimer();
     }
 
+    /// <summary>
+    /// Takes the later term of a reply, unless a lease depends on this member. In that term it would vote, whatever it has promised.
+    /// </summary>
+    public void LearnTerm(long term)
+    {
+        if (Leadership is { } leadership)
+        {
+            leadership.LearnTerm(term);
+        }
+        else if (state is not { Role: RaftRole.Follower, IsLoyal: true })
+        {
+            Follow(term, leader: 0);
+        }
+    }
+
     /// <summary>Handles an election timeout.</summary>
     public void ElectionTimeout()
     {

@@ -48,7 +48,5 @@ internal sealed class Voting(MemberState state, RoleSwitch roles)
     /// <summary>
     /// Whether there is a leader that others should not disturb. The leader itself may ask: it knows that it does not lead any more (F6).
     /// </summary>
-    private bool HasLeader(ulong candidate) =>
-        state.Role == RaftRole.Leader
-        || (state.Now - state.LeaderContact < state.Settings.LoyaltyTime && state.Leader != candidate);
+    private bool HasLeader(ulong candidate) => state.Role == RaftRole.Leader || (state.IsLoyal && state.Leader != candidate);
 }

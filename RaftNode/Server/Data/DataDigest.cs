@@ -6,14 +6,14 @@ using RaftNode.Store.Tables;
 namespace RaftNode.Server.Data;
 
 /// <summary>The digest of keys and values, independent of their encoding. It includes expired keys that are not removed yet.</summary>
-internal sealed class DataDigest(ObjectStore objects)
+internal sealed class DataDigest(ObjectStore objects, Action<ReadOnlySpan<byte>, Span<byte>>? hashOf = null)
 {
-    private readonly ValueDigest _value = new();
+    private readonly ValueDigest _value = new(hashOf);
 
     /// <summary>The digest of all databases.</summary>
     public ValueDigest Of(IReadOnlyList<Keyspace> databases)
     {
-        var all = new ValueDigest();
+        var all = new ValueDigest(hashOf);
         foreach (var database in databases.Where(database => database.Count > 0))
         {
             AppendNumber(all, database.Number);

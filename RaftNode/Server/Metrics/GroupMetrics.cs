@@ -30,6 +30,12 @@ internal sealed record GroupMetrics
     /// <summary>The times that rounds of replies waited until the group had agreed.</summary>
     public required DurationMetrics Agreements { get; init; }
 
+    public required long CacheWaits { get; init; }
+
+    public required TimeSpan CacheWaitTime { get; init; }
+
+    public required long CacheTimeouts { get; init; }
+
     public required long Syncs { get; init; }
 
     /// <summary>The time for which the disk was waited for, in all.</summary>

@@ -105,6 +105,15 @@ internal static class MetricTable
             "raft.agreement.duration", "How long each round of replies waited until the group had agreed.",
             metrics => metrics.Group is { } group ? [(null, group.Agreements)] : []),
         OfGroup(
+            "raft.cache.waits", MetricKind.Counter, MetricUnit.Of("invalidation"), "Invalidations of near caches that were waited for.",
+            group => group.CacheWaits),
+        OfGroup(
+            "raft.cache.waits.time", MetricKind.Counter, MetricUnit.Seconds, "How long the group waited for near caches.",
+            group => group.CacheWaitTime.TotalSeconds),
+        OfGroup(
+            "raft.cache.timeouts", MetricKind.Counter, MetricUnit.Of("lease"), "Leases of near caches that were waited for to their end.",
+            group => group.CacheTimeouts),
+        OfGroup(
             "raft.syncs", MetricKind.Counter, MetricUnit.Of("sync"), "How often the log was brought to the disk.", group => group.Syncs),
         OfGroup(
             "raft.syncs.time", MetricKind.Counter, MetricUnit.Seconds, "How long the disk was waited for.",

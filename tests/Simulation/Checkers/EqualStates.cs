@@ -1,4 +1,7 @@
 using RaftNode.Raft.Log;
+using RaftNode.Server.Data;
+using RaftNode.Server.Features;
+using RaftNode.Store.Tables;
 
 namespace Simulation.Checkers;
 
@@ -15,5 +18,24 @@ internal sealed class EqualStates
             ViolationException.Require(
                 known.Digest == digest, "I5", $"at {position} the data of {member} has the digest {digest}, and that of {known.Member} {known.Digest}");
         }
+    }
+
+    /// <summary>Returns a digest of all that members have in common: keys, as DEBUG DIGEST has them, scripts and functions.</summary>
+    public static string DigestOf(ServerContext server)
+    {
+        var digest = new DataDigest(server.State.Objects, HashOf).Of(server.Databases);
+        foreach (var program in server.State.Scripts.All.Concat(server.State.Libraries.All))
+        {
+            digest.Add(program);
+        }
+
+        return digest.ToString();
+    }
+
+    /// <summary>64 bits tell two states apart. SHA-1 would take a third of a life's time.</summary>
+    private static void HashOf(ReadOnlySpan<byte> bytes, Span<byte> target)
+    {
+        target.Clear();
+        BitConverter.TryWriteBytes(target, SipHash.Of(bytes));
     }
 }

@@ -118,7 +118,10 @@ internal sealed class Linearizability
                     call.Unlift();
                 }
 
-                (entry, isUnknownTried) = call is null ? (_head.Next, true) : (call.Next, IsUnknown(call));
+                // A read that fits changes nothing, so no other choice in its place could lead further.
+                (entry, isUnknownTried) = call is null ? (_head.Next, true)
+                    : _operations[call.Number].IsRead ? (call.Match, true)
+                    : (call.Next, IsUnknown(call));
                 continue;
             }
             else

@@ -1,4 +1,5 @@
 using RedisLib.Resp;
+using Simulation.Clients.Caching;
 using Simulation.Nodes;
 
 namespace Simulation.Clients;
@@ -12,6 +13,8 @@ internal sealed class ClientGroup(Life life)
     /// <summary>The connections on which followers ask the leader for their clients.</summary>
     public ForwardingLines Forwarding { get; } = new(life);
 
+    public List<CachingClient> Caching { get; } = [];
+
     /// <summary>Whether any waits for a reply.</summary>
     public bool IsBusy => _clients.Exists(client => client.IsBusy);
 
@@ -22,7 +25,18 @@ internal sealed class ClientGroup(Life life)
         _clients.AddRange(Enumerable.Range(1, count).Select(number => new SimulatedClient(life, workload, number, onlyReads: life.Random.Next(100) < readers)));
     }
 
-    public void Stop() => _clients.ForEach(client => client.IsStopped = true);
+    /// <summary>Adds clients with near caches. Cuts of the network spare them, so that they stay with a leader that is cut off.</summary>
+    public void BeginCaching(int count, Workload workload)
+    {
+        life.History.Answered += new Witness(life).Repeat;
+        Caching.AddRange(Enumerable.Range(_clients.Count + 1, count).Select(number => new CachingClient(life, workload, number)));
+    }
+
+    public void Stop()
+    {
+        _clients.ForEach(client => client.IsStopped = true);
+        Caching.ForEach(client => client.Stop());
+    }
 
     /// <summary>The network is cut in two: each client reaches the servers on one side.</summary>
     public void Split(Func<SimulatedNode, bool> isOnOneSide)
@@ -40,6 +54,7 @@ internal sealed class ClientGroup(Life life)
     public void NodeIsGone(SimulatedNode node)
     {
         _clients.ForEach(client => client.NodeIsGone(node));
+        Caching.FindAll(client => client.Node == node).ForEach(client => client.Break());
         Forwarding.NodeIsGone(node);
         foreach (var connection in _single.Where(connection => connection.Node == node).ToArray())
         {

@@ -5,9 +5,14 @@ internal sealed class History
 {
     private long _events;
 
+    /// <summary>Gets each operation that has just succeeded.</summary>
+    public Action<Operation>? Answered { get; set; }
+
     public List<Operation> Operations { get; } = [];
 
     public int Succeeded => Operations.Count(operation => operation.Result is not null);
+
+    public int LocalReads => Operations.Count(operation => operation is { Runner: Runner.Cache, Result: not null });
 
     public int Unknown => Operations.Count(operation => operation is { Result: null, HasFailed: false });
 
@@ -21,6 +26,7 @@ internal sealed class History
     {
         operation.CompletedAt = ++_events;
         operation.Result = result;
+        Answered?.Invoke(operation);
     }
 
     public void Fail(Operation operation)

@@ -79,7 +79,8 @@ internal sealed record Operation(int Client, string Keys, string[][] Commands)
         RespType.Null => "_",
         RespType.Integer => $":{reply.AsInt64()}",
         RespType.SimpleString => $"+{reply.AsString()}",
-        RespType.Array => $"[{string.Join(' ', reply.AsArray().Select(TextOf))}]",
+        RespType.Map => $"{reply}",
+        RespType.Array or RespType.Push => $"[{string.Join(' ', reply.AsArray().Select(TextOf))}]",
         RespType.Error or RespType.BulkError => $"-{reply.AsString()}",
         _ => $"${reply.AsString()}",
     };

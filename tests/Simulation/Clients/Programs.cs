@@ -48,4 +48,7 @@ internal enum Runner
     Client,
     Script,
     Function,
+
+    /// <summary>The client reads its near cache.</summary>
+    Cache,
 }

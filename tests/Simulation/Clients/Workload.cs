@@ -7,13 +7,14 @@ internal sealed class Workload
     private readonly (int Weight, Func<Workload, string[][]> Draw)[] _kinds;
     private int _values;
 
-    public Workload(Random random)
+    /// <summary>Draws the kinds of operations. A narrow workload has one, so that all clients meet at the same keys.</summary>
+    public Workload(Random random, bool isNarrow = false)
     {
         _random = random;
 
         // Not all kinds in each life, but one that reads: a leader that nobody writes to, and whose keys do not end, has nothing to tell it that it
         // leads no more.
-        _kinds = [Kinds[random.Next(Kinds.Length - 1)], .. Kinds.Where(_ => random.Next(2) == 0)];
+        _kinds = [Kinds[random.Next(Kinds.Length - 1)], .. Kinds.Where(_ => !isNarrow && random.Next(2) == 0)];
     }
 
     private static (int Weight, Func<Workload, string[][]> Draw)[] Kinds { get; } =
@@ -67,7 +68,7 @@ internal sealed class Workload
             .Append(new Operation(0, "p", [["LRANGE", "p0", "0", "-1"], ["LRANGE", "p1", "0", "-1"]]));
 
     /// <summary>Keys of one transaction are judged together, and what is only there to be equal everywhere is not judged.</summary>
-    private static string KeysOf(string[][] commands) => commands[0][1][0] switch
+    public static string KeysOf(string[][] commands) => commands[0][1][0] switch
     {
         _ when commands[0][0] is "XGROUP" or "SCRIPT" => "",
         'p' => "p",

@@ -91,7 +91,7 @@ internal sealed class FaultyDisk : IDisk
     }
 
     /// <summary>The bytes of a file.</summary>
-    public byte[] Read(string name) => [.. _names[name].Current];
+    public byte[] Read(string name) => _names[name].Current;
 
     /// <summary>The places of a file that mean something: a long row of zeros fills pages up.</summary>
     public IEnumerable<int> Offsets(string name)

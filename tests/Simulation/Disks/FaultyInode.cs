@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Simulation.Disks;
 
 /// <summary>The content of a file: on the disk, and as the system sees it.</summary>
@@ -8,28 +10,31 @@ internal sealed class FaultyInode
 
     private readonly List<(long Offset, byte[]? Bytes)> _pending = [];
     private readonly Lock _lock = new();
-    private byte[] _durable = [];
-    private byte[] _current = [];
+    private List<byte> _durable = [];
+    private List<byte> _current = [];
 
+    /// <summary>A copy of the content as the system sees it.</summary>
     public byte[] Current
     {
         get
         {
             lock (_lock)
             {
-                return _current;
+                return [.. _current];
             }
         }
     }
 
-    public long Length => Current.Length;
+    public long Length => _current.Count;
 
     public int Read(Span<byte> bytes, long offset)
     {
-        var current = Current;
-        var count = (int)Math.Clamp(current.Length - offset, 0, bytes.Length);
-        current.AsSpan((int)Math.Min(offset, current.Length), count).CopyTo(bytes);
-        return count;
+        lock (_lock)
+        {
+            var count = (int)Math.Clamp(_current.Count - offset, 0, bytes.Length);
+            CollectionsMarshal.AsSpan(_current).Slice((int)Math.Min(offset, _current.Count), count).CopyTo(bytes);
+            return count;
+        }
     }
 
     public void Write(ReadOnlySpan<byte> bytes, long offset)
@@ -37,7 +42,7 @@ internal sealed class FaultyInode
         lock (_lock)
         {
             _pending.Add((offset, bytes.ToArray()));
-            _current = With(_current, offset, bytes);
+            Put(_current, offset, bytes);
         }
     }
 
@@ -57,7 +62,8 @@ internal sealed class FaultyInode
         {
             foreach (var (offset, bytes) in _pending)
             {
-                _durable = bytes is null ? With(_durable, offset, [])[..(int)offset] : With(_durable, offset, bytes);
+                Put(_durable, offset, bytes);
+                _durable = bytes is null ? _durable[..(int)offset] : _durable;
             }
 
             _pending.Clear();
@@ -69,7 +75,7 @@ internal sealed class FaultyInode
     {
         lock (_lock)
         {
-            _durable = _current;
+            _durable = [.. _current];
             _pending.Clear();
         }
     }
@@ -79,7 +85,7 @@ internal sealed class FaultyInode
 
     public void Decay(byte[] bytes)
     {
-        _durable = _current = bytes;
+        (_durable, _current) = ([.. bytes], [.. bytes]);
         _pending.Clear();
     }
 
@@ -89,7 +95,7 @@ internal sealed class FaultyInode
         {
             if (bytes is null)
             {
-                _durable = random.NextDouble() < share ? _durable[..(int)Math.Min(offset, _durable.Length)] : _durable;
+                _durable = random.NextDouble() < share ? _durable[..(int)Math.Min(offset, _durable.Count)] : _durable;
                 continue;
             }
 
@@ -100,7 +106,7 @@ internal sealed class FaultyInode
                 {
                     // Some are torn: the end of what was to be written is not there.
                     var count = random.Next(20) == 0 ? random.Next((int)length) : (int)length;
-                    _durable = With(_durable, offset + start, bytes.AsSpan((int)start, count));
+                    Put(_durable, offset + start, bytes.AsSpan((int)start, count));
                 }
 
                 start += length;
@@ -108,14 +114,12 @@ internal sealed class FaultyInode
         }
 
         _pending.Clear();
-        _current = _durable;
+        _current = [.. _durable];
     }
 
-    private static byte[] With(byte[] content, long offset, ReadOnlySpan<byte> bytes)
+    private static void Put(List<byte> content, long offset, ReadOnlySpan<byte> bytes)
     {
-        var changed = new byte[Math.Max(content.Length, offset + bytes.Length)];
-        content.CopyTo(changed, 0);
-        bytes.CopyTo(changed.AsSpan((int)offset));
-        return changed;
+        content.AddRange(new byte[Math.Max(0, offset + bytes.Length - content.Count)]);
+        bytes.CopyTo(CollectionsMarshal.AsSpan(content)[(int)offset..]);
     }
 }

@@ -32,6 +32,7 @@ internal static class AllMutants
         ("a snapshot lacks what was answered to clients that ask again", () => new DataMutant(data => new WrongData(data) { LacksAnswers = true })),
         ("entries of earlier terms are committed by counting", () => new RulesMutant(new CountingRules())),
         ("members change before the last change is decided", () => new RulesMutant(new HastyRules())),
+        .. CacheMutants.List,
     ];
 
     /// <summary>Makes the one with this name.</summary>

@@ -1,6 +1,7 @@
 using RaftNode.Consensus;
 using RaftNode.Persistence.ConsensusLog.Disks;
 using RaftNode.Raft;
+using RaftNode.Server.Features;
 using RaftNode.Transport;
 using Simulation.World;
 
@@ -14,6 +15,18 @@ internal class Mutant
 
     /// <summary>The rules for the decisions of a leader.</summary>
     public virtual LeaderRules Rules => LeaderRules.Raft;
+
+    public LeaseRules Leases { get; init; } = LeaseRules.Exact;
+
+    public ClientDefect ClientDefect { get; init; }
+
+    /// <summary>Whether it can only show in a life with near caches.</summary>
+    public virtual bool NeedsCaches => Leases != LeaseRules.Exact || ClientDefect != ClientDefect.None;
+
+    /// <summary>Meddles with a server after each of its rounds.</summary>
+    public virtual void AfterRound(ServerContext server)
+    {
+    }
 
     public virtual IDisk Around(IDisk disk) => disk;
 

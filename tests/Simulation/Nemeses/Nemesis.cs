@@ -60,6 +60,7 @@ internal sealed class Nemesis
     {
         _moments.Begin();
         var until = _life.Agenda.Now + time;
+        new CacheNemesis(_life, _operators).Begin(until);
         var pause = _life.ElectionTime * (0.1 + (1.6 * Random.NextDouble()));
         while (_life.Agenda.Now < until)
         {
@@ -85,6 +86,7 @@ internal sealed class Nemesis
         _moments.Rest();
         _network.Heal();
         _network.EndFaults();
+        _life.Network.TransferDelay = TimeSpan.Zero;
         foreach (var node in _life.Nodes.Where(node => node.Id != 0))
         {
             node.Clock.Correct();

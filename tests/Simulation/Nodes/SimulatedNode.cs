@@ -102,6 +102,7 @@ internal sealed class SimulatedNode
         try
         {
             server = RedisServer.Create(Setup(), machine, _life.LoggerOf(this));
+            server.Context.Tracking.Table.MaxKeys = _life.Machinery.Tuning.TrackedKeys;
             server.Open();
             machine.IsSnapshotUndecided = () => server.Group.Node is { Snapshots.IsUndecided: true };
             _server = server;
@@ -332,6 +333,7 @@ internal sealed class SimulatedNode
             "I7",
             $"{Name} is to send or to write something, and waits for something else to happen first");
         Observe(server);
+        _life.Machinery.Mutant.AfterRound(server.Context);
         var wait = machine.Poller.HasReady ? 0 : server.MillisecondsToWait;
         Plan(machine, wait == 0 ? RoundTime : TimeSpan.FromMilliseconds(wait));
     }
@@ -363,7 +365,7 @@ internal sealed class SimulatedNode
             && active.Execution.Position is var executed && executed != _seenState && core.Has(executed))
         {
             _seenState = executed;
-            _life.States.Has(Id, executed, server.DigestOfData());
+            _life.States.Has(Id, executed, EqualStates.DigestOf(server.Context));
         }
 
         if (IsDamaged && core is { IsRepairing: false, Leader: not 0 } && core.Commit >= _wholeAt)

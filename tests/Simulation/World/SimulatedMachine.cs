@@ -45,7 +45,7 @@ internal sealed class SimulatedMachine : IMachine, IGroupEnvironment
 
     public LogLimits LogLimits => _machinery.Tuning.Log;
 
-    public RaftSettings CoreLimits => _machinery.Tuning.Core with { Rules = _machinery.Mutant.Rules };
+    public RaftSettings CoreLimits => _machinery.Tuning.Core with { Rules = _machinery.Mutant.Rules, Leases = _machinery.Mutant.Leases };
 
     public bool IsAlive { get; private set; } = true;
 

@@ -12,6 +12,9 @@ internal sealed class SimulatedNetwork(Agenda agenda, Random random, Action<Raft
     /// <summary>Lets only messages through that it says yes to; for scripts.</summary>
     public Func<RaftMessage, bool> Filter { get; set; } = _ => true;
 
+    /// <summary>The further delay of requests to campaign.</summary>
+    public TimeSpan TransferDelay { get; set; }
+
     public void Send(RaftMessage message)
     {
         if (!Filter(message) || Chance(Faults.LossPercent))
@@ -46,7 +49,7 @@ internal sealed class SimulatedNetwork(Agenda agenda, Random random, Action<Raft
             delay += Faults.SlowDelay * random.NextDouble();
         }
 
-        agenda.In(delay, () =>
+        agenda.In(message is TransferRequest ? delay + TransferDelay : delay, () =>
         {
             // What is under way when a link is cut is lost with it.
             if (!_cut.Contains((message.From, message.To)))

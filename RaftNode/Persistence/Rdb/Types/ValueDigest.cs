@@ -4,8 +4,10 @@ using System.Security.Cryptography;
 namespace RaftNode.Persistence.Rdb.Types;
 
 /// <summary>Twenty bytes that stand for whatever was added to them; equal data gives equal ones on any server.</summary>
-internal sealed class ValueDigest
+/// <param name="hashOf">Fills a target with the hash of some bytes; null for SHA-1, as Redis has it.</param>
+internal sealed class ValueDigest(Action<ReadOnlySpan<byte>, Span<byte>>? hashOf = null)
 {
+    private readonly Action<ReadOnlySpan<byte>, Span<byte>> _hashOf = hashOf ?? HashOf;
     private readonly byte[] _bytes = new byte[SHA1.HashSizeInBytes];
     private ValueDigest? _pair;
 
@@ -17,7 +19,7 @@ internal sealed class ValueDigest
     public void Add(ReadOnlySpan<byte> part)
     {
         Span<byte> hash = stackalloc byte[SHA1.HashSizeInBytes];
-        HashOf(part, hash);
+        _hashOf(part, hash);
         for (var i = 0; i < hash.Length; i++)
         {
             _bytes[i] ^= hash[i];
@@ -29,7 +31,7 @@ internal sealed class ValueDigest
     {
         Add(part);
         Span<byte> hash = stackalloc byte[SHA1.HashSizeInBytes];
-        HashOf(_bytes, hash);
+        _hashOf(_bytes, hash);
         hash.CopyTo(_bytes);
     }
 
@@ -38,7 +40,7 @@ internal sealed class ValueDigest
     /// </summary>
     public void AddPair(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value, ReadOnlySpan<byte> remark = default)
     {
-        _pair ??= new ValueDigest();
+        _pair ??= new ValueDigest(_hashOf);
         _pair.Clear();
         _pair.Append(name);
         _pair.Append(value);

@@ -3,6 +3,7 @@ using RaftNode.Consensus;
 using RaftNode.Consensus.Retries;
 using RaftNode.Server.Configuration;
 using RaftNode.Server.Features.Group.Administration;
+using RaftNode.Server.Features.Group.Caches;
 using RaftNode.Server.Features.Group.Discovery;
 using RaftNode.Server.Features.Group.Proxying;
 
@@ -26,8 +27,10 @@ internal sealed class GroupFeature : Feature
         var gate = new GroupGate(server, group, handover, longRequests, proxies);
         var waits = new GroupBlockedClients(server.Blocked);
         var events = new SentinelEvents(group, server);
-        var section = new RaftSection(group, server.Held, proxies);
-        server.Replication = new GroupReplication(server, lifecycle, group, gate, proxies, longRequests, waits, handover, events.Step);
+        var caches = new LeasedCaches(server.Tracking, server.Outputs);
+        var section = new RaftSection(group, server.Held, proxies, caches);
+        server.Replication =
+            new GroupReplication(server, lifecycle, group, gate, proxies, longRequests, waits, handover, caches, events.Step);
         var always = new FeatureParts
         {
             Commands =
@@ -49,6 +52,7 @@ internal sealed class GroupFeature : Feature
                 [new FormationCommand(lifecycle, group, settings, waits, state).Row, new MembershipCommand(group).Row],
                 new OperatorCommands(group, settings, handover, waits, section).Rows,
                 new SentinelCommands(group, events).Rows,
+                [new CacheCommand(caches, group, settings, handover).Row],
                 new OnceCommands(retries, server).Rows,
                 new SessionCommands(group).Rows)),
             Open = () =>
@@ -57,7 +61,11 @@ internal sealed class GroupFeature : Feature
                 state.IsReplaying = true;
                 lifecycle.Open();
             },
-            Tick = () => proxies.Tick(group.Leader),
+            Tick = () =>
+            {
+                proxies.Tick(group.Leader);
+                caches.RemoveEnded();
+            },
             Forget = gate.Forget,
         };
     }

@@ -2,6 +2,7 @@ using System.Text;
 using RaftNode.Commands;
 using RaftNode.Consensus;
 using RaftNode.Persistence.Rdb;
+using RaftNode.Server.Features.Group.Caches;
 using RaftNode.Server.Features.Group.Proxying;
 using RaftNode.Server.Requests;
 using RaftNode.Server.Sessions;
@@ -60,7 +61,7 @@ internal sealed class GroupGate(
         var route = OwesReplies(session) ? Route.WaitForLeader
             : !isOfData || Transaction.Queues(session, command) ? Route.Here
             : lead is null ? RouteOfFollowerRead(session)
-            : handover.IsOn ? Route.WaitForGroup
+            : handover.HoldsCommands ? Route.WaitForGroup
             : !CommandUse.MayChangeData(flags) ? Route.Here
             : !lead.MayWrite ? Route.WaitForGroup
             : !isSentAhead && longRequests.NeedsChunks(session, command, request) ? Route.WaitForChunks
@@ -139,7 +140,7 @@ internal sealed class GroupGate(
             _reads.Cancel();
         }
 
-        if (_waitingForGroup.Count > 0 && (group.Node?.Lead is { } lead ? lead.MayWrite && !handover.IsOn : !_proxy.AwaitsLeader))
+        if (_waitingForGroup.Count > 0 && (group.Node?.Lead is { } lead ? lead.MayWrite && !handover.HoldsCommands : !_proxy.AwaitsLeader))
         {
             _waitingForGroup.ForEach(session => server.Holds.Release(session, Hold.Group));
             _waitingForGroup.Clear();
@@ -153,6 +154,7 @@ internal sealed class GroupGate(
             _waitingForGroup.Remove(session);
         }
 
+        LeasedCaches.Forget(session);
         longRequests.Forget(session);
         if (GroupSession.Of(session).Proxy is { } connection)
         {
@@ -181,6 +183,8 @@ internal sealed class GroupGate(
     private string? UnsupportedError(Session session, Command command, in RespRequest request, bool isOfData) =>
         BypassesLog(command, request)
             ? "ERR not supported by a server of a Raft group: its log keeps the data, and RAFT.SNAPSHOT shortens it"
+        : isOfData && server.Tracking.IsOn && GroupSession.Of(session).Cache is not null
+            ? "ERR after RAFT.CACHE OPEN a connection carries only leases: use another connection for data"
         : isOfData && session.Transaction is { Bytes: > LongRequests.MaxBytes }
             ? $"ERR a Raft group agrees on {LongRequests.MaxBytes} bytes at most at a time: make this several transactions"
         : group is { IsServing: true, HasOlderMember: true } && IsNewToOlderMembers(command, request)

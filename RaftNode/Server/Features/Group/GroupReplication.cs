@@ -1,6 +1,7 @@
 using RaftNode.Commands;
 using RaftNode.Consensus;
 using RaftNode.Network;
+using RaftNode.Server.Features.Group.Caches;
 using RaftNode.Server.Features.Group.Proxying;
 using RaftNode.Server.Metrics;
 using RaftNode.Server.Requests;
@@ -13,7 +14,7 @@ namespace RaftNode.Server.Features.Group;
 /// <summary>Proposes the changes of each round of the event loop, and holds its replies until the group has agreed.</summary>
 internal sealed class GroupReplication(
     ServerContext server, GroupLifecycle lifecycle, GroupView group, GroupGate gate, ProxyConnections proxies, LongRequests longRequests,
-    GroupBlockedClients waits, Handover handover, Action announceLeader) : IReplication, IEffectFollower
+    GroupBlockedClients waits, Handover handover, LeasedCaches caches, Action announceLeader) : IReplication, IEffectFollower
 {
     /// <summary>
     /// The rounds that wait for agreement at a time. Requests that arrive meanwhile form the next one, so batches grow under load and a
@@ -46,7 +47,7 @@ internal sealed class GroupReplication(
 
     public GroupMetrics? Metrics => GroupMetricsCollector.Collect(group, _held);
 
-    public bool MayRemove => !group.IsOn || (_lead is { MayWrite: true } && !handover.IsOn);
+    public bool MayRemove => !group.IsOn || (_lead is { MayWrite: true } && !handover.HoldsCommands);
 
     public long LogBytes => lifecycle.Node?.Core.CachedBytes ?? 0;
 
@@ -158,7 +159,8 @@ internal sealed class GroupReplication(
         var isProposed = lead.TryProposeChanges();
         if (_held.HasCurrent)
         {
-            _held.EndRound(new Agreement(lead.ChangedIndex, Read: isProposed ? 0 : lifecycle.Node!.BeginRead(_held.NeedsLeaseOnly)));
+            var read = isProposed ? 0 : lifecycle.Node!.BeginRead(_held.NeedsLeaseOnly);
+            _held.EndRound(new Agreement(lead.ChangedIndex, read, lead.Leases.Awaited));
         }
 
         return true;
@@ -188,6 +190,7 @@ internal sealed class GroupReplication(
 
         server.Propagation.Unfollow(this);
         _held.Cancel();
+        caches.CloseAll();
         var blocked = server.Sessions.All.Where(one => one.Blocked is { KeyCount: > 0 } or { Command.Name: WaitCommand.Name });
         foreach (var session in blocked.ToArray())
         {

@@ -1,3 +1,4 @@
+using RaftNode.Server.Features.Group.Caches;
 using RaftNode.Server.Features.Group.Proxying;
 using RaftNode.Server.Sessions;
 
@@ -22,6 +23,12 @@ internal sealed class GroupSession
 
     /// <summary>The Unix time of the first MOVED, in milliseconds: 0 while this server serves the client, null if it never did.</summary>
     public long? RedirectedAt { get; set; }
+
+    /// <summary>The near cache whose leases this connection carries, or null.</summary>
+    public LeasedCache? Cache { get; set; }
+
+    /// <summary>Whether it ever had one. The client id names the cache, so a second one could be taken for the first.</summary>
+    public bool HasOpenedCache { get; set; }
 
     public static GroupSession Of(Session session) => session.Kept<GroupSession>();
 }

@@ -12,6 +12,12 @@ internal static class GroupSettingRows
     public static IEnumerable<Setting> Of(GroupSettings settings) =>
     [
         Setting.Text("raft.addr", () => settings.Address, value => settings.Address = Address(value)) with { IsFixed = true },
+        Setting.Number(
+            "raft.cache-lease",
+            () => settings.CacheLeaseMilliseconds,
+            value => settings.CacheLeaseMilliseconds = (int)value,
+            0,
+            MostMilliseconds),
         Setting.Text(
             "raft.client-addr", () => settings.ClientAddress, value => settings.ClientAddress = Address(value)) with { IsFixed = true },
         Setting.Number(

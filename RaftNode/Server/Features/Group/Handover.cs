@@ -21,8 +21,11 @@ internal sealed class Handover(GroupView group, GroupSettings settings, StoreSta
     private long _giveUpAt;
     private bool _isTransferring;
 
-    /// <summary>Whether commands on data have to wait.</summary>
+    /// <summary>Whether a handover is under way. Near caches get no leases meanwhile.</summary>
     public bool IsOn => _done is not null;
+
+    /// <summary>Whether commands on data have to wait. They are served until the last lease has ended.</summary>
+    public bool HoldsCommands => IsOn && group.Node is not { Core.IsBoundByPromise: true };
 
     /// <summary>Begins a handover.</summary>
     /// <param name="target">The next leader; 0 chooses the connected voter with the longest log.</param>
@@ -60,7 +63,7 @@ internal sealed class Handover(GroupView group, GroupSettings settings, StoreSta
     {
         var core = group.Node?.Core;
         var hasFailed = _isTransferring ? core is { Role: RaftRole.Leader, TransferTarget: 0 } : !group.IsServing;
-        if (isQuiet && !_isTransferring)
+        if (isQuiet && HoldsCommands && !_isTransferring)
         {
             Transfer(group.Node!);
         }

@@ -1,12 +1,13 @@
 using System.Globalization;
 using RaftNode.Consensus;
+using RaftNode.Server.Features.Group.Caches;
 using RaftNode.Server.Features.Group.Proxying;
 using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Group.Administration;
 
 /// <summary>INFO raft, with the names that RedisRaft has.</summary>
-internal sealed class RaftSection(GroupView group, HeldReplies held, ProxyConnections proxies)
+internal sealed class RaftSection(GroupView group, HeldReplies held, ProxyConnections proxies, LeasedCaches caches)
 {
     public InfoSection Section => new("Raft", Lines) { IsUsual = false };
 
@@ -102,5 +103,10 @@ internal sealed class RaftSection(GroupView group, HeldReplies held, ProxyConnec
         ("raft_proxy_failed_reqs", proxies.Statistics.FailedRequests),
         ("raft_proxy_failed_responses", proxies.Statistics.FailedReplies),
         ("raft_proxy_outstanding_reqs", proxies.Owed),
+        ("raft_caches", caches.Count),
+        ("raft_cache_leases", caches.LeaseCount),
+        ("raft_cache_waits", node.LeaseStatistics.Waits),
+        ("raft_cache_wait_usec", (long)node.LeaseStatistics.WaitTime.TotalMicroseconds),
+        ("raft_cache_timeouts", node.LeaseStatistics.Timeouts),
     ];
 }

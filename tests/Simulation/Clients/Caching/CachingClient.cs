@@ -1,0 +1,223 @@
+using System.Text;
+using RedisLib;
+using RedisLib.NearCaching;
+using RedisLib.Resp;
+using Simulation.Mutants;
+using Simulation.Nodes;
+
+namespace Simulation.Clients.Caching;
+
+/// <summary>
+/// A client with RedisLib's table of a near cache. It reads its copy of a key at the worst moment: right after any client has got a reply
+/// about that key. Unlike RedisLib it ignores times to live and reads during its own writes, so the leader alone keeps it exact.
+/// </summary>
+internal sealed class CachingClient
+{
+    private readonly Life _life;
+    private readonly Workload _workload;
+    private readonly int _number;
+    private readonly CacheTable _table = new(new NearCacheOptions());
+    private readonly LocalReads _local;
+
+    /// <summary>The read of each key that it has ever cached.</summary>
+    private readonly Dictionary<string, string[]> _reads = [];
+    private LeaseLine _leases;
+    private DataLine _data;
+    private int _connections;
+    private bool _isTracking;
+    private bool _mayFill;
+
+    public CachingClient(Life life, Workload workload, int number)
+    {
+        (_life, _workload, _number) = (life, workload, number);
+        Process = new ClientProcess(life);
+        _local = new LocalReads(life, number, Process, _table);
+        (_leases, _data) = Connect();
+        life.History.Answered += ReadCopies;
+        Step();
+    }
+
+    public ClientProcess Process { get; }
+
+    public SimulatedNode Node => _leases.Node;
+
+    public bool IsStopped { get; private set; }
+
+    public void Stop()
+    {
+        IsStopped = true;
+        _leases.Close();
+        _data.Close();
+    }
+
+    /// <summary>Breaks the connection for leases.</summary>
+    public void Break()
+    {
+        _leases.Break();
+        Lose(_connections);
+    }
+
+    private (LeaseLine Leases, DataLine Data) Connect()
+    {
+        var (connection, name, node) = (++_connections, $"client{_number}:1", _life.SomeNode(_ => true));
+        var source = Process.Has(ClientDefect.FillsAtAnyMember) ? _life.SomeNode(_ => true) : node;
+        (_isTracking, _mayFill) = (false, Process.Has(ClientDefect.FillsUnconfirmed) || source != node);
+        return (new LeaseLine(_life, node, name, Process, _table, source == node ? Track : _ => { }, () => Lose(connection)),
+            new DataLine(_life, source, name, Process, () => Lose(connection)));
+    }
+
+    private void Track(long id) => _data.Ask(["CLIENT", "TRACKING", "ON", "REDIRECT", $"{id}", "OPTIN"], _ =>
+    {
+        _mayFill = _isTracking = true;
+        _reads.Values.ToList().ForEach(read => Fill(new Operation(_number, Workload.KeysOf([read]), [read])));
+    });
+
+    /// <summary>Has the client notice the loss of a connection, at once or later.</summary>
+    private void Lose(int connection) => _life.Agenda.In(Process.SomeTime() * _life.Random.Next(2), () => Reconnect(connection));
+
+    private void Reconnect(int connection)
+    {
+        if (connection != _connections || _leases.Lease.IsClosed)
+        {
+            return;
+        }
+
+        var former = _leases;
+        CacheEntry[] kept = Process.Has(ClientDefect.KeepsEntries) ? [.. _reads.Values.Select(_local.Stored).OfType<CacheEntry>()] : [];
+        former.Close();
+        if (!Process.Has(ClientDefect.KeepsRequests))
+        {
+            _data.Close();
+        }
+
+        _life.Agenda.In(_isTracking ? TimeSpan.Zero : _life.ThinkTime(), () =>
+        {
+            if (!IsStopped)
+            {
+                (_leases, _data) = Connect();
+                Array.ForEach(kept, entry => StoreUnasked(entry.Key, entry.Value));
+                if (Process.Has(ClientDefect.KeepsLease))
+                {
+                    _leases.TakeLeaseOf(former);
+                }
+            }
+        });
+    }
+
+    private void Step()
+    {
+        if (IsStopped)
+        {
+            return;
+        }
+
+        if (!Process.IsStalled(ClientThread.Application) && _mayFill && !_leases.Lease.IsClosed)
+        {
+            _leases.RenewIfDue();
+            Do(_workload.Draw(_number, watched: null));
+        }
+
+        _life.Agenda.In(_life.ThinkTime() / 3, Step);
+    }
+
+    private void Do(Operation operation)
+    {
+        var command = operation.Commands[0];
+        if (operation.IsRead && command[0] != "FCALL_RO")
+        {
+            Read(operation);
+        }
+        else if (command is ["SET", "w0", _] && _data.IsIdle)
+        {
+            CompareAndSet(operation);
+        }
+        else if (command is ["SET", var key, _] && _data.IsIdle)
+        {
+            _data.Ask(Programs.RequestOf(command, operation.Runner), _ => _table.Invalidate(Encoding.ASCII.GetBytes(key)), operation);
+        }
+    }
+
+    private void Read(Operation operation)
+    {
+        Array.ForEach(operation.Commands, command => Fill(operation with { Commands = [command] }));
+        if (_life.Random.Next(4) > 0)
+        {
+            _local.Read(operation.Keys, operation.Commands[0]);
+        }
+        else if (operation.IsTransaction)
+        {
+            _local.ReadBoth(operation.Keys, operation.Commands);
+        }
+        else
+        {
+            _local.ReadSlowly(operation.Keys, operation.Commands[0]);
+        }
+    }
+
+    private void Fill(Operation read)
+    {
+        var (command, data) = (read.Commands[0], _data);
+        if (_table.BeginFill(_leases.Lease, command[1], fields: default, Process.Now) is not { } fill)
+        {
+            return;
+        }
+
+        _reads[fill.Key] = command;
+        if (!Process.Has(ClientDefect.TracksAfterReply) && _isTracking)
+        {
+            data.Ask(["CLIENT", "CACHING", "YES"]);
+        }
+
+        data.Ask(Programs.RequestOf(command, read.Runner, isRead: true), Store, read);
+
+        void Store(RespValue value)
+        {
+            if (Process.Has(ClientDefect.TracksAfterReply))
+            {
+                data.Ask(["CLIENT", "CACHING", "YES"]);
+                data.Ask(command, _ => _table.Complete(fill, value, TimeSpan.MaxValue));
+                return;
+            }
+
+            _table.Complete(fill, value, TimeSpan.MaxValue);
+            if (Process.Has(fill.Lease.IsClosed ? ClientDefect.KeepsRequests : ClientDefect.StoresOvertakenReply))
+            {
+                StoreUnasked(fill.Key, value);
+            }
+        }
+    }
+
+    private void StoreUnasked(string key, RespValue value)
+    {
+        if (_table.BeginFill(_leases.Lease, key, fields: default, Process.Now) is { } fill)
+        {
+            _table.Complete(fill, value, TimeSpan.MaxValue);
+        }
+    }
+
+    /// <summary>Watches a key, reads it locally, and sets it.</summary>
+    private void CompareAndSet(Operation write)
+    {
+        var data = _data;
+        data.Ask(["WATCH", write.Keys], _ =>
+        {
+            if (_local.Read(write.Keys, ["GET", write.Keys]) is not ['$', .. var value])
+            {
+                data.Ask(["UNWATCH"]);
+                return;
+            }
+
+            data.Ask(["MULTI"]);
+            data.Ask(Programs.RequestOf(write.Commands[0], write.Runner));
+            data.Ask(["EXEC"], operation: write with { Expected = value });
+        });
+    }
+
+    private void ReadCopies(Operation answered)
+    {
+        if (answered.Runner != Runner.Cache && _reads.TryGetValue(answered.Commands[0][1], out var command))
+        {
+            _local.Read(answered.Keys, command);
+        }
+    }
+}

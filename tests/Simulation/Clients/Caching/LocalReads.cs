@@ -1,0 +1,81 @@
+using RedisLib.NearCaching;
+using Simulation.Mutants;
+
+namespace Simulation.Clients.Caching;
+
+/// <summary>Reads a near cache, and adds the hits to the history.</summary>
+internal sealed class LocalReads(Life life, int client, ClientProcess process, CacheTable table)
+{
+    /// <summary>Reads a key in one step.</summary>
+    /// <returns>The value, or null for a miss.</returns>
+    public string? Read(string keys, string[] command)
+    {
+        if (Find(command) is not { } entry)
+        {
+            return null;
+        }
+
+        var (read, value) = (Begin(keys, [command]), Operation.TextOf(entry.Value));
+        End(read, value);
+        return value;
+    }
+
+    /// <summary>Reads a key, with a pause between the look at the clock and the look at the value.</summary>
+    public void ReadSlowly(string keys, string[] command)
+    {
+        if (Stored(command) is not { } early)
+        {
+            return;
+        }
+
+        var (read, began) = (Begin(keys, [command]), process.Now);
+        life.Agenda.In(process.SomeTime() / 2, () =>
+        {
+            var entry = !process.Has(ClientDefect.TakesValueFirst) ? table.Find(command[1], fields: default, began)
+                : early.Lease.IsValidAt(process.Now) ? early
+                : null;
+            End(read, entry is null ? null : Operation.TextOf(entry.Value));
+        });
+    }
+
+    /// <summary>Reads two keys as a transaction does, with a pause between them.</summary>
+    public void ReadBoth(string keys, string[][] commands)
+    {
+        if (Find(commands[0]) is not { } first)
+        {
+            return;
+        }
+
+        var read = Begin(keys, commands);
+        life.Agenda.In(process.SomeTime() / 2, () => End(
+            read,
+            Find(commands[1]) is { } second && (first.IsReadable || process.Has(ClientDefect.ReadsKeysApart))
+                ? $"[{Operation.TextOf(first.Value)} {Operation.TextOf(second.Value)}]"
+                : null));
+    }
+
+    /// <summary>Returns an entry even if its lease has ended.</summary>
+    public CacheEntry? Stored(string[] command) => table.Find(command[1], fields: default, TimeSpan.MinValue);
+
+    private CacheEntry? Find(string[] command) =>
+        process.IsStalled(ClientThread.Application) ? null : table.Find(command[1], fields: default, process.Now);
+
+    private Operation Begin(string keys, string[][] commands)
+    {
+        var read = new Operation(client, keys, commands) { Runner = Runner.Cache };
+        life.History.Invoke(read);
+
+        // The life may end during the pause, so a read counts only once it has its value.
+        read.HasFailed = true;
+        return read;
+    }
+
+    private void End(Operation read, string? value)
+    {
+        if (value is not null)
+        {
+            read.HasFailed = false;
+            life.History.Succeed(read, value);
+        }
+    }
+}

@@ -1,0 +1,94 @@
+using System.Text;
+using RaftNode.Consensus;
+using RaftNode.Raft;
+using RaftNode.Raft.Messages;
+using RaftNode.Raft.Roles;
+using RaftNode.Server.Features;
+using RaftNode.Server.Features.Group.Caches;
+using RaftNode.Server.Sessions;
+using RaftNode.Transport;
+using RedisLib.Resp;
+using Simulation.World;
+
+namespace Simulation.Mutants;
+
+/// <summary>Leaders that reveal a change as soon as a majority has it. They are right as long as no cache is waited for.</summary>
+internal static class EarlyRelease
+{
+    /// <summary>Returns the member of a server if it leads and waits for a cache, else null.</summary>
+    private static GroupNode? WaitingLeader(ServerContext? server) =>
+        server?.Replication.Lifecycle.Node is { Lead.Leases.Deadline: not null, Core.IsEstablishedLeader: true } node ? node : null;
+
+    /// <summary>Returns the index that a leader would have committed without caches.</summary>
+    private static long Agreed(RaftMember core) => !core.AreMembersCommitted ? core.Commit
+        : Math.Max(core.Commit, Quorum.Reached([core.PersistedIndex, .. core.Progress.Where(one => one.IsVoter).Select(one => one.Match)]));
+
+    internal sealed class OfWrites : Mutant
+    {
+        public override bool NeedsCaches => true;
+
+        public override void AfterRound(ServerContext server)
+        {
+            if (WaitingLeader(server) is { } node)
+            {
+                server.Held.Release(new Agreement(Agreed(node.Core), Read: 0, Invalidation: long.MaxValue));
+            }
+        }
+    }
+
+    internal class OfCommands(params string[] names) : WrongTracking
+    {
+        public override void AfterRound(ServerContext server)
+        {
+            base.AfterRound(server);
+            server.Dispatcher.Executed ??= (Session session, in RespRequest request, IReadOnlyList<int> _) =>
+            {
+                if (WaitingLeader(server) is { Lead: { HasUnproposed: false } lead, Core: { HasLease: true } core }
+                    && Agreed(core) >= lead.ChangedIndex && names.Contains(Encoding.ASCII.GetString(request[0])) && Overtakes(request[1]))
+                {
+                    session.TellsOfData = false;
+                }
+            };
+        }
+
+        protected virtual bool Overtakes(ReadOnlySpan<byte> key) => true;
+    }
+
+    /// <summary>Answers reads of keys that no cache still has.</summary>
+    internal sealed class OfOtherKeys() : OfCommands("GET", "LRANGE", "XRANGE")
+    {
+        private readonly List<(string Key, LeasedCache Cache, long Number)> _open = [];
+
+        protected override void Invalidate(LeasedCache cache, ReadOnlySpan<byte> key, Session? changer)
+        {
+            cache.Invalidate(key, changer);
+            _open.Add((Encoding.ASCII.GetString(key), cache, cache.Lease.Sent));
+        }
+
+        protected override bool Overtakes(ReadOnlySpan<byte> key)
+        {
+            var name = Encoding.ASCII.GetString(key);
+            _open.RemoveAll(sent => sent.Number <= sent.Cache.Lease.Acknowledged || !sent.Cache.HasLease);
+            return !_open.Exists(sent => sent.Key == name);
+        }
+    }
+
+    internal sealed class ToFollowers : Mutant
+    {
+        private readonly Dictionary<object, ServerContext> _servers = [];
+
+        public override bool NeedsCaches => true;
+
+        public override void AfterRound(ServerContext server) => _servers[server.Machine] = server;
+
+        public override IPeers Around(IPeers peers, PeerInbox inbox, SimulatedMachine machine) => new WrongPeers(
+            peers, message => WaitingLeader(_servers.GetValueOrDefault(machine)) is { } node ? Tell(message, node.Core) : message, _ => { });
+
+        private static RaftMessage Tell(RaftMessage message, RaftMember core) => message switch
+        {
+            HeartbeatRequest heartbeat => heartbeat with { LeaderCommit = Agreed(core) },
+            ReadIndexReply read => read with { Index = Agreed(core) },
+            _ => message,
+        };
+    }
+}

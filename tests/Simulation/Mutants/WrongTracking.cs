@@ -1,0 +1,103 @@
+using RaftNode.Server.Features;
+using RaftNode.Server.Features.Group;
+using RaftNode.Server.Features.Group.Caches;
+using RaftNode.Server.Sessions;
+using RaftNode.Server.Tracking;
+
+namespace Simulation.Mutants;
+
+/// <summary>A defect between a server's tracking table and its leased caches.</summary>
+internal abstract class WrongTracking : Mutant
+{
+    private readonly List<Relay> _relays = [];
+
+    public override bool NeedsCaches => true;
+
+    public override void AfterRound(ServerContext server)
+    {
+        foreach (var session in server.Sessions.All)
+        {
+            if (GroupSession.Of(session).Cache is { } cache && !_relays.Exists(relay => relay.Cache == cache))
+            {
+                _relays.Add(new Relay(this, server, cache, session.Socket.RemoteAddress));
+                server.Tracking.Remove(cache);
+                server.Tracking.Add(_relays[^1], session);
+            }
+        }
+
+        foreach (var lost in _relays.FindAll(relay => relay.Server == server && relay.Cache.Owner is null))
+        {
+            Lose(lost);
+            if (!lost.Cache.HasLease)
+            {
+                server.Tracking.Remove(lost);
+                _relays.Remove(lost);
+            }
+        }
+    }
+
+    /// <summary>Whether an invalidation is not sent at all.</summary>
+    protected virtual bool Drops(Relay relay, Session? changer) => false;
+
+    protected virtual void Invalidate(LeasedCache cache, ReadOnlySpan<byte> key, Session? changer) => cache.Invalidate(key, changer);
+
+    /// <summary>Handles a cache whose connection is lost.</summary>
+    protected virtual void Lose(Relay relay)
+    {
+    }
+
+    internal sealed class NoLoop : WrongTracking
+    {
+        protected override bool Drops(Relay relay, Session? changer) => changer?.Socket.RemoteAddress == relay.Address;
+    }
+
+    internal sealed class SilentExpiry : WrongTracking
+    {
+        protected override bool Drops(Relay relay, Session? changer) => changer is null && relay.Server.Tracking.Table.MaxKeys == 0;
+    }
+
+    internal sealed class UnawaitedOverflow : WrongTracking
+    {
+        protected override void Invalidate(LeasedCache cache, ReadOnlySpan<byte> key, Session? changer)
+        {
+            // Of the cached keys only the lock expires.
+            var end = cache.Lease.End;
+            cache.Lease.End = changer is null && !key.SequenceEqual("x0"u8) ? TimeSpan.Zero : end;
+            cache.Invalidate(key, changer);
+            cache.Lease.End = end;
+        }
+    }
+
+    internal sealed class LeaseEndsAtLoss : WrongTracking
+    {
+        protected override void Lose(Relay relay) => relay.Cache.Lease.End = TimeSpan.Zero;
+    }
+
+    internal sealed class TrackingEndsAtLoss : WrongTracking
+    {
+        protected override void Lose(Relay relay)
+        {
+            foreach (var client in relay.Server.Sessions.All.Select(relay.Server.Tracking.Find))
+            {
+                if (ReferenceEquals(client?.SharedCache, relay))
+                {
+                    client.SharedCache = null;
+                }
+            }
+        }
+    }
+
+    /// <summary>Stands in the table in the place of a cache.</summary>
+    protected sealed record Relay(WrongTracking Defect, ServerContext Server, LeasedCache Cache, string Address) : IKeyCache
+    {
+        public void Invalidate(ReadOnlySpan<byte> key, Session? changer)
+        {
+            if (!Defect.Drops(this, changer))
+            {
+                Defect.Invalidate(Cache, key, changer);
+            }
+        }
+
+        public void InvalidateAll() => Cache.InvalidateAll();
+    }
+}
