@@ -41,6 +41,12 @@ internal sealed class GroupSettings
     /// <summary><c>raft.follower-proxy</c>: a follower forwards commands to the leader instead of answering MOVED.</summary>
     public bool IsProxy { get; set; }
 
+    /// <summary>
+    /// <c>raft.moving-timeout</c>: the time that clients get to move to the leader. With a handover it fits into the ten seconds after
+    /// which orchestrators kill a process.
+    /// </summary>
+    public int MovingMilliseconds { get; set; } = 3000;
+
     /// <summary><c>raft.proxy-response-timeout</c>: the longest wait for the reply to a forwarded command.</summary>
     public int ProxyMilliseconds { get; set; } = 10_000;
 

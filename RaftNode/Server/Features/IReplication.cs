@@ -33,9 +33,8 @@ internal interface IReplication : IDisposable
     /// <summary>Whether the handover before a shutdown is over.</summary>
     bool MayEnd { get; }
 
-    /// <summary>Hands the lead over before a shutdown, which spares clients the wait for an election.</summary>
-    /// <returns>Whether the server should run until <see cref="MayEnd"/>; false at the second call.</returns>
-    bool TryTransferLeadership();
+    /// <summary>Begins to hand over the lead and the clients, until <see cref="MayEnd"/>. Returns false if there is no need.</summary>
+    bool TryBeginEnding();
 
     /// <summary>Serves a socket that is ready, if the token is one of the group's.</summary>
     bool TryServe(int token, Readiness readiness);

@@ -55,7 +55,7 @@ internal sealed class EventLoop(ServerContext server, Acceptor acceptor, Timeout
         if (_isStopping)
         {
             _isStopping = false;
-            if (!_group.TryTransferLeadership())
+            if (!_group.TryBeginEnding())
             {
                 End();
             }

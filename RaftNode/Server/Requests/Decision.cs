@@ -27,6 +27,9 @@ internal enum Route
     /// <summary>The command waits for an election, a handover, or room in the log.</summary>
     WaitForGroup,
 
+    /// <summary>The command of an escorted client waits at the former leader.</summary>
+    WaitForHandover,
+
     /// <summary>The long request waits until its chunks are in the log.</summary>
     WaitForChunks,
 }

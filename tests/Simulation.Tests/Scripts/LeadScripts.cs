@@ -1,5 +1,3 @@
-using Simulation.Nodes;
-
 namespace Simulation.Tests.Scripts;
 
 /// <summary>The end of a member's lead: what becomes of what was executed and of what was promised.</summary>
@@ -13,7 +11,7 @@ public sealed class LeadScripts
         script.Ask(old, "RPUSH", "list", "a");
         script.Ask(old, "RAFT.SNAPSHOT");
         script.Ask(old, "RPUSH", "list", "b");
-        CutOff(script, old);
+        script.CutOff(old);
         script.Begin(old, ["RPUSH", "list", "lost"], _ => { });
         script.Life.RunUntil(() => script.Life.Leader is { } leader && leader != old, "another leader");
         script.Ask(script.Leader, "RPUSH", "list", "c");
@@ -35,7 +33,7 @@ public sealed class LeadScripts
         var follower = script.Followers.First();
         var client = script.Connect(follower);
         Assert.Equal("+OK", client(["WATCH", "lock"]));
-        CutOff(script, follower);
+        script.CutOff(follower);
         for (var i = 0; i < 3; i++)
         {
             Assert.Equal("+OK", script.Ask(script.Leader, "SET", "lock", "theirs"));
@@ -111,13 +109,5 @@ public sealed class LeadScripts
         Assert.Equal("_", script.Ask(leader, "GET", "key"));
         target.Resume();
         script.Settle();
-    }
-
-    private static void CutOff(ScriptedLife script, SimulatedNode node)
-    {
-        foreach (var other in script.Life.Nodes.Where(other => other != node && other.Id != 0))
-        {
-            script.Life.Network.Cut(node.Id, other.Id);
-        }
     }
 }

@@ -50,6 +50,15 @@ internal sealed class ScriptedLife : IDisposable
         };
     }
 
+    /// <summary>Cuts a member off from the others. Clients still reach it.</summary>
+    public void CutOff(SimulatedNode node)
+    {
+        foreach (var other in Life.Nodes.Where(other => other != node && other.Id != 0))
+        {
+            Life.Network.Cut(node.Id, other.Id);
+        }
+    }
+
     public void Run(double milliseconds) => Life.Run(TimeSpan.FromMilliseconds(milliseconds));
 
     /// <summary>Runs until all have executed the same, which has to make the same data of all.</summary>

@@ -5,6 +5,7 @@ using RaftNode.Server.Configuration;
 using RaftNode.Server.Features.Group.Administration;
 using RaftNode.Server.Features.Group.Caches;
 using RaftNode.Server.Features.Group.Discovery;
+using RaftNode.Server.Features.Group.Maintenance;
 using RaftNode.Server.Features.Group.Proxying;
 
 namespace RaftNode.Server.Features.Group;
@@ -24,13 +25,16 @@ internal sealed class GroupFeature : Feature
         var proxies = new ProxyConnections(
             server.Machine.Network, server.Poller, server.Sessions, server.Outputs, settings, state, server.Holds);
         var longRequests = new LongRequests(group, settings, server.Propagation, state, server.Holds);
-        var gate = new GroupGate(server, group, handover, longRequests, proxies);
-        var waits = new GroupBlockedClients(server.Blocked);
         var events = new SentinelEvents(group, server);
+        var notifications = new MaintenanceNotifications(server, group);
+        var maintenance = new MaintenanceWindow(server, group, handover, notifications, new RoleSeekers(server, events.PromptSearch));
+        var gate = new GroupGate(server, group, handover, longRequests, proxies, maintenance);
+        var waits = new GroupBlockedClients(server.Blocked);
         var caches = new LeasedCaches(server.Tracking, server.Outputs);
+        var cutOff = new CutOffCaches(server, group);
         var section = new RaftSection(group, server.Held, proxies, caches);
-        server.Replication =
-            new GroupReplication(server, lifecycle, group, gate, proxies, longRequests, waits, handover, caches, events.Step);
+        server.Replication = new GroupReplication(
+            server, lifecycle, group, gate, proxies, longRequests, waits, handover, maintenance, caches, events.Step);
         var always = new FeatureParts
         {
             Commands =
@@ -52,7 +56,7 @@ internal sealed class GroupFeature : Feature
                 [new FormationCommand(lifecycle, group, settings, waits, state).Row, new MembershipCommand(group).Row],
                 new OperatorCommands(group, settings, handover, waits, section).Rows,
                 new SentinelCommands(group, events).Rows,
-                [new CacheCommand(caches, group, settings, handover).Row],
+                [new CacheCommand(caches, group, settings, handover).Row, notifications.Row],
                 new OnceCommands(retries, server).Rows,
                 new SessionCommands(group).Rows)),
             Open = () =>
@@ -65,6 +69,7 @@ internal sealed class GroupFeature : Feature
             {
                 proxies.Tick(group.Leader);
                 caches.RemoveEnded();
+                cutOff.Tick();
             },
             Forget = gate.Forget,
         };

@@ -3,6 +3,7 @@ using RaftNode.Commands;
 using RaftNode.Consensus;
 using RaftNode.Persistence.Rdb;
 using RaftNode.Server.Features.Group.Caches;
+using RaftNode.Server.Features.Group.Maintenance;
 using RaftNode.Server.Features.Group.Proxying;
 using RaftNode.Server.Requests;
 using RaftNode.Server.Sessions;
@@ -14,8 +15,8 @@ namespace RaftNode.Server.Features.Group;
 
 /// <summary>Decides once for each attempt of a command whether it runs here, waits, goes to the leader or is refused.</summary>
 internal sealed class GroupGate(
-    ServerContext server, GroupView group, Handover handover, LongRequests longRequests, ProxyConnections proxies)
-    : IGroupGate
+    ServerContext server, GroupView group, Handover handover, LongRequests longRequests, ProxyConnections proxies,
+    MaintenanceWindow maintenance) : IGroupGate
 {
     private const string Moved = "MOVED";
     private const int PayloadOfRestore = 3;
@@ -45,6 +46,11 @@ internal sealed class GroupGate(
         var lead = group.Node?.Lead;
         if (lead is null)
         {
+            if (maintenance.Delays(session, command, request))
+            {
+                return new Decision(Route.WaitForHandover);
+            }
+
             var needsLeader = isOfData && !MayReadHere(session, flags);
             var mayForward = _proxy.Serves(session, command);
             if (needsLeader && !mayForward)
@@ -80,6 +86,8 @@ internal sealed class GroupGate(
 
         switch (route)
         {
+            case Route.Here when !decision.IsOfData && maintenance.TryAnswer(session, command, request, reply):
+                return Route.Leader;
             case Route.Here:
                 Admit(decision, session, client, command, request);
                 break;
@@ -90,6 +98,9 @@ internal sealed class GroupGate(
                 break;
             case Route.WaitForReadIndex:
                 _reads.Add(session);
+                break;
+            case Route.WaitForHandover:
+                maintenance.HoldClient(session);
                 break;
             case Route.WaitForChunks:
                 longRequests.Add(session);
@@ -130,6 +141,7 @@ internal sealed class GroupGate(
     /// <summary>Resumes the clients whose wait is over, at the end of a round.</summary>
     public void Step()
     {
+        maintenance.Step();
         _proxy.Step();
         if (group.Node is { Lead: null } follower)
         {
@@ -155,6 +167,7 @@ internal sealed class GroupGate(
         }
 
         LeasedCaches.Forget(session);
+        maintenance.Forget(session);
         longRequests.Forget(session);
         if (GroupSession.Of(session).Proxy is { } connection)
         {

@@ -2,6 +2,7 @@ using RaftNode.Commands;
 using RaftNode.Consensus;
 using RaftNode.Network;
 using RaftNode.Server.Features.Group.Caches;
+using RaftNode.Server.Features.Group.Maintenance;
 using RaftNode.Server.Features.Group.Proxying;
 using RaftNode.Server.Metrics;
 using RaftNode.Server.Requests;
@@ -14,7 +15,8 @@ namespace RaftNode.Server.Features.Group;
 /// <summary>Proposes the changes of each round of the event loop, and holds its replies until the group has agreed.</summary>
 internal sealed class GroupReplication(
     ServerContext server, GroupLifecycle lifecycle, GroupView group, GroupGate gate, ProxyConnections proxies, LongRequests longRequests,
-    GroupBlockedClients waits, Handover handover, LeasedCaches caches, Action announceLeader) : IReplication, IEffectFollower
+    GroupBlockedClients waits, Handover handover, MaintenanceWindow maintenance, LeasedCaches caches, Action announceLeader)
+    : IReplication, IEffectFollower
 {
     /// <summary>
     /// The rounds that wait for agreement at a time. Requests that arrive meanwhile form the next one, so batches grow under load and a
@@ -55,7 +57,8 @@ internal sealed class GroupReplication(
 
     public TimeSpan? NextDeadline => lifecycle.TimeToStep;
 
-    public bool MayEnd => _endsAt <= _state.Now && !waits.HasReady && (proxies.Owed == 0 || _endsAt + LongestDrain <= _state.Now);
+    public bool MayEnd => _endsAt <= _state.Now && !waits.HasReady && (proxies.Owed == 0 || _endsAt + LongestDrain <= _state.Now)
+        && (maintenance.IsDrained || _endsAt + server.Configuration.Group.MovingMilliseconds <= _state.Now);
 
     public bool TryServe(int token, Readiness readiness)
     {
@@ -123,11 +126,19 @@ internal sealed class GroupReplication(
 
     public bool WriteLast() => lifecycle.Node?.WriteLast() == true;
 
-    public bool TryTransferLeadership()
+    public bool TryBeginEnding()
     {
-        if (_isEnding || (!handover.IsOn && (_lead is null || group.Members.VoterCount < 2 || !group.ReachesMajority)))
+        if (_isEnding)
         {
             return false;
+        }
+
+        maintenance.BeginEnding();
+        if (!handover.IsOn && (_lead is null || group.Members.VoterCount < 2 || !group.ReachesMajority))
+        {
+            _isEnding = !maintenance.IsDrained;
+            _endsAt = _isEnding ? _state.Now : null;
+            return _isEnding;
         }
 
         _isEnding = true;

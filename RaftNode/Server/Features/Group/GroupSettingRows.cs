@@ -38,6 +38,9 @@ internal static class GroupSettingRows
             value => settings.CachedLogBytes = value,
             Megabyte) with { IsFixed = true },
         Setting.Memory("raft.log-max-file-size", () => settings.SnapshotLogBytes, value => settings.SnapshotLogBytes = value, Megabyte),
+        Setting.Number(
+            "raft.moving-timeout", () => settings.MovingMilliseconds, value => settings.MovingMilliseconds = (int)value, 0,
+            MostMilliseconds),
         Setting.Number("raft.port", () => settings.Port, value => settings.Port = (int)value, 0, ushort.MaxValue) with { IsFixed = true },
         Setting.Number(
             "raft.proxy-response-timeout",

@@ -10,8 +10,8 @@ namespace RaftNode.Server.Features.Persistence;
 /// <param name="log">The append-only log; while it is being begun it is of no use, since its first base is not whole.</param>
 internal sealed class ServerShutdown(ServerContext server, Saver saver, AppendOnlyLog log)
 {
-    /// <summary>Whether the server hands over the lead of its group first, and ends by itself once that is done.</summary>
-    public bool TryHandOver() => server.Replication.TryTransferLeadership();
+    /// <summary>Whether the server hands over the lead or its clients first, and ends by itself once that is done.</summary>
+    public bool TryHandOver() => server.Replication.TryBeginEnding();
 
     /// <summary>Saves the data and ends.</summary>
     /// <param name="saves">Whether to save; null to save if there are rules when to.</param>

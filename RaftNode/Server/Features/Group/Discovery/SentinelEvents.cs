@@ -42,14 +42,15 @@ internal sealed class SentinelEvents(GroupView group, ServerContext server)
     /// <summary>Publishes a change of the leader; once a round, before replies are held.</summary>
     public void Step()
     {
-        if (group.Master is not { } master || master.Id == _master?.Id)
+        // A leader that does not serve yet would tell the clients that it is a replica.
+        if (group.Master is not { } master || master.Id == _master?.Id || !group.HasReadyMaster)
         {
             return;
         }
 
         var former = _master;
         _master = master;
-        Publish(ConfigurationChannel, AllServers);
+        PromptSearch();
         foreach (var name in former is null ? [] : _names.ToArray())
         {
             PublishSwitch(name, former!, master, isEncrypted: false);
@@ -69,6 +70,9 @@ internal sealed class SentinelEvents(GroupView group, ServerContext server)
             Publish("+slave", $"slave {address} {Words(replica)} @ {name} {Words(master)}", IsMeant);
         }
     }
+
+    /// <summary>Makes StackExchange.Redis ask all members for their roles.</summary>
+    public void PromptSearch() => Publish(ConfigurationChannel, AllServers);
 
     private void Publish(string channel, string message, Func<Session, bool>? only = null) =>
         server.Publisher.Publish(Encoding.UTF8.GetBytes(channel), Encoding.UTF8.GetBytes(message), only);

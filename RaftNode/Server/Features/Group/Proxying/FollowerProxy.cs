@@ -31,7 +31,8 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
 
     /// <summary>Whether forwarding is available to a client for a command.</summary>
     public bool Serves(Session session, Command command) =>
-        (_settings.IsProxy || Publishes(session, command)) && GroupSession.Of(session).Forwarding != Forwarding.No
+        (_settings.IsProxy || GroupSession.Of(session).IsEscorted || Publishes(session, command))
+            && GroupSession.Of(session).Forwarding != Forwarding.No
             && group is { IsServing: false, Phase: GroupPhase.Up } && (HasLeader || AwaitsLeader);
 
     /// <summary>Whether a command goes to the leader, given that <see cref="Serves"/> holds.</summary>

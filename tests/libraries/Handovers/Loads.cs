@@ -1,0 +1,77 @@
+using System.Diagnostics;
+using System.Globalization;
+using StackExchange.Redis;
+using TestServers;
+
+namespace Handovers;
+
+/// <summary>Clients that send one INCR a millisecond while the group is disturbed. They repeat no request themselves.</summary>
+internal static class Loads
+{
+    public const string Key = "count";
+
+    public static async Task<(string Name, int Requests, int Failed)> RunStackExchangeAsync(
+        RaftGroupServers group, string[] options, Func<Task> disturbAsync)
+    {
+        var addresses = group.Servers.Select(server => $"{server.Endpoint}");
+        await using var connection = await ConnectionMultiplexer.ConnectAsync(string.Join(',', addresses.Concat(options)));
+        var notifications = 0;
+        connection.ServerMaintenanceEvent += (_, _) => Interlocked.Increment(ref notifications);
+        var (requests, clock, disturbing) = (new List<Task>(), Stopwatch.StartNew(), disturbAsync());
+        while (!disturbing.IsCompleted)
+        {
+            while (requests.Count < clock.ElapsedMilliseconds)
+            {
+                requests.Add(IncrementAsync());
+            }
+
+            await Task.Delay(1);
+        }
+
+        await disturbing;
+        await Task.WhenAll(requests).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var failed = requests.FindAll(request => !request.IsCompletedSuccessfully);
+        if (failed is [var first, ..])
+        {
+            await Console.Error.WriteLineAsync($"Request {requests.IndexOf(first)}: {first.Exception?.InnerException?.Message}");
+        }
+
+        var version = FileVersionInfo.GetVersionInfo(typeof(ConnectionMultiplexer).Assembly.Location).FileVersion;
+        var name = string.Join(' ', options.Prepend($"StackExchange.Redis {version}"));
+        return ($"{name} ({notifications} notifications)", requests.Count, failed.Count);
+
+        async Task IncrementAsync() => await connection.GetDatabase().StringIncrementAsync(Key);
+    }
+
+    /// <summary>
+    /// Runs a program that finds the leader in REDIS_HOST and REDIS_PORT. It prints its name once it is connected, and sends requests until
+    /// its input ends. Then it prints the numbers of all requests and of the failed ones, each on a line.
+    /// </summary>
+    public static async Task<(string Name, int Requests, int Failed)> RunProgramAsync(
+        RaftNodeProcess leader, string[] command, Func<Task> disturbAsync)
+    {
+        using var process = Process.Start(new ProcessStartInfo(command[0], command[1..])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            UseShellExecute = false,
+            Environment = { ["REDIS_HOST"] = leader.Endpoint.Host, ["REDIS_PORT"] = $"{leader.Endpoint.Port}" },
+        })!;
+        try
+        {
+            var name = await ReadAsync();
+            await disturbAsync();
+            process.StandardInput.Close();
+            return (name, await ReadNumberAsync(), await ReadNumberAsync());
+        }
+        finally
+        {
+            process.Kill();
+        }
+
+        async Task<int> ReadNumberAsync() => int.Parse(await ReadAsync(), CultureInfo.InvariantCulture);
+
+        async Task<string> ReadAsync() => await process.StandardOutput.ReadLineAsync().WaitAsync(Eventually.DefaultDeadline)
+            ?? throw new InvalidOperationException($"{command[0]} has ended early.");
+    }
+}

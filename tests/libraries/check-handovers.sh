@@ -1,0 +1,25 @@
+#!/usr/bin/env bash
+# Hands the lead of a Raft group over and ends its leader, under 1,000 requests a second of unchanged clients. No request may fail.
+#   tests/libraries/check-handovers.sh                                StackExchange.Redis 2 and 3, ioredis and node-redis
+#   tests/libraries/check-handovers.sh python3 python/_handover.py    another client; this one needs redis-py 7
+set -euo pipefail
+cd "$(dirname "$0")"
+. ../../scripts/prerequisites.sh
+
+status=0
+check() { dotnet Handovers/bin/Release/net10.0/Handovers.dll "$@" || status=1; }
+
+need_dotnet
+build "$PWD/Handovers"
+check "$@"
+[ $# -eq 0 ] || exit $status
+
+STACKEXCHANGE_VERSION=3.4.35 build "$PWD/Handovers"
+check
+check maintNotifications=Enabled
+
+install npm nodejs npm
+(cd node && npm ci --ignore-scripts --no-audit --no-fund >/dev/null)
+check node node/_handover.mjs ioredis
+check node node/_handover.mjs redis
+exit $status
