@@ -17,6 +17,7 @@ try
         "failing-follower" => FailingFollower.RunAsync(settings),
         "long-value" => LongValue.RunAsync(settings),
         "starting" => Starting.RunAsync(settings),
+        "tls" => TlsCost.RunAsync(settings),
         "log" => LogSpeed.RunAsync(settings),
         _ => throw new FormatException(BenchSettings.Usage),
     });

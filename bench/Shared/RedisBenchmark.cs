@@ -14,7 +14,7 @@ internal static class RedisBenchmark
         List<string> arguments =
         [
             "-h", server.Host, "-p", $"{server.Port}", "-c", $"{load.Connections}", "-P", $"{load.Pipeline}",
-            "-n", $"{load.Requests}", "-d", $"{load.ValueBytes}", "--csv",
+            "-n", $"{load.Requests}", "-d", $"{load.ValueBytes}", "--csv", .. load.Options,
         ];
         if (load.Keys is { } keys)
         {
@@ -52,6 +52,9 @@ internal static class RedisBenchmark
 /// <param name="Requests">The number of requests in all (<c>-n</c>).</param>
 internal sealed record BenchmarkLoad(string Test, int Connections, int Pipeline, int ValueBytes, int Requests)
 {
+    /// <summary>Further options of redis-benchmark, such as <c>--tls</c>.</summary>
+    public string[] Options { get; init; } = [];
+
     /// <summary>Of how many keys or members one is drawn for each request (<c>-r</c>), or null for always the same.</summary>
     public int? Keys { get; init; }
 
