@@ -21,6 +21,9 @@ public sealed class Certificates : IDisposable
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest("CN=Test authority", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: true, hasPathLengthConstraint: false, 0, critical: true));
+
+        // All test authorities have one name, so a file with two of them needs the identifiers of their keys.
+        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
         _authority = request.CreateSelfSigned(Now - Validity - Validity, Now + Validity);
         File.WriteAllText(AuthorityFile, _authority.ExportCertificatePem());
         (ServerFile, ServerKeyFile) = Issue("server", IPAddress.Loopback.ToString());
@@ -67,6 +70,8 @@ public sealed class Certificates : IDisposable
         }
 
         request.CertificateExtensions.Add(names.Build());
+        request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromCertificate(
+            _authority, includeKeyIdentifier: true, includeIssuerAndSerial: false));
         var end = hasExpired ? Now - Validity : Now + (Validity / 2);
         using var certificate = request.Create(_authority, end - (Validity / 2), end, RandomNumberGenerator.GetBytes(8));
         return Write(name, certificate, key);

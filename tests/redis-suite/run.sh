@@ -103,11 +103,27 @@ options_of() {
     '!/^#/ && ($1 == place || $1 == "both") && $2 == unit { print option; print $3 }' "$here/not-expected.txt"
 }
 
+prepare_tls() {
+  install openssl openssl
+  tclsh <<<'exit [catch {package require tls}]' || install tcl-tls tcl-tls
+  # The suite's script would search for new DH parameters, which can take minutes.
+  (cd "$folder" && grep -v dhparam "$suite/utils/gen-test-certs.sh" | bash &&
+    openssl genpkey -genparam -algorithm DH -pkeyopt group:ffdhe2048 -out tests/tls/redis.dh) >"$folder/output" 2>&1 ||
+    fail "The suite's certificates cannot be made: $(tail -n 1 "$folder/output")"
+}
+
 passed=0 failed=0
 run() {
   local place=$1 unit=$2 options output
   mapfile -t options < <(options_of "$place" "$unit")
   [ $is_listed = no ] || [ ${#options[@]} -gt 0 ] || return
+
+  # This unit is empty without --tls. It moves ports, so it needs servers of its own.
+  if [ "$unit" = unit/tls ]; then
+    [ "$place" = alone ] || return
+    prepare_tls
+    options+=(--tls)
+  fi
 
   # unit/type/hash leaves this setting at 2, which servers of their own do not live to see.
   [ "$place" = alone ] || redis-cli -p $first_port CONFIG SET hash-max-listpack-entries 512 >/dev/null

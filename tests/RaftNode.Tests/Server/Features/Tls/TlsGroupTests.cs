@@ -1,0 +1,229 @@
+using RedisLib;
+using RedisLib.Connections;
+using TestServers;
+
+namespace RaftNode.Tests.Server.Features.Tls;
+
+public sealed class TlsGroupTests : IAsyncLifetime
+{
+    /// <summary>The variable that names a folder with a released build, with which the rolling change then begins.</summary>
+    private const string ReleasedBuild = "RAFTNODE_RELEASED_BUILD";
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+
+    private readonly Certificates _certificates = new();
+    private readonly RaftGroupServers _group = new();
+    private readonly int[] _ports = [FreePorts.Next(), FreePorts.Next(), FreePorts.Next()];
+    private RedisTls _tls = new();
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        await _group.DisposeAsync();
+        _certificates.Dispose();
+    }
+
+    [Fact]
+    public async Task A_group_of_both_engines_runs_with_a_developer_certificate_and_tells_each_client_its_kind_of_port()
+    {
+        var (file, key) = _certificates.SelfSigned("developer");
+        _tls = new() { AuthorityFile = file, Host = "localhost" };
+        await FormPairAsync(["--tls-cert-file", file, "--tls-key-file", key, "--tls-ca-cert-file", file, "--tls-auth-clients", "no"]);
+
+        foreach (var command in (string[])["SET k v", "ROLE", "INFO replication", "SENTINEL masters", "CLUSTER NODES", "CLUSTER SLOTS"])
+        {
+            await Eventually.Is(async () => await LeaderAsync() is var leader
+                && (await AskAsync(1 - leader, command)).Contains($"{_ports[leader]}")
+                && (await AskClearAsync(1 - leader, command)).Contains($"{_group.Servers[leader].Endpoint.Port}"));
+        }
+
+        using var subscriber = await TlsClient.ConnectAsync(_ports[0]);
+        await subscriber.AskAsync("SUBSCRIBE +switch-master");
+        await SetAllAsync("raft.follower-proxy yes");
+        for (var turn = 0; turn < 2; turn++)
+        {
+            await Eventually.Is(async () => await AskAsync(1 - await LeaderAsync(), $"SET k {new string('v', 300_000)}") == "OK");
+            await Eventually.Is(async () => await AskClearAsync(await LeaderAsync(), "RAFT.TRANSFER_LEADER") == "OK");
+        }
+
+        for (var switches = 0; switches < 2;)
+        {
+            if ((await subscriber.LineAsync())!.Split(' ') is ["mymaster", _, var former, _, var next])
+            {
+                Assert.Equivalent(_ports[..2], (int[])[int.Parse(former), int.Parse(next)]);
+                switches++;
+            }
+        }
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task A_member_with_a_foreign_certificate_a_wrong_name_or_clear_text_is_refused_with_the_cause()
+    {
+        using var foreign = new Certificates();
+        var misnamed = _certificates.Issue("misnamed", "elsewhere");
+        await FormPairAsync([.. _certificates.Settings, "--tls-expected-peer-name", "127.0.0.1"]);
+        (string[] Settings, string Cause)[] cases =
+        [
+            (["--tls-cert-file", foreign.ServerFile, "--tls-key-file", foreign.ServerKeyFile], "fails the check against tls-ca-cert-file"),
+            (["--tls-cert-file", misnamed.File, "--tls-key-file", misnamed.KeyFile], "none of the names in tls-expected-peer-name"),
+            (["--tls-port", "0", "--tls-cluster", "no"], "requires TLS: set tls-cluster yes"),
+        ];
+
+        foreach (var (settings, cause) in cases)
+        {
+            await _group.RestartAsync(_group.Servers[1], settings);
+
+            await LogsAsync(0, cause);
+            Assert.DoesNotContain("state=connected", await AskClearAsync(0, "RAFT.INFO"));
+        }
+
+        await LogsAsync(1, "it speaks TLS, and this member has no tls-port");
+        await _group.AddServerAsync([.. foreign.Settings, "--tls-port", $"{_ports[2]}", "--tls-cluster", "yes"]);
+        Assert.Contains(cases[0].Cause, await AskClearAsync(2, $"RAFT.CLUSTER JOIN 127.0.0.1:{_ports[0]}"));
+    }
+
+    /// <summary>The two procedures of docs/tls.md.</summary>
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task A_group_changes_to_tls_and_to_a_new_authority_without_a_failed_write()
+    {
+        using var next = new Certificates();
+        var (both, own) = (next.AuthorityFile + ".both", next.Issue("client", "client"));
+        await File.WriteAllLinesAsync(both, new[] { _certificates.AuthorityFile, next.AuthorityFile }.Select(File.ReadAllText));
+        _tls = new() { AuthorityFile = both };
+        var environment = new Dictionary<string, string>
+        {
+            [RaftNodeProcess.BuildVariable] = Environment.GetEnvironmentVariable(ReleasedBuild) ?? AppContext.BaseDirectory,
+        };
+        foreach (var _ in _ports)
+        {
+            await _group.AddServerAsync(environment, "--logfile", "log", "--busy-wait-microseconds", "0");
+        }
+
+        await _group.FormAsync();
+        environment.Clear();
+        await using var clear = new Writer("clear", [.. _group.Servers.Select(server => server.Endpoint)], tls: null);
+        await EachAsync(clear, member => RestartAsync(member, "no"));
+        await EachAsync(clear, async member => Assert.Equal("OK", await AskAsync(member, "CONFIG SET tls-cluster yes")));
+        await using var encrypted = new Writer("encrypted", [.. _ports.Select(port => new RedisEndpoint("127.0.0.1", port))], _tls);
+        await clear.EndAsync();
+        await EachAsync(encrypted, async member => Assert.Equal("OK", await AskAsync(member, "CONFIG SET port 0")));
+
+        File.Copy(both, _certificates.AuthorityFile, overwrite: true);
+        await SetAllAsync($"tls-ca-cert-file {_certificates.AuthorityFile}");
+        var renewed = next.Issue("renewed", "127.0.0.1");
+        File.Move(renewed.File, _certificates.ServerFile, overwrite: true);
+        File.Move(renewed.KeyFile, _certificates.ServerKeyFile, overwrite: true);
+        await EachAsync(encrypted, member => LogsAsync(member, "CN=renewed"));
+        File.Copy(next.AuthorityFile, _certificates.AuthorityFile, overwrite: true);
+        await SetAllAsync($"tls-ca-cert-file {_certificates.AuthorityFile}");
+
+        // Only new connections show that the members trust each other's new certificates.
+        await RestartAsync(0, "yes");
+        await EachAsync(encrypted, async member => Assert.Equal("CN=renewed", await TlsClient.ProbeAsync(_ports[member], own)));
+        await encrypted.EndAsync();
+    }
+
+    /// <summary>Forms a group whose first member has OpenSSL, and whose second has the portable engine.</summary>
+    private async Task FormPairAsync(string[] settings)
+    {
+        for (var member = 0; member < 2; member++)
+        {
+            await _group.AddServerAsync(
+                new Dictionary<string, string> { [Platform.PortableVariable] = $"{member}" },
+                [.. settings, "--tls-port", $"{_ports[member]}", "--tls-cluster", "yes", "--logfile", "log"]);
+        }
+
+        Assert.StartsWith("OK", await AskClearAsync(0, "RAFT.CLUSTER INIT"));
+        Assert.StartsWith("OK", await AskClearAsync(1, $"RAFT.CLUSTER JOIN 127.0.0.1:{_ports[0]}"));
+    }
+
+    private async Task RestartAsync(int member, string tlsCluster)
+    {
+        await _group.Servers[member].StopAsync();
+        await _group.RestartAsync(
+            _group.Servers[member],
+            [.. _certificates.Settings, "--tls-port", $"{_ports[member]}", "--tls-auth-clients", "optional", "--tls-cluster", tlsCluster]);
+    }
+
+    /// <summary>Changes one member after the other, and waits each time until it publishes by way of the leader and writes go on.</summary>
+    private async Task EachAsync(Writer writer, Func<int, Task> change)
+    {
+        for (var member = 0; member < _ports.Length; member++)
+        {
+            await change(member);
+            await Eventually.Is(async () => await AskAsync(member, "PUBLISH channel message") == "0", Patience);
+            await writer.ProgressAsync();
+        }
+    }
+
+    private async Task SetAllAsync(string setting)
+    {
+        for (var member = 0; member < _group.Servers.Count; member++)
+        {
+            Assert.Equal("OK", await AskAsync(member, $"CONFIG SET {setting}"));
+        }
+    }
+
+    private async Task<int> LeaderAsync() => _group.Servers.ToList().IndexOf(await _group.LeaderAsync());
+
+    private Task LogsAsync(int member, string text) =>
+        Eventually.Is(() => File.ReadAllText(Path.Combine(_group.Servers[member].Folder, "log")).Contains(text), Patience);
+
+    private Task<string> AskClearAsync(int member, string command) => AskAsync(_group.Servers[member].Endpoint, tls: null, command);
+
+    private Task<string> AskAsync(int member, string command) => AskAsync(new RedisEndpoint("127.0.0.1", _ports[member]), _tls, command);
+
+    private static async Task<string> AskAsync(RedisEndpoint endpoint, RedisTls? tls, string command)
+    {
+        await using var connection = new NodeConnection(
+            new NodeConnectionOptions { Endpoint = endpoint, Tls = tls, ConnectTimeout = Patience, CommandTimeout = Patience });
+        await connection.WaitUntilConnectedAsync();
+        var words = command.Split(' ');
+        return (await connection.SendAsync(RedisCommand.Create(words[0], [.. words[1..].Select(word => (RedisArgument)word)]))).ToString();
+    }
+
+    /// <summary>Counts up a key until it is ended. A failed, lost or repeated write fails the test.</summary>
+    private sealed class Writer : IAsyncDisposable
+    {
+        private readonly PeriodicTimer _pace = new(TimeSpan.FromMilliseconds(10));
+        private readonly IRedisConnection _connection;
+        private readonly Task _writing;
+        private int _count;
+
+        public Writer(string key, RedisEndpoint[] endpoints, RedisTls? tls)
+        {
+            _connection = RedisConnection.Create(
+                new() { Mode = RedisMode.Raft, Endpoints = endpoints, Tls = tls, OperationTimeout = Patience });
+            _writing = WriteAsync(RedisCommand.Create("INCR", key));
+        }
+
+        public Task ProgressAsync()
+        {
+            var goal = _count + 5;
+            return Eventually.Is(() => _count >= goal || _writing.IsCompleted, Patience);
+        }
+
+        public Task EndAsync()
+        {
+            _pace.Dispose();
+            return _writing;
+        }
+
+        public ValueTask DisposeAsync()
+        {
+            _pace.Dispose();
+            return _connection.DisposeAsync();
+        }
+
+        private async Task WriteAsync(RedisCommand increment)
+        {
+            while (await _pace.WaitForNextTickAsync())
+            {
+                Assert.Equal(++_count, (await _connection.ExecuteAsync(increment)).AsInt64());
+            }
+        }
+    }
+}
