@@ -44,6 +44,9 @@ internal sealed record Command(string Name, int Arity, CommandFlags Flags, KeySp
     /// <summary>The commands that its second string names; their own names are <c>client|list</c> and the like.</summary>
     public IReadOnlyList<Command> Subcommands { get; init; } = [];
 
+    /// <summary>The position of the command that this one executes, as RAFT.ONCE does; 0 for none.</summary>
+    public int InnerAt { get; init; }
+
     /// <summary>Recognizes the reads among the requests of a command that may write, such as EVAL; null for other commands.</summary>
     public ReadOnlyCheck? OnlyReads { get; init; }
 

@@ -63,6 +63,9 @@ internal enum CommandFlags
     /// <summary>Is allowed only where a setting says so. Not among the words of COMMAND.</summary>
     Protected = 1 << 20,
 
+    /// <summary>Needs no right of its own, since it only says how other commands travel. Not among the words of COMMAND.</summary>
+    AnyUser = 1 << 25,
+
     /// <summary>Runs at once also after MULTI. Not among the words of COMMAND.</summary>
     NoQueue = 1 << 13,
 

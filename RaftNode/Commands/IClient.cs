@@ -13,4 +13,7 @@ internal interface IClient
 
     /// <summary>The database that SELECT chose.</summary>
     int Database { get; set; }
+
+    /// <summary>Whether a request may read keys that it does not name, as SORT does for BY and GET.</summary>
+    bool MayReadAllKeys(Command command, in RespRequest request);
 }

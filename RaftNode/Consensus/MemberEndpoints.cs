@@ -6,8 +6,8 @@ using RaftNode.Transport.Handshakes;
 
 namespace RaftNode.Consensus;
 
-/// <summary>A server's addresses for members and clients, its listeners for members, and its <c>requirepass</c>.</summary>
-internal sealed record MemberEndpoints(HostAndPort Peer, HostAndPort Client, IReadOnlyList<IPEndPoint> Listen, string Password)
+/// <summary>A server's addresses for members and clients, its listeners for members, and its credentials.</summary>
+internal sealed record MemberEndpoints(HostAndPort Peer, HostAndPort Client, IReadOnlyList<IPEndPoint> Listen, Credentials Credentials)
 {
     /// <summary>Whether the settings say where others reach it, and not just where it listens.</summary>
     public bool IsAnnounced { get; init; }

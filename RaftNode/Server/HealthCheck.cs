@@ -37,7 +37,7 @@ internal static class HealthCheck
             using var stream = Open(configuration);
             stream.Write("PING\r\n"u8);
             var reply = ReadLine(stream, stackalloc byte[MaxReplyBytes]);
-            if (reply.SequenceEqual(Pong) || reply.StartsWith(NoAuthentication))
+            if (reply.SequenceEqual(Pong) || reply.StartsWith(NoAuthentication) || reply.StartsWith("-NOPERM "u8))
             {
                 return 0;
             }

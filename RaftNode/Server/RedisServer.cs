@@ -26,7 +26,8 @@ internal sealed class RedisServer : IDisposable
         var server = _server = new ServerContext(setup.Configuration, setup.Table, machine, log);
         _features = [.. setup.Features.Select(feature => feature.Join(server))];
         server.Complete(_features);
-        _acceptor = new Acceptor(machine.Network, server.Poller, server.Sessions, server.Settings, server.Statistics, server.State, log);
+        _acceptor = new Acceptor(
+            machine.Network, server.Poller, server.Sessions, server.Settings, server.Statistics, server.State, server.Authentication, log);
         Metrics = new MetricsCache(server.Time, server.Poller.Wake);
         Action[] ticks = [_acceptor.Tick, new ClientsCron(server).Step, .. _features.Select(feature => feature.Tick).OfType<Action>()];
         var timeouts = new Timeouts(server.Blocked, [.. _features.Select(feature => feature.Alarm).OfType<Alarm>()]);

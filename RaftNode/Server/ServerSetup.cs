@@ -57,7 +57,6 @@ internal sealed record ServerSetup(
             throw new ConfigurationException(string.Join(Environment.NewLine, problems.Values));
         }
 
-        Check(table);
         configuration.Snapshots.Rules.IsStarting = false;
         return new ServerSetup(configuration, features, table, leftOut);
     }
@@ -68,18 +67,6 @@ internal sealed record ServerSetup(
         foreach (var (origin, name, reason) in LeftOut)
         {
             log.SettingLeftOut(origin, name, reason);
-        }
-    }
-
-    private static void Check(SettingsTable table)
-    {
-        try
-        {
-            table.Directives.Check();
-        }
-        catch (SettingException problem)
-        {
-            throw new ConfigurationException($"user default: {problem.Message}");
         }
     }
 }

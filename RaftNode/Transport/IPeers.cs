@@ -23,6 +23,9 @@ internal interface IPeers : IDisposable
     /// <summary>The lasting reason why this member is connected to no other one, or null.</summary>
     string? Exclusion { get; }
 
+    /// <summary>Refuses handshakes of older protocol versions from now on.</summary>
+    void RequireVersion(int version);
+
     bool IsConnected(ulong id);
 
     /// <summary>Returns the ports for clients that a member has told last.</summary>

@@ -20,6 +20,7 @@ internal sealed class PeerTransport : IPeers
 
     private readonly TransportSettings _settings;
     private readonly IPeerEvents _events;
+    private readonly HandshakeSelf _self;
     private readonly PeerTable _peers;
     private readonly ConnectionTable _connections;
     private readonly ConnectionService _service;
@@ -30,7 +31,7 @@ internal sealed class PeerTransport : IPeers
 
     public PeerTransport(TransportSettings settings, INetwork network, IPoller poller, IPeerEvents events, ILogger log)
     {
-        var self = new HandshakeSelf(settings.Cluster, new PeerIdentity(settings.Id, settings.Instance), settings.Secret);
+        var self = _self = new HandshakeSelf(settings.Cluster, new PeerIdentity(settings.Id, settings.Instance), settings.Secret);
         _settings = settings;
         _events = events;
         var journal = new TransportJournal(log);
@@ -97,6 +98,8 @@ internal sealed class PeerTransport : IPeers
     }
 
     public static bool Owns(int token) => token is >= FirstToken and < FirstToken + TokenCount;
+
+    public void RequireVersion(int version) => _self.RequiredVersion = version;
 
     public bool IsConnected(ulong id) => _peers.Find(id)?.Active is not null;
 

@@ -1,3 +1,4 @@
+using System.Text;
 using RaftNode.Commands.Elements;
 using RaftNode.Store.Numbers;
 using RaftNode.Store.Values;
@@ -69,7 +70,28 @@ internal static class GeoSearchCommands
     ];
 
     private static KeySpecification StoringAfter(int position) =>
-        new KeySpecification(KeyRange.At(1), KeyRange.After("STORE", position), KeyRange.After("STOREDIST", position)).For(Reads, Replaces);
+        new KeySpecification(KeyRange.At(1), KeyRange.After("STORE", position), KeyRange.After("STOREDIST", position))
+        {
+            Finder = (in request, found) => FindKeys(request, position, found),
+        }.For(Reads, Replaces);
+
+    /// <summary>Finds every destination. The ranges find only the first, but the last one is written.</summary>
+    private static bool FindKeys(in RespRequest request, int firstOption, List<KeyPosition> found)
+    {
+        found.Add(new KeyPosition(1, Reads));
+        foreach (var word in (ReadOnlySpan<string>)["STORE", "STOREDIST"])
+        {
+            for (var i = firstOption; i < request.Count - 1; i++)
+            {
+                if (Ascii.EqualsIgnoreCase(request[i], word))
+                {
+                    found.Add(new KeyPosition(i + 1, Replaces));
+                }
+            }
+        }
+
+        return true;
+    }
 
     private static void Search(CommandContext context, GeoSearchForm form, bool mayStore)
     {

@@ -50,13 +50,12 @@ internal sealed class SortOptions
             {
                 options.StoreIndex = ++i;
             }
-            else if (context.Is(i, "BY"u8) && more >= 1)
+            else if ((context.Is(i, "BY"u8) || context.Is(i, "GET"u8)) && more >= 1)
             {
-                options.By = new SortPattern(context[++i]);
-            }
-            else if (context.Is(i, "GET"u8) && more >= 1)
-            {
-                options._gets.Add(new SortPattern(context[++i]));
+                if (!options.TryAdd(context, isBy: context.Is(i, "BY"u8), new SortPattern(context[++i])))
+                {
+                    return false;
+                }
             }
             else
             {
@@ -80,5 +79,25 @@ internal sealed class SortOptions
     {
         var start = (int)Math.Clamp(_first, 0, length);
         return _count < 0 ? start..length : start..(int)Math.Min(length, start + Math.Min(_count, length));
+    }
+
+    private bool TryAdd(CommandContext context, bool isBy, SortPattern pattern)
+    {
+        if (!(isBy && pattern.IsConstant) && !context.Client.MayReadAllKeys(context.Command, context.Request))
+        {
+            context.Fail($"ERR {(isBy ? "BY" : "GET")} option of SORT denied due to insufficient ACL permissions.");
+            return false;
+        }
+
+        if (isBy)
+        {
+            By = pattern;
+        }
+        else
+        {
+            _gets.Add(pattern);
+        }
+
+        return true;
     }
 }

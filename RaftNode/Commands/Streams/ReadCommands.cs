@@ -23,8 +23,16 @@ internal static class ReadCommands
     ];
 
     /// <summary>Half of what follows the word STREAMS.</summary>
-    public static KeySpecification KeysAfter(int searchFrom) =>
-        new(KeyRange.After("STREAMS", searchFrom, last: -1) with { Limit = 2, Use = KeyUse.ReadOnly | KeyUse.Access });
+    public static KeySpecification KeysAfter(int searchFrom)
+    {
+        var range = KeyRange.After("STREAMS", searchFrom, last: -1) with { Limit = 2, Use = KeyUse.ReadOnly | KeyUse.Access };
+
+        // A group or a consumer may be called STREAMS too.
+        return new(range)
+        {
+            Finder = (in request, found) => (range with { SearchFrom = ReadOptions.PositionOfStreams(request) }).TryFind(request, found),
+        };
+    }
 
     /// <summary>Answers how many streams follow.</summary>
     public static void BeginStreams(RespWriter reply, int count)

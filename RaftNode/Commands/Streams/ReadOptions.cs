@@ -75,6 +75,18 @@ internal struct ReadOptions
         return false;
     }
 
+    /// <summary>Returns the position of the option STREAMS, or one beyond the request.</summary>
+    public static int PositionOfStreams(in RespRequest request)
+    {
+        var position = 1;
+        while (position < request.Count && !Ascii.EqualsIgnoreCase(request[position], "STREAMS"u8))
+        {
+            position += Ascii.EqualsIgnoreCase(request[position], "GROUP"u8) ? 3 : 1;
+        }
+
+        return position;
+    }
+
     private bool TryReadWord(CommandContext context, bool isOfGroup, ref int index)
     {
         var left = context.Count - index - 1;

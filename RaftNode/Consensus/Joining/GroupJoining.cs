@@ -21,7 +21,7 @@ internal sealed class GroupJoining(GroupLifecycle lifecycle, BackgroundRequests 
     {
         var own = lifecycle.Endpoints;
         var command = RedisCommand.Create("RAFT.NODE", "ADD", context.Settings.Id, own.Peer.ToString(), own.Client.ToString());
-        var request = new GroupRequest<Joined>(own.Password, command, Joined.Read) { RequiresSamePassword = true, Tls = own.RequestTls };
+        var request = new GroupRequest<Joined>(own.Credentials, command, Joined.Read) { RequiresSamePassword = true, Tls = own.RequestTls };
         _attempt?.Cancel();
         var attempt = _attempt = CancellationTokenSource.CreateLinkedTokenSource(requests.Ending);
         requests.Begin(() => request.AskAsync(addresses, Limit, context.Logger.JoinFailed, attempt.Token), outcome =>

@@ -28,7 +28,7 @@ internal readonly record struct GroupAnswer<T>(T? Answer, string? Problem)
     where T : class;
 
 /// <summary>Sends a command to a group over its members' client ports, and follows redirections.</summary>
-internal sealed class GroupRequest<T>(string password, RedisCommand command, Func<RespValue, T?> read)
+internal sealed class GroupRequest<T>(Credentials credentials, RedisCommand command, Func<RespValue, T?> read)
     where T : class
 {
     /// <summary>The pause between attempts, in which an election can end.</summary>
@@ -101,11 +101,14 @@ internal sealed class GroupRequest<T>(string password, RedisCommand command, Fun
     {
         try
         {
+            var (user, password) = credentials;
+            var isDefault = user == Credentials.DefaultUser;
             var options = new NodeConnectionOptions
             {
                 Endpoint = new RedisEndpoint(address.Host, address.Port),
-                Password = password.Length > 0 ? password : null,
-                SetupCommands = RequiresSamePassword && password.Length > 0 ? [RedisCommand.Create("AUTH", password)] : [],
+                User = isDefault ? null : user,
+                Password = password.Length > 0 || !isDefault ? password : null,
+                SetupCommands = RequiresSamePassword && isDefault && password.Length > 0 ? [RedisCommand.Create("AUTH", password)] : [],
                 ConnectTimeout = _connectTimeout < timeout ? _connectTimeout : timeout,
                 CommandTimeout = timeout,
                 Tls = Tls is { } tls ? new RedisTls { CreateOptions = _ => tls.DialingOptions() } : null,
@@ -122,7 +125,8 @@ internal sealed class GroupRequest<T>(string password, RedisCommand command, Fun
         }
         catch (RedisConnectionException problem) when (problem.InnerException is RedisServerException refusal)
         {
-            return (null, null, $"{refusal.ServerMessage} (requirepass has to be the same on all members)");
+            var setting = credentials.User == Credentials.DefaultUser ? "requirepass" : "the user of raft.user and raft.password";
+            return (null, null, $"{refusal.ServerMessage} ({setting} has to be the same on all members)");
         }
         catch (RedisConnectionException problem) when (problem.InnerException is EndOfStreamException or RespProtocolException)
         {

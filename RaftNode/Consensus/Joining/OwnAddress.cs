@@ -98,7 +98,7 @@ internal sealed class OwnAddress(GroupLifecycle lifecycle, BackgroundRequests re
         _isAnnouncing = true;
         var (id, cluster, ending) = ((long)lifecycle.Identity.MemberId, $"{lifecycle.Identity.ClusterId:x32}", requests.Ending);
         var command = RedisCommand.Create("RAFT.NODE", "MOVE", id, own.Peer.ToString(), own.Client.ToString(), cluster);
-        var request = new GroupRequest<string>(own.Password, command, static reply => reply.AsString()) { Tls = own.RequestTls };
+        var request = new GroupRequest<string>(own.Credentials, command, static reply => reply.AsString()) { Tls = own.RequestTls };
         requests.Begin(() => request.AskAsync(addresses, limit, LogOnce, ending), outcome =>
         {
             _isAnnouncing = false;

@@ -64,9 +64,15 @@ internal static class ConfigurationFile
     /// </summary>
     /// <exception cref="IOException">It cannot be read or written.</exception>
     /// <exception cref="UnauthorizedAccessException">It may not be read.</exception>
-    public static void Rewrite(string path, IEnumerable<Setting> settings)
+    public static void Rewrite(string path, SettingsTable settings)
     {
-        var lines = Rewrite(File.Exists(path) ? Read(path) : [], settings);
+        var lines = Rewrite(File.Exists(path) ? Read(path) : [], settings.All);
+        Write(path, lines.Where(line => !Directives.IsUser(ConfigurationLine.FirstWord(line))).Concat(settings.Directives.UserLines()));
+    }
+
+    /// <inheritdoc cref="Rewrite(string, SettingsTable)"/>
+    public static void Write(string path, IEnumerable<string> lines)
+    {
         var temporaryName = $"{Path.GetFileName(path)}.rewriting";
         using var file = new AtomicFile(path, temporaryName);
         if (!OperatingSystem.IsWindows() && File.Exists(path))

@@ -1,15 +1,17 @@
 namespace RaftNode.Server.Configuration;
 
 /// <summary>Lines of redis.conf that are no settings: CONFIG neither shows nor changes them.</summary>
-/// <param name="server">The settings that the lines change.</param>
-internal sealed class Directives(ServerSettings server)
+internal sealed class Directives(ServerSettings server, UserSettings users)
 {
-    private readonly DefaultUser _user = new(server);
+    /// <summary>Returns the <c>user</c> lines for CONFIG REWRITE.</summary>
+    public Func<IEnumerable<string>> UserLines { get; set; } = static () => [];
+
+    public static bool IsUser(string name) => name.Equals("user", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Applies a line if it is a directive.</summary>
     /// <returns>Whether the line is a directive.</returns>
     /// <exception cref="SettingException">The directive cannot be applied.</exception>
-    public bool TryApply(string name, IReadOnlyList<string> words)
+    public bool TryApply(string name, IReadOnlyList<string> words, bool isOfFile)
     {
         if (name.Equals("rename-command", StringComparison.OrdinalIgnoreCase))
         {
@@ -17,12 +19,14 @@ internal sealed class Directives(ServerSettings server)
             return true;
         }
 
-        return name.Equals("user", StringComparison.OrdinalIgnoreCase) && _user.TryApply(words);
-    }
+        if (IsUser(name))
+        {
+            users.Add(words, isOfFile, server);
+            return true;
+        }
 
-    /// <summary>Checks that the lines are consistent.</summary>
-    /// <exception cref="SettingException">The lines contradict each other.</exception>
-    public void Check() => _user.Check();
+        return false;
+    }
 
     private void Rename(IReadOnlyList<string> words)
     {

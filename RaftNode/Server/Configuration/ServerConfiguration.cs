@@ -25,6 +25,8 @@ internal sealed record ServerConfiguration(
 
     public SpanSettings Spans { get; } = new();
 
+    public UserSettings Users { get; } = new();
+
     public GroupSettings Group { get; } = new();
 
     /// <summary>The redis.conf that the server was started with, or null.</summary>

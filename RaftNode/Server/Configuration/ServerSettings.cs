@@ -1,4 +1,5 @@
 using RaftNode.Commands;
+using RaftNode.Consensus;
 using RaftNode.Network.Tls;
 using RaftNode.Network.Tls.Files;
 using RedisLib.Resp;
@@ -80,8 +81,16 @@ internal sealed class ServerSettings
     /// <summary>The limits for requests of clients that have given the password.</summary>
     public RespLimits RequestLimits { get; set; } = RespLimits.Default;
 
-    /// <summary>The password that AUTH requires, or empty.</summary>
+    /// <summary><c>requirepass</c>: the password of the default user, or empty.</summary>
     public string Password { get; set; } = "";
+
+    /// <summary><c>raft.user</c>: the user as which members of a group sign in at each other's client ports.</summary>
+    public string MemberUser { get; set; } = Credentials.DefaultUser;
+
+    /// <summary><c>raft.password</c>: the password of that user; empty for <c>requirepass</c>.</summary>
+    public string MemberPassword { get; set; } = "";
+
+    public Credentials MemberCredentials => new(MemberUser, MemberPassword.Length > 0 ? MemberPassword : Password);
 
     /// <summary>Commands that clients are not to have (<c>rename-command NAME ""</c>), in lower case.</summary>
     public HashSet<string> RemovedCommands { get; } = new(StringComparer.OrdinalIgnoreCase);

@@ -18,7 +18,7 @@ internal sealed class SettingsTable
 
     public SettingsTable(ServerConfiguration configuration, IEnumerable<Setting> ofFeatures)
     {
-        Directives = new Directives(configuration.Server);
+        Directives = new Directives(configuration.Server, configuration.Users);
         var (server, store) = (configuration.Server, configuration.Store);
         Setting[] rows =
         [
@@ -82,7 +82,6 @@ internal sealed class SettingsTable
                 Megabyte,
                 StoreSettings.MostStringBytes),
             Setting.Flag("protected-mode", () => server.IsProtected, value => server.IsProtected = value),
-            Setting.Text("requirepass", () => server.Password, value => server.Password = value) with { IsSecret = true },
             Setting.Memory("stream-node-max-bytes", () => store.StreamNodeMaxBytes, value => store.StreamNodeMaxBytes = value),
             Setting.Number(
                 "stream-node-max-entries", () => store.StreamNodeMaxEntries, value => store.StreamNodeMaxEntries = value, 0, long.MaxValue),
@@ -132,7 +131,7 @@ internal sealed class SettingsTable
         IReadOnlyList<string> values = [.. words.Skip(1)];
         if (Find(words[0]) is not { } setting)
         {
-            return Directives.TryApply(words[0], values)
+            return Directives.TryApply(words[0], values, isOfFile)
                 ? null
                 : (ConfigurationLine.ShownName(line), UnknownSettings.ReasonToIgnore(words[0], values, _settings.Keys, isOfFile));
         }

@@ -18,8 +18,6 @@ internal static class UnsupportedSettings
     /// <summary>The settings that are left out, by prefix, with the reason.</summary>
     private static readonly (string Prefix, string Reason)[] Ignored =
     [
-        ("acl-pubsub-default", "there are no ACL users"),
-        ("acllog-", "there is no ACL log"),
         ("active-defrag", "memory is the C library's to arrange"),
         ("active-expire-effort", "keys that expired are removed while it costs little"),
         ("activedefrag", "memory is the C library's to arrange"),
@@ -137,7 +135,6 @@ internal static class UnsupportedSettings
     /// <summary>The settings that stop the start, with the values that turn them off and the harm of leaving them out.</summary>
     private static readonly (string Name, string[] Harmless, string Reason)[] Refused =
     [
-        ("aclfile", [""], "there are no ACL users, and without them every client may do everything"),
         ("cluster-enabled", ["no"], "there is no cluster, and cluster clients would fail"),
         ("min-replicas-to-write", ["0"], "there is no replication, and every write would have to be refused"),
         ("min-slaves-to-write", ["0"], "there is no replication, and every write would have to be refused"),
@@ -145,7 +142,6 @@ internal static class UnsupportedSettings
         ("replicaof", ["no one", ""], "there is no replication, and this would serve as a master of its own"),
         ("slaveof", ["no one", ""], "there is no replication, and this would serve as a master of its own"),
         ("rdma-port", ["0"], "there is no RDMA, and clients could not connect"),
-        ("user", [], "there are no ACL users, and without them every client may do everything"),
     ];
 
     public static IEnumerable<string> RefusedNames => Refused.Select(setting => setting.Name);

@@ -11,6 +11,7 @@ using RaftNode.Server.Metrics;
 using RaftNode.Server.Sessions;
 using RaftNode.Server.Telemetry;
 using RaftNode.Server.Tracking;
+using RaftNode.Server.Users;
 using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Core;
@@ -40,6 +41,8 @@ internal class ServerCore
             Random = machine.CreateRandom(),
             ErrorCounts = Errors,
         };
+        Denials = new DenialLog(Configuration.Users, State);
+        Authentication = new Authentication(Users, Denials, Configuration.Users);
         Spans = new CommandSpans(Configuration.Spans, Time);
         Latency = new LatencyMonitor(Configuration.Latency);
         Meter = new CommandMeter(Configuration.Slow, Configuration.Latency, Latency, Statistics, Spans);
@@ -77,6 +80,12 @@ internal class ServerCore
 
     /// <summary>The clients that wait for keys, or for a time.</summary>
     public BlockedClients Blocked { get; }
+
+    public UserTable Users { get; } = new();
+
+    public DenialLog Denials { get; }
+
+    public Authentication Authentication { get; }
 
     public StoreState State { get; }
 

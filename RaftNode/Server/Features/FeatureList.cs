@@ -15,6 +15,7 @@ using RaftNode.Server.Features.Slowlog;
 using RaftNode.Server.Features.Tls;
 using RaftNode.Server.Features.Tracing;
 using RaftNode.Server.Features.Transactions;
+using RaftNode.Server.Features.Users;
 
 namespace RaftNode.Server.Features;
 
@@ -24,6 +25,7 @@ internal static class FeatureList
     /// <summary>Makes them for one server, in the order in which they begin, and are asked whether a command may run.</summary>
     public static IReadOnlyList<Feature> Create() =>
     [
+        new UsersFeature(),
         new ClientsFeature(),
         new PersistenceFeature(),
         new GroupFeature(),

@@ -19,4 +19,6 @@ internal interface IPublisher
 
     /// <summary>Delivers a message to all subscribers or only to some, and returns their number.</summary>
     int Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message, Func<Session, bool>? only);
+
+    IEnumerable<(byte[] Name, bool IsPattern)> SubscriptionsOf(Session session);
 }

@@ -5,6 +5,7 @@ using RaftNode.Server.Core;
 using RaftNode.Server.Data;
 using RaftNode.Server.Requests;
 using RaftNode.Server.Sessions;
+using RaftNode.Server.Users;
 
 namespace RaftNode.Server.Features;
 
@@ -33,6 +34,8 @@ internal sealed class ServerContext(ServerConfiguration configuration, SettingsT
 
     public IReadOnlyList<InfoSection> Info { get; private set; } = [];
 
+    public Permissions Permissions { get; private set; } = null!;
+
     public Dispatcher Dispatcher { get; private set; } = null!;
 
     /// <summary>Receives the requests of clients.</summary>
@@ -50,7 +53,8 @@ internal sealed class ServerContext(ServerConfiguration configuration, SettingsT
         Info = [.. features.SelectMany(feature => feature.Info)];
         _forget = [.. features.Select(feature => feature.Forget).OfType<Action<Session>>()];
         var guards = new Guards(features.Select(feature => feature.Guard).OfType<Guard>());
-        Dispatcher = new Dispatcher(this, Commands, guards, Replication.Gate, Storage);
+        Permissions = new Permissions(Commands, Denials);
+        Dispatcher = new Dispatcher(this, Commands, Permissions, guards, Replication.Gate, Storage);
         Inputs = new Inputs(this, Dispatcher, Replication.Gate);
         Sockets = new ClientSockets(this, Forget);
     }

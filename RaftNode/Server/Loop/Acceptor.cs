@@ -6,6 +6,7 @@ using RaftNode.Observability;
 using RaftNode.Server.Configuration;
 using RaftNode.Server.Metrics;
 using RaftNode.Server.Sessions;
+using RaftNode.Server.Users;
 using RaftNode.Store.Keys;
 
 namespace RaftNode.Server.Loop;
@@ -13,7 +14,7 @@ namespace RaftNode.Server.Loop;
 /// <summary>Accepts or refuses new connections.</summary>
 internal sealed class Acceptor(
     INetwork network, IPoller poller, SessionTable sessions, ServerSettings settings, ServerStatistics statistics, StoreState state,
-    ILogger log) : IDisposable
+    Authentication authentication, ILogger log) : IDisposable
 {
     /// <summary>Accepted in one round, so that a storm of connections does not hold up those that are here.</summary>
     private const int MaxAccepts = 1000;
@@ -232,7 +233,7 @@ internal sealed class Acceptor(
     public void Admit(INetworkSocket socket)
     {
         statistics.Connections++;
-        var isRefused = settings.IsProtected && settings.Password.Length == 0 && !socket.IsLoopback;
+        var isRefused = settings.IsProtected && authentication.LacksPassword && !socket.IsLoopback;
         if (isRefused && socket.RemoteAddress == INetworkSocket.Gone)
         {
             // This is no refusal. The origin of the connection is unknown by now, so none of its requests is executed.
@@ -257,9 +258,8 @@ internal sealed class Acceptor(
                 socket.KeepAlive(settings.KeepAliveSeconds);
             }
 
-            // A client that connects while there is no password stays authenticated when one is set.
             var session = sessions.Add(socket, state.Now);
-            session.IsAuthenticated = settings.Password.Length == 0;
+            authentication.Begin(session);
             poller.Add(session.Socket, session.Token);
         }
     }

@@ -6,6 +6,7 @@ using RaftNode.Server.Data;
 using RaftNode.Server.Metering;
 using RaftNode.Server.Sessions;
 using RaftNode.Server.Tracking;
+using RaftNode.Server.Users;
 using RedisLib.Resp;
 
 namespace RaftNode.Server.Requests;
@@ -16,11 +17,12 @@ internal delegate void ExecutedCommand(Session session, in RespRequest request, 
 /// <summary>
 /// Takes each request through the server. <see cref="Execute(Session, in RespRequest, RespWriter)"/> has the same numbers:
 /// <code>
-/// 1 find the command -> 2 the group decides, and it or a guard may refuse -> 3 a guard may delay
+/// 1 find the command, check the user's rights -> 2 the group decides, and it or a guard may refuse -> 3 a guard may delay
 ///   -> 4 the group delays or forwards, as decided -> 5 queue it? -> 6 execute it -> 7 serve the clients that waited for it
 /// </code>
 /// </summary>
-internal sealed class Dispatcher(ServerCore server, CommandTable commands, Guards guards, IGroupGate? group, IStorage storage)
+internal sealed class Dispatcher(
+    ServerCore server, CommandTable commands, Permissions permissions, Guards guards, IGroupGate? group, IStorage storage)
 {
     /// <summary>The error when <see cref="ServerSettings.DebugAccess"/> does not include the client.</summary>
     private const string DebugNotAllowed =
@@ -145,7 +147,16 @@ internal sealed class Dispatcher(ServerCore server, CommandTable commands, Guard
         reply.WriteArrayHeader(transaction.Requests.Count);
         foreach (var request in transaction.Requests)
         {
-            Call(_table.Whole.Find(request)!, request, session, reply, mayBlock: false);
+            // The user's rights may have changed since the command was queued.
+            var command = _table.Whole.Find(request)!;
+            if (permissions.Enforce(session, command, request, "multi") is { } denial)
+            {
+                Answer(reply, Errors.BytesOf(denial.ErrorAtExec));
+            }
+            else
+            {
+                Call(command, request, session, reply, mayBlock: false);
+            }
         }
 
         // Errors of the queued commands are not failures of EXEC.
@@ -167,7 +178,9 @@ internal sealed class Dispatcher(ServerCore server, CommandTable commands, Guard
             else
             {
                 Call(command, request, session, reply, mayBlock: false);
-                mayHaveChanged = CommandUse.MayChangeData(command.Flags);
+
+                // The error of ACL SETUSER may quote a mistyped password, which must not be recorded.
+                mayHaveChanged = CommandUse.MayChangeData(command.Flags) && !(_context.HasFailed && command.Flags.Has(CommandFlags.Admin));
             }
         }
 
@@ -258,13 +271,27 @@ internal sealed class Dispatcher(ServerCore server, CommandTable commands, Guard
             return DebugNotAllowed;
         }
 
-        if (_settings.Password.Length > 0 && !session.IsAuthenticated && !command.Flags.Has(CommandFlags.NoAuthentication))
+        if (session.Transaction is not null && command.Flags.Has(CommandFlags.NoMulti))
         {
-            // A request that was sent ahead was accepted before the password was set. If refused, the next one would be taken for it.
-            return _group?.Decide(session, command, request).IsSentAhead == true ? null : Errors.NotAuthenticated;
+            return Errors.NotInTransaction;
         }
 
-        return session.Transaction is not null && command.Flags.Has(CommandFlags.NoMulti) ? Errors.NotInTransaction : null;
+        return session.MayDoAll ? null : ProblemOfUser(session, command, request);
+    }
+
+    private string? ProblemOfUser(Session session, Command command, in RespRequest request)
+    {
+        var isUnknown = server.Authentication.IsDue(session) && !command.Flags.Has(CommandFlags.NoAuthentication);
+        var problem = isUnknown ? Errors.NotAuthenticated : permissions.Judge(session.User, command, request)?.Error;
+
+        // A request that was sent ahead was accepted before the rights changed. If refused, the next one would be taken for it.
+        if (problem is null || _group?.Decide(session, command, request).IsSentAhead == true)
+        {
+            return null;
+        }
+
+        // A request behind forwarded ones is judged again after their replies, and is logged then.
+        return isUnknown || _group?.OwesReplies(session) == true ? problem : permissions.Enforce(session, command, request)?.Error;
     }
 
     /// <summary>Takes the decision of the group, then asks the guards. All refusals come before any wait.</summary>

@@ -184,7 +184,7 @@ internal sealed class Inputs(ServerCore server, Dispatcher dispatcher, IGroupGat
     /// <summary>Reads a request within the limits of this moment: AUTH and CONFIG SET change them for the request that follows.</summary>
     private bool TryRead(Session session, out RespRequest request)
     {
-        session.Reader.Limits = _settings.Password.Length == 0 || session.IsAuthenticated
+        session.Reader.Limits = session.IsAuthenticated || server.Users.IsOpen
             ? _settings.RequestLimits
             : RequestLimits.BeforePassword;
         return session.Reader.TryRead(out request);

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using RaftNode.Acl;
 using RaftNode.Commands;
 using RaftNode.Commands.Blocking;
 using RaftNode.Network;
@@ -103,7 +104,21 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     public string Name { get; set; } = "";
 
     /// <summary>Whether it has given the password, or has come while there was none.</summary>
-    public bool IsAuthenticated { get; set; }
+    public bool IsAuthenticated { get; private set; } = true;
+
+    /// <summary>The user whose rights it has. Entries of a log run with all rights.</summary>
+    public User User { get; private set; } = User.Open;
+
+    /// <summary>Whether it is authenticated and unrestricted, so that its requests need no check.</summary>
+    public bool MayDoAll { get; private set; } = true;
+
+    /// <summary>Whether it is a follower that acts for a client, after RAFT.AS.</summary>
+    public bool IsDelegated { get; set; }
+
+    public void SetUser(User user, bool isAuthenticated) =>
+        (User, IsAuthenticated, MayDoAll) = (user, isAuthenticated, isAuthenticated && user.IsUnrestricted);
+
+    public bool MayReadAllKeys(Command command, in RespRequest request) => MayDoAll || User.MayReadAllKeys(command, request);
 
     /// <summary>The name of the command that it sent last, whether that was executed or refused.</summary>
     public string LastCommand { get; set; } = NoCommand;

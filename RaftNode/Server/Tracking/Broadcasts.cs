@@ -60,7 +60,7 @@ internal sealed class Broadcasts
         }
     }
 
-    /// <summary>Hands the changed keys to the clients of their prefixes.</summary>
+    /// <summary>Hands the changed keys to the clients of their prefixes that may read them.</summary>
     public void Flush()
     {
         foreach (var prefix in _changed)
@@ -68,7 +68,8 @@ internal sealed class Broadcasts
             byte[][] all = [.. prefix.Changers.Keys.Order(Order)];
             foreach (var client in prefix.Clients)
             {
-                client.Send(client.Options.IsNoLoop ? Array.FindAll(all, key => prefix.Changers[key] != client.Session) : all);
+                var keys = client.Session.MayDoAll ? all : Array.FindAll(all, key => client.Session.User.MayRead(key));
+                client.Send(client.Options.IsNoLoop ? Array.FindAll(keys, key => prefix.Changers[key] != client.Session) : keys);
             }
 
             prefix.Changers = new(BytesComparer.Instance);

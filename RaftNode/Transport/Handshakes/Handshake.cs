@@ -88,7 +88,7 @@ internal sealed class Handshake(HandshakeSelf self, ulong? target, ReadOnlyMemor
     {
         var isAcceptor = target is null;
         var refusal = CryptographicOperations.FixedTimeEquals(proof, ProofOf(isAcceptor ? DialerLabel : AcceptorLabel))
-            ? admit(Peer)
+            ? CheckRequiredVersion() ?? admit(Peer)
             : new(RefusalReason.Secret, $"member {Peer.Id} does not know the secret of member {OwnId} (raft.secret)");
         if (refusal is null && isAcceptor)
         {
@@ -103,6 +103,10 @@ internal sealed class Handshake(HandshakeSelf self, ulong? target, ReadOnlyMemor
         oldest <= HandshakeSelf.Version && newest >= HandshakeSelf.OldestVersion ? null : new(
             RefusalReason.Version,
             $"one end speaks protocol versions {HandshakeSelf.OldestVersion} to {HandshakeSelf.Version}, the other {oldest} to {newest}");
+
+    private Refusal? CheckRequiredVersion() => Version >= self.RequiredVersion
+        ? null
+        : new(RefusalReason.Version, $"the group has ACL users, and member {Peer.Id} runs a version without them: update it");
 
     private Refusal? CheckCluster(ReadOnlySpan<byte> cluster) => cluster.SequenceEqual(self.Cluster)
         ? null

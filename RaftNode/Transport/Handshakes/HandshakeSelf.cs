@@ -6,12 +6,15 @@ namespace RaftNode.Transport.Handshakes;
 internal sealed class HandshakeSelf
 {
     /// <summary>The newest version of the protocol that is spoken here. Both ends speak the newest that both know.</summary>
-    public const ushort Version = ChunkVersion;
+    public const ushort Version = UserVersion;
 
     public const ushort OldestVersion = 1;
 
     /// <summary>From this version on the log may have chunks of long requests. Messages are the same.</summary>
     public const ushort ChunkVersion = 2;
+
+    /// <summary>From this version on the log and snapshots may have ACL users.</summary>
+    public const ushort UserVersion = 3;
 
     /// <summary>Twice the length of the ids that groups get.</summary>
     public const int MaxClusterBytes = 64;
@@ -41,4 +44,7 @@ internal sealed class HandshakeSelf
     public PeerIdentity Identity { get; }
 
     public ReadOnlyMemory<byte> Secret { get; }
+
+    /// <summary>The oldest version that can read the data of the group.</summary>
+    public int RequiredVersion { get; set; } = OldestVersion;
 }

@@ -121,6 +121,8 @@ internal sealed class CommandRunner : IStoreObserver, ICommandHost, IClient
     public void Block(IClient client, Keyspace keyspace, BlockedRequest request) =>
         throw new InvalidOperationException("Nobody is there to wait.");
 
+    public bool MayReadAllKeys(Command command, in RespRequest request) => true;
+
     public bool TryAnswerInPieces(IClient client, RespWriter reply, Entry entry) => false;
 
     public bool TryContinueReply(IClient client, RespWriter reply) => !reply.IsOverflowed;

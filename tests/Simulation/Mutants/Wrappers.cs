@@ -67,6 +67,8 @@ internal sealed class WrongPeers(IPeers peers, Func<RaftMessage, RaftMessage> ch
 
     public int OldestVersion => peers.OldestVersion;
 
+    public void RequireVersion(int version) => peers.RequireVersion(version);
+
     public string? Exclusion => peers.Exclusion;
 
     public bool IsConnected(ulong id) => peers.IsConnected(id);

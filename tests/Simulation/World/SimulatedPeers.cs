@@ -18,6 +18,8 @@ internal sealed class SimulatedPeers(SimulatedMachine machine, Action<RaftMessag
 
     public string? Exclusion => null;
 
+    public void RequireVersion(int version) => ArgumentOutOfRangeException.ThrowIfGreaterThan(version, OldestVersion);
+
     public bool IsConnected(ulong id) => true;
 
     public void SetMembers(MemberSet members, bool areLatest)

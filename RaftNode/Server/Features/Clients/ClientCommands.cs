@@ -230,7 +230,7 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
                 context.Fail("ERR No such client"u8);
             }
         }
-        else if (ClientFilter.TryRead(context, 2, out var filter))
+        else if (ClientFilter.TryRead(context, server.Users, 2, out var filter))
         {
             context.Reply.WriteInteger(Kill(filter, caller));
         }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using RaftNode.Acl;
 using RaftNode.Commands;
 using RaftNode.Network;
 using RaftNode.Server.Sessions;
@@ -16,16 +17,16 @@ internal sealed class ClientDescription(ServerContext server)
 
     /// <summary>The line of a client.</summary>
     /// <param name="session">The client.</param>
-    /// <param name="context">The command that asks.</param>
-    public string Of(Session session, CommandContext context)
+    /// <param name="context">The command that asks, or null.</param>
+    public string Of(Session session, CommandContext? context)
     {
-        var now = context.Now;
+        var now = server.State.Now;
         var input = session.Reader.BufferBytes;
 
         // The request that asks is still in the buffer, and one that waits has been copied out of it.
-        var running = session == context.Client ? context.Request.Bytes : 0;
+        var running = session == context?.Client ? context.Request.Bytes : 0;
         var waiting = session.Blocked?.Request.Bytes ?? 0;
-        var unread = session.Reader.UnreadBytes + (session == context.Client ? BytesOf(context.Request) : 0);
+        var unread = session.Reader.UnreadBytes + (session == context?.Client ? BytesOf(context.Request) : 0);
         var output = session.Output?.BufferBytes ?? 0;
         var queued = session.Transaction?.Bytes ?? 0;
         var (channels, patterns, shardChannels) = server.Publisher.CountsOf(session);
@@ -39,7 +40,8 @@ internal sealed class ClientDescription(ServerContext server)
             + $" rbs={output} rbp={session.OutputBytes} obl={session.OutputBytes - session.QueuedBytes} "
             + $"oll={(session.QueuedBytes > 0 ? 1 : 0)}"
             + $" omem={session.QueuedBytes} tot-mem={input + output + queued + waiting}"
-            + $" events={EventsOf(session)} cmd={session.LastCommand} user=default redir={tracking?.Options.Redirect ?? -1} "
+            + $" events={EventsOf(session)} cmd={session.LastCommand} user={AclText.Readable(session.User.Name)}"
+            + $" redir={tracking?.Options.Redirect ?? -1} "
             + $"resp={(session.Version == RespVersion.Resp3 ? 3 : 2)}";
     }
 

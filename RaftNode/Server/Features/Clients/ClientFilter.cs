@@ -1,5 +1,7 @@
+using RaftNode.Acl;
 using RaftNode.Commands;
 using RaftNode.Server.Sessions;
+using RaftNode.Server.Users;
 using RaftNode.Store.Numbers;
 
 namespace RaftNode.Server.Features.Clients;
@@ -10,11 +12,12 @@ internal sealed class ClientFilter
     private long? _id;
     private string? _address;
     private string? _localAddress;
+    private string? _user;
     private ClientKind? _kind;
     private bool _skipsCaller = true;
 
     /// <summary>Reads pairs of a word and a value, or answers the error.</summary>
-    public static bool TryRead(CommandContext context, int first, out ClientFilter filter)
+    public static bool TryRead(CommandContext context, UserTable users, int first, out ClientFilter filter)
     {
         filter = new ClientFilter();
         for (var i = first; i < context.Count; i += 2)
@@ -25,7 +28,7 @@ internal sealed class ClientFilter
                 return false;
             }
 
-            if (!filter.TryReadOne(context, i))
+            if (!filter.TryReadOne(context, users, i))
             {
                 return false;
             }
@@ -41,10 +44,11 @@ internal sealed class ClientFilter
         (_id is null || _id == session.Id)
         && (_address is null || _address == session.Socket.RemoteAddress)
         && (_localAddress is null || _localAddress == session.Socket.LocalAddress)
+        && (_user is null || _user == session.User.Name)
         && (_kind is null || _kind == ClientKinds.Of(session))
         && !(_skipsCaller && session == caller);
 
-    private bool TryReadOne(CommandContext context, int index)
+    private bool TryReadOne(CommandContext context, UserTable users, int index)
     {
         var value = Errors.Repeated(context[index + 1]);
         if (context.Is(index, "ID"u8))
@@ -71,7 +75,8 @@ internal sealed class ClientFilter
         }
         else if (context.Is(index, "USER"u8))
         {
-            if (value != "default")
+            _user = AclText.Decode(context[index + 1]);
+            if (users.Find(_user) is null)
             {
                 context.Fail($"ERR No such user '{value}'");
                 return false;

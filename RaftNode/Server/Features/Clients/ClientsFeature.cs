@@ -8,6 +8,7 @@ internal sealed class ClientsFeature : Feature
     public override FeatureParts Join(ServerContext server)
     {
         var pause = new ClientPause(server.State, server.Holds);
+        server.Denials.Describe = session => new ClientDescription(server).Of(session, context: null);
         return new FeatureParts
         {
             Commands = CommandGroup.Connection.Of(new ConnectionCommands(server).Rows, new ClientCommands(server, pause).Rows),

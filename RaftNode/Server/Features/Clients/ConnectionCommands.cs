@@ -1,7 +1,5 @@
-using System.Security.Cryptography;
 using System.Text;
 using RaftNode.Commands;
-using RaftNode.Server.Configuration;
 using RaftNode.Server.Sessions;
 using RedisLib.Resp;
 
@@ -113,7 +111,7 @@ internal sealed class ConnectionCommands(ServerContext server)
         session.Name = "";
         session.Replies = session.Replies == ReplyMode.Off ? ReplyMode.On : session.Replies;
         session.Kept<ClientOptions>().IsNeverEvicted = false;
-        session.IsAuthenticated = server.Settings.Password.Length == 0;
+        server.Authentication.Begin(session);
         session.Version = RespVersion.Resp2;
 
         // Not where the replies went before: there may have been none.
@@ -127,7 +125,7 @@ internal sealed class ConnectionCommands(ServerContext server)
         {
             context.Fail(Errors.Syntax);
         }
-        else if (context.Count == 2 && server.Settings.Password.Length == 0)
+        else if (context.Count == 2 && server.Authentication.LacksPassword)
         {
             context.Fail(
                 "ERR AUTH <password> called without any password configured for the default user. "u8
@@ -141,14 +139,8 @@ internal sealed class ConnectionCommands(ServerContext server)
 
     private bool TryAuthenticate(CommandContext context, ReadOnlySpan<byte> user, ReadOnlySpan<byte> password)
     {
-        var expected = ByteText.Encode(server.Settings.Password);
-        var isRight = user.SequenceEqual("default"u8)
-            && (expected.Length == 0 || CryptographicOperations.FixedTimeEquals(SHA256.HashData(password), SHA256.HashData(expected)));
-        if (isRight)
-        {
-            ((Session)context.Client).IsAuthenticated = true;
-        }
-        else
+        var isRight = server.Authentication.TrySignIn((Session)context.Client, user, password, command: context[0]);
+        if (!isRight)
         {
             context.Fail(WrongPassword);
         }
@@ -215,7 +207,7 @@ internal sealed class ConnectionCommands(ServerContext server)
             }
         }
 
-        if (server.Settings.Password.Length > 0 && !session.IsAuthenticated)
+        if (server.Authentication.IsDue(session))
         {
             context.Fail(
                 "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH <user> <pass> "u8

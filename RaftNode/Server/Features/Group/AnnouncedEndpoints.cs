@@ -24,7 +24,7 @@ internal static class AnnouncedEndpoints
         var client = GroupAddress.TryParse(group.ClientAddress, out var announcedClient)
             ? announcedClient
             : new HostAndPort(peer.Host, server.PrefersTls ? ports.Tls : ports.Clear);
-        return new MemberEndpoints(peer, client, [.. EndpointsOf(server, port)], server.Password)
+        return new MemberEndpoints(peer, client, [.. EndpointsOf(server, port)], server.MemberCredentials)
         {
             IsAnnounced = group.Address.Length > 0 || group.ClientAddress.Length > 0,
             HasHost = host is not null || group.Address.Length > 0,

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using RaftNode.Acl;
 using RaftNode.Commands;
 using RaftNode.Consensus;
 using RaftNode.Consensus.Entries;
@@ -7,6 +8,7 @@ using RaftNode.Consensus.Retries;
 using RaftNode.Persistence.Rdb;
 using RaftNode.Persistence.Snapshots;
 using RaftNode.Server.Data;
+using RaftNode.Server.Features.Group.Users;
 using RaftNode.Server.Sessions;
 using RaftNode.Store.Keys;
 using RedisLib.Resp;
@@ -14,13 +16,16 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Group;
 
 /// <summary>The keys of this server as the data that the members of a group have in common.</summary>
-internal sealed class GroupData(ServerContext server, RetryTable retries) : IGroupData
+internal sealed class GroupData(ServerContext server, RetryTable retries, GroupUsers users) : IGroupData
 {
     /// <summary>The field of a snapshot with the time of the latest entry in it, in milliseconds of Unix time.</summary>
     private const string TimeFact = "raft-time";
 
     /// <summary>The field with what was answered to clients that number their requests.</summary>
     private const string RetriesFact = "raft-retries";
+
+    /// <summary>The field with the users that the group has changed. Snapshots of older versions lack it.</summary>
+    private const string UsersFact = "raft-users";
 
     /// <summary>Copied in less than a millisecond.</summary>
     private const int BytesAtOnce = 1 << 20;
@@ -83,6 +88,7 @@ internal sealed class GroupData(ServerContext server, RetryTable retries) : IGro
             .. RdbAuxiliaryFields.Of(_state, isAofBase: false),
             (TimeFact, Time.ToString(CultureInfo.InvariantCulture)),
             (RetriesFact, RetryTableCodec.Encode(retries)),
+            (UsersFact, users.Executed.Text),
         ],
         done);
 
@@ -93,7 +99,7 @@ internal sealed class GroupData(ServerContext server, RetryTable retries) : IGro
         Clear();
         var settings = server.Configuration;
         var loader = new RdbLoader(snapshot, _context.Databases, _state, settings.Store, settings.Rdb) { KeepsExpired = true };
-        return new SnapshotLoad(snapshot, loader, _state, retries);
+        return new SnapshotLoad(snapshot, loader, _state, retries, users);
     }
 
     public void Clear()
@@ -102,6 +108,7 @@ internal sealed class GroupData(ServerContext server, RetryTable retries) : IGro
         _state.StringAhead.Clear();
         _context.ClearAll();
         retries.Clear();
+        users.Clear();
 
         // Loading a snapshot raises no events for watched keys.
         foreach (var session in server.Sessions.All.Where(session => session.Kept<KeyWatch>().IsOn))
@@ -133,7 +140,8 @@ internal sealed class GroupData(ServerContext server, RetryTable retries) : IGro
     }
 
     /// <summary>An RDB file that is read some entries at a time.</summary>
-    private sealed class SnapshotLoad(Stream stream, RdbLoader loader, StoreState state, RetryTable retries) : ISnapshotLoad
+    private sealed class SnapshotLoad(Stream stream, RdbLoader loader, StoreState state, RetryTable retries, GroupUsers users)
+        : ISnapshotLoad
     {
         /// <summary>The number of entries in a step: so many take about a tenth of a millisecond.</summary>
         private const int EntriesInStep = 256;
@@ -149,9 +157,10 @@ internal sealed class GroupData(ServerContext server, RetryTable retries) : IGro
             {
                 state.LeastNow = Math.Max(state.LeastNow, long.Parse(loader.Auxiliary[TimeFact], CultureInfo.InvariantCulture));
                 RetryTableCodec.Decode(loader.Auxiliary[RetriesFact], retries);
+                users.Advance(UserChanges.Parse(loader.Auxiliary.GetValueOrDefault(UsersFact, "")));
                 return false;
             }
-            catch (Exception problem) when (problem is KeyNotFoundException or FormatException or OverflowException)
+            catch (Exception problem) when (problem is KeyNotFoundException or FormatException or OverflowException or RuleException)
             {
                 throw new RdbException($"It is no snapshot of a Raft group: {problem.Message}", loader.Position);
             }

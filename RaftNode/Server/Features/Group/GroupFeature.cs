@@ -7,19 +7,22 @@ using RaftNode.Server.Features.Group.Caches;
 using RaftNode.Server.Features.Group.Discovery;
 using RaftNode.Server.Features.Group.Maintenance;
 using RaftNode.Server.Features.Group.Proxying;
+using RaftNode.Server.Features.Group.Users;
 
 namespace RaftNode.Server.Features.Group;
 
 /// <summary>Keeps the data in common with the other members of a Raft group.</summary>
 internal sealed class GroupFeature : Feature
 {
-    public override IEnumerable<Setting> Settings(ServerConfiguration configuration) => GroupSettingRows.Of(configuration.Group);
+    public override IEnumerable<Setting> Settings(ServerConfiguration configuration) =>
+        GroupSettingRows.Of(configuration.Group).Concat(MemberAccess.Settings(configuration.Server));
 
     public override FeatureParts Join(ServerContext server)
     {
         var (settings, state) = (server.Configuration.Group, server.State);
         var retries = new RetryTable();
-        var lifecycle = CreateLifecycle(server, new GroupData(server, retries));
+        var users = new GroupUsers(server);
+        var lifecycle = CreateLifecycle(server, new GroupData(server, retries, users));
         var group = new GroupView(lifecycle, settings, server.Context);
         var handover = new Handover(group, settings, state);
         var proxies = new ProxyConnections(
@@ -34,7 +37,9 @@ internal sealed class GroupFeature : Feature
         var cutOff = new CutOffCaches(server, group);
         var section = new RaftSection(group, server.Held, proxies, caches);
         server.Replication = new GroupReplication(
-            server, lifecycle, group, gate, proxies, longRequests, waits, handover, maintenance, caches, events.Step);
+            server, lifecycle, group, users, gate, proxies, longRequests, waits, handover, maintenance, caches, events.Step);
+        var userCommands = new GroupUserCommands(server, group, users);
+        server.Users.CommitToGroup = group.IsOn ? userCommands.Commit : null;
         var always = new FeatureParts
         {
             Commands =
@@ -57,6 +62,7 @@ internal sealed class GroupFeature : Feature
                 new OperatorCommands(group, settings, handover, waits, section).Rows,
                 new SentinelCommands(group, events).Rows,
                 [new CacheCommand(caches, group, settings, handover).Row, notifications.Row],
+                userCommands.Rows,
                 new OnceCommands(retries, server).Rows,
                 new SessionCommands(group).Rows)),
             Open = () =>
@@ -64,6 +70,7 @@ internal sealed class GroupFeature : Feature
                 // A member begins as a follower, whose keys expire by the log.
                 state.IsReplaying = true;
                 lifecycle.Open();
+                users.Open(lifecycle);
             },
             Tick = () =>
             {

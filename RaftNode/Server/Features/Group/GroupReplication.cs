@@ -4,6 +4,7 @@ using RaftNode.Network;
 using RaftNode.Server.Features.Group.Caches;
 using RaftNode.Server.Features.Group.Maintenance;
 using RaftNode.Server.Features.Group.Proxying;
+using RaftNode.Server.Features.Group.Users;
 using RaftNode.Server.Metrics;
 using RaftNode.Server.Requests;
 using RaftNode.Server.Sessions;
@@ -14,9 +15,9 @@ namespace RaftNode.Server.Features.Group;
 
 /// <summary>Proposes the changes of each round of the event loop, and holds its replies until the group has agreed.</summary>
 internal sealed class GroupReplication(
-    ServerContext server, GroupLifecycle lifecycle, GroupView group, GroupGate gate, ProxyConnections proxies, LongRequests longRequests,
-    GroupBlockedClients waits, Handover handover, MaintenanceWindow maintenance, LeasedCaches caches, Action announceLeader)
-    : IReplication, IEffectFollower
+    ServerContext server, GroupLifecycle lifecycle, GroupView group, GroupUsers users, GroupGate gate, ProxyConnections proxies,
+    LongRequests longRequests, GroupBlockedClients waits, Handover handover, MaintenanceWindow maintenance,
+    LeasedCaches caches, Action announceLeader) : IReplication, IEffectFollower
 {
     /// <summary>
     /// The rounds that wait for agreement at a time. Requests that arrive meanwhile form the next one, so batches grow under load and a
@@ -99,6 +100,7 @@ internal sealed class GroupReplication(
         _held.Take();
         TryPropose();
         lifecycle.Step();
+        users.Step(lifecycle);
 
         // A term that has just ended still answers the rounds that it has committed.
         ReleaseAgreed();

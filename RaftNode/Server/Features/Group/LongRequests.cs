@@ -46,8 +46,10 @@ internal sealed class LongRequests(GroupView group, GroupSettings settings, Prop
     /// <summary>Whether the members have a client's next request. It must then run, or the next one would be taken for it.</summary>
     public bool IsSent(Session session) => session == _session && group.IsServing;
 
+    /// <summary>Chunks have the request as it came, so those of ACL SETUSER would put passwords into the log.</summary>
     public bool NeedsChunks(Session session, Command command, in RespRequest request) =>
-        IsLong(session, command, request) && !group.HasOlderMember;
+        IsLong(session, command, request) && !group.HasOlderMember
+        && !Transaction.FlagsOf(session, command).Has(CommandFlags.Admin) && SecretArguments.Of(request, []).Count == 0;
 
     /// <summary>Holds a client until its next request is in the log.</summary>
     public void Add(Session session)

@@ -22,11 +22,11 @@ internal sealed class OnceCommands(RetryTable retries, ServerContext server)
             Summary = "An internal command of the log, for what RAFT.ONCE has answered",
             Arguments = "session:integer sequence:integer acknowledged:integer time:integer reply:string",
         },
-        RaftRow.Own("raft.once", -5, Flags, Once) with
+        RaftRow.Own("raft.once", -5, Flags | CommandFlags.AnyUser, Once) with
         {
             Keys = new(KeyRange.Unknown("The keys are those of the command that is executed", KeyUse.ReadWrite)) { Finder = FindKeys },
             Summary = "Execute a command, or answer what was answered when the same client has sent the same number before",
-            Complexity = "that of the command",
+            Complexity = "that of the command", InnerAt = FirstInner,
             Arguments = "session:integer sequence:integer acknowledged:integer command:string [argument...]",
         },
     ];
@@ -34,7 +34,7 @@ internal sealed class OnceCommands(RetryTable retries, ServerContext server)
     private bool FindKeys(in RespRequest request, List<KeyPosition> found)
     {
         var inner = request.From(FirstInner);
-        if (server.Commands.Find(inner) is not { } command || !command.Accepts(inner.Count))
+        if (server.Commands.Find(inner) is not { InnerAt: 0 } command || !command.Accepts(inner.Count))
         {
             return false;
         }

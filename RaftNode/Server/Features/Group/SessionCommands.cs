@@ -11,12 +11,12 @@ internal sealed class SessionCommands(GroupView group)
 
     public IEnumerable<Command> Rows =>
     [
-        RaftRow.Own("raft.reads", -2, RaftRow.AnyTime | CommandFlags.Fast, SetReads) with
+        RaftRow.Own("raft.reads", -2, RaftRow.AnyTime | CommandFlags.AnyUser | CommandFlags.Fast, SetReads) with
         {
             Summary = "Choose the members that answer the reads of this connection, and their consistency",
             Arguments = "(LINEARIZABLE | LEASE | FOLLOWER | STALE milliseconds:integer)",
         },
-        RaftRow.Own("raft.proxy", 2, RaftRow.AnyTime | CommandFlags.Fast | CommandFlags.NoMulti, SetForwarding) with
+        RaftRow.Own("raft.proxy", 2, RaftRow.AnyTime | CommandFlags.AnyUser | CommandFlags.Fast | CommandFlags.NoMulti, SetForwarding) with
         {
             Summary = "Say whether a follower forwards what this connection asks to the leader (YES), "
                 + "to the presumed leader and no further (ONCE), or names the leader (NO)",

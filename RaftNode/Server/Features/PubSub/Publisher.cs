@@ -23,6 +23,11 @@ internal sealed class Publisher(Outputs outputs, SubscriberGuard guard) : IPubli
     public (int Channels, int Patterns, int ShardChannels) CountsOf(Session session) =>
         (Channels.CountOf(session), Patterns.CountOf(session), ShardChannels.CountOf(session));
 
+    public IEnumerable<(byte[] Name, bool IsPattern)> SubscriptionsOf(Session session) =>
+        from kind in (Subscriptions[])[Channels, ShardChannels, Patterns]
+        from name in kind.NamesOf(session)
+        select (name, kind == Patterns);
+
     public int CountSubscribers(ReadOnlySpan<byte> channel, bool isOfShard)
     {
         if (isOfShard)

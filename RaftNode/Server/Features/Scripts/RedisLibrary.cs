@@ -35,12 +35,7 @@ internal static class RedisLibrary
             : throw new LuaException(Error("wrong number of arguments")));
         library.Add("setresp", (in call) => SetVersion(call, calls));
         library.Add("log", (in call) => Log(call, log));
-
-        // There are no users with fewer permissions than others.
-        library.Add(
-            "acl_check_cmd",
-            (in call) =>
-                calls.Knows(call) ? call.Return(true) : throw new LuaException(Error("Invalid command passed to redis.acl_check_cmd()")));
+        library.Add("acl_check_cmd", (in call) => call.Return(calls.MayExecute(call)));
 
         // The changes of a script are always propagated, as one unit.
         library.Add("replicate_commands", static (in call) => call.Return(true));

@@ -87,8 +87,16 @@ internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
         return new LuaReply(_reply.Written.Span).Read();
     }
 
-    /// <summary>Whether the arguments begin with the name of a command.</summary>
-    public bool Knows(in LuaCall call) => call.Count > 0 && TryTake(call) && server.Commands.Find(_request.Request) is not null;
+    /// <summary>Whether the script's user may make a call: <c>redis.acl_check_cmd</c>.</summary>
+    public bool MayExecute(in LuaCall call)
+    {
+        if (_session is null || call.Count == 0 || !TryTake(call) || server.Commands.Find(_request.Request) is not { } command)
+        {
+            throw new LuaException(RedisLibrary.Error("Invalid command passed to redis.acl_check_cmd()"));
+        }
+
+        return server.Permissions.Judge(_session.User, command, _request.Request) is null;
+    }
 
     /// <summary>Makes a request of arguments, if they are strings and numbers.</summary>
     private bool TryTake(in LuaCall call)
@@ -149,6 +157,11 @@ internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
         if (command.Flags.Has(CommandFlags.NoScript) && !settings.AllowsAllCommands)
         {
             return "This Redis command is not allowed from script";
+        }
+
+        if (server.Permissions.Enforce(_session!, command, request, "lua") is { } denial)
+        {
+            return denial.ErrorInScript;
         }
 
         if (command.Name.StartsWith("xread", StringComparison.Ordinal) && ReadOptions.HasBlock(request))

@@ -258,7 +258,7 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
 
         try
         {
-            ConfigurationFile.Rewrite(path, settings.All);
+            ConfigurationFile.Rewrite(path, settings);
             context.Reply.WriteOk();
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)

@@ -10,7 +10,7 @@ namespace RaftNode.Server.Features.Tracing;
 internal sealed class TraceCommand(CommandSpans spans)
 {
     private const CommandFlags Flags = CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale | CommandFlags.Fast
-        | CommandFlags.SkipMonitor | CommandFlags.SkipSlowlog | CommandFlags.NoQueue | CommandFlags.WhileSubscribed;
+        | CommandFlags.SkipMonitor | CommandFlags.SkipSlowlog | CommandFlags.NoQueue | CommandFlags.WhileSubscribed | CommandFlags.AnyUser;
 
     public IEnumerable<Command> Rows =>
     [

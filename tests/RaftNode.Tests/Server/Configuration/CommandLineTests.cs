@@ -72,7 +72,7 @@ public sealed class CommandLineTests
     [InlineData("--requirepass=5ecret")]
     [InlineData("--requirepass:5ecret")]
     [InlineData("--requirepas", "5ecret")]
-    [InlineData("--user", "alice", "on", ">5ecret")]
+    [InlineData("--user", "alice", "on", ">5ecret", "5ecret")]
     public void No_secret_is_in_a_message(params string[] arguments) =>
         Assert.DoesNotContain("5ecret", Assert.Throws<ConfigurationException>(() => Read(arguments)).Message, StringComparison.Ordinal);
 

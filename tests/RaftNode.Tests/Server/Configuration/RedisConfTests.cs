@@ -115,15 +115,6 @@ public sealed class RedisConfTests : IDisposable
     [InlineData("user default on #2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b allkeys allcommands\nrequirepass secret")]
     public void The_password_of_the_default_user_is_that_of_the_server(string text) => Assert.Equal("secret", Read(text).Configuration.Server.Password);
 
-    [Theory]
-    [InlineData("user default off nopass ~* +@all")]
-    [InlineData("user default on nopass ~app:* +@all")]
-    [InlineData("user default on nopass ~* +@all -@dangerous")]
-    [InlineData("user default on #2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b ~* +@all")]
-    [InlineData("requirepass other\nuser default on #2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b ~* +@all")]
-    public void A_default_user_who_may_less_or_has_an_unknown_password_stops_the_start(string text) =>
-        Assert.Throws<ConfigurationException>(() => Read(text));
-
     [Fact]
     public void A_name_stands_where_an_address_may()
     {

@@ -6,6 +6,7 @@ using RaftNode.Server.Configuration;
 using RaftNode.Server.Loop;
 using RaftNode.Server.Metrics;
 using RaftNode.Server.Sessions;
+using RaftNode.Server.Users;
 using RaftNode.Store.Keys;
 using RaftNode.Tests.Store;
 using RaftNode.Tests.Transport;
@@ -18,6 +19,8 @@ public sealed class AcceptorTests
     /// <summary>Addresses that are no machine's (RFC 5737).</summary>
     private static readonly BindAddress Nowhere = new(IPAddress.Parse("192.0.2.1"), "192.0.2.1");
 
+    private static Authentication Anyone => new(new UserTable(), new DenialLog(new(), new StoreState(new RecordedEvents())), new());
+
     [Fact]
     public void A_server_that_could_go_neither_forth_nor_back_moves_when_it_can()
     {
@@ -25,7 +28,8 @@ public sealed class AcceptorTests
         using var poller = network.CreatePoller();
         var settings = new ServerSettings { Port = FreePorts.Next() };
         using var acceptor = new Acceptor(
-            network, poller, new SessionTable(), settings, new ServerStatistics(), new StoreState(new RecordedEvents()), NullLogger.Instance);
+            network, poller, new SessionTable(), settings, new ServerStatistics(), new StoreState(new RecordedEvents()), Anyone,
+            NullLogger.Instance);
         acceptor.Listen();
         settings.Bind = [Nowhere];
         Assert.Throws<SocketException>(() => acceptor.Move([Nowhere], settings.Port));
@@ -43,7 +47,8 @@ public sealed class AcceptorTests
         using var poller = network.CreatePoller();
         var settings = new ServerSettings { Port = FreePorts.Next() };
         var (sessions, statistics, log) = (new SessionTable(), new ServerStatistics(), new RecordedLog());
-        using var acceptor = new Acceptor(network, poller, sessions, settings, statistics, new StoreState(new RecordedEvents()), log);
+        using var acceptor = new Acceptor(
+            network, poller, sessions, settings, statistics, new StoreState(new RecordedEvents()), Anyone, log);
         acceptor.Listen();
 
         using (var client = new TcpClient("127.0.0.1", settings.Port) { LingerState = new LingerOption(enable: true, seconds: 0) })

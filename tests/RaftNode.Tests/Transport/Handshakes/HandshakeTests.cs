@@ -122,6 +122,16 @@ public sealed class HandshakeTests
     }
 
     [Fact]
+    public void Either_end_refuses_a_version_that_cannot_read_the_data_of_the_group()
+    {
+        var (dialer, acceptor) = (HandshakePair.Self(1), HandshakePair.Self(2));
+        dialer.RequiredVersion = acceptor.RequiredVersion = HandshakeSelf.Version + 1;
+
+        Assert.Equal(RefusalReason.Version, new HandshakePair(dialer: dialer).Talk().Dialer.Protocol.Refusal!.Reason);
+        Assert.Equal(RefusalReason.Version, new HandshakePair(acceptor: acceptor).Talk().Acceptor.Protocol.Refusal!.Reason);
+    }
+
+    [Fact]
     public void B20_a_newer_member_that_still_speaks_this_version_is_welcome()
     {
         var hello = new Hello(1, 9, HandshakePair.Self(1).Identity, 2, new byte[Hello.NonceBytes], HandshakePair.Self(1).Cluster);

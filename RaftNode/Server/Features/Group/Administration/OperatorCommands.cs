@@ -10,7 +10,12 @@ internal sealed class OperatorCommands(
 {
     public IEnumerable<Command> Rows =>
     [
-        RaftRow.OfRedisRaft("raft.info", 1, Info) with { Summary = "This server's view of its group, as INFO raft has it" },
+        RaftRow.OfRedisRaft("raft.info", 1, Info) with
+        {
+            // Clients find the leader by it, so it is not for administrators alone.
+            Flags = RaftRow.AnyTime | CommandFlags.NoMulti | CommandFlags.SkipMonitor, Categories = AclCategories.Connection,
+            Summary = "This server's view of its group, as INFO raft has it",
+        },
         RaftRow.OfRedisRaft("raft.snapshot", 1, Snapshot) with { Summary = "Take a snapshot and shorten the log" },
         RaftRow.OfRedisRaft("raft.transfer_leader", -1, Transfer) with
         {

@@ -86,7 +86,8 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
     private int? Connect(Session session, Member leader)
     {
         var tls = server.Settings.PrefersTls ? server.Settings.TlsContext : null;
-        if (GroupSession.Of(session).Proxy is { } earlier && (!earlier.LeadsTo(leader) || (earlier.Tls is null && tls is not null)))
+        if (GroupSession.Of(session).Proxy is { } earlier
+            && ((!earlier.LeadsTo(leader) || (earlier.Tls is null && tls is not null)) || earlier.User != session.User.Name))
         {
             if (!earlier.IsQuiet)
             {
@@ -104,7 +105,7 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
 
         if (!connection.Exchange.IsPreparedFor(session.Version, session.Database))
         {
-            connection.Exchange.Prepare(session.Version, session.Database, server.Settings.Password);
+            connection.Exchange.Prepare(session.Version, session.Database, server.Settings.MemberCredentials, connection.User);
             connections.SendLater(connection);
             return 0;
         }

@@ -12,6 +12,9 @@ internal sealed class ProxyConnection(Session session, Member leader, Func<RespW
 {
     public Session Session { get; } = session;
 
+    /// <summary>The user for which the leader executes the requests.</summary>
+    public string User { get; } = session.User.Name;
+
     public Member Leader { get; } = leader;
 
     public ProxyExchange Exchange { get; } = new(writer, fail, isLast: GroupSession.Of(session).Forwarding == Forwarding.Once);

@@ -1,5 +1,8 @@
 using System.Globalization;
 using System.Text;
+using RaftNode.Acl;
+using RaftNode.Consensus;
+using RaftNode.Server.Configuration;
 using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Group.Proxying;
@@ -65,12 +68,11 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
     public bool IsPreparedFor(RespVersion version, int database) => _version == version && _database == database;
 
     /// <summary>Sets the connection up like the client's. The client's requests wait for the replies.</summary>
-    public void Prepare(RespVersion version, int database, string password)
+    public void Prepare(RespVersion version, int database, Credentials member, string user)
     {
         if (_version is null)
         {
-            string[] authentication = password.Length > 0 ? ["AUTH", "default", password] : [];
-            AskForSelf(["HELLO", NumberOf(version), .. authentication]);
+            AskForSelf(["HELLO", NumberOf(version), "AUTH", member.User, member.Password]);
 
             // A former leader knows the next one. Two members that take each other for the leader must not forward for ever.
             AskForSelf(["RAFT.PROXY", isLast ? "NO" : "ONCE"]);
@@ -83,6 +85,12 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
         if (_database != database)
         {
             AskForSelf(["SELECT", $"{database}"]);
+        }
+
+        // The leader judges the calls of scripts, so it needs the client's user.
+        if (_version is null && ByteText.Decode(AclText.Encode(user)) is var name && name != member.User)
+        {
+            AskForSelf(["RAFT.AS", name]);
         }
 
         (_version, _database) = (version, database);
@@ -228,7 +236,7 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
         _requests.WriteArrayHeader(words.Length);
         foreach (var word in words)
         {
-            _requests.WriteBulkString(word);
+            _requests.WriteBulkString(ByteText.Encode(word));
         }
     }
 

@@ -87,14 +87,14 @@ public sealed class ProxyExchangeTests
     {
         Assert.False(_exchange.IsPreparedFor(RespVersion.Resp3, 2));
 
-        _exchange.Prepare(RespVersion.Resp3, 2, "secret");
+        _exchange.Prepare(RespVersion.Resp3, 2, new("default", "secret"), "default");
 
         Assert.Equal("HELLO 3 AUTH default secret RAFT.PROXY ONCE SELECT 2", WordsOf(TakeUnsent()));
         Assert.True(_exchange.IsPreparing);
         _exchange.Feed("%1\r\n+proto\r\n:3\r\n+OK\r\n+OK\r\n"u8);
         Assert.False(_exchange.IsPreparing);
         Assert.True(_exchange.IsPreparedFor(RespVersion.Resp3, 2));
-        _exchange.Prepare(RespVersion.Resp2, 0, "secret");
+        _exchange.Prepare(RespVersion.Resp2, 0, new("default", "secret"), "default");
         Assert.Equal("HELLO 2 SELECT 0", WordsOf(TakeUnsent()));
         Assert.Equal("", ToClient);
         Assert.Null(_exchange.Refusal);
@@ -103,7 +103,7 @@ public sealed class ProxyExchangeTests
     [Fact]
     public void A_leader_that_does_not_agree_is_not_asked()
     {
-        _exchange.Prepare(RespVersion.Resp2, 0, "secret");
+        _exchange.Prepare(RespVersion.Resp2, 0, new("default", "secret"), "default");
 
         _exchange.Feed("-WRONGPASS invalid username-password pair\r\n"u8);
 

@@ -1,0 +1,66 @@
+using System.Collections.Immutable;
+using System.Text;
+using RaftNode.Commands;
+using RedisLib.Resp;
+
+namespace RaftNode.Acl;
+
+/// <summary>
+/// The commands that a selector allows: the last rule that covers a command decides. Rules are kept by name, so that stored rules hold for
+/// the commands of later versions too.
+/// </summary>
+internal sealed class CommandRules
+{
+    private readonly bool _allowsOthers;
+    private readonly ImmutableList<CommandRule> _rules;
+
+    /// <summary>The verdicts so far, at most one for each row of the command table.</summary>
+    private readonly Dictionary<Command, Verdict> _verdicts = new(ReferenceEqualityComparer.Instance);
+
+    private CommandRules(bool allowsOthers, ImmutableList<CommandRule> rules) => (_allowsOthers, _rules) = (allowsOthers, rules);
+
+    public static CommandRules All { get; } = new(allowsOthers: true, []);
+
+    public static CommandRules None { get; } = new(allowsOthers: false, []);
+
+    public bool AllowAll => _allowsOthers && _rules.IsEmpty;
+
+    /// <summary>Adds a rule, and drops those that have no effect then.</summary>
+    public CommandRules With(CommandRule rule) => new(
+        _allowsOthers, [.. _rules.Where(one => !rule.Includes(one.Subject)).Append(rule).SkipWhile(one => one.Allows == _allowsOthers)]);
+
+    public bool Allow(Command command, in RespRequest request)
+    {
+        if (_rules.IsEmpty)
+        {
+            return _allowsOthers;
+        }
+
+        if (!_verdicts.TryGetValue(command, out var verdict))
+        {
+            _verdicts[command] = verdict = Judge(command);
+        }
+
+        foreach (var argument in verdict.FirstArguments)
+        {
+            if (request.Count > 1 && (request[1].SequenceEqual(argument) || Ascii.EqualsIgnoreCase(request[1], argument)))
+            {
+                return true;
+            }
+        }
+
+        return verdict.IsAllowed;
+    }
+
+    public override string ToString() => string.Join(' ', _rules.Prepend(new CommandRule(_allowsOthers, "@all")));
+
+    private Verdict Judge(Command command)
+    {
+        var last = _rules.FindLastIndex(rule => rule.Covers(command));
+        return new Verdict(
+            last < 0 ? _allowsOthers : _rules[last].Allows,
+            [.. _rules.Skip(last + 1).Select(rule => rule.FirstArgumentOf(command)).OfType<string>().Select(AclText.Encode)]);
+    }
+
+    private readonly record struct Verdict(bool IsAllowed, byte[][] FirstArguments);
+}

@@ -1,0 +1,81 @@
+using RaftNode.Commands;
+
+namespace RaftNode.Acl;
+
+/// <summary>Applies rules to users, from left to right. An invalid rule throws a <see cref="RuleException"/>.</summary>
+/// <param name="commands">The commands that rules may name; null accepts any name.</param>
+/// <param name="grantsChannels">Whether new users and selectors have all channels: <c>acl-pubsub-default</c>.</param>
+internal sealed class RuleReader(CommandTable? commands, bool grantsChannels)
+{
+    public const string Unmatched = "Unmatched parenthesis in acl selector";
+
+    private const string Sanitize = "sanitize-payload";
+
+    private readonly SelectorReader _selectors = new(commands);
+    private readonly Selector _empty = new() { HasAllChannels = grantsChannels };
+
+    /// <summary>Reads rules whose commands were checked before, or will be.</summary>
+    public static RuleReader Lenient { get; } = new(commands: null, grantsChannels: false);
+
+    /// <summary>Returns a disabled user without rights.</summary>
+    public User Create(string name) => AclText.IsWord(name)
+        ? new User(name, [_empty])
+        : throw new RuleException(name.Length == 0 ? "Usernames can't be empty" : "Usernames can't contain spaces or null characters");
+
+    /// <summary>Reads a name and the rules after it.</summary>
+    public User Read(IReadOnlyList<string> words) => Apply(Create(words.Count > 0 ? words[0] : ""), [.. words.Skip(1)]);
+
+    public User Apply(User user, string[] words)
+    {
+        foreach (var rule in RulesOf(words))
+        {
+            try
+            {
+                user = Apply(user, rule);
+            }
+            catch (RuleException problem)
+            {
+                throw new RuleException(problem.Message, rule);
+            }
+        }
+
+        return user;
+    }
+
+    /// <summary>Joins the words of each selector to one rule.</summary>
+    private static List<string> RulesOf(string[] words)
+    {
+        var rules = new List<string>();
+        for (var first = 0; first < words.Length;)
+        {
+            var last = words[first].StartsWith('(') ? Array.FindIndex(words, first, word => word.EndsWith(')')) : first;
+            rules.Add(last < 0 ? throw new RuleException(Unmatched, words[first]) : string.Join(' ', words[first..(last + 1)]));
+            first = last + 1;
+        }
+
+        return rules;
+    }
+
+    private User Apply(User user, string rule) => rule.ToLowerInvariant() switch
+    {
+        "" => user,
+        "on" => user with { IsEnabled = true },
+        "off" => user with { IsEnabled = false },
+        "nopass" => user with { Passwords = Passwords.Waived },
+        "resetpass" => user with { Passwords = Passwords.None },
+        (Sanitize or "skip-sanitize-payload") and var word => user with { Sanitizing = word },
+        "clearselectors" => user with { Selectors = [user.Selectors[0]] },
+        "reset" => Create(user.Name) with { Sanitizing = Sanitize },
+        ['>' or '#', ..] => user with { Passwords = user.Passwords.With(HashIn(rule)) },
+        ['<' or '!', ..] => user with { Passwords = user.Passwords.Without(HashIn(rule)) },
+        ['(', .., ')'] => user with { Selectors = user.Selectors.Add(SelectorOf(AclText.WordsOf(rule[1..^1]))) },
+        _ => user with { Selectors = user.Selectors.SetItem(0, _selectors.Apply(user.Selectors[0], rule)) },
+    };
+
+    private static string HashIn(string rule) => rule[0] is '>' or '<' ? Passwords.HashOf(AclText.Encode(rule[1..])) : rule[1..];
+
+    /// <summary>A rule that ends with a parenthesis would end the selector when the user's line is read back.</summary>
+    private Selector SelectorOf(string[] rules) => Array.Exists(rules, rule => rule.EndsWith(')'))
+        ? throw new RuleException($"{RuleException.Syntax}: write [)] for a parenthesis at the end of a pattern in a selector")
+        : rules.Aggregate(_empty, _selectors.Apply);
+}

@@ -1,0 +1,80 @@
+using RaftNode.Commands;
+using RaftNode.Commands.Introspection;
+
+namespace RaftNode.Acl;
+
+/// <summary>Applies the rules about commands, keys and channels.</summary>
+/// <param name="commands">The commands that rules may name; null accepts any name.</param>
+internal sealed class SelectorReader(CommandTable? commands)
+{
+    public Selector Apply(Selector selector, string rule) => Lowered(rule) switch
+    {
+        "allkeys" or "~*" => selector with { HasAllKeys = true, Keys = [] },
+        "resetkeys" => selector with { HasAllKeys = false, Keys = [] },
+        "allchannels" or "&*" => selector with { HasAllChannels = true, Channels = [] },
+        "resetchannels" => selector with { HasAllChannels = false, Channels = [] },
+        "allcommands" or "+@all" => selector with { Commands = CommandRules.All },
+        "nocommands" or "-@all" => selector with { Commands = CommandRules.None },
+
+        // Valkey writes this rule for a user of all databases, which every user is here.
+        "alldbs" => selector,
+        _ when !AclText.IsWord(rule) => throw new RuleException(RuleException.Syntax),
+        ['~' or '%', ..] => selector.HasAllKeys ? throw Superfluous("keys", "patterns") : WithKeys(selector, PatternOf(rule)),
+        ['&', ..] => selector.HasAllChannels ? throw Superfluous("channels", "channels") : WithChannel(selector, AclText.Encode(rule[1..])),
+        ['+' or '-', .. var subject] => selector with { Commands = selector.Commands.With(CommandRuleOf(rule[0] == '+', subject)) },
+        _ => throw new RuleException(RuleException.Syntax),
+    };
+
+    /// <summary>Lowers only ASCII letters, since other characters stand for bytes.</summary>
+    private static string Lowered(string rule) => new([.. rule.Select(one => char.IsAscii(one) ? char.ToLowerInvariant(one) : one)]);
+
+    private static RuleException Superfluous(string kind, string list) => new(
+        $"Adding a pattern after the * pattern (or the 'all{kind}' flag) is not valid and does not have any effect. "
+        + $"Try 'reset{kind}' to start with an empty list of {list}");
+
+    private static KeyPattern PatternOf(string rule)
+    {
+        var start = rule.IndexOf('~') + 1;
+        var glob = AclText.Encode(rule[start..]);
+        return Lowered(rule[..start]) switch
+        {
+            "~" or "%rw~" or "%wr~" => new KeyPattern(glob, Reads: true, Writes: true),
+            "%r~" => new KeyPattern(glob, Reads: true, Writes: false),
+            "%w~" => new KeyPattern(glob, Reads: false, Writes: true),
+            _ => throw new RuleException(RuleException.Syntax),
+        };
+    }
+
+    private static Selector WithKeys(Selector selector, KeyPattern added) => selector with
+    {
+        Keys = selector.Keys.FirstOrDefault(pattern => pattern.Glob.SequenceEqual(added.Glob)) is { } same
+            ? selector.Keys.Replace(same, same with { Reads = same.Reads || added.Reads, Writes = same.Writes || added.Writes })
+            : selector.Keys.Add(added),
+    };
+
+    private static Selector WithChannel(Selector selector, byte[] added) =>
+        selector.Channels.Any(one => one.SequenceEqual(added)) ? selector : selector with { Channels = selector.Channels.Add(added) };
+
+    private CommandRule CommandRuleOf(bool allows, string subject)
+    {
+        if (subject is ['@', .. var word])
+        {
+            return new CommandRule(allows, subject, CommandWords.CategoryOf(word) ?? throw new RuleException(RuleException.UnknownName));
+        }
+
+        var problem = commands is null || Find(subject) is not null || AbsentCommands.Include(subject) ? null
+            : allows ? ProblemOfFirstArgument(subject)
+            : RuleException.UnknownName;
+        return problem is null ? new CommandRule(allows, subject) : throw new RuleException(problem);
+    }
+
+    private string? ProblemOfFirstArgument(string subject) => Find(subject[..Math.Max(0, subject.LastIndexOf('|'))]) switch
+    {
+        { } command when command.Name.Contains('|') => "Allowing first-arg of a subcommand is not supported",
+        not null when subject.EndsWith('|') => RuleException.Syntax,
+        { Subcommands.Count: 0 } => null,
+        _ => RuleException.UnknownName,
+    };
+
+    private Command? Find(string name) => commands?.FindByFullName(AclText.Encode(name));
+}
