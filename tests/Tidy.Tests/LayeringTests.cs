@@ -54,6 +54,8 @@ public sealed class LayeringTests
             "a script knows nothing of the server but what it is given"),
         ("RaftNode/Commands/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "ILogger", "File.", "RaftNode.Persistence.Files", "RaftNode.Server", "RaftNode.Network"],
             "a command gives the same result wherever and whenever it is applied"),
+        ("RaftNode/Acl/", ["System.Net", "Socket", "TimeProvider", "Task", "Thread", "ILogger", "File.", "RaftNode.Server"],
+            "a verdict is a function of a user and a request"),
         ("RaftNode/Raft/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "DateTime", "Task", "Thread", "Random.Shared", "new Random", "ILogger", "File.", "RaftNode.Store", "RaftNode.Commands", "RaftNode.Persistence", "RaftNode.Observability", "RaftNode.Server"],
             "consensus is a function of what it is told: no clock, chance, disk or network of its own"),
         ("RaftNode/Persistence/Rdb/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "ILogger", "File.", "RaftNode.Persistence.Files", "RaftNode.Commands", "RaftNode.Server"],

@@ -70,6 +70,9 @@ sed -i -E 's/(r config set|config_set|config_get_set) list-compress-depth [^]]*|
 # What loads the append-only file anew says so by its settings alone, which a group refuses, and all that follows would be left out.
 sed -i '/appendonly yes/s/needs:debug/needs:debug needs:save/' "$folder"/tests/unit/type/stream*.tcl
 
+# There is no MIGRATE. The test that asks for its keys also sets up the user of those that follow.
+sed -i '/DRYRUN command-test MIGRATE/d' "$folder/tests/unit/acl-v2.tcl"
+
 # There is no debugger of scripts, and this line, which is in no test, would end the unit.
 sed -i '/^    r script debug sync$/d' "$folder/tests/unit/scripting.tcl"
 
