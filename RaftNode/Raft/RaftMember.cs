@@ -23,7 +23,7 @@ internal sealed class RaftMember
     private readonly SnapshotReceiver _receiver;
 
     /// <summary>Starts a member.</summary>
-    /// <param name="id">Its number.</param>
+    /// <param name="id">The member's id.</param>
     /// <param name="settings">Times and limits.</param>
     /// <param name="random">Spreads elections; two members, or two runs of one, must not have the same seed.</param>
     /// <param name="disk">Reads entries that have left memory.</param>
@@ -66,7 +66,7 @@ internal sealed class RaftMember
     /// <summary>Whether it leads, and may not hand over yet because of a <see cref="Promise"/>.</summary>
     public bool IsBoundByPromise => _roles.Leadership is { MayYield: false };
 
-    /// <summary>The time at which a leader was heard of last.</summary>
+    /// <summary>The time of the last message from a leader.</summary>
     public TimeSpan LeaderContact => _state.LeaderContact;
 
     /// <summary>
@@ -136,7 +136,7 @@ internal sealed class RaftMember
     /// <summary>Returns the content of a snapshot that is taken after the entry at an index of the log.</summary>
     public SnapshotContent ContentAt(long index) => _state.ContentAt(index);
 
-    /// <summary>Does what is to be done by the clock.</summary>
+    /// <summary>Handles the timers that are due.</summary>
     public void Tick(TimeSpan now)
     {
         _state.Now = Later(now);
@@ -205,17 +205,15 @@ internal sealed class RaftMember
         }
     }
 
-    /// <summary>Has each member execute as soon as possible what the log has by now, also those that the group can do without.</summary>
+    /// <summary>Sends the present log to all members without delay, spare voters included, so that they execute it soon.</summary>
     public void HastenAll() => _roles.Leadership?.HastenAll();
 
-    /// <summary>Asks the group to agree on something.</summary>
-    /// <param name="payload">Its bytes, which are not changed any more.</param>
+    /// <summary>Proposes an entry.</summary>
+    /// <param name="payload">The bytes of the entry. The caller must not change them afterwards.</param>
     public Proposal Propose(ReadOnlyMemory<byte> payload) =>
         _roles.Leadership?.Propose(payload) ?? new Proposal(default, ProposalRefusal.NotLeader);
 
-    /// <summary>
-    /// Changes the members. It is done when the entry at the position is committed; what a new member's promotion needs follows by itself.
-    /// </summary>
+    /// <summary>Proposes a change of members, which is done when its entry commits. A new member is promoted automatically.</summary>
     public ChangeRefusal ChangeMembers(MembersChange change, out LogPosition position)
     {
         position = default;
@@ -229,7 +227,7 @@ internal sealed class RaftMember
         return _roles.Leadership?.Transfer(target) ?? TransferRefusal.NotLeader;
     }
 
-    /// <summary>Asks whether a read of the state is linearizable; <see cref="RaftEffects.Reads"/> tells, at once under a lease.</summary>
+    /// <summary>Begins a linearizable read. Its outcome appears in <see cref="RaftEffects.Reads"/>, at once under a lease.</summary>
     /// <param name="token">The caller's number for it.</param>
     /// <param name="mayUseLease">Whether the clocks of the group may be trusted to run about equally fast.</param>
     /// <param name="now">The time, taken after the state was read: under a lease it is the time for which the read is right.</param>
@@ -273,7 +271,7 @@ internal sealed class RaftMember
     public void SnapshotTaken(long index) => _state.NoteSnapshot(index);
 
     /// <summary>Lets entries up to this one go, as far as the snapshot has them and they are on disk.</summary>
-    /// <returns>Up to where the log was given up: the caller may drop as much of it from the disk.</returns>
+    /// <returns>The index up to which the caller may drop the log from the disk.</returns>
     public long Compact(long index) => _state.Compact(index);
 
     /// <summary>Sends a part of a snapshot that was wanted.</summary>
@@ -282,10 +280,10 @@ internal sealed class RaftMember
     /// <summary>Reports that a wanted part cannot be read. The leader decides again what to send to that member.</summary>
     public void SnapshotUnavailable(ulong to) => _roles.Leadership?.SnapshotUnavailable(to);
 
-    /// <summary>The snapshot whose last part came is on disk and is the state now.</summary>
+    /// <summary>Reports that the received snapshot is on disk and loaded.</summary>
     public void SnapshotInstalled(LogPosition position) => _receiver.Installed(position);
 
-    /// <summary>The snapshot whose last part came cannot be used, or a part of one cannot be kept; the state is what it was.</summary>
+    /// <summary>Reports that a received snapshot could not be stored or loaded. The state is unchanged.</summary>
     public void SnapshotFailed(LogPosition position) => _receiver.Failed(position);
 
     /// <summary>Messages to a member were dropped, or its connection broke.</summary>

@@ -16,8 +16,7 @@ internal sealed record RaftSettings
     public TimeSpan ElectionTimeoutMinimum { get; init; } = TimeSpan.FromMilliseconds(600);
 
     /// <summary>
-    /// At the latest then a follower campaigns; when is chosen by chance, so that two rarely do at once (Raft paper 5.2). A leader that
-    /// has not heard of a quorum for as long steps down.
+    /// The upper bound of the random election timeout (Raft paper 5.2). A leader without contact to a quorum for this long steps down.
     /// </summary>
     public TimeSpan ElectionTimeoutMaximum { get; init; } = TimeSpan.FromMilliseconds(1200);
 
@@ -62,9 +61,7 @@ internal sealed record RaftSettings
     /// </summary>
     public int MaxWaitingReads { get; init; } = 16 * 1024;
 
-    /// <summary>
-    /// Rounds of heartbeats for reads that are under way at once: what a slow network needs, and few enough messages on a fast one.
-    /// </summary>
+    /// <summary>The most heartbeat rounds in flight for reads: enough for a slow network, and few messages on a fast one.</summary>
     public int MaxReadRounds { get; init; } = 4;
 
     /// <summary>The rules for the decisions of a leader. No setting of a server changes them.</summary>

@@ -2,7 +2,7 @@ using RaftNode.Raft.Messages;
 
 namespace RaftNode.Raft.Roles;
 
-/// <summary>Rounds of heartbeats, and what follows from their answers: that a read is linearizable, and a lease.</summary>
+/// <summary>Rounds of heartbeats, whose replies confirm reads and extend the lease.</summary>
 internal sealed class Heartbeats(MemberState state, List<Progress> others, Majority majority)
 {
     private readonly Rounds _rounds = new();

@@ -156,7 +156,7 @@ internal sealed class Leadership
     {
         if (IsEstablished)
         {
-            // It needs what is committed, and has to know that it is.
+            // The follower needs the committed entries and the commit index without delay.
             _replication.Find(request.From)?.IsWaitedFor = true;
             _heartbeats.Reads.Add(request.From, request.Number, _heartbeats.NextRound, _state.Commit);
         }
@@ -173,7 +173,7 @@ internal sealed class Leadership
         _awaited = _state.Log.Last.Index;
     }
 
-    /// <summary>Does what is to be done by the clock.</summary>
+    /// <summary>Handles the timers that are due.</summary>
     public void Tick()
     {
         if (_laterTerm != 0 && MayYield)
@@ -213,7 +213,7 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>Sends what has gathered; it is called once for all that was handed in since the last time.</summary>
+    /// <summary>Sends the messages for all inputs since the last call.</summary>
     public void Flush()
     {
         _first.Choose(isEachNeeded: _transfer.Target != 0);
@@ -352,7 +352,7 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>The voter whose log is furthest, but for this member; null where there is none.</summary>
+    /// <summary>Returns the other voter with the longest log, or null.</summary>
     private Progress? Furthest()
     {
         Progress? best = null;

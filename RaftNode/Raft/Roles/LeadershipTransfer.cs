@@ -3,8 +3,8 @@ using RaftNode.Raft.Messages;
 namespace RaftNode.Raft.Roles;
 
 /// <summary>
-/// Hands the leadership to another member: no more proposals, until it has everything and campaigns (Raft thesis 3.10). It ends with the
-/// leadership (F2).
+/// Hands the leadership over (Raft thesis 3.10). Proposals pause until the target has the whole log and campaigns. The transfer ends with
+/// the leadership (F2).
 /// </summary>
 internal sealed class LeadershipTransfer(MemberState state, LeaderPromise promise)
 {
@@ -14,8 +14,8 @@ internal sealed class LeadershipTransfer(MemberState state, LeaderPromise promis
     public ulong Target { get; private set; }
 
     /// <summary>
-    /// Whether some member was asked to campaign in this term. The request may arrive at any later time, and then it is elected although
-    /// others hear of this leader: no lease holds any more (B5).
+    /// Whether a member was asked to campaign in this term. The request may arrive at any later time and overrides loyalty, so no lease
+    /// holds afterwards (B5).
     /// </summary>
     public bool HasAsked { get; private set; }
 
@@ -26,7 +26,7 @@ internal sealed class LeadershipTransfer(MemberState state, LeaderPromise promis
     }
 
     /// <summary>Asks the target to campaign if it has everything, and the leases of clients have ended.</summary>
-    /// <param name="target">Its progress, or null when it is no member any more.</param>
+    /// <param name="target">The target's progress, or null if it was removed.</param>
     public void Step(Progress? target)
     {
         if (Target == 0)

@@ -13,7 +13,7 @@ internal sealed class MemberState
     /// <summary>The highest commit index that any leader has sent. It may arrive before the entries.</summary>
     private long _toldCommit;
 
-    /// <summary>The time from which on what a leader says is known to be new.</summary>
+    /// <summary>The time from which a leader's messages are known to be fresh.</summary>
     private TimeSpan _hearsNewsFrom;
 
     public MemberState(ulong id, RaftSettings settings, Random random, ILogReader disk, RecoveredState recovered, TimeSpan now)
@@ -46,7 +46,7 @@ internal sealed class MemberState
 
     public Outbox Outbox { get; } = new();
 
-    /// <summary>The time of what is being handled.</summary>
+    /// <summary>The time of the current input.</summary>
     public TimeSpan Now { get; set; }
 
     public HardState HardState { get; private set; }
@@ -58,7 +58,7 @@ internal sealed class MemberState
     /// <summary>The id of the leader of this term as far as is known; 0 is unknown.</summary>
     public ulong Leader { get; private set; }
 
-    /// <summary>The time at which a leader was heard of last.</summary>
+    /// <summary>The time of the last message from a leader.</summary>
     public TimeSpan LeaderContact { get; private set; }
 
     /// <summary>Whether a leader's lease may depend on this member, which then helps no other candidate.</summary>
@@ -97,10 +97,10 @@ internal sealed class MemberState
     /// <summary>Whether a snapshot is being loaded in place of the state. This member commits nothing meanwhile.</summary>
     public bool IsLoading { get; set; }
 
-    /// <summary>Whether damage took what this member vouched for.</summary>
+    /// <summary>Whether this member has lost acknowledged entries to damage.</summary>
     public bool IsRepairing => HardState.MustReach != LogPosition.Origin;
 
-    /// <summary>Waits for a leader to be heard of.</summary>
+    /// <summary>Begins a new random election timeout.</summary>
     public void RestartElectionTimer() =>
         ElectionDeadline = Now + Between(Settings.ElectionTimeoutMinimum, Settings.ElectionTimeoutMaximum);
 
@@ -190,7 +190,7 @@ internal sealed class MemberState
         return bytes;
     }
 
-    /// <summary>Commits, as a follower, what the leader says is committed, as far as this log is known to be the leader's.</summary>
+    /// <summary>Follows the leader's commit index, as far as this log is known to match the leader's.</summary>
     public void AdvanceCommitAsTold(long leaderCommit)
     {
         _toldCommit = Math.Max(_toldCommit, leaderCommit);
@@ -210,7 +210,7 @@ internal sealed class MemberState
         ReleaseMemory();
     }
 
-    /// <summary>Lets what the disk has leave memory.</summary>
+    /// <summary>Releases persisted entries from memory.</summary>
     public void ReleaseMemory() => Log.Release(Math.Min(Applied, Outbox.PersistedIndex), Settings.CachedBytes);
 
     /// <summary>This member took a snapshot and has it on disk.</summary>
@@ -226,7 +226,7 @@ internal sealed class MemberState
     public SnapshotContent ContentAt(long index) => new(Log.PositionOf(index), _history.At(index));
 
     /// <summary>The log gives up entries that a snapshot has, but none that are still on their way to the disk.</summary>
-    /// <returns>The index of the last one that was given up.</returns>
+    /// <returns>The index of the last dropped entry.</returns>
     public long Compact(long index)
     {
         index = Math.Min(index, Math.Min(Snapshot.Position.Index, Outbox.PersistedIndex));
@@ -300,7 +300,7 @@ internal sealed class MemberState
         }
     }
 
-    /// <summary>A log that ends no earlier than what was lost has it again: a leader of that term or a later one wrote it.</summary>
+    /// <summary>Ends the repair once the log reaches the lost position: a leader of that term or a later one has written it.</summary>
     private void NoteReached()
     {
         if (IsRepairing && Log.Last >= HardState.MustReach)

@@ -3,7 +3,7 @@ namespace RaftNode.Raft.Roles;
 /// <summary>Moves a member from role to role.</summary>
 internal sealed class RoleSwitch(MemberState state)
 {
-    /// <summary>In so many election timeouts voters that can elect one of theirs have done so.</summary>
+    /// <summary>The election timeouts for which a non-voter waits. Voters that can elect a leader have done so by then.</summary>
     private const int PatienceWithoutVote = 5;
 
     /// <summary>The leadership while there is one.</summary>

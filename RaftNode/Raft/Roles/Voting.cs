@@ -6,7 +6,7 @@ namespace RaftNode.Raft.Roles;
 /// <summary>Answers candidates and pre-candidates.</summary>
 internal sealed class Voting(MemberState state, RoleSwitch roles)
 {
-    /// <summary>Says whether it would vote so. Neither term nor timer nor what is known of a leader change (F7).</summary>
+    /// <summary>Answers a pre-vote. The term, the timer and the known leader stay unchanged (F7).</summary>
     public void Answer(PreVoteRequest request)
     {
         var isGranted = request.Term > state.Term && IsElectable(request.Last) && !HasLeader(request.From);
