@@ -103,6 +103,12 @@ internal sealed class SimulationCommand(string[] arguments)
 
         (var seed, problem) = runs.Failed.First();
         problem = problem.Split('\n')[0];
+        if (make().NeedsCaches && !problem.StartsWith("I2", StringComparison.Ordinal))
+        {
+            problem = $"NOT found as a stale read: seed {seed}: {problem}";
+            return null;
+        }
+
         var sound = new SeedRuns(seed, count: 1);
         sound.Run((_, _) => { });
         if (sound.Passed == 1)

@@ -82,7 +82,9 @@ internal static class EarlyRelease
         public override void AfterRound(ServerContext server) => _servers[server.Machine] = server;
 
         public override IPeers Around(IPeers peers, PeerInbox inbox, SimulatedMachine machine) => new WrongPeers(
-            peers, message => WaitingLeader(_servers.GetValueOrDefault(machine)) is { } node ? Tell(message, node.Core) : message, _ => { });
+            peers,
+            message => WaitingLeader(_servers.GetValueOrDefault(machine)) is { } node ? Tell(message, node.Core) : message,
+            _ => { });
 
         private static RaftMessage Tell(RaftMessage message, RaftMember core) => message switch
         {

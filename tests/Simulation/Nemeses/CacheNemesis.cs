@@ -2,7 +2,7 @@ using Simulation.Clients.Caching;
 
 namespace Simulation.Nemeses;
 
-/// <summary>Stalls caching clients and breaks their connections. In some lives it hands the lead over often, or with late requests.</summary>
+/// <summary>Stalls caching clients and breaks their connections. In some lives it also hands the lead over often.</summary>
 internal sealed class CacheNemesis(Life life, OperatorNemesis operators)
 {
     public void Begin(TimeSpan until)
@@ -18,12 +18,12 @@ internal sealed class CacheNemesis(Life life, OperatorNemesis operators)
         }
     }
 
-    private void Repeat(Action action, TimeSpan longestPause, TimeSpan until) => life.Agenda.In(longestPause * life.Random.NextDouble(), () =>
+    private void Repeat(Action action, TimeSpan maxPause, TimeSpan until) => life.Agenda.In(maxPause * life.Random.NextDouble(), () =>
     {
         if (life.Agenda.Now < until)
         {
             action();
-            Repeat(action, longestPause, until);
+            Repeat(action, maxPause, until);
         }
     });
 

@@ -16,6 +16,7 @@ internal sealed class LeaseLine
     private readonly Queue<Action<RespValue>> _awaited = new();
     private (TimeSpan From, TimeSpan Length) _grant;
     private TimeSpan _renewAt;
+    private bool _isOpen;
     private long _invalidations;
     private bool _isBroken;
 
@@ -24,7 +25,8 @@ internal sealed class LeaseLine
         (_process, _table, _pushes) = (process, table, process.QueueOf(ClientThread.Invalidations));
         var replies = process.QueueOf(ClientThread.Leases);
         _connection = new Connection(
-            life, node, name, value => (value.Type == RespType.Push ? _pushes : replies).Carry(() => Take(value)), _ => _pushes.Carry(lost));
+            life, node, name,
+            value => (value.Type == RespType.Push ? _pushes : replies).Carry(() => Take(value)), _ => _pushes.Carry(lost));
         Ask(["HELLO", "3"], _ => { });
         Ask(["RAFT.CACHE", "OPEN"], reply =>
         {
@@ -35,6 +37,7 @@ internal sealed class LeaseLine
                 return;
             }
 
+            _isOpen = true;
             opened(reply.AsInt64());
         });
     }
@@ -45,7 +48,7 @@ internal sealed class LeaseLine
 
     public void RenewIfDue()
     {
-        if (_awaited.Count == 0 && _process.Now is var sentAt && sentAt >= _renewAt)
+        if (_isOpen && _awaited.Count == 0 && _process.Now is var sentAt && sentAt >= _renewAt)
         {
             Ask(["RAFT.CACHE", "LEASE", $"{_invalidations}"], reply =>
                 Extend(_process.Has(ClientDefect.CountsFromReply) ? _process.Now : sentAt, TimeSpan.FromMilliseconds(reply.AsInt64())));
