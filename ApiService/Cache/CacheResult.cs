@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using ApiService.Json;
+using ApiService.Topologies;
 using Microsoft.AspNetCore.Http.Metadata;
 
 namespace ApiService.Cache;

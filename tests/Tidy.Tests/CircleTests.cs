@@ -8,7 +8,6 @@ public sealed partial class CircleTests
     /// <summary>The folders that are still part of a circle, by their parent. A folder may leave this list; none may join it.</summary>
     private static readonly string[] Known =
     [
-        "ApiService: Cache Json",
         "RedisLib: Administration Connections Modes Routing Telemetry",
     ];
 

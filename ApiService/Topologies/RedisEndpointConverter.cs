@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 using System.Text.Unicode;
 using RedisLib;
 
-namespace ApiService.Json;
+namespace ApiService.Topologies;
 
 /// <summary>Writes an endpoint as <c>host:port</c>.</summary>
 internal sealed class RedisEndpointConverter : JsonConverter<RedisEndpoint>

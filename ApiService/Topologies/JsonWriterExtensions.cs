@@ -1,7 +1,7 @@
 using System.Text.Json;
 using RedisLib;
 
-namespace ApiService.Json;
+namespace ApiService.Topologies;
 
 /// <summary>Methods that our own writers of JSON share.</summary>
 internal static class JsonWriterExtensions
