@@ -44,7 +44,7 @@ internal sealed class GroupRequest<T>(Credentials credentials, RedisCommand comm
     /// The time to connect. It begins short, since a redirection may name an address that a member has just left, and doubles with each
     /// failure, for slow networks.
     /// </summary>
-    private TimeSpan _connectTimeout = TimeSpan.FromMilliseconds(250);
+    public TimeSpan ConnectTimeout { get; private set; } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Whether a group without a password refuses a server that has one. HELLO accepts any password then; AUTH does not.</summary>
     public bool RequiresSamePassword { get; init; }
@@ -109,7 +109,7 @@ internal sealed class GroupRequest<T>(Credentials credentials, RedisCommand comm
                 User = isDefault ? null : user,
                 Password = password.Length > 0 || !isDefault ? password : null,
                 SetupCommands = RequiresSamePassword && isDefault && password.Length > 0 ? [RedisCommand.Create("AUTH", password)] : [],
-                ConnectTimeout = _connectTimeout < timeout ? _connectTimeout : timeout,
+                ConnectTimeout = ConnectTimeout < timeout ? ConnectTimeout : timeout,
                 CommandTimeout = timeout,
                 Tls = Tls is { } tls ? new RedisTls { CreateOptions = _ => tls.DialingOptions() } : null,
             };
@@ -135,12 +135,12 @@ internal sealed class GroupRequest<T>(Credentials credentials, RedisCommand comm
         }
         catch (RedisConnectionException problem) when (problem.InnerException is AuthenticationException failure)
         {
-            _connectTimeout = timeout;
+            ConnectTimeout = timeout;
             return (null, null, $"TLS has failed: {failure.GetBaseException().Message} (the address must be a member's tls-port)");
         }
         catch (Exception problem) when (problem is RedisException or FormatException or InvalidCastException or OverflowException)
         {
-            _connectTimeout = _connectTimeout < timeout ? 2 * _connectTimeout : timeout;
+            ConnectTimeout = ConnectTimeout < timeout ? 2 * ConnectTimeout : timeout;
             return (null, null, problem.Message);
         }
     }
