@@ -5,9 +5,9 @@ namespace Simulation.Tests;
 /// <summary>Lives of groups of whole servers. Which scenario is in which of them is told in docs/scenarios.md.</summary>
 public sealed class SeedTests
 {
-    private const int SeedsATest = 50;
+    private const int SeedsATest = 20;
 
-    public static TheoryData<int> Batches => [.. Enumerable.Range(1, 9).Select(batch => batch * SeedsATest)];
+    public static TheoryData<int> Batches => [.. Enumerable.Range(1, 24).Select(batch => batch * SeedsATest)];
 
     [Fact]
     public void Whatever_happens_a_group_looks_like_one_server_that_loses_nothing() => Live(firstSeed: 0);
