@@ -1,10 +1,12 @@
 using Microsoft.AspNetCore.OutputCaching;
 using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using RedisLib.Caching;
+using RedisLib.Caching.Hybrid;
 using RedisLib.Locks;
 
 namespace RedisLib;
@@ -33,6 +35,32 @@ public static class RedisHostApplicationBuilderExtensions
         ArgumentNullException.ThrowIfNull(instanceName);
         builder.AddConnection(connectionName).AddSingleton<IDistributedCache>(
             services => new RedisDistributedCache(services.Connection(connectionName), instanceName, services.Clock()));
+        builder.Services.AddKeyedSingleton(connectionName, new CacheInstance(instanceName));
+        return builder;
+    }
+
+    /// <summary>
+    /// Registers a <see cref="HybridCache"/> whose replacements and removals reach the memory of all instances, on a Raft group before
+    /// they return. A missing entry is computed once for all instances. <c>AddHybridCache</c> sets its options and serializers.
+    /// </summary>
+    /// <remarks>Unless <c>Redis:NearCache</c> is set, it has a connection of its own, with a near cache of the default size.</remarks>
+    /// <inheritdoc cref="AddRedisDistributedCache"/>
+    public static IHostApplicationBuilder AddRedisHybridCache(
+        this IHostApplicationBuilder builder, string connectionName, string instanceName = "")
+    {
+        ArgumentNullException.ThrowIfNull(instanceName);
+        builder.AddConnection(connectionName).AddHybridCache();
+        object connectionKey = connectionName;
+        if (RedisSettings.Read(builder.Configuration, connectionName) is { NearCache: null } options)
+        {
+            // A near cache on the shared connection would change how fresh sessions and the application's own reads are.
+            connectionKey = (typeof(HybridCache), connectionName);
+            builder.Services.TryAddKeyedSingleton(connectionKey, (services, _) =>
+                RedisConnection.Create(options with { NearCache = new() }, services.GetService<ILoggerFactory>()));
+        }
+
+        builder.Services.Replace(ServiceDescriptor.Singleton<HybridCache>(
+            services => new RedisHybridCache(services.Connection(connectionKey), instanceName, services.Clock(), services)));
         builder.Services.AddKeyedSingleton(connectionName, new CacheInstance(instanceName));
         return builder;
     }
@@ -73,8 +101,8 @@ public static class RedisHostApplicationBuilderExtensions
         return builder;
     }
 
-    private static IRedisConnection Connection(this IServiceProvider services, string name) =>
-        services.GetRequiredKeyedService<IRedisConnection>(name);
+    private static IRedisConnection Connection(this IServiceProvider services, object key) =>
+        services.GetRequiredKeyedService<IRedisConnection>(key);
 
     private static TimeProvider Clock(this IServiceProvider services) => services.GetService<TimeProvider>() ?? TimeProvider.System;
 

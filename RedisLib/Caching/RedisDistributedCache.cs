@@ -21,15 +21,19 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
     /// </summary>
     internal const int MaxBackgroundRenewals = 16 * 1024;
 
-    private static readonly byte[] AbsoluteField = [.. "absexp"u8];
-    private static readonly byte[] SlidingField = [.. "sldexp"u8];
-    private static readonly byte[] DataField = [.. "data"u8];
+    private const string AbsoluteField = "absexp";
+    private const string SlidingField = "sldexp";
+    private const string DataField = "data";
+
+    private static readonly string[] Fields = [AbsoluteField, SlidingField, DataField];
 
     /// <summary>
     /// A new sliding time that took longer than this has waited for a master. It may have reached an entry that was written meanwhile,
     /// which then gets its own time back.
     /// </summary>
     private static readonly TimeSpan LateProlonging = TimeSpan.FromMilliseconds(100);
+
+    private readonly bool _hasNearCache = connection.NearCacheStatistics is not null;
 
     /// <summary>Whether the servers are older than Redis 7, and have no <c>PEXPIRE ... GT</c>.</summary>
     private volatile bool _lacksExpiryOptions;
@@ -38,7 +42,7 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
     public byte[]? Get(string key) => GetAsync(key).GetAwaiter().GetResult();
 
     public async Task<byte[]?> GetAsync(string key, CancellationToken token = default) =>
-        await ReadAsync(key, token).ConfigureAwait(false) is { IsNull: false } data ? data.AsBytes() : null;
+        await ReadAsync(key, token).ConfigureAwait(false) is { IsNull: false } data ? Owned(data.AsBytes()) : null;
 
     public bool TryGet(string key, IBufferWriter<byte> destination) => TryGetAsync(key, destination).AsTask().GetAwaiter().GetResult();
 
@@ -108,6 +112,9 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
         await connection.ExecuteTransactionAsync([RedisCommand.Create("UNLINK", RedisKey(key))], isRepeatable: true, token)
             .ConfigureAwait(false);
 
+    /// <summary>A caller may change the array that it gets, and a near cache keeps its own for the next read.</summary>
+    private byte[] Owned(byte[] data) => _hasNearCache ? [.. data] : data;
+
     private string RedisKey(string key)
     {
         ArgumentNullException.ThrowIfNull(key);
@@ -119,8 +126,7 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
     private async ValueTask<RespValue> ReadAsync(string key, CancellationToken token)
     {
         var redisKey = RedisKey(key);
-        var fields = (await connection.QueryAsync(
-            RedisCommand.Create("HMGET", redisKey, AbsoluteField, SlidingField, DataField), token).ConfigureAwait(false)).AsArray();
+        var fields = (await connection.ReadFieldsAsync(redisKey, Fields, token).ConfigureAwait(false)).Values;
         var expiration = CacheExpiration.Read(fields[0], fields[1]);
         if (expiration.Sliding is not null && Volatile.Read(ref _backgroundRenewals) < MaxBackgroundRenewals)
         {

@@ -1,0 +1,22 @@
+using Microsoft.Extensions.Logging;
+
+namespace RedisLib.Caching.Hybrid;
+
+/// <summary>The log of the hybrid cache. It names no keys, which may be secret.</summary>
+internal static partial class HybridCacheLog
+{
+    [LoggerMessage(450, LogLevel.Warning, "{Topology}: HybridCache answers a call without the cache. {Reason}")]
+    public static partial void Bypassed(ILogger logger, string topology, string reason);
+
+    [LoggerMessage(451, LogLevel.Error, "A key of {Length} characters is not cached: it is blank, or over MaximumKeyLength ({Limit}).")]
+    public static partial void KeyRefused(ILogger logger, int length, int limit);
+
+    [LoggerMessage(452, LogLevel.Error, "A value of {Length} bytes is not cached. Raise HybridCacheOptions.MaximumPayloadBytes ({Limit}).")]
+    public static partial void ValueRefused(ILogger logger, int length, long limit);
+
+    [LoggerMessage(453, LogLevel.Error, "A {Type} cannot be serialized, and is not cached. Register a serializer with AddSerializer.")]
+    public static partial void NotSerialized(ILogger logger, Type type, Exception exception);
+
+    [LoggerMessage(454, LogLevel.Warning, "An entry cannot be read as {Type}, and counts as missing. Give each type its own keys.")]
+    public static partial void NotDeserialized(ILogger logger, Type type, Exception exception);
+}

@@ -1,0 +1,87 @@
+using System.Buffers;
+using System.Collections.Concurrent;
+using System.ComponentModel;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Caching.Hybrid;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace RedisLib.Caching.Hybrid;
+
+/// <summary>Turns values into entries and back, with the serializers that are registered for the framework's HybridCache.</summary>
+internal sealed class Serializers(IServiceProvider services, ILogger logger)
+{
+    private readonly ConcurrentDictionary<Type, object> _byType = new();
+
+    /// <summary>Returns the entry of a value, or logs why it has none.</summary>
+    public Entry? Write<T>(T value)
+    {
+        if (value is null)
+        {
+            return Entry.NewValue(data: null);
+        }
+
+        try
+        {
+            var buffer = new ArrayBufferWriter<byte>();
+            Of<T>().Serialize(value, buffer);
+            return Entry.NewValue(buffer.WrittenSpan.ToArray());
+        }
+        catch (Exception exception)
+        {
+            HybridCacheLog.NotSerialized(logger, typeof(T), exception);
+            return null;
+        }
+    }
+
+    /// <summary>Reads the value of an entry. Another version of the application may have written it with another type.</summary>
+    public Lookup<T> Read<T>(Entry entry)
+    {
+        if (entry.IsNull)
+        {
+            return new(IsFound: default(T) is null, default!);
+        }
+
+        if (entry.SharedValue is StrongBox<T> shared)
+        {
+            return new(IsFound: true, shared.Value!);
+        }
+
+        try
+        {
+            // The framework's serializer of byte[] may return the array that it is given, which belongs to the near cache.
+            var value = Of<T>().Deserialize(new ReadOnlySequence<byte>(typeof(T) == typeof(byte[]) ? [.. entry.Data] : entry.Data));
+            if (Traits<T>.IsImmutable)
+            {
+                entry.SharedValue = new StrongBox<T>(value);
+            }
+
+            return new(IsFound: true, value);
+        }
+        catch (Exception exception)
+        {
+            HybridCacheLog.NotDeserialized(logger, typeof(T), exception);
+            return default;
+        }
+    }
+
+    /// <summary>A serializer of the type itself comes first, then the factories, the last registered first.</summary>
+    private static IHybridCacheSerializer<T> Find<T>(IServiceProvider services) =>
+        services.GetService<IHybridCacheSerializer<T>>() ?? services.GetServices<IHybridCacheSerializerFactory>().Reverse()
+            .Select(factory => factory.TryCreateSerializer<T>(out var serializer) ? serializer : null)
+            .First(serializer => serializer is not null)!;
+
+    private IHybridCacheSerializer<T> Of<T>() =>
+        (IHybridCacheSerializer<T>)_byType.GetOrAdd(typeof(T), static (_, provider) => Find<T>(provider), services);
+
+    private static class Traits<T>
+    {
+        public static readonly bool IsImmutable = typeof(T) == typeof(string)
+            || !RuntimeHelpers.IsReferenceOrContainsReferences<T>()
+            || (typeof(T).IsSealed && typeof(T).GetCustomAttribute<ImmutableObjectAttribute>() is { Immutable: true });
+    }
+}
+
+/// <summary>A value, which may be null, or with <see langword="default"/> the lack of one.</summary>
+internal readonly record struct Lookup<T>(bool IsFound, T Value);

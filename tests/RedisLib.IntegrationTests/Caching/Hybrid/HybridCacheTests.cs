@@ -1,0 +1,138 @@
+using Microsoft.Extensions.Caching.Hybrid;
+using TestServers;
+using static Microsoft.Extensions.Caching.Hybrid.HybridCacheEntryFlags;
+
+namespace RedisLib.IntegrationTests.Caching.Hybrid;
+
+/// <summary>The promises of the hybrid cache, on each topology.</summary>
+public abstract class HybridCacheTests(Instances instances)
+{
+    public static TheoryData<string, HybridCacheEntryFlags> Changes => new()
+    {
+        { "set", None }, { "remove", None }, { "tag", None }, { "wildcard", None }, { "refresh", None },
+        { "set", DisableDistributedCache }, { "remove", DisableDistributedCache }, { "tag", DisableDistributedCache },
+        { "refresh", DisableDistributedCache },
+    };
+
+    protected string Key { get; } = $"größe &={Guid.NewGuid()}";
+
+    protected string StoredKey => $"shop:hybrid:{Key}";
+
+    protected Instances Instances => instances;
+
+    protected HybridCache First => instances.First;
+
+    protected HybridCache Second => instances.Second;
+
+    [Theory]
+    [MemberData(nameof(Changes))]
+    public async Task A_change_ends_the_copy_in_the_memory_of_another_instance(string change, HybridCacheEntryFlags flags)
+    {
+        await First.GetAsync(Key, "old", flags);
+        await First.WarmAsync(Key, "old");
+
+        await instances.ExpectAsync(First, Key, await ChangeAsync(change));
+    }
+
+    [Theory]
+    [MemberData(nameof(Changes))]
+    public async Task A_computation_that_began_before_a_change_serves_no_later_call(string change, HybridCacheEntryFlags flags)
+    {
+        var (early, result) = await First.BeginAsync(Key, flags);
+        await ChangeAsync(change);
+        await CatchUpAsync();
+
+        var late = First.GetAsync(Key, "new", flags);
+        result.SetResult("old");
+
+        Assert.Equal("old", await early);
+        Assert.Equal("new", await late);
+    }
+
+    [Fact]
+    public async Task The_removal_of_a_tag_leaves_the_entries_without_it()
+    {
+        await First.SetAsync(Key, "stays", tags: ["a"]);
+        await First.SetAsync($"{Key}2", "goes", tags: ["a", "b"]);
+
+        await Second.RemoveByTagAsync("b");
+
+        Assert.Null(await Second.PeekAsync($"{Key}2", DisableLocalCache));
+        Assert.Equal("stays", await Second.PeekAsync(Key, DisableLocalCache));
+    }
+
+    [Fact]
+    public async Task A_missing_entry_is_computed_once_for_all_callers_of_all_instances()
+    {
+        var computations = 0;
+
+        var values = await Task.WhenAll(Enumerable.Range(0, 40).Select(async caller => await (caller % 2 == 0 ? First : Second)
+            .GetOrCreateAsync(Key, _ => new ValueTask<int>(Interlocked.Increment(ref computations)))));
+
+        Assert.All(values, value => Assert.Equal(1, value));
+    }
+
+    [Fact]
+    public async Task Another_instance_takes_over_at_the_end_of_a_lease_and_the_old_owner_stores_nothing()
+    {
+        var (paused, result) = await First.BeginAsync(Key);
+        var takeover = Second.BeginAsync(Key);
+        Assert.InRange(await instances.ExecuteAsync("PTTL", StoredKey), 1, 10_000);
+        Assert.False(takeover.IsCompleted);
+
+        await instances.ExecuteAsync("PEXPIRE", StoredKey, 0);
+        var (next, nextResult) = await takeover;
+        result.SetResult("old");
+        await paused;
+        Assert.Null(await First.PeekAsync(Key, DisableLocalCache));
+        nextResult.SetResult("new");
+        await next;
+
+        await instances.ExpectAsync(First, Key, "new");
+    }
+
+    [Fact]
+    public async Task A_failed_computation_frees_its_key_at_once()
+    {
+        var (call, result) = await First.BeginAsync(Key);
+
+        result.SetException(new FormatException());
+
+        await Assert.ThrowsAsync<FormatException>(() => call);
+        Assert.Equal(0, await instances.ExecuteAsync("EXISTS", StoredKey));
+    }
+
+    [Fact]
+    public async Task An_entry_ends_at_its_time()
+    {
+        await First.SetAsync(Key, "value", new() { Expiration = TimeSpan.FromMilliseconds(100) });
+
+        await Eventually.Is(async () => await Second.PeekAsync(Key) is null);
+    }
+
+    /// <summary>Waits until the first instance has heard of a removal of the wildcard, the only tag that it may have in memory.</summary>
+    private async Task CatchUpAsync()
+    {
+        await Second.SetAsync($"{Key}-mark", "mark");
+        await instances.ExpectAsync(First, $"{Key}-mark", "mark");
+    }
+
+    /// <summary>Changes the entry on the second instance, and returns its value after that.</summary>
+    private async Task<string?> ChangeAsync(string change)
+    {
+        await (change switch
+        {
+            "set" => Second.SetAsync(Key, "new").AsTask(),
+            "refresh" => Second.GetAsync(Key, "new", DisableLocalCacheRead | DisableDistributedCacheRead),
+            "remove" => Second.RemoveAsync(Key).AsTask(),
+            _ => Second.RemoveByTagAsync(change == "tag" ? Key : "*").AsTask(),
+        });
+        return change is "set" or "refresh" ? "new" : null;
+    }
+}
+
+public sealed class SentinelHybridCacheTests(SentinelInstances instances) : HybridCacheTests(instances), IClassFixture<SentinelInstances>;
+
+public sealed class ClusterHybridCacheTests(ClusterInstances instances) : HybridCacheTests(instances), IClassFixture<ClusterInstances>;
+
+public sealed class RaftHybridCacheTests(RaftInstances instances) : HybridCacheTests(instances), IClassFixture<RaftInstances>;
