@@ -3,6 +3,7 @@ using ApiService.Cache;
 using ApiService.Cluster;
 using ApiService.Documentation;
 using ApiService.Json;
+using ApiService.NearCache;
 using ApiService.Problems;
 using ApiService.Topologies;
 using ServiceDefaults;
@@ -14,6 +15,7 @@ try
     builder.AddDefaultAddress();
     builder.AddTopologies();
     builder.AddCache();
+    builder.AddNearCache();
     builder.AddJson();
     builder.AddProblems();
     builder.AddDocumentation();
@@ -22,6 +24,7 @@ try
     app.UseProblems();
     app.MapDefaultEndpoints();
     app.MapCache();
+    app.MapNearCache();
     app.MapCluster();
     app.MapFill();
     app.MapTopologies();

@@ -1,3 +1,5 @@
+using ApiService.NearCache;
+
 namespace ApiService.Documentation;
 
 /// <summary>The OpenAPI document at <c>/openapi/v1.json</c>, and a page to try it at <c>/docs</c>.</summary>
@@ -12,7 +14,8 @@ internal static class DocumentationExtensions
             document.Info.Title = "Redis topologies";
             document.Info.Description =
                 "One API over master-replica, Sentinel, Cluster and Raft. "
-                + "Every answer names the node that served it and the master and replica it knows.";
+                + "Every answer names the node that served it and the master and replica it knows. "
+                + $"See the near cache at work: [local and remote reads]({NearCacheEndpoints.PagePath}).";
             return Task.CompletedTask;
         });
         openApi.CreateSchemaReferenceId = TextSchemas.ReferenceId;

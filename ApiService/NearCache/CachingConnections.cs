@@ -1,0 +1,28 @@
+using System.Collections.Concurrent;
+using RedisLib;
+
+namespace ApiService.NearCache;
+
+/// <summary>
+/// A second connection to each topology, with a near cache. It is made by its first read, and the other routes go on asking the servers.
+/// </summary>
+internal sealed class CachingConnections(IConfiguration configuration, ILoggerFactory loggers) : IAsyncDisposable
+{
+    private readonly ConcurrentDictionary<string, Lazy<IRedisConnection>> _byName = new();
+
+    public IRedisConnection Get(string name) => _byName.GetOrAdd(name, key => new(() => Connect(key))).Value;
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var connection in _byName.Values.Where(connection => connection.IsValueCreated))
+        {
+            await connection.Value.DisposeAsync();
+        }
+    }
+
+    private IRedisConnection Connect(string name)
+    {
+        var options = RedisSettings.Read(configuration, name);
+        return RedisConnection.Create(options with { NearCache = options.NearCache ?? new() }, loggers);
+    }
+}

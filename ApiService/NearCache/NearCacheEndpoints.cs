@@ -1,0 +1,69 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Text;
+using ApiService.Cache;
+using ApiService.Problems;
+using ApiService.Topologies;
+using Microsoft.AspNetCore.Http.HttpResults;
+using RedisLib;
+
+namespace ApiService.NearCache;
+
+/// <summary>Reads through a near cache, and the page that shows them.</summary>
+internal static class NearCacheEndpoints
+{
+    public const string PagePath = "/docs/near-cache";
+
+    /// <summary>The part of a value that an answer shows: enough to tell an old one from a new one.</summary>
+    private const int PreviewBytes = 1024;
+
+    public static void AddNearCache(this WebApplicationBuilder builder) => builder.Services.AddSingleton<CachingConnections>();
+
+    public static void MapNearCache(this IEndpointRouteBuilder routes)
+    {
+        routes.MapGet("/{mode}/near-cache", ReadAsync)
+            .WithTags("near cache")
+            .WithSummary("Reads a key through RedisLib's near cache, and says whether this service's memory or a server answered.")
+            .ProducesProblem(StatusCodes.Status409Conflict)
+            .ProducesProblem(StatusCodes.Status503ServiceUnavailable);
+        routes.MapGet(PagePath, () => TypedResults.Stream(OpenPage(), "text/html; charset=utf-8")).ExcludeFromDescription();
+    }
+
+    private static Stream OpenPage() =>
+        typeof(NearCacheEndpoints).Assembly.GetManifestResourceStream(typeof(NearCacheEndpoints), "page.html")!;
+
+    private static async Task<Results<Ok<NearCacheAnswer>, ValidationProblem>> ReadAsync(
+        [Description("The name of a topology, such as raft.")] string mode,
+        [Description(CacheLimits.Key)] string? key,
+        ConfiguredTopologies topologies,
+        CachingConnections connections,
+        CancellationToken cancellationToken)
+    {
+        if (!topologies.TryGet(mode, out var topology))
+        {
+            return ProblemFactory.Invalid("mode", topologies.WhyMissing(mode));
+        }
+
+        if (CacheLimits.KeyProblem(key) is { } problem)
+        {
+            return ProblemFactory.Invalid("key", problem);
+        }
+
+        var redis = connections.Get(topology.Name);
+        var start = Stopwatch.GetTimestamp();
+        var read = await redis.ReadAsync(key!, cancellationToken);
+        var microseconds = Stopwatch.GetElapsedTime(start).TotalMicroseconds;
+        var preview = read.Value is { } value ? Encoding.UTF8.GetString(value, 0, Math.Min(value.Length, PreviewBytes)) : null;
+        return TypedResults.Ok(new NearCacheAnswer(key!, preview, read.IsLocal, read.ServedBy, microseconds, redis.NearCacheStatistics));
+    }
+}
+
+/// <summary>A read through a near cache.</summary>
+/// <param name="Key">The key.</param>
+/// <param name="Preview">The first 1,024 bytes of the value, or null when there is no such key.</param>
+/// <param name="IsLocal">Whether this service's memory answered.</param>
+/// <param name="ServedBy">The node that the value came from.</param>
+/// <param name="ElapsedMicroseconds">The time of the read, without HTTP.</param>
+/// <param name="Statistics">The counts of the near cache, or null when Redis:NearCache turns it off.</param>
+internal sealed record NearCacheAnswer(
+    string Key, string? Preview, bool IsLocal, RedisEndpoint ServedBy, double ElapsedMicroseconds, NearCacheStatistics? Statistics);
