@@ -1,0 +1,54 @@
+using Microsoft.Extensions.Caching.Hybrid;
+
+namespace HybridCaches;
+
+/// <summary>One instance raises prices. The others read each price right before the write, and as soon as the write has returned.</summary>
+internal sealed class Trial(HybridCache writer, HybridCache[] readers)
+{
+    /// <summary>The keys that are tried side by side, so that their writes share the syncs of the disks.</summary>
+    private const int Keys = 32;
+
+    private static readonly HybridCacheEntryOptions OnlyCached = new() { Flags = HybridCacheEntryFlags.DisableUnderlyingData };
+
+    private readonly Lock _lock = new();
+    private Counts _counts = new(0, 0, 0, 0, 0);
+    private int _begun;
+
+    public async Task<Counts> RunAsync(int tries)
+    {
+        await Task.WhenAll(Enumerable.Range(0, Keys).Select(key => Task.Run(() => RaiseAsync($"price:{key}", tries))));
+        return _counts;
+    }
+
+    private async Task RaiseAsync(string key, int tries)
+    {
+        var price = 1;
+        await writer.SetAsync(key, price);
+        await ReadAsync(key);
+        while (Interlocked.Increment(ref _begun) <= tries)
+        {
+            var before = await ReadAsync(key);
+            await writer.SetAsync(key, ++price);
+            var after = await ReadAsync(key);
+            lock (_lock)
+            {
+                _counts = new(
+                    _counts.Reads + after.Length,
+                    _counts.Old + after.Count(read => read.Price > 0 && read.Price < price),
+                    _counts.Missing + after.Count(read => read.Price == 0),
+                    _counts.LocalBefore + before.Count(read => read.IsLocal),
+                    _counts.LocalAfter + after.Count(read => read.IsLocal));
+            }
+        }
+    }
+
+    /// <summary>A read counts as local if it is complete when the call returns.</summary>
+    private Task<(bool IsLocal, int Price)[]> ReadAsync(string key) => Task.WhenAll(readers.Select(async reader =>
+    {
+        var read = reader.GetOrCreateAsync(key, _ => ValueTask.FromResult(0), OnlyCached);
+        return (read.IsCompleted, await read);
+    }));
+}
+
+/// <summary>The reads after writes, those with an old value or none, and the local reads before and after writes.</summary>
+internal sealed record Counts(int Reads, int Old, int Missing, int LocalBefore, int LocalAfter);
