@@ -90,7 +90,6 @@ PROPS
 <Project Sdk="Microsoft.NET.Sdk.Web">
   <ItemGroup>
     $client
-    <PackageReference Include="Microsoft.Extensions.Caching.Hybrid" Version="10.11.1" />
     <PackageReference Include="StackExchange.Redis" Version="2.13.23" />
   </ItemGroup>
 </Project>
@@ -176,7 +175,7 @@ check_solution() {
   expect pen curl --silent --max-time 10 "$api/orders/7"
   expect '[1-9]*' curl --silent --max-time 10 "$api/visits"
   expect 14 curl --silent --max-time 10 "$api/prices/7"
-  expect true curl --silent --max-time 10 "$api/entries/price:7"
+  expect true curl --silent --max-time 10 "$api/entries/hybrid:price:7"
   end_program
   dotnet test "$1/Shop.Tests" --configuration Release --no-build --nologo --verbosity quiet --logger 'console;verbosity=minimal' || fail "$name: its test failed."
   printf '%s: passed\n' "$name"
