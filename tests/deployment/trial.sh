@@ -92,12 +92,22 @@ end_writing() {
   wait $writer
 }
 
+# Each master of a cluster is asked for all keys: following redirections takes a connection each, which is too slow with TLS.
+read_checked() {
+  local one
+  for one in "${servers[@]}"; do
+    [ "$(ask "$one" role | head -n 1)" = master ] || continue
+    sed 's/.*/get key-&/' "$world/checked" | timeout 30 "${cli[@]}" -h "$one"
+    grep -q '^masters=' "$published/$topology.sh" || break
+  done
+}
+
 # Whatever has been acknowledged so far is there, while more of it may come.
 check_writes() {
   local lost count
   sort "$world/acknowledged" >"$world/checked"
   count=$(wc -l <"$world/checked")
-  lost=$(sed 's/.*/get key-&/' "$world/checked" | timeout 30 "${cli[@]}" -c -h "$(master)" | grep -xE '[0-9]+' | sort | comm -13 - "$world/checked" | wc -l)
+  lost=$(read_checked | grep -xE '[0-9]+' | sort | comm -13 - "$world/checked" | wc -l)
   [ "$lost" = 0 ] || end "$1: $lost of $count acknowledged writes are lost"
   printf '%-16s %-28s whole after %5s ms, all %s acknowledged writes are there\n' "$topology" "$1" "$took" "$count"
 }

@@ -58,7 +58,7 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
             + "log and save snapshots by themselves. Leave it out.";
 
     internal override string ConfigurationOf(IRedisNodeResource node, NodeConfiguration configuration) =>
-        (configuration with { ClientRules = $"{NodeUser.ClientRules} +raft.info" })
+        (configuration with { ClientRules = $"{NodeUser.ClientRules} +raft.info +raft.cache" })
             .Server(text => RaftConfiguration.AddTo(text, configuration));
 
     internal override NodeScript ScriptOf(IRedisNodeResource node) => new(NodeScript.RaftNode, "raft.sh");

@@ -1,6 +1,8 @@
 using Hosting.Tests.Publishing;
 using RedisTopologies.Hosting.Encryption;
+using RedisTopologies.Hosting.Publishing;
 using RedisTopologies.Hosting.Tools;
+using TestServers;
 
 namespace Hosting.Tests.Encryption;
 
@@ -93,6 +95,18 @@ public sealed class TlsModelTests
             "manifest", builder => builder.AddAzureManagedRedisEmulator("cache", AzureManagedRedisClusteringPolicy.EnterpriseCluster));
         Assert.Contains("\"clusteringPolicy\": \"EnterpriseCluster\"", files["aspire-manifest.json"], StringComparison.Ordinal);
         Assert.DoesNotContain("Warning", application.Log, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_published_node_writes_the_password_and_rules_of_a_user_as_text_and_refuses_an_empty_password()
+    {
+        var script = TopologyDeployment.Of(Server("cache").WithUser("shop", "~$a:* +get").Resource).Seeds.Script
+            .Replace("run \"$@\"", "settings", StringComparison.Ordinal);
+        Task<string> SettingsAsync(string password) => Tool.RunAsync("env", [$"PASSWORD_OF_SHOP={password}", "sh", "-c", script]);
+
+        Assert.Contains("""user shop on ">a\"$b" "~$a:*" +get +ping""", await SettingsAsync("a\"$b\r\n"), StringComparison.Ordinal);
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => SettingsAsync(""));
+        Assert.Contains("PASSWORD_OF_SHOP is empty", refusal.Message, StringComparison.Ordinal);
     }
 
     private IResourceBuilder<RedisServerResource> Server(string name) => _builder.AddRedisServer(name).WithDeveloperCertificate();

@@ -1,0 +1,155 @@
+using System.Security.Cryptography.X509Certificates;
+using Microsoft.Extensions.Configuration;
+using RedisLib;
+using RedisTopologies.Testing;
+using TestServers;
+using Kit = RedisTopologies.Testing.TestApplication;
+using Other = StackExchange.Redis;
+
+namespace Hosting.Tests.Encryption;
+
+[Trait("Duration", "Long")]
+public sealed class TlsRunTests
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
+    [Fact]
+    public Task Both_clients_use_every_topology_over_tls_as_a_restricted_user() =>
+        UseAsync(Enum.GetValues<RedisMode>(), topology => topology.WithRuntime(RedisRuntime.Process));
+
+    [ContainerFact]
+    public Task Containers_have_tls_and_users_too() => UseAsync([RedisMode.Sentinel, RedisMode.Cluster], topology =>
+        topology.WithDeveloperCertificate().WithRuntime(RedisRuntime.Container).WithImage(ContainerEngine.Image, ContainerEngine.Tag));
+
+    [Fact]
+    public async Task Kept_data_and_its_clear_ports_go_on_working_when_a_developer_certificate_comes_and_goes()
+    {
+        using var data = new TemporaryDirectory();
+        RedisMode[] modes = [RedisMode.MasterReplica, RedisMode.Cluster, RedisMode.Raft];
+        var clearPorts = new Dictionary<RedisMode, IReadOnlyList<RedisEndpoint>>();
+        foreach (var hasCertificate in (bool[])[false, true, false])
+        {
+            await using var application = await Kit.StartAsync(builder => Array.ForEach(modes, mode =>
+            {
+                var added = TestTopologies.Add(builder, mode, $"{mode}").WithDataDirectory($"{data.Path}/{mode}");
+                _ = hasCertificate ? added.WithDeveloperCertificate() : added.WithRuntime(RedisRuntime.Process);
+            }));
+            foreach (var options in modes.Select(mode => application.Topology($"{mode}").Options))
+            {
+                Assert.Equal(hasCertificate, options.Tls is not null);
+                await using var redis = RedisConnection.Create(options);
+                var key = clearPorts.TryAdd(options.Mode, options.Endpoints) ? "kept" : "other";
+                await Eventually.Is(() => WritesAsync(redis, key), Patience);
+                await using var clear = RedisConnection.Create(options with { Endpoints = clearPorts[options.Mode], Tls = null });
+                await Eventually.Is(() => WritesAsync(clear, "other"), Patience);
+                foreach (var node in clearPorts[options.Mode])
+                {
+                    string[] line = ["-c", "-p", $"{node.Port}", "-a", options.Password!, "get", "kept"];
+                    await Eventually.Is(async () => (await Tool.RunAsync("redis-cli", line)).Trim() == "value", Patience);
+                }
+            }
+        }
+    }
+
+    [Fact]
+    public async Task The_emulator_has_the_rules_of_each_policy()
+    {
+        (AzureManagedRedisClusteringPolicy Policy, string? OfAnotherShard, string? OfTwoSlots)[] rules =
+        [
+            (AzureManagedRedisClusteringPolicy.OSSCluster, "MOVED", "CROSSSLOT"),
+            (AzureManagedRedisClusteringPolicy.EnterpriseCluster, null, "CROSSSLOT"),
+            (AzureManagedRedisClusteringPolicy.NoCluster, null, null),
+        ];
+        await using var application = await Kit.StartAsync(builder => Array.ForEach(
+            rules, rule => builder.AddAzureManagedRedisEmulator($"{rule.Policy}", rule.Policy).WithRuntime(RedisRuntime.Process)));
+        foreach (var (policy, ofAnotherShard, ofTwoSlots) in rules)
+        {
+            var emulator = application.Topology($"{policy}");
+            Assert.Matches("^[^,]+,ssl=true,", emulator.ConnectionString);
+            await AnswersAsync(emulator.Nodes[0], ofAnotherShard, "GET", "a");
+            await AnswersAsync(emulator.Nodes[0], ofTwoSlots, "SUNION", "a", "b");
+            await AnswersAsync(emulator.Nodes[0], "ERR", "SELECT", 1);
+            await using var redis = RedisConnection.Create(emulator.Options);
+            await Eventually.Is(() => WritesAsync(redis, "a"), Patience);
+        }
+    }
+
+    [Fact]
+    public async Task A_program_with_another_client_trusts_the_certificate_of_the_run()
+    {
+        await using var application = await TestApplication.StartAsync(builder =>
+        {
+            var cache = builder.AddRaftNodeServer("cache").WithTls().WithUser("shop", "~* +set");
+            builder.AddExecutable("shop", "sh", ".", "-c", "redis-cli -u $CACHE_URI set key value")
+                .WithReference(cache.AsUser("shop")).WaitFor(cache.AsUser("shop"));
+            return cache;
+        });
+        await application.WaitForStateAsync("shop", KnownResourceStates.Finished);
+        Assert.Equal("value", (await application.RunAsync("cache-1", "GET", "key")).AsString());
+    }
+
+    private static async Task UseAsync(RedisMode[] modes, Action<IResourceBuilder<RedisTopologyResource>> configure)
+    {
+        var users = new List<IResourceWithConnectionString>();
+        await using var application = await Kit.StartAsync(builder => Array.ForEach(modes, mode =>
+        {
+            var added = TestTopologies.Add(builder, mode, $"{mode}").WithTls();
+            configure(added);
+            users.Add(added.WithUser("shop", "~shop:* +@read +@write -@dangerous (+get ~all:*)").AsUser("shop").Resource);
+        }));
+        await Task.WhenAll(users.Select(user => UseAsync(application, user)));
+    }
+
+    private static async Task UseAsync(Kit application, IResourceWithConnectionString user)
+    {
+        var cache = application.Topology(user.Name);
+        var text = await user.GetConnectionStringAsync();
+        using var variables = new ConfigurationManager { ["ConnectionStrings:cache"] = text };
+        foreach (var (name, value) in user.GetConnectionProperties())
+        {
+            variables[$"CACHE_{name}"] = await value.GetValueAsync(CancellationToken.None);
+        }
+
+        await using var redis = RedisConnection.Create(RedisSettings.Read(variables, "cache"));
+        await Eventually.Is(() => WritesAsync(redis, "shop:1"), Patience);
+        await Eventually.Is(() => RunsAsync(cache.Resource.Failover.Name), Patience);
+        await Eventually.Is(async () => (await redis.ReadAsync("shop:1")).Text == "value", Patience);
+        await Eventually.Is(async () => (await redis.DescribeAsync()).Health == RedisLib.Administration.TopologyHealth.Healthy, Patience);
+        await Eventually.Is(
+            async () => await Record.ExceptionAsync(() => WritesAsync(redis, "all:1")) is RedisServerException { Code: "NOPERM" },
+            Patience);
+
+        var options = Other.ConfigurationOptions.Parse(text!);
+        using var authority = X509CertificateLoader.LoadCertificate(Convert.FromBase64String(variables["CACHE_TLSAUTHORITY"]!));
+        options.TrustIssuer(authority);
+        await Eventually.Is(
+            async () =>
+            {
+                await using var other = await Other.ConnectionMultiplexer.ConnectAsync(options);
+                return await other.GetDatabase().StringSetAsync("shop:2", "value");
+            },
+            Patience);
+        await Eventually.Is(() => RunsAsync("fill"), Patience);
+        await Eventually.Is(
+            async () => (await cache.Nodes[0].AskAsync("CONFIG", "GET", "port")).AsMap()["port"].AsString() == "0", Patience);
+
+        async Task<bool> RunsAsync(string command)
+        {
+            await application.ExecuteAsync(cache.Resource, command);
+            return true;
+        }
+    }
+
+    private static async Task<bool> WritesAsync(IRedisConnection redis, string key)
+    {
+        await redis.WriteAsync(key, "value"u8.ToArray());
+        return true;
+    }
+
+    private static Task AnswersAsync(TestNode node, string? error, string command, params RedisArgument[] arguments) => Eventually.Is(
+        async () => await Record.ExceptionAsync(() => node.AskAsync(command, arguments)) is { } failure
+            ? failure is RedisServerException refusal && refusal.Code == error
+            : error is null,
+        Patience,
+        $"{node} answers {command} with {error ?? "no error"}");
+}
