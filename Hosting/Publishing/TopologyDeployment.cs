@@ -15,6 +15,12 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
     private const int SentinelPort = 26_379;
 
     /// <summary>
+    /// The port of the master of a server with TLS that is to copy nothing yet. In clear text such a server may name itself; with TLS it
+    /// would then block on its own answer. No node listens at this port.
+    /// </summary>
+    private const int IdleTlsPort = 1;
+
+    /// <summary>
     /// The offset of the bus port from the client port. It is Redis's default, which operators expect when they open ports by hand.
     /// </summary>
     private const int BusOffset = 10_000;
@@ -59,6 +65,7 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
     private static string ScriptOf(RedisNodeContainerResource node, string[] nodes, NodePorts ports, string[] servers, string[] sentinels)
     {
         var topology = node.Topology;
+        var idlePort = topology.Settings.Tls == true ? IdleTlsPort : ServerPort;
         var configuration = new NodeConfiguration
         {
             // The script of a node fills in what only the node knows.
@@ -71,7 +78,7 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
                 user => new NodeUser(user.Name, NodeScript.Literal(user.Rules), $"$(secret {VariableOf(user)})"))],
             TlsDirectory = topology.Settings.Tls == true ? PublishedCertificates.Directory : null,
             PeerSecret = topology.PeerSecret is null ? null : "$peer_secret",
-            Master = node.IsSentinel ? null : new NodeAddress("$(believed_master)", ServerPort),
+            Master = node.IsSentinel ? null : new NodeAddress("$(believed_master)", idlePort),
             Snapshots = topology.Settings.Snapshots,
             Extra = [.. topology.Settings.Configuration.Select(
                 line => KeyValuePair.Create(NodeScript.Literal(line.Key), NodeScript.Literal(line.Value)))],
@@ -87,6 +94,7 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
                 new("arguments", string.Join(' ', topology.ArgumentsOf(node))),
                 new("servers", string.Join(' ', servers)),
                 new("server_port", $"{ServerPort}"),
+                new("idle_port", $"{idlePort}"),
                 new("sentinels", string.Join(' ', sentinels)),
                 new("sentinel_port", $"{SentinelPort}"),
                 new("user_passwords", string.Join(' ', topology.Settings.Users.Select(VariableOf))),

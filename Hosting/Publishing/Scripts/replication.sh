@@ -26,7 +26,7 @@ settle() {
   elif [ -n "$master" ] && is_master "$master"; then
     [ "$master" = "$2" ] || say "follows $master"
     # A server tries its master's old address for a minute. With another address, it begins anew.
-    [ "$master:$4" != "$2:connecting" ] || me replicaof 127.0.0.1 "$port" >/dev/null
+    [ "$master:$4" != "$2:connecting" ] || me replicaof 127.0.0.1 "$idle_port" >/dev/null
     me replicaof "$master" "$port" >/dev/null
   fi
   return 1

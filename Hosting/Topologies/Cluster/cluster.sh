@@ -22,7 +22,7 @@ waiting_settings() {
   settings | grep -E '^(port |tls-)'
   echo 'protected-mode no'
   echo 'save ""'
-  echo "replicaof 127.0.0.1 $port"
+  echo "replicaof 127.0.0.1 $idle_port"
   [ -z "$password" ] || printf 'requirepass "%s"\nmasterauth "%s"\n' "$password" "$password"
 }
 is_place_free() {

@@ -22,7 +22,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: c9f62b76
+      redis-topologies.script: aa05785d
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:

@@ -21,7 +21,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: c1fce4b2
+      redis-topologies.script: "077b19e8"
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-1:
@@ -46,7 +46,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: c9f62b76
+      redis-topologies.script: aa05785d
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:
@@ -78,7 +78,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "0a03eb5e"
+      redis-topologies.script: "7b3c074b"
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-2:
@@ -117,7 +117,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "78a6b786"
+      redis-topologies.script: "9b8d1bec"
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-sentinel-2:
@@ -156,7 +156,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "43054928"
+      redis-topologies.script: "101bc67f"
     stop_grace_period: "40s"
     restart: unless-stopped
   cluster-2:
@@ -217,7 +217,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "74b1ecbe"
+      redis-topologies.script: "040bcfd7"
     stop_grace_period: "40s"
     restart: unless-stopped
   group-2:

@@ -10,6 +10,7 @@ server='redis-server'
 arguments=''
 servers='cluster-1 cluster-2 cluster-3 cluster-4 cluster-5 cluster-6'
 server_port='6379'
+idle_port='6379'
 sentinels=''
 sentinel_port='26379'
 user_passwords=''
@@ -195,7 +196,7 @@ waiting_settings() {
   settings | grep -E '^(port |tls-)'
   echo 'protected-mode no'
   echo 'save ""'
-  echo "replicaof 127.0.0.1 $port"
+  echo "replicaof 127.0.0.1 $idle_port"
   [ -z "$password" ] || printf 'requirepass "%s"\nmasterauth "%s"\n' "$password" "$password"
 }
 is_place_free() {

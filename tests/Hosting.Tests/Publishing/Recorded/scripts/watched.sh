@@ -10,6 +10,7 @@ server='redis-server'
 arguments=''
 servers='watched-1 watched-2 watched-3'
 server_port='6379'
+idle_port='6379'
 sentinels='watched-sentinel-1 watched-sentinel-2 watched-sentinel-3'
 sentinel_port='26379'
 user_passwords=''
@@ -193,7 +194,7 @@ settle() {
   elif [ -n "$master" ] && is_master "$master"; then
     [ "$master" = "$2" ] || say "follows $master"
     # A server tries its master's old address for a minute. With another address, it begins anew.
-    [ "$master:$4" != "$2:connecting" ] || me replicaof 127.0.0.1 "$port" >/dev/null
+    [ "$master:$4" != "$2:connecting" ] || me replicaof 127.0.0.1 "$idle_port" >/dev/null
     me replicaof "$master" "$port" >/dev/null
   fi
   return 1
