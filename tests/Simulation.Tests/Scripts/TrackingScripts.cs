@@ -101,5 +101,16 @@ public sealed class TrackingScripts : IDisposable
         Assert.Equal(("[$list $a]", "$1", OfKey), (client.Next(), client.Next(), client.Next()));
     }
 
+    [Fact]
+    public void A_forwarded_write_is_invalidated_before_the_next_reply()
+    {
+        var client = new PushClient(_script, _script.Followers.Last(), On, "SET key 1", "GET key");
+
+        client.Send("SET key 2");
+        client.Send("PING");
+
+        Assert.Equal(("+OK", OfKey, "+PONG"), (client.Next(), client.Next(), client.Next()));
+    }
+
     private void Write(string line) => Assert.DoesNotMatch("^-", _script.Ask(_script.Leader, line.Split(' ')));
 }
