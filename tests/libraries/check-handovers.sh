@@ -7,14 +7,14 @@ cd "$(dirname "$0")"
 . ../../scripts/prerequisites.sh
 
 status=0
-check() { dotnet Handovers/bin/Release/net10.0/Handovers.dll "$@" || status=1; }
+check() { dotnet "$repository/bench/Handovers/bin/Release/net10.0/Handovers.dll" "$@" || status=1; }
 
 need_dotnet
-build "$PWD/Handovers"
+build "$repository/bench/Handovers"
 check "$@"
 [ $# -eq 0 ] || exit $status
 
-STACKEXCHANGE_VERSION=3.4.35 build "$PWD/Handovers"
+STACKEXCHANGE_VERSION=3.4.35 build "$repository/bench/Handovers"
 check
 check maintNotifications=Enabled
 

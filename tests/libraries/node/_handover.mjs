@@ -1,4 +1,4 @@
-// A load for Handovers/Loads.cs. The argument names the client: ioredis or redis.
+// A load for bench/Handovers/Loads.cs. The argument names the client: ioredis or redis.
 import { createRequire } from 'node:module'
 
 const require = createRequire(import.meta.url)

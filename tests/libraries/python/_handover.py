@@ -1,4 +1,4 @@
-"""A load for Handovers/Loads.cs by redis-py 7 or later: one request at a time, 1,000 a second at most."""
+"""A load for bench/Handovers/Loads.cs by redis-py 7 or later: one request at a time, 1,000 a second at most."""
 import os
 import select
 import sys
