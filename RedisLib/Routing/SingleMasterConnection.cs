@@ -6,6 +6,10 @@ namespace RedisLib.Routing;
 internal abstract class SingleMasterConnection(RedisOptions options, ILoggerFactory loggerFactory)
     : TopologyConnection(options, loggerFactory)
 {
+    private readonly Lock _lock = new();
+
+    /// <summary>The nodes whose links have broken since they were last asked for their roles.</summary>
+    private readonly HashSet<RedisEndpoint> _broken = [];
     private ServingNodes _serving = ServingNodes.None;
     private string _absence = "no node has answered yet";
 
@@ -17,7 +21,13 @@ internal abstract class SingleMasterConnection(RedisOptions options, ILoggerFact
     protected ServingNodes Serving
     {
         get => Volatile.Read(ref _serving);
-        set => Volatile.Write(ref _serving, value);
+        set
+        {
+            lock (_lock)
+            {
+                Volatile.Write(ref _serving, WithoutBrokenReplicas(value));
+            }
+        }
     }
 
     /// <summary>The reason why no master is known, naming the nodes; of use only while none is.</summary>
@@ -35,6 +45,27 @@ internal abstract class SingleMasterConnection(RedisOptions options, ILoggerFact
 
     protected sealed override string DescribeAbsence() => Absence;
 
+    /// <summary>A replica whose link broke may come back without data, so it serves no reads until it has reported its state.</summary>
+    protected sealed override void OnDisconnected(RedisEndpoint endpoint)
+    {
+        lock (_lock)
+        {
+            if (MayReplicasLag && _broken.Add(endpoint))
+            {
+                Serving = _serving;
+            }
+        }
+    }
+
+    /// <summary>Lets replicas serve again by their next reports. Called before the nodes are asked for their roles.</summary>
+    protected void ForgetBrokenLinks()
+    {
+        lock (_lock)
+        {
+            _broken.Clear();
+        }
+    }
+
     /// <summary>Replaces the serving nodes, logs the change, and wakes the calls that wait for a master.</summary>
     protected void Publish(ServingNodes serving)
     {
@@ -51,4 +82,10 @@ internal abstract class SingleMasterConnection(RedisOptions options, ILoggerFact
 
         Changed.Set();
     }
+
+    private ServingNodes WithoutBrokenReplicas(ServingNodes serving) => serving with
+    {
+        Replicas = [.. serving.Replicas.Where(replica => !_broken.Contains(replica.Endpoint))],
+        StaleReplicas = [.. serving.StaleReplicas.Where(replica => !_broken.Contains(replica.Endpoint))],
+    };
 }

@@ -34,6 +34,7 @@ internal sealed class MasterReplicaConnection : SingleMasterConnection
 
     protected override async Task<TimeSpan> RefreshAsync(CancellationToken cancellationToken)
     {
+        ForgetBrokenLinks();
         var reports = await ReadRolesAsync(cancellationToken).ConfigureAwait(false);
         var before = Serving.Master;
         var master = MasterOf(reports, before);

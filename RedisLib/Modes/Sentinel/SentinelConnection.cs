@@ -61,6 +61,7 @@ internal sealed class SentinelConnection : SingleMasterConnection
             await FollowAsync(candidate, cancellationToken).ConfigureAwait(false);
         }
 
+        ForgetBrokenLinks();
         var roles = await Roles.ReadAsync(_dataNodes.Select(Nodes.Get), AnswerTimeout, cancellationToken).ConfigureAwait(false);
         var master = ConfirmedMaster(roles);
         Absence = master is not null ? Absence
