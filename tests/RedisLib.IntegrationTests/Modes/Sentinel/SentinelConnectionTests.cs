@@ -1,5 +1,6 @@
 using RedisLib.Administration;
 using RedisLib.Connections;
+using RedisLib.Resp;
 using TestServers;
 
 namespace RedisLib.IntegrationTests.Modes.Sentinel;
@@ -54,15 +55,14 @@ public sealed class SentinelConnectionTests
         await using var topology = await FormedTopology.CreateAsync(await SentinelServers.StartAsync(replicas: 1));
         var old = topology.Connection.MasterEndpoint!.Value;
         await topology.Server(old).KillAsync();
-        var master = await topology.WriteToAnotherMasterAsync(old);
+        await FailOverOnceAsync(topology, old);
 
-        // A sentinel that has not heard of the switch yet may promote the server that comes back empty: Redis's own doing, and no client's.
-        await Eventually.Is(async () => (await topology.Administrator.DescribeAsync(CancellationToken.None)).Nodes
-            .Where(node => node.Role == NodeRole.Sentinel).All(sentinel => sentinel.MasterEndpoint == master));
         await topology.Server(old).RestartAsync();
 
-        await Eventually.Is(async () => (await topology.Connection.ReadAsync("after")).ServedBy == old, TimeSpan.FromSeconds(30));
-        Assert.Equal("2", (await topology.Connection.ReadAsync("after")).Text);
+        ReadResult read = default;
+        await Eventually.Is(async () => (read = await topology.Connection.ReadAsync("after")).ServedBy == old, TimeSpan.FromSeconds(30));
+        Assert.NotEqual(old, read.Master);
+        Assert.Equal("2", read.Text);
     }
 
     [Fact]
@@ -71,7 +71,7 @@ public sealed class SentinelConnectionTests
         await using var topology = await FormedTopology.CreateAsync(await SentinelServers.StartAsync());
         var old = topology.Connection.MasterEndpoint!.Value;
         topology.Server(old).Pause();
-        var now = await topology.WriteToAnotherMasterAsync(old);
+        var now = await FailOverOnceAsync(topology, old);
 
         topology.Server(old).Resume();
         await using var superseded = new NodeConnection(new() { Endpoint = old });
@@ -177,5 +177,27 @@ public sealed class SentinelConnectionTests
         var exception = await Assert.ThrowsAsync<RedisUnavailableException>(async () => await connection.ReadAsync("key"));
 
         Assert.Contains("nobody", exception.Message, StringComparison.Ordinal);
+    }
+
+    /// <summary>
+    /// Waits for the next master, and keeps the sentinels from replacing it too. They would after a second in which it gets no processor,
+    /// and may then promote an old master that is back and has copied nothing yet.
+    /// </summary>
+    private static async Task<RedisEndpoint> FailOverOnceAsync(FormedTopology topology, RedisEndpoint old)
+    {
+        await topology.WriteToAnotherMasterAsync(old);
+        await Eventually.Is(async () => (await AskAllAsync("MASTER")).All(IsSettled), TimeSpan.FromSeconds(60));
+        await AskAllAsync("SET", "quorum", topology.Servers.Sentinels.Count + 1);
+        await Eventually.Is(async () => (await AskAllAsync("MASTER")).All(IsSettled), TimeSpan.FromSeconds(60));
+        return await topology.WriteToAnotherMasterAsync(old);
+
+        bool IsSettled(RespValue master) =>
+            master.AsMap()["flags"].AsString() == "master" && master.AsMap()["port"].AsInt64() == topology.Connection.MasterEndpoint?.Port;
+
+        Task<RespValue[]> AskAllAsync(string subcommand, params RedisArgument[] arguments)
+        {
+            var command = RedisCommand.Create("SENTINEL", [subcommand, SentinelServers.ServiceName, .. arguments]);
+            return Task.WhenAll(topology.Servers.Sentinels.Select(sentinel => topology.RunAsync(sentinel.Endpoint, command)));
+        }
     }
 }
