@@ -1,0 +1,81 @@
+using System.Collections.Concurrent;
+using RedisLib.Tests.Connections;
+using TestServers;
+
+namespace RedisLib.Tests.NearCaching;
+
+/// <summary>The near cache with a leader that does as it is told. The clock stands still, so no timer sends anything.</summary>
+public sealed class LeaseProtocolTests
+{
+    private const string Info = "raft_dbid:abc\r\nraft_node_id:1\r\nraft_state:up\r\nraft_role:leader\r\nraft_is_voting:yes\r\n"
+        + "raft_leader_id:1\r\nraft_current_term:1\r\nraft_commit_index:1\r\nraft_last_applied_index:1\r\n";
+
+    private const string Open = "OPEN\r\n";
+    private const string Tracking = "OPTIN\r\n";
+    private const string Acknowledgement = "LEASE\r\n$1\r\n1\r\n";
+    private const string Close = "CLOSE\r\n";
+
+    /// <summary>The replies, by the ends of their requests.</summary>
+    private readonly Dictionary<string, string> _replies = new()
+    {
+        ["HELLO\r\n$1\r\n3\r\n"] = "%1\r\n$5\r\nproto\r\n:3\r\n",
+        ["FOLLOWER\r\n"] = "+OK\r\n",
+        ["RAFT.INFO\r\n"] = $"${Info.Length}\r\n{Info}\r\n",
+        ["ROLE\r\n"] = "*3\r\n$6\r\nmaster\r\n:1\r\n*0\r\n",
+        [Open] = ":7\r\n",
+        [Tracking] = "+OK\r\n",
+        ["YES\r\n"] = "+OK\r\n",
+        ["GET\r\n$3\r\nkey\r\n"] = "$5\r\nvalue\r\n",
+        ["PTTL\r\n$3\r\nkey\r\n"] = ":-1\r\n",
+        ["LEASE\r\n$1\r\n0\r\n"] = ":100\r\n",
+        [Acknowledgement] = ":100\r\n",
+        [Close] = "+OK\r\n",
+    };
+
+    private readonly ConcurrentDictionary<string, ScriptedPeer.Session> _asked = new();
+
+    [Fact]
+    public async Task An_invalidation_is_acknowledged_at_once_and_the_lease_is_given_back_at_the_end()
+    {
+        await using var leader = new ScriptedPeer(AnswerAsync);
+        await using var connection = Connect(leader);
+        await Eventually.Is(async () => (await connection.ReadAsync("key")).IsLocal);
+
+        await _asked[Open].WriteAsync(">2\r\n$10\r\ninvalidate\r\n*2\r\n$5\r\nother\r\n$3\r\nkey\r\n");
+
+        await Eventually.Is(() => _asked.ContainsKey(Acknowledgement));
+        Assert.False((await connection.ReadAsync("key")).IsLocal);
+        await connection.DisposeAsync();
+        await Eventually.Is(() => _asked.ContainsKey(Close));
+    }
+
+    [Theory]
+    [InlineData(Open, "ERR unknown command 'RAFT.CACHE', with args beginning with: 'OPEN'")]
+    [InlineData(Tracking, "ERR The client ID you want redirect to does not exist")]
+    [InlineData(Tracking, "NOPERM this user has no permissions to run the 'client|tracking' command")]
+    public async Task A_read_that_the_leader_does_not_track_is_answered_and_not_stored(string request, string error)
+    {
+        _replies[request] = $"-{error}\r\n";
+        await using var leader = new ScriptedPeer(AnswerAsync);
+        await using var connection = Connect(leader);
+
+        await Eventually.Is(async () => (await connection.ReadAsync("key")).Text == "value" && _asked.ContainsKey(request));
+
+        Assert.Equal("value", (await connection.ReadAsync("key")).Text);
+        Assert.Equal((0, 0), (connection.NearCacheStatistics!.Hits, connection.NearCacheStatistics.Entries));
+    }
+
+    private static IRedisConnection Connect(ScriptedPeer leader) => RedisConnection.Create(
+        new RedisOptions { Mode = RedisMode.Raft, Endpoints = [leader.Endpoint], NearCache = new(), TimeProvider = new ManualClock() });
+
+    private async Task AnswerAsync(ScriptedPeer.Session session)
+    {
+        while (true)
+        {
+            var request = await session.ReadAsync([.. _replies.Keys]);
+            var (end, reply) = _replies.First(pair => request.EndsWith(pair.Key, StringComparison.Ordinal));
+            _asked[end] = session;
+            await session.WriteAsync(reply);
+        }
+    }
+}
