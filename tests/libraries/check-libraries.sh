@@ -8,6 +8,7 @@ cd "$(dirname "$0")"
 
 need_dotnet
 install npm nodejs npm
+install redis-cli redis-tools
 /usr/bin/python3 -c "import celery, redis" 2>/dev/null || install "the Python package celery" python3-celery python3-redis
 (cd node && npm ci --ignore-scripts --no-audit --no-fund >/dev/null)
 build "$PWD/Libraries"

@@ -6,6 +6,9 @@ namespace Libraries;
 /// <param name="UseAsync">Uses it. It calls <see cref="Place.DisturbAsync"/> in the middle, and throws when something is not as it should be.</param>
 internal sealed record Library(string Name, string Version, Func<Place, Task> UseAsync)
 {
+    /// <summary>Whether it connects over TLS, as a user with few rights.</summary>
+    public bool IsRestricted { get; init; }
+
     /// <summary>Makes a library of .NET: its version is that of the assembly that is loaded.</summary>
     /// <param name="name">The name of its package.</param>
     /// <param name="type">A type of it.</param>

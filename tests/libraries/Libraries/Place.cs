@@ -7,36 +7,51 @@ namespace Libraries;
 /// <summary>The Redis that a library finds: a RaftNode server, or a Raft group that loses its leader while it is used.</summary>
 internal sealed class Place : IAsyncDisposable
 {
-    private readonly RaftNodeProcess? _server;
-    private readonly RaftGroupServers? _group;
+    /// <summary>Makes the restricted user. INFO and CLUSTER let clients find the leader.</summary>
+    private const string SetUser = "ACL SETUSER app on >app-secret ~app:* +@read +@write +@connection +eval -@dangerous +info +cluster";
 
-    private Place(RaftNodeProcess server)
-    {
-        _server = server;
-        Endpoint = server.Endpoint;
-        ConnectionString = $"{Endpoint},abortConnect=false";
-    }
+    private readonly Certificates? _certificates;
+    private readonly List<RedisEndpoint> _endpoints = [];
+    private RaftNodeProcess? _server;
+    private RaftGroupServers? _group;
+    private int _staying;
 
-    private Place(RaftGroupServers group, RaftNodeProcess follower)
-    {
-        _group = group;
-        Endpoint = follower.Endpoint;
-        ConnectionString = $"{string.Join(',', group.Servers.Select(server => server.Endpoint))},abortConnect=false";
-    }
+    private Place(bool isRestricted) => _certificates = isRestricted ? new Certificates() : null;
+
+    public RedisTls? Tls => _certificates?.Tls;
 
     /// <summary>For libraries over StackExchange.Redis: all servers.</summary>
-    public string ConnectionString { get; }
+    public string ConnectionString => $"{string.Join(',', _endpoints)},abortConnect=false";
 
     /// <summary>For libraries that are given one address: a server that stays, and forwards to the leader what only that may do.</summary>
-    public RedisEndpoint Endpoint { get; }
+    public RedisEndpoint Endpoint => _endpoints[_staying];
 
-    public static async Task<Place> StartServerAsync() => new(await RaftNodeProcess.StartAsync());
-
-    public static async Task<Place> StartGroupAsync()
+    public static async Task<Place> StartServerAsync(bool isRestricted)
     {
-        var group = await RaftGroupServers.FormAsync(3, "--raft.follower-proxy", "yes");
-        var leader = await group.LeaderAsync();
-        return new(group, group.Servers.First(server => server != leader));
+        var place = new Place(isRestricted);
+        place._server = await place.AddAsync(RaftNodeProcess.StartAsync);
+        await RaftGroupServers.AskAsync(place._server, SetUser.Split(' '));
+        return place;
+    }
+
+    public static async Task<Place> StartGroupAsync(bool isRestricted)
+    {
+        var group = new RaftGroupServers();
+        var place = new Place(isRestricted) { _group = group };
+        for (var i = 0; i < 3; i++)
+        {
+            await place.AddAsync(settings => group.AddServerAsync([.. settings, "--raft.follower-proxy", "yes"]));
+        }
+
+        await group.FormAsync();
+        await Eventually.Is(async () => await RaftGroupServers.AskTextAsync(group.Servers[0], SetUser.Split(' ')) == "OK");
+        foreach (var server in group.Servers)
+        {
+            await Eventually.Is(async () => !(await RaftGroupServers.AskAsync(server, "ACL", "GETUSER", "app")).IsNull);
+        }
+
+        place._staying = await group.LeaderAsync() == group.Servers[0] ? 1 : 0;
+        return place;
     }
 
     public Task<ConnectionMultiplexer> ConnectAsync() => ConnectionMultiplexer.ConnectAsync(ConnectionString);
@@ -63,5 +78,17 @@ internal sealed class Place : IAsyncDisposable
         {
             await _server.DisposeAsync();
         }
+
+        _certificates?.Dispose();
+    }
+
+    /// <summary>Starts a server. A restricted library is told only its port for TLS.</summary>
+    private async Task<RaftNodeProcess> AddAsync(Func<string[], Task<RaftNodeProcess>> startAsync)
+    {
+        var port = FreePorts.Next();
+        var server = await startAsync(
+            _certificates is { } own ? [.. own.Settings, "--tls-port", $"{port}", "--tls-auth-clients", "no"] : []);
+        _endpoints.Add(_certificates is null ? server.Endpoint : new RedisEndpoint(server.Endpoint.Host, port));
+        return server;
     }
 }

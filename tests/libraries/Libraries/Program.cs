@@ -4,7 +4,7 @@ using Libraries.DotNet;
 // Uses libraries that keep something in Redis against RaftNode, and prints what became of it as a table.
 //   Libraries FOLDER [NAME...]    FOLDER has the programs in other languages; all libraries unless some are named
 var programs = await Programs.FindAsync(args[0]);
-Library[] libraries = [.. Caches.All, .. Web.All, .. Locks.All, .. Work.All, .. programs];
+Library[] libraries = [.. Caches.All, .. Web.All, .. Locks.All, .. Work.All, RestrictedUser.Library, .. programs];
 var named = args[1..];
 var (passed, failed) = (0, 0);
 
@@ -20,11 +20,11 @@ foreach (var library in libraries.Where(library => named.Length == 0 || named.Co
 Console.WriteLine($"\n{passed} passed, {failed} failed");
 return failed == 0 ? 0 : 1;
 
-static async Task<string?> TryAsync(Library library, Func<Task<Place>> startAsync)
+static async Task<string?> TryAsync(Library library, Func<bool, Task<Place>> startAsync)
 {
     try
     {
-        await using var place = await startAsync();
+        await using var place = await startAsync(library.IsRestricted);
         await library.UseAsync(place).WaitAsync(TimeSpan.FromMinutes(5));
         return null;
     }

@@ -23,7 +23,10 @@ internal static class Programs
                 .Where(file => !file.Contains("node_modules", StringComparison.Ordinal) && !Path.GetFileName(file).StartsWith('_')).Order(StringComparer.Ordinal))
             {
                 var words = (await RunAsync(command, file, "--version", place: null)).Split();
-                libraries.Add(new Library(words[0], words[1], place => RunAsync(command, file, "", place)));
+                libraries.Add(new Library(words[0], words[1], place => RunAsync(command, file, "", place))
+                {
+                    IsRestricted = Path.GetFileName(file).StartsWith("restricted-", StringComparison.Ordinal),
+                });
             }
         }
 
@@ -39,7 +42,11 @@ internal static class Programs
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             UseShellExecute = false,
-            Environment = { ["REDIS_HOST"] = place?.Endpoint.Host, ["REDIS_PORT"] = $"{place?.Endpoint.Port}" },
+            Environment =
+            {
+                ["REDIS_HOST"] = place?.Endpoint.Host, ["REDIS_PORT"] = $"{place?.Endpoint.Port}",
+                ["REDIS_AUTHORITY"] = place?.Tls?.AuthorityFile,
+            },
         };
         using var process = Process.Start(start)!;
         using var limit = new CancellationTokenSource(Limit);

@@ -1,4 +1,5 @@
 using System.Text;
+using RaftNode.Tests.Commands;
 using RedisLib;
 using TestServers;
 
@@ -155,6 +156,30 @@ public sealed class GroupUsersTests(GroupWithUsers shared) : IClassFixture<Group
         await Eventually.Is(() => client.Text(CatchUp) == "1", TimeSpan.FromMinutes(1));
         Assert.Equal("[app, default, late, member]", client.Text("ACL USERS"));
         Assert.Contains("-@all", client.Text("ACL GETUSER default"));
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task A_deposed_leader_takes_back_a_change_that_no_other_member_got()
+    {
+        await using var group = await RaftGroupServers.FormAsync(3, GroupWithUsers.Settings);
+        var leader = await group.LeaderAsync();
+        var others = group.Servers.Where(server => server != leader).ToArray();
+        using var admin = Connect(leader);
+        using var observer = Connect(leader);
+        admin.Do("ACL SETUSER agreed on >s3cret +acl");
+        observer.As("agreed");
+        await Task.WhenAll(others.Select(server => server.KillAsync()));
+        admin.Send(CommandRunner.Words("ACL SETUSER lost"));
+        await Eventually.Is(() => observer.Text("ACL USERS") == "[agreed, app, default, lost]");
+
+        leader.Pause();
+        await Task.WhenAll(others.Select(server => group.RestartAsync(server, "--raft.election-timeout", "1000")));
+        using var successor = Connect(await group.LeaderAsync(except: leader));
+        await Eventually.Is(() => successor.Text("SET a 1") == "OK");
+        leader.Resume();
+
+        await Eventually.Is(() => observer.Text("ACL USERS") == "[agreed, app, default]");
     }
 
     private static string Read(FileInfo file)

@@ -1,0 +1,38 @@
+using StackExchange.Redis;
+using TestServers;
+
+namespace Libraries.DotNet;
+
+/// <summary>StackExchange.Redis as a restricted user over TLS. It knows all members, and finds the leader itself.</summary>
+internal static class RestrictedUser
+{
+    public static Library Library { get; } =
+        Library.Of("StackExchange.Redis", typeof(ConnectionMultiplexer), UseAsync) with { IsRestricted = true };
+
+    private static async Task UseAsync(Place place)
+    {
+        var options = ConfigurationOptions.Parse($"{place.ConnectionString},ssl=true,user=app,password=app-secret,configCheckSeconds=1");
+        options.SslClientAuthenticationOptions =
+            host => new() { TargetHost = host, CertificateChainPolicy = place.Tls!.CreateChainPolicy() };
+        await using var connection = await ConnectionMultiplexer.ConnectAsync(options);
+        await CheckAsync(connection.GetDatabase(), "app:before");
+        await place.DisturbAsync();
+        await CheckAsync(connection.GetDatabase(), "app:after");
+    }
+
+    private static async Task CheckAsync(IDatabase database, string key)
+    {
+        await Eventually.Is(async () => await ErrorOfAsync(database.StringSetAsync(key, "kept")) == "", TimeSpan.FromMinutes(1));
+        var (kept, error) = (await database.StringGetAsync("app:before"), await ErrorOfAsync(database.StringSetAsync("other", 1)));
+        if (kept != "kept" || !error.StartsWith("NOPERM", StringComparison.Ordinal))
+        {
+            throw new InvalidOperationException($"the own key has '{kept}', and the error for a foreign key is '{error}'");
+        }
+    }
+
+    private static async Task<string> ErrorOfAsync(Task call)
+    {
+        await call.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return call.Exception?.InnerException!.Message ?? "";
+    }
+}

@@ -1,0 +1,21 @@
+// A client as a restricted user over TLS. Place.cs has the user's rules.
+import { eventually, expect } from './_use.mjs'
+
+export const username = 'app'
+export const password = 'app-secret'
+export const authority = process.env.REDIS_AUTHORITY
+
+/** Checks the user's rights before and after a failover. `send` takes the words of a command, and throws its error. */
+export async function checkRights(send, disturb) {
+  const refusal = (...words) => send(...words).then(() => '', error => error.message)
+  const check = async key => {
+    await eventually('the user writes its own key', async () => await send('SET', key, 'kept') === 'OK')
+    expect(await send('GET', 'app:before') === 'kept', 'a write is lost')
+    expect((await refusal('SET', 'other', '1')).includes('NOPERM'), 'a foreign key was written')
+    expect((await refusal('FLUSHALL')).includes('NOPERM'), 'a denied command was run')
+    expect((await refusal('EVAL', 'return redis.call("SET", "other", 1)', '0')).includes("can't access"), 'a script wrote a foreign key')
+  }
+  await check('app:before')
+  await disturb()
+  await check('app:after')
+}
