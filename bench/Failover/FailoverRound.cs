@@ -29,7 +29,9 @@ internal sealed class FailoverRound(FailoverSettings settings, RedisMode mode, F
         await StartAsync();
         await using var api = settings.Through == Through.Api ? await ApiProcess.StartAsync(mode, client, ConnectionString()) : null;
         await using var cache = settings.Through == Through.Cache ? new CacheTarget(mode, client, ConnectionString()) : null;
-        ITarget target = cache is not null ? cache : api is not null ? new ApiTarget(api.Http, ModeNames.Of(mode)) : new LibraryTarget(_connection);
+        await using var caching = client == Client.NearCache ? new CachingTarget(Options()) : null;
+        ITarget target = api is not null ? new ApiTarget(api.Http, ModeNames.Of(mode))
+            : cache ?? caching ?? (ITarget)new LibraryTarget(_connection);
         for (var i = 0; i < ReadKeys; i++)
         {
             var key = ReadKey(i);
@@ -78,6 +80,8 @@ internal sealed class FailoverRound(FailoverSettings settings, RedisMode mode, F
     private string ConnectionString() =>
         $"{string.Join(',', _servers.Seeds)}{(mode == RedisMode.Sentinel ? $",serviceName={_servers.Specification.ServiceName}" : "")}";
 
+    private RedisOptions Options() => RedisConnectionString.Parse(mode, ConnectionString());
+
     private string ReadKey(int i) => $"{_tag}read:{i}";
 
     private async Task StartAsync()
@@ -93,12 +97,7 @@ internal sealed class FailoverRound(FailoverSettings settings, RedisMode mode, F
         _administrator = TopologyAdministrator.Create(_servers.Specification);
         _started.Push(_administrator);
         await _administrator.FormAsync(CancellationToken.None);
-        _connection = RedisConnection.Create(new RedisOptions
-        {
-            Mode = mode,
-            Endpoints = [.. _servers.Seeds],
-            ServiceName = _servers.Specification.ServiceName,
-        });
+        _connection = RedisConnection.Create(Options());
         _started.Push(_connection);
         await Eventually.Is(() => _connection.MasterEndpoint is not null && _connection.ReplicaEndpoint is not null);
         _tag = await TagAsync();

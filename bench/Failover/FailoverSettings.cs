@@ -7,12 +7,14 @@ namespace Failover;
 internal sealed record FailoverSettings(
     IReadOnlyList<RedisMode> Modes, IReadOnlyList<Fault> Faults, IReadOnlyList<Client> Clients, Through Through, int Rounds, int RequestsPerSecond)
 {
-    private const string Usage = "write --mode master-replica|sentinel|cluster|raft --fault kill|pause --client redislib|stackexchange|both "
-        + "--through api|library|cache --rounds N --rate N --parallel N.";
+    private const string Usage = "write --mode master-replica|sentinel|cluster|raft --fault kill|pause "
+        + "--client redislib|stackexchange|both|nearcache --through api|library|cache --rounds N --rate N --parallel N.";
 
     private const int MaxParallelRounds = 16;
     private const int MaxRounds = 1000;
     private const int MaxRate = 10_000;
+
+    private static readonly Client[] Both = [Client.RedisLib, Client.StackExchange];
 
     /// <summary>The rounds of redis-servers that run at a time. They mostly wait for the servers' timers.</summary>
     public int ParallelRounds { get; init; } = 1;
@@ -21,7 +23,7 @@ internal sealed record FailoverSettings(
     /// <exception cref="FormatException">One is unknown or out of range.</exception>
     public static FailoverSettings Parse(IReadOnlyList<string> arguments)
     {
-        var settings = new FailoverSettings(Enum.GetValues<RedisMode>(), [Fault.Kill, Fault.Pause], Enum.GetValues<Client>(), Through.Api, 20, 50);
+        var settings = new FailoverSettings(Enum.GetValues<RedisMode>(), [Fault.Kill, Fault.Pause], Both, Through.Api, 20, 50);
         for (var i = 0; i + 1 < arguments.Count; i += 2)
         {
             var value = arguments[i + 1];
@@ -29,7 +31,7 @@ internal sealed record FailoverSettings(
             {
                 "--mode" when ModeNames.TryParse(value, out var mode) => settings with { Modes = [mode] },
                 "--fault" when Enum.TryParse<Fault>(value, ignoreCase: true, out var fault) => settings with { Faults = [fault] },
-                "--client" when value == "both" => settings with { Clients = Enum.GetValues<Client>() },
+                "--client" when value == "both" => settings with { Clients = Both },
                 "--client" when Enum.TryParse<Client>(value, ignoreCase: true, out var client) => settings with { Clients = [client] },
                 "--through" when Enum.TryParse<Through>(value, ignoreCase: true, out var through) => settings with { Through = through },
                 "--rounds" => settings with { Rounds = Number(value, MaxRounds) },
@@ -37,6 +39,11 @@ internal sealed record FailoverSettings(
                 "--rate" => settings with { RequestsPerSecond = Number(value, MaxRate) },
                 _ => throw new FormatException($"{arguments[i]} {value}: {Usage}"),
             };
+        }
+
+        if (settings.Clients is [Client.NearCache])
+        {
+            return settings with { Clients = [Client.RedisLib, Client.NearCache], Through = Through.Library };
         }
 
         // The library that this program has is our own.
@@ -67,6 +74,9 @@ internal enum Client
 
     /// <summary>StackExchange.Redis.</summary>
     StackExchange,
+
+    /// <summary>Our own with near caches, in this process, by turns with our own without them.</summary>
+    NearCache,
 }
 
 /// <summary>The layer that the load goes through.</summary>

@@ -1,12 +1,23 @@
 using Bench;
 using RedisLib;
 using RedisLib.Bench;
+using RedisLib.Bench.NearCaching;
 using RedisLib.Connections;
 using TestServers;
 
+var rounds = args is [.., var text] && int.TryParse(text, out var number) && number > 0 ? number : 5;
+switch (args)
+{
+    case ["near-cache", ..]:
+        await NearCacheBench.RunAsync(rounds);
+        return;
+    case [StoppedClient.Argument, var endpoints]:
+        await StoppedClient.ServeAsync(endpoints);
+        return;
+}
+
 // One connection of ours against redis-benchmark on the same server. The rounds of both take turns, because the speed of a
 // machine drifts by far more than the differences of interest; what counts is the ratio within a round.
-var rounds = args is [var text, ..] && int.TryParse(text, out var number) && number > 0 ? number : 5;
 var duration = TimeSpan.FromSeconds(1);
 
 await using var server = await RedisProcess.StartAsync();

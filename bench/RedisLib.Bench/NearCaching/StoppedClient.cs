@@ -1,0 +1,58 @@
+using System.Diagnostics;
+using Bench;
+using TestServers;
+
+namespace RedisLib.Bench.NearCaching;
+
+/// <summary>The wait of writes behind a caching client in another process that is stopped with SIGSTOP.</summary>
+internal static class StoppedClient
+{
+    /// <summary>The argument with which this program is that client.</summary>
+    public const string Argument = "caching-client";
+
+    private const int StopsOfRound = 4;
+
+    public static async Task RunAsync(IRedisConnection writer, string endpoints, int rounds)
+    {
+        using var client = Process.Start(new ProcessStartInfo("dotnet", [typeof(StoppedClient).Assembly.Location, Argument, endpoints])
+        {
+            UseShellExecute = false,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+        })!;
+        List<double> first = [], second = [];
+        try
+        {
+            for (var stop = 0; stop < rounds * StopsOfRound; stop++)
+            {
+                await client.StandardInput.WriteLineAsync("first second");
+                _ = await client.StandardOutput.ReadLineAsync() ?? throw new IOException("The caching client has ended.");
+                Signals.Send(client.Id, Signals.Stop);
+
+                // The signal takes a moment to reach all threads.
+                await Task.Delay(TimeSpan.FromMilliseconds(2));
+                first.Add(await NearCacheBench.MicrosecondsAsync(() => writer.WriteAsync("first", NearCacheBench.Value)) / 1000);
+                second.Add(await NearCacheBench.MicrosecondsAsync(() => writer.WriteAsync("second", NearCacheBench.Value)) / 1000);
+                Signals.Send(client.Id, Signals.Continue);
+            }
+        }
+        finally
+        {
+            client.Kill();
+        }
+
+        Console.WriteLine($"a write behind a stopped client: median {Figures.Median(first):F0} ms, longest {first.Max():F0} ms "
+            + $"(aim: below 500); the next, to another cached key: longest {second.Max():F0} ms");
+    }
+
+    /// <summary>Caches the keys of each line of its input, and answers with a line.</summary>
+    public static async Task ServeAsync(string endpoints)
+    {
+        await using var caching = NearCacheBench.Connect(endpoints, new());
+        while (await Console.In.ReadLineAsync() is { } keys)
+        {
+            await Task.WhenAll(keys.Split(' ').Select(key => NearCacheBench.CacheAsync(caching, key)));
+            Console.WriteLine("cached");
+        }
+    }
+}
