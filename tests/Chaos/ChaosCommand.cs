@@ -1,5 +1,6 @@
 using System.Globalization;
 using Chaos.Loads;
+using RedisLib;
 using Simulation.Checkers;
 
 namespace Chaos;
@@ -7,9 +8,11 @@ namespace Chaos;
 /// <summary>Runs as many times as asked for, and says how many passed.</summary>
 internal sealed class ChaosCommand(IReadOnlyList<string> arguments)
 {
-    private static readonly string Usage = $"Chaos [--runs N] [--seconds N] [--nodes N] [--seed N] [--load {string.Join('|', LoadRun.All.Keys)}]";
+    private static readonly string Usage =
+        $"Chaos [--runs N] [--parallel N] [--seconds N] [--nodes N] [--seed N] [--load {string.Join('|', LoadRun.All.Keys)}]";
 
     private int _runs = 1;
+    private int _parallel = 1;
     private int _seconds = 60;
     private int _nodes = 3;
     private int _seed = Environment.TickCount;
@@ -24,16 +27,18 @@ internal sealed class ChaosCommand(IReadOnlyList<string> arguments)
         }
 
         var failed = 0;
-        for (var i = 0; i < _runs; i++)
+        await Parallel.ForAsync(0, _runs, new ParallelOptions { MaxDegreeOfParallelism = _parallel }, async (run, _) =>
         {
-            failed += await (_load is null ? TryChaosAsync(_seed + i) : TryLoadAsync(LoadRun.All[_load])) ? 0 : 1;
-        }
+            var hasPassed = await (_load is null ? TryChaosAsync(_seed + run) : TryLoadAsync(LoadRun.All[_load]));
+            Interlocked.Add(ref failed, hasPassed ? 0 : 1);
+        });
 
         Console.WriteLine($"{_runs - failed} passed, {failed} failed");
         return failed == 0 ? 0 : 1;
     }
 
-    private static bool IsFinding(Exception problem) => problem is ViolationException or TimeoutException or InvalidOperationException or IOException;
+    private static bool IsFinding(Exception problem) =>
+        problem is ViolationException or TimeoutException or InvalidOperationException or IOException or RedisException;
 
     private async Task<bool> TryChaosAsync(int seed)
     {
@@ -83,6 +88,9 @@ internal sealed class ChaosCommand(IReadOnlyList<string> arguments)
             {
                 case "--runs":
                     _runs = number;
+                    break;
+                case "--parallel" when number > 0:
+                    _parallel = number;
                     break;
                 case "--seconds":
                     _seconds = number;

@@ -44,11 +44,19 @@ internal sealed class ChaosRun(int seed, int nodes, TimeSpan duration)
         var history = new SharedHistory(new Random(seed));
         using var ending = new CancellationTokenSource();
         var clients = Enumerable.Range(1, Clients).Select(number => new ChaosClient(group, history, number, new Random(seed + number))).ToArray();
-        var running = clients.Select(client => client.RunAsync(ending.Token)).ToArray();
+        await using var caching = new CachingClients(group, Tell);
+        Task[] running = [.. clients.Select(client => client.RunAsync(ending.Token)), caching.RunAsync(seed, ending.Token)];
         var nemesis = new ChaosNemesis(group, new Random(seed), Tell);
-        await nemesis.RunAsync(duration);
-        await nemesis.HealAsync();
-        await ending.CancelAsync();
+        try
+        {
+            await nemesis.RunAsync(duration);
+            await nemesis.HealAsync();
+        }
+        finally
+        {
+            await ending.CancelAsync();
+        }
+
         await Task.WhenAll(running);
 
         // The last word: what is there in the end.
@@ -59,6 +67,15 @@ internal sealed class ChaosRun(int seed, int nodes, TimeSpan duration)
         }
 
         var undecided = Judge(history.Operations);
+        var cached = await caching.JudgeAsync(HealedWithin);
+        await WaitForEqualDataAsync(group);
+        return $"{history.Operations.Count} operations, {history.Succeeded} succeeded, {history.Unknown} of unknown outcome; "
+            + $"{nemesis.Faults} faults, {clients.Max(client => client.LongestGap.TotalSeconds):F1} s the longest a client had no answer; "
+            + $"{cached}{(undecided.Count == 0 ? "" : $"; not decided: {string.Join(' ', undecided)}")}";
+    }
+
+    private async Task WaitForEqualDataAsync(RaftGroupServers group)
+    {
         try
         {
             await Eventually.Is(async () => (await DigestsAsync(group)).Distinct().Count() == 1, HealedWithin);
@@ -73,8 +90,6 @@ internal sealed class ChaosRun(int seed, int nodes, TimeSpan duration)
 
             throw;
         }
-
-        return $"{history.Operations.Count} operations, {history.Succeeded} succeeded, {history.Unknown} of which nobody knows; {nemesis.Faults} faults, {clients.Max(client => client.LongestGap.TotalSeconds):F1} s the longest a client had no answer{(undecided.Count == 0 ? "" : $"; not decided: {string.Join(' ', undecided)}")}";
     }
 
     private static List<string> Judge(IReadOnlyList<Operation> operations)

@@ -29,7 +29,8 @@ internal sealed class LoadRun(int nodes, TimeSpan duration)
         await using var writers = new Writers(group);
         await Task.Delay(duration, TimeProvider.System);
         var count = writers.Count;
-        ViolationException.Require(await TermAsync(group) == term, "J20", $"there was an election: term {term} has become {await TermAsync(group)}");
+        var lastTerm = await TermAsync(group);
+        ViolationException.Require(lastTerm == term, "J20", $"there was an election: term {term} has become {lastTerm}");
         ViolationException.Require(writers.Failed == 0, "J6", writers.Errors);
         await writers.JudgeAsync();
         return $"{count / duration.TotalSeconds:F0} writes/s of 1,000 bytes, no election, {writers.Errors}, the slowest took {writers.Slowest.TotalMilliseconds:F0} ms";
