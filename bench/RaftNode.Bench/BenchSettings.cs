@@ -5,8 +5,9 @@ namespace RaftNode.Bench;
 internal sealed record BenchSettings(string Measure)
 {
     public const string Usage =
-        "RaftNode.Bench throughput|group|failing-follower|long-value|memory|expiry|snapshot|loading|connections|starting|log|tls [--rounds N]"
-        + " [--shorten N] [--setting LINE] [--only TEST|PROGRAM] [--aof everysec|always] [--against FOLDER] [--members N]";
+        "RaftNode.Bench throughput|group|failing-follower|long-value|memory|expiry|snapshot|loading|connections|starting|log|tls"
+        + " [--rounds N] [--shorten N] [--setting LINE]"
+        + " [--only TEST|PROGRAM] [--aof everysec|always] [--against FOLDER] [--members N]";
 
     /// <summary>The number of times that each is measured, by turns.</summary>
     public int Rounds { get; init; } = 5;

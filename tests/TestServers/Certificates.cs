@@ -5,7 +5,7 @@ using RedisLib;
 
 namespace TestServers;
 
-/// <summary>An authority that nobody else trusts, with certificates of servers and clients, as PEM files in a directory of its own.</summary>
+/// <summary>A private authority with certificates of servers and clients, as PEM files in a directory of its own.</summary>
 public sealed class Certificates : IDisposable
 {
     private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
@@ -20,7 +20,8 @@ public sealed class Certificates : IDisposable
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest("CN=Test authority", key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: true, hasPathLengthConstraint: false, 0, critical: true));
+        request.CertificateExtensions.Add(
+            new X509BasicConstraintsExtension(certificateAuthority: true, hasPathLengthConstraint: false, 0, critical: true));
 
         // All test authorities have one name, so a file with two of them needs the identifiers of their keys.
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));

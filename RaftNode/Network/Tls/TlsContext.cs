@@ -47,7 +47,8 @@ internal sealed class TlsContext
     /// <summary>Returns the options for a connection to a member outside the event loop.</summary>
     public SslClientAuthenticationOptions DialingOptions() => Options.ForDialing(problem => throw new AuthenticationException(problem));
 
-    public ITlsEngine CreateEngine(TlsRole role, ByteQueue input, ByteQueue output) => _openSsl is var (accepting, dialing)
-        ? new OpenSslEngine(role == TlsRole.DialsMember ? dialing : accepting, role, role.Demand(Settings), input, output)
-        : new SslStreamEngine(Options, role, input, output);
+    public ITlsEngine CreateEngine(TlsRole role, ByteQueue input, ByteQueue output) =>
+        Platform.UsesLinuxCalls && _openSsl is var (accepting, dialing)
+            ? new OpenSslEngine(role == TlsRole.DialsMember ? dialing : accepting, role, role.Demand(Settings), input, output)
+            : new SslStreamEngine(Options, role, input, output);
 }

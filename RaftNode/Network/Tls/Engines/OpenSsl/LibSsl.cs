@@ -1,8 +1,10 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace RaftNode.Network.Tls.Engines.OpenSsl;
 
 /// <summary>The calls of OpenSSL 3, under the names of its manual.</summary>
+[SupportedOSPlatform("linux")]
 internal static unsafe partial class LibSsl
 {
     private const string Ssl = "libssl.so.3";

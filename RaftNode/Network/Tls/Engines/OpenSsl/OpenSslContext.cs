@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
@@ -8,6 +9,7 @@ using static RaftNode.Network.Tls.Engines.OpenSsl.LibSsl;
 namespace RaftNode.Network.Tls.Engines.OpenSsl;
 
 /// <summary>An <c>SSL_CTX</c>. Each connection holds a reference of its own, so the finalizer can release a replaced one.</summary>
+[SupportedOSPlatform("linux")]
 internal sealed unsafe class OpenSslContext : SafeHandleZeroOrMinusOneIsInvalid
 {
     // The numbers are those of openssl/ssl.h.

@@ -1,10 +1,12 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using RaftNode.Network.Tls.Files;
 using static RaftNode.Network.Tls.Engines.OpenSsl.LibSsl;
 
 namespace RaftNode.Network.Tls.Engines.OpenSsl;
 
 /// <summary>TLS by libssl. Its BIO calls back into the queues: OpenSSL's own memory BIOs would keep their largest size.</summary>
+[SupportedOSPlatform("linux")]
 internal sealed unsafe class OpenSslEngine : ITlsEngine
 {
     // The numbers are those of openssl/ssl.h, bio.h and x509v3.h.
