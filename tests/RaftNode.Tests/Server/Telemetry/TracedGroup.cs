@@ -27,7 +27,9 @@ public sealed class TracedGroup : IAsyncLifetime
         _servers = await RaftGroupServers.StartAsync(0);
         for (var i = 1; i <= 3; i++)
         {
-            await _servers.AddServerAsync(_receiver.EnvironmentFor($"raft-{i}"), "--slowlog-log-slower-than", "-1");
+            // A leader that steps down on a busy machine makes the client repeat a command, and the trace has it twice.
+            await _servers.AddServerAsync(
+                _receiver.EnvironmentFor($"raft-{i}"), "--slowlog-log-slower-than", "-1", "--raft.election-timeout", "3000");
         }
 
         await _servers.FormAsync();
