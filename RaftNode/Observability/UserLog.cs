@@ -22,4 +22,8 @@ internal static partial class UserLog
 
     [LoggerMessage(654, LogLevel.Warning, "Members cannot join, announce a new address or forward commands: {Problem}")]
     public static partial void MembersLockedOut(this ILogger log, string problem);
+
+    [LoggerMessage(655, LogLevel.Warning,
+        "The default user {Effect} while its line is the only user line, unlike in Redis 7. Add {Rule} to the line, or else {Opposite}")]
+    public static partial void RuleImplied(this ILogger log, string effect, string rule, string opposite);
 }

@@ -57,6 +57,13 @@ internal sealed record ServerSetup(
             throw new ConfigurationException(string.Join(Environment.NewLine, problems.Values));
         }
 
+        // Releases without TLS ran with these settings. CONFIG SET refuses the same state, so a running member never drops its TLS.
+        if (configuration is { Group.IsOn: true, Server.Tls: { Port: 0, BetweenMembers: true } tls })
+        {
+            configuration.Server.Tls = tls with { Cluster = false, Replication = false };
+            leftOut.Add(("TLS", tls.Cluster ? "tls-cluster" : "tls-replication", "it needs tls-port, so this member uses clear text"));
+        }
+
         configuration.Snapshots.Rules.IsStarting = false;
         return new ServerSetup(configuration, features, table, leftOut);
     }

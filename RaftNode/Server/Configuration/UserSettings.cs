@@ -19,8 +19,8 @@ internal sealed class UserSettings
     /// <summary><c>aclfile</c>, or empty.</summary>
     public string File { get; set; } = "";
 
-    /// <summary>Whether <c>acl-pubsub-default</c> is <c>allchannels</c>.</summary>
-    public bool GrantsChannels { get; set; }
+    /// <summary>Whether <c>acl-pubsub-default</c> is <c>allchannels</c>; null if it is not set.</summary>
+    public bool? GrantsChannels { get; set; }
 
     /// <summary><c>acllog-max-len</c>.</summary>
     public long MaxLogEntries { get; set; } = 128;
@@ -49,8 +49,8 @@ internal sealed class UserSettings
         if (user.Name == User.DefaultName)
         {
             // Members of a group need the password itself to sign in to each other.
-            var password = words.FirstOrDefault(
-                word => word is ['>', .. var text] && user.Passwords.Hashes.Contains(Passwords.HashOf(ByteText.Encode(text))));
+            var password = words.FirstOrDefault(word => word is ['>', .. var text]
+                && (PlainUserLine.Matches(line) || user.Passwords.Hashes.Contains(Passwords.HashOf(ByteText.Encode(text)))));
             HasSetPassword = password is not null;
             server.Password = password?[1..] ?? server.Password;
         }

@@ -9,7 +9,7 @@ internal sealed class ConfiguredUsers(ServerContext server)
 {
     private readonly UserSettings _settings = server.Configuration.Users;
 
-    public RuleReader Reader => new(server.Commands.Whole, _settings.GrantsChannels);
+    public RuleReader Reader => new(server.Commands.Whole, _settings.GrantsChannels == true);
 
     /// <summary>The path of <c>aclfile</c>, or null. A relative one counts from the <c>dir</c> of the start.</summary>
     public string? FilePath { get; } =
@@ -50,7 +50,7 @@ internal sealed class ConfiguredUsers(ServerContext server)
         var users = FilePath is null
             ? _settings.Lines.Select(ReadLine).ToDictionary(user => user.Name, StringComparer.Ordinal)
             : UserFile.Read(FilePath, Reader);
-        users[User.DefaultName] = users.TryGetValue(User.DefaultName, out var declared) ? WithPassword(declared) : PlainDefault;
+        users[User.DefaultName] = users.TryGetValue(User.DefaultName, out var declared) ? Completed(WithPassword(declared)) : PlainDefault;
         return [.. users.Values.Select(user => new UserChange(user.Name, user))];
     }
 
@@ -80,9 +80,38 @@ internal sealed class ConfiguredUsers(ServerContext server)
 
     /// <summary>Returns the lines for redis.conf. The default user needs none while <c>requirepass</c> says all about it.</summary>
     public IEnumerable<string> LinesToRewrite() => FilePath is not null ? [] :
-        from line in server.Users.Own.Values.Select(user => user.Line).Order(StringComparer.Ordinal)
+        from line in server.Users.Own.Values.Select(LineOf).Order(StringComparer.Ordinal)
         where line != PlainDefault.Line
         select string.Join(' ', AclText.WordsOf(line).Select(word => ConfigurationLine.Quoted(ByteText.Decode(AclText.Encode(word)))));
+
+    /// <summary>A locked default user says so, since <see cref="Completed"/> would open it at the next start.</summary>
+    private static string LineOf(User user) =>
+        user.Name == User.DefaultName && user.Passwords.AreSameAs(Passwords.None) ? $"{user.Line} resetpass" : user.Line;
+
+    /// <summary>Adds the rules that a <see cref="PlainUserLine"/> implies if there is no other user.</summary>
+    private User Completed(User user)
+    {
+        if (_settings.Lines.Count != 1 || !PlainUserLine.Matches(_settings.Lines.First()))
+        {
+            return user;
+        }
+
+        if (_settings.GrantsChannels is null && !user.IsUnrestricted)
+        {
+            server.Log.RuleImplied("may use all channels", "&*", "resetchannels");
+            user = Reader.Apply(user, ["&*"]);
+        }
+
+        // With TLS, a user without a password may be meant for certificates.
+        var usesCertificates = server.Settings.Tls.Port != 0 && _settings.CertificateUser != CertificateUser.Off;
+        if (user.Passwords.AreSameAs(Passwords.None) && !usesCertificates)
+        {
+            server.Log.RuleImplied("needs no password", "nopass", "a password");
+            user = user with { Passwords = Passwords.Waived };
+        }
+
+        return user;
+    }
 
     private User ReadLine(string[] words)
     {

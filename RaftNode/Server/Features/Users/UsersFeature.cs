@@ -24,7 +24,7 @@ internal sealed class UsersFeature : Feature
             Setting.Number("acllog-max-len", () => users.MaxLogEntries, value => users.MaxLogEntries = value, 0, long.MaxValue),
             Setting.Choice(
                 "acl-pubsub-default", [("allchannels", ChannelDefault.All), ("resetchannels", ChannelDefault.None)],
-                () => users.GrantsChannels ? ChannelDefault.All : ChannelDefault.None,
+                () => users.GrantsChannels == true ? ChannelDefault.All : ChannelDefault.None,
                 value => users.GrantsChannels = value == ChannelDefault.All),
             Setting.Choice(
                 "tls-auth-clients-user", [("off", CertificateUser.Off), ("CN", CertificateUser.CommonName), ("URI", CertificateUser.Uri)],

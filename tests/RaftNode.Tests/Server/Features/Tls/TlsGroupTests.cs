@@ -84,6 +84,16 @@ public sealed class TlsGroupTests : IAsyncLifetime
         Assert.Contains(cases[0].Cause, await AskClearAsync(2, $"RAFT.CLUSTER JOIN 127.0.0.1:{_ports[0]}"));
     }
 
+    [Fact]
+    public async Task A_member_without_a_tls_port_starts_in_clear_text_and_warns()
+    {
+        await _group.AddServerAsync("--tls-cluster", "yes", "--tls-replication", "yes", "--logfile", "log");
+
+        Assert.StartsWith("OK", await AskClearAsync(0, "RAFT.CLUSTER INIT"));
+        await LogsAsync(0, "it needs tls-port, so this member uses clear text");
+        Assert.Contains("need tls-port", await AskClearAsync(0, "CONFIG SET tls-cluster yes"));
+    }
+
     /// <summary>The two procedures of docs/tls.md.</summary>
     [Fact]
     [Trait("Duration", "Long")]

@@ -18,6 +18,7 @@ public sealed class ConfiguredUsersTests : IDisposable
     [InlineData("requirepass other", "user default on >secret ~* &* +@all")]
     [InlineData("requirepass other", $"user default on {HashOfSecret} ~* &* +@all")]
     [InlineData("user default on >other ~* &* +@all", "user default on >secret ~* &* alldbs +@all")]
+    [InlineData("requirepass other", "user default on >secret nopass ~* &* +@all")]
     public void One_password_counts_for_the_default_user(string first, string second)
     {
         using var server = new InProcessServer(first, second);
@@ -39,6 +40,37 @@ public sealed class ConfiguredUsersTests : IDisposable
         using var client = server.Connect();
 
         Assert.StartsWith(error, client.Text("SORT a"));
+    }
+
+    [Theory]
+    [InlineData("0", "user default on nopass ~* +@all")]
+    [InlineData("0", "user default on allkeys allcommands")]
+    [InlineData("NOAUTH", "user default on ~* +@all", "requirepass secret")]
+    [InlineData("NOAUTH", "user default on resetpass ~* &* +@all")]
+    [InlineData("NOAUTH", "user default on ~* &* +@all", "user app")]
+    [InlineData("NOPERM", "user default on nopass ~* resetchannels +@all")]
+    [InlineData("NOPERM", "user default on nopass ~* +@all", "acl-pubsub-default resetchannels")]
+    [InlineData("NOPERM", "user default on nopass ~* +@all", "user app")]
+    public void A_lone_line_without_restrictions_gives_all_rights(string reply, params string[] lines)
+    {
+        using var server = new InProcessServer(lines);
+        using var client = server.Connect();
+
+        Assert.StartsWith(reply, client.Text("PUBLISH channel message"));
+    }
+
+    [Fact]
+    public async Task A_locked_default_user_stays_locked_after_config_rewrite()
+    {
+        await File.WriteAllTextAsync(FilePath, "");
+        await using var first = await RaftNodeProcess.StartAsync(FilePath);
+        using var admin = new TestConnection(first.Endpoint.Port);
+        admin.Do("ACL SETUSER default resetpass", "CONFIG REWRITE");
+
+        using var second = new InProcessServer((await File.ReadAllLinesAsync(FilePath)).Where(line => line.Split(' ')[0] is "user"));
+        using var client = second.Connect();
+
+        Assert.StartsWith("NOAUTH", client.Text("PING"));
     }
 
     [Theory]
