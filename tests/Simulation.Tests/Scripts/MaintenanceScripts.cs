@@ -106,6 +106,19 @@ public sealed class MaintenanceScripts : IDisposable
         Assert.Equal(Enumerable.Range(1, count).Select(number => $":{number}"), client.Unread);
     }
 
+    [Fact]
+    public void An_escorted_client_that_cannot_be_forwarded_is_sent_to_the_leader()
+    {
+        var client = new PushClient(_script, _script.Leader, "INFO replication", "GET count");
+        HandOver(_script.Followers.First());
+        _ = new PushClient(_script, _script.Leader, "CONFIG SET maxclients 1");
+
+        Assert.StartsWith("-MOVED", client.Ask("INCR count"), StringComparison.Ordinal);
+        _script.Run(milliseconds: 1000);
+        Assert.StartsWith("-MOVED", client.Ask("INCR count"), StringComparison.Ordinal);
+        Assert.Equal("closed", client.Next());
+    }
+
     [Theory]
     [InlineData("MAYBE", "supports ON / OFF")]
     [InlineData("ON moving-endpoint-type", "supports ON / OFF")]

@@ -31,7 +31,7 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
 
     /// <summary>Whether forwarding is available to a client for a command.</summary>
     public bool Serves(Session session, Command command) =>
-        (_settings.IsProxy || GroupSession.Of(session).IsEscorted || Publishes(session, command))
+        (_settings.IsProxy || ForwardsWithoutProxy(session, command))
             && GroupSession.Of(session).Forwarding != Forwarding.No
             && group is { IsServing: false, Phase: GroupPhase.Up } && (HasLeader || AwaitsLeader);
 
@@ -135,10 +135,13 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
         }
     }
 
-    /// <summary>Whether a command publishes, and the leader seems reachable. Clients expect any node to take that.</summary>
-    private static bool Publishes(Session session, Command command) =>
-        command.Flags.Has(CommandFlags.MayReplicate | CommandFlags.PubSub) && session.Transaction is null
-            && GroupSession.Of(session).Proxy is null or { Problem: null };
+    /// <summary>
+    /// Whether the client is escorted, or publishes, which clients expect any node to take. It gets MOVED if this server cannot reach the
+    /// leader, since the client may still be able to.
+    /// </summary>
+    private static bool ForwardsWithoutProxy(Session session, Command command) =>
+        GroupSession.Of(session) is { Proxy: null or { Problem: null } } client
+            && (client.IsEscorted || (command.Flags.Has(CommandFlags.MayReplicate | CommandFlags.PubSub) && session.Transaction is null));
 
     /// <summary>Counts this server's subscribers, which are added to the leader's: clients publish where they subscribe.</summary>
     private Func<int>? SubscribersOf(Command command, in RespRequest request)
