@@ -40,6 +40,10 @@ internal sealed class KeyTracking(KeyspaceEvents news, SessionTable sessions, Ou
     /// <summary>Returns the tracking state of a client, or null if it does not track.</summary>
     public TrackingClient? Find(Session session) => _clients.GetValueOrDefault(session);
 
+    /// <summary>Whether any client's invalidations go to a connection.</summary>
+    public bool SendsTo(Session session) =>
+        Find(session) is { Options.Redirect: 0 } || _clients.Values.Any(client => client.Options.Redirect == session.Id);
+
     /// <summary>Turns a client's tracking on, or changes its options.</summary>
     public void Start(Session session, TrackingOptions options)
     {

@@ -76,6 +76,22 @@ public sealed class CacheScripts
         Assert.True(script.Life.Agenda.Now - began > length);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_connection_that_gets_plain_invalidations_opens_no_cache(bool isRedirected)
+    {
+        using var script = new ScriptedLife(founders: 1);
+        var leases = new PushClient(script, script.Leader);
+        var tracker = isRedirected ? new PushClient(script, script.Leader) : leases;
+        tracker.Ask(isRedirected ? $"CLIENT TRACKING ON REDIRECT {leases.Ask("CLIENT ID")[1..]}" : "CLIENT TRACKING ON");
+
+        Assert.Contains("before CLIENT TRACKING", leases.Ask("RAFT.CACHE OPEN"), StringComparison.Ordinal);
+
+        tracker.Ask("CLIENT TRACKING OFF");
+        Assert.Equal(leases.Ask("CLIENT ID"), leases.Ask("RAFT.CACHE OPEN"));
+    }
+
     /// <summary>Caches keys at the leader, and returns the lease.</summary>
     private static (TimeSpan Began, TimeSpan Length) Cache(ScriptedLife script, params string[] keys)
     {

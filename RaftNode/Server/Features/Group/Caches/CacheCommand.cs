@@ -92,6 +92,7 @@ internal sealed class CacheCommand(LeasedCaches caches, GroupView group, GroupSe
             : GroupSession.Of(session).HasOpenedCache ? "ERR RAFT.CACHE OPEN works once on a connection: connect again"u8
             : !group.IsServing ? "NOTLEADER only the leader gives leases: ROLE names it"u8
             : settings.CacheLeaseMilliseconds == 0 ? "ERR this server gives no leases to near caches: raft.cache-lease is 0"u8
+            : caches.HasPlainTracking(session) ? "ERR this connection gets invalidations: send RAFT.CACHE OPEN before CLIENT TRACKING"u8
             : [];
         if (!error.IsEmpty)
         {

@@ -21,6 +21,9 @@ internal sealed class LeasedCaches(KeyTracking tracking, Outputs outputs)
         client.Cache = null;
     }
 
+    /// <summary>Whether a connection gets plain invalidations. They look like those of a cache, but no write waits for them.</summary>
+    public bool HasPlainTracking(Session session) => tracking.SendsTo(session);
+
     public void Open(Session owner, GroupNode node)
     {
         var client = GroupSession.Of(owner);
