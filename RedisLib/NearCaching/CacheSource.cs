@@ -88,7 +88,7 @@ internal sealed class CacheSource : IAsyncDisposable
             var value = replies[^2];
             if (replies.FirstOrDefault(reply => reply.IsError) is not { IsError: true } error)
             {
-                _cache.Table.Complete(fill, value, (askedAt + LifeOf(replies[^1].AsInt64())) ?? TimeSpan.MaxValue);
+                _cache.Table.Complete(fill, value, (askedAt + LifeOf(value, replies[^1].AsInt64())) ?? TimeSpan.MaxValue);
             }
             else if (!value.IsError && WithheldCommand.Is(error))
             {
@@ -128,9 +128,13 @@ internal sealed class CacheSource : IAsyncDisposable
         return new(Closed);
     }
 
+    private static bool IsAbsence(RespValue value) => value.IsNull || (value.IsAggregate && value.AsArray().All(item => item.IsNull));
+
     /// <summary>Reads the reply to PTTL. A server invalidates an expired key only when it notices the expiry, which can be late.</summary>
-    private TimeSpan? LifeOf(long milliseconds) => milliseconds switch
+    private TimeSpan? LifeOf(RespValue value, long milliseconds) => milliseconds switch
     {
+        // The key has ended between the read and PTTL.
+        -2 when !IsAbsence(value) => TimeSpan.Zero,
         -2 => _cache.Protocol.LifeOfAbsence,
         < 0 => null,
         _ => TimeSpan.FromMilliseconds(Math.Min(milliseconds, LongestLife.TotalMilliseconds)),

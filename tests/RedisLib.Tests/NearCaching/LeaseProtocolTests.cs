@@ -65,6 +65,23 @@ public sealed class LeaseProtocolTests
         Assert.Equal((0, 0), (connection.NearCacheStatistics!.Hits, connection.NearCacheStatistics.Entries));
     }
 
+    [Fact]
+    public async Task A_value_whose_key_expires_before_its_time_to_live_is_read_does_not_come_from_memory()
+    {
+        string[] fields = ["field"];
+        _replies["$3\r\nGET\r\n$4\r\ngone\r\n"] = "$5\r\nvalue\r\n";
+        _replies["gone\r\n$5\r\nfield\r\n"] = "*1\r\n$5\r\nvalue\r\n";
+        _replies["PTTL\r\n$4\r\ngone\r\n"] = ":-2\r\n";
+        await using var leader = new ScriptedPeer(AnswerAsync);
+        await using var connection = Connect(leader);
+        await Eventually.Is(async () => (await connection.ReadAsync("key")).IsLocal);
+
+        await connection.ReadAsync("gone");
+        Assert.False((await connection.ReadAsync("gone")).IsLocal);
+        await connection.ReadFieldsAsync("gone", fields);
+        Assert.False((await connection.ReadFieldsAsync("gone", fields)).IsLocal);
+    }
+
     private static IRedisConnection Connect(ScriptedPeer leader) => RedisConnection.Create(
         new RedisOptions { Mode = RedisMode.Raft, Endpoints = [leader.Endpoint], NearCache = new(), TimeProvider = new ManualClock() });
 
