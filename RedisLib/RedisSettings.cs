@@ -149,10 +149,13 @@ public static class RedisSettings
             ? given is not null
             : SettingText.Flag(value) ?? throw new RedisConfigurationException(setting, $"'{value}' is neither true nor false.");
         var tls = given ?? new RedisTls();
+
+        // A file counts before a text, but the file of all connections must not replace the text of this one.
+        var trusted = Text(sections[..1], "TlsAuthority") is null ? sections : sections[..1];
         return !isEncrypted ? null : tls with
         {
             Host = Text(sections, "TlsHost") ?? tls.Host,
-            AuthorityFile = Text(sections, "TlsAuthorityFile"),
+            AuthorityFile = Text(trusted, "TlsAuthorityFile"),
             Authority = Text(sections, "TlsAuthority") ?? (authority is "" ? null : authority),
             CertificateFile = Text(sections, "TlsCertificateFile"),
             KeyFile = Text(sections, "TlsKeyFile"),
