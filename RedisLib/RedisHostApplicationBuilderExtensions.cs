@@ -8,6 +8,7 @@ using Microsoft.Extensions.Logging;
 using RedisLib.Caching;
 using RedisLib.Caching.Hybrid;
 using RedisLib.Locks;
+using RedisLib.Routing;
 
 namespace RedisLib;
 
@@ -56,7 +57,14 @@ public static class RedisHostApplicationBuilderExtensions
             // A near cache on the shared connection would change how fresh sessions and the application's own reads are.
             connectionKey = (typeof(HybridCache), connectionName);
             builder.Services.TryAddKeyedSingleton(connectionKey, (services, _) =>
-                RedisConnection.Create(options with { NearCache = new() }, services.GetService<ILoggerFactory>()));
+            {
+                // The application may have registered the shared connection itself, with a password or TLS that is in no setting.
+                var shared = services.Connection(connectionName);
+                var actual = (shared as TopologyConnection)?.Options ?? options;
+                return actual.NearCache is null
+                    ? RedisConnection.Create(actual with { NearCache = new() }, services.GetService<ILoggerFactory>())
+                    : shared;
+            });
         }
 
         builder.Services.Replace(ServiceDescriptor.Singleton<HybridCache>(

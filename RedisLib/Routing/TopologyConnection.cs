@@ -50,7 +50,7 @@ internal abstract partial class TopologyConnection : IRedisConnection
 
     public abstract RedisEndpoint? ReplicaEndpoint { get; }
 
-    protected RedisOptions Options { get; }
+    public RedisOptions Options { get; }
 
     protected ILogger Logger { get; }
 

@@ -203,6 +203,26 @@ public sealed class MasterReplicaHybridCacheTests(MasterReplicaInstances instanc
         await Assert.ThrowsAsync<RedisUnavailableException>(async () => await cache.RemoveByTagAsync(Key));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_options_of_a_connection_that_is_registered_in_code_apply(bool hasNearCache)
+    {
+        var services = Instances.Build(builder =>
+        {
+            var options = RedisSettings.Read(builder.Configuration, "cache") with { NearCache = hasNearCache ? new() : null };
+            builder.Services.AddKeyedRedisService("cache", options);
+            builder.Configuration["Redis:User"] = builder.Configuration["Redis:Password"] = "unknown";
+            builder.Configuration["Redis:OperationTimeout"] = builder.Configuration["Redis:CommandTimeout"] = "00:00:01";
+        });
+        var cache = services.GetRequiredService<HybridCache>();
+
+        await cache.SetAsync(Key, "value");
+
+        await cache.WarmAsync(Key, "value");
+        Assert.Equal(hasNearCache, services.GetRequiredKeyedService<IRedisConnection>("cache").NearCacheStatistics is { Hits: > 0 });
+    }
+
     [Fact]
     public async Task The_near_cache_can_be_turned_off()
     {
