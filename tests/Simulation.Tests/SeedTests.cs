@@ -34,7 +34,8 @@ public sealed class SeedTests
     {
         var runs = new SeedRuns(firstSeed, SeedsATest);
         runs.Run((_, _) => { }, mostFailures: 1);
-        Assert.Empty(runs.Failed.Select(failure => $"seed {failure.Key}: {failure.Value}\ndotnet run -c Release --project tests/Simulation -- --seed {failure.Key} --trace"));
+        Assert.Empty(runs.Failed.Select(failure =>
+            $"seed {failure.Key}: {failure.Value}\ndotnet run -c Release --project tests/Simulation -- --seed {failure.Key} --trace"));
     }
 
     private static string TraceOf(int seed)
