@@ -13,6 +13,11 @@ namespace RaftNode.Consensus;
 /// <summary>The real environment: folders, sockets and threads.</summary>
 internal sealed class GroupEnvironment(INetwork network, IPoller poller, TimeProvider time, ILogger log) : IGroupEnvironment
 {
+    private int _running;
+
+    /// <summary>Whether all work of <see cref="RunInBackground"/> has ended.</summary>
+    public bool IsIdle => Volatile.Read(ref _running) == 0;
+
     public LogLimits LogLimits => LogLimits.Default;
 
     public RaftSettings CoreLimits { get; } = new();
@@ -55,9 +60,14 @@ internal sealed class GroupEnvironment(INetwork network, IPoller poller, TimePro
 
     public void Wake() => poller.Wake();
 
-    public void RunInBackground(Action action) => ThreadPool.QueueUserWorkItem(_ =>
+    public void RunInBackground(Action action)
     {
-        action();
-        Wake();
-    });
+        Interlocked.Increment(ref _running);
+        ThreadPool.QueueUserWorkItem(_ =>
+        {
+            action();
+            Interlocked.Decrement(ref _running);
+            Wake();
+        });
+    }
 }

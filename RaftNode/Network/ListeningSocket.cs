@@ -36,9 +36,17 @@ internal static class ListeningSocket
 
     private static Socket Bound(Socket socket, EndPoint endpoint, int backlog)
     {
-        socket.Bind(endpoint);
-        socket.Blocking = false;
-        socket.Listen(backlog);
-        return socket;
+        try
+        {
+            socket.Bind(endpoint);
+            socket.Blocking = false;
+            socket.Listen(backlog);
+            return socket;
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
     }
 }

@@ -120,10 +120,39 @@ internal sealed class RedisServer : IDisposable
     /// <summary>Ends <see cref="Run"/>; any thread may call it.</summary>
     public void Stop() => _loop.Stop();
 
+    /// <summary>Does what <see cref="Dispose"/> does, and what that leaves to the end of the process: connections, files, memory.</summary>
+    public void Release()
+    {
+        _acceptor.Dispose();
+        foreach (var session in _server.Sessions.All.Where(session => !session.IsClosed))
+        {
+            _server.Sockets.Close(session);
+        }
+
+        _server.Snapshots.Stop();
+        _server.Storage.TryStop();
+        CloseParts();
+        _server.State.StringAhead.Clear();
+        foreach (var database in _server.Databases)
+        {
+            database.Free();
+        }
+    }
+
     public void Dispose()
     {
-        _server.Replication.Dispose();
         _acceptor.Dispose();
+        CloseParts();
+    }
+
+    private void CloseParts()
+    {
+        foreach (var feature in _features)
+        {
+            feature.Close?.Invoke();
+        }
+
+        _server.Replication.Dispose();
         _server.Storage.Dispose();
         _server.Poller.Dispose();
     }

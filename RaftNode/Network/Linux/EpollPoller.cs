@@ -16,6 +16,8 @@ internal sealed unsafe class EpollPoller : IPoller
     private readonly byte* _events = (byte*)NativeMemory.Alloc(MaxEvents, (nuint)sizeof(PollEvent));
     private readonly int _poll = Check(LinuxCalls.CreatePoll(LinuxCalls.CloseOnExec));
     private readonly int _wake = Check(LinuxCalls.CreateEvent(0, LinuxCalls.CloseOnExec | LinuxCalls.NonBlocking));
+    private int _wakers;
+    private bool _isClosed;
 
     public EpollPoller() => Control(LinuxCalls.ControlAdd, _wake, WakeToken, LinuxCalls.EventIn);
 
@@ -53,12 +55,25 @@ internal sealed unsafe class EpollPoller : IPoller
 
     public void Wake()
     {
-        var one = 1L;
-        _ = LinuxCalls.Write(_wake, (byte*)&one, sizeof(long));
+        // Background work may end after the server, when the descriptor's number is that of another file.
+        Interlocked.Increment(ref _wakers);
+        if (!Volatile.Read(ref _isClosed))
+        {
+            var one = 1L;
+            _ = LinuxCalls.Write(_wake, (byte*)&one, sizeof(long));
+        }
+
+        Interlocked.Decrement(ref _wakers);
     }
 
     public void Dispose()
     {
+        if (Interlocked.Exchange(ref _isClosed, true))
+        {
+            return;
+        }
+
+        SpinWait.SpinUntil(() => Volatile.Read(ref _wakers) == 0);
         _ = LinuxCalls.Close(_wake);
         _ = LinuxCalls.Close(_poll);
         NativeMemory.Free(_events);

@@ -32,5 +32,14 @@ internal sealed unsafe class LinuxListener(Socket listener, string? path) : ILis
         return AcceptOutcome.Accepted;
     }
 
-    public void Dispose() => listener.Dispose();
+    public void Dispose()
+    {
+        // A child that the process is just starting has a copy of the descriptor, which would keep the port taken.
+        if (!listener.SafeHandle.IsClosed)
+        {
+            _ = LinuxCalls.Shutdown(Descriptor, (int)SocketShutdown.Both);
+        }
+
+        listener.Dispose();
+    }
 }

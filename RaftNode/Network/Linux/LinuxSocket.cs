@@ -9,7 +9,7 @@ namespace RaftNode.Network.Linux;
 [SupportedOSPlatform("linux")]
 internal sealed unsafe class LinuxSocket(int descriptor, string? path) : INetworkSocket
 {
-    public int Descriptor { get; } = descriptor;
+    public int Descriptor { get; private set; } = descriptor;
 
     public bool IsUnix => path is not null;
 
@@ -63,7 +63,13 @@ internal sealed unsafe class LinuxSocket(int descriptor, string? path) : INetwor
         return problem == 0 ? null : new ConnectProblem(Marshal.GetPInvokeErrorMessage(problem), problem == LinuxCalls.ConnectionRefused);
     }
 
-    public void Dispose() => _ = LinuxCalls.Close(Descriptor);
+    public void Dispose()
+    {
+        _ = LinuxCalls.Close(Descriptor);
+
+        // The system gives the number to the next file of the process.
+        Descriptor = -1;
+    }
 
     private static bool IsTransient() => Marshal.GetLastPInvokeError() is LinuxCalls.TryAgain or LinuxCalls.Interrupted;
 

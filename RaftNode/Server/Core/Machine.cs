@@ -12,6 +12,15 @@ internal interface IMachine
 
     INetwork Network { get; }
 
+    /// <summary>The clock of the data if a test holds it, else null.</summary>
+    TimeProvider? TestClock => null;
+
+    /// <summary>Whether the process is the server's alone, with its garbage collector and its allocator.</summary>
+    bool OwnsProcess => true;
+
+    /// <summary>Is cancelled when a server is killed whose process goes on.</summary>
+    CancellationToken Killed => CancellationToken.None;
+
     /// <summary>Starts the thread that writes a snapshot; null for one of the system's.</summary>
     StartThread? SnapshotThread { get; }
 

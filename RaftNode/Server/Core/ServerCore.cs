@@ -19,20 +19,26 @@ namespace RaftNode.Server.Core;
 /// <summary>The parts of a server that need no feature: its settings, its clients, its data and its clock.</summary>
 internal class ServerCore
 {
+    private readonly TimeProvider? _testClock;
+
     public ServerCore(ServerConfiguration configuration, IMachine machine, ILogger log)
     {
         Configuration = configuration;
         Machine = machine;
         Log = log;
+        _testClock = machine.TestClock;
+        DataTime = _testClock ?? Time;
+        Memory = new UsedMemory(machine.OwnsProcess);
         Poller = new TlsPoller(machine.Network.CreatePoller());
-        Identity = ServerIdentity.Create(Time, Configuration.Path);
+        Identity = ServerIdentity.Create(DataTime, Configuration.Path);
         Outputs = new Outputs(Settings, Statistics, Errors, log);
         Held = new HeldReplies(Outputs, Time);
         Blocked = new BlockedClients(Outputs, Holds);
         News = new KeyspaceEvents(Settings);
         Tracking = new KeyTracking(News, Sessions, Outputs);
         State = new StoreState(
-            new StoreEvents(News, Blocked, Propagation, Statistics, Reclaimer)) { Now = Time.GetUtcNow().ToUnixTimeMilliseconds() };
+            new StoreEvents(News, Blocked, Propagation, Statistics, Reclaimer)) { Now = DataTime.GetUtcNow().ToUnixTimeMilliseconds() };
+        ReadTestClock();
         Databases = [.. Enumerable.Range(0, Settings.Databases).Select(number => new Keyspace(State, number))];
         Expiry = new ExpiryCycle(Databases);
         Snapshots = new SnapshotTaker(State, Databases, Configuration.Rdb, Time, Poller.Wake, machine.SnapshotThread);
@@ -55,6 +61,9 @@ internal class ServerCore
     public IMachine Machine { get; }
 
     public TimeProvider Time => Machine.Time;
+
+    /// <summary>The clock by which keys expire and blocking commands time out.</summary>
+    public TimeProvider DataTime { get; }
 
     public ILogger Log { get; }
 
@@ -104,7 +113,7 @@ internal class ServerCore
 
     public SnapshotTaker Snapshots { get; }
 
-    public UsedMemory Memory { get; } = new();
+    public UsedMemory Memory { get; }
 
     public Reclaimer Reclaimer { get; } = new();
 
@@ -122,4 +131,14 @@ internal class ServerCore
 
     /// <summary>Whether the server has ended: nothing more is executed.</summary>
     public bool IsOver { get; set; }
+
+    /// <summary>Reads the clock that a test holds, if any. The test may move it within a round, just before it sends a request.</summary>
+    public void ReadTestClock()
+    {
+        if (_testClock is not null)
+        {
+            State.Now = Math.Max(State.Now, _testClock.GetUtcNow().ToUnixTimeMilliseconds());
+            State.MachineNow = Time.GetUtcNow().ToUnixTimeMilliseconds();
+        }
+    }
 }

@@ -32,7 +32,7 @@ internal sealed class Reclaimer
         var bytes = value.BytesTaken(IStoredObject.FewSamples);
         Interlocked.Increment(ref _pending);
         Interlocked.Add(ref _pendingBytes, bytes);
-        ThreadPool.UnsafeQueueUserWorkItem(Free, (value, bytes), preferLocal: false);
+        ThreadPool.QueueUserWorkItem(Free, (value, bytes), preferLocal: false);
     }
 
     public void ResetStatistics() => Interlocked.Exchange(ref _reclaimed, 0);

@@ -21,6 +21,9 @@ internal sealed record FeatureParts
     /// <summary>Begins, before clients come.</summary>
     public Action? Open { get; init; }
 
+    /// <summary>Closes its own sockets, threads and files when the server ends, also after a failed start.</summary>
+    public Action? Close { get; init; }
+
     /// <summary>Wakes it up at a time.</summary>
     public Alarm? Alarm { get; init; }
 

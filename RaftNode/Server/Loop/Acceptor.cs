@@ -97,7 +97,7 @@ internal sealed class Acceptor(
     {
         if (token >= TlsHandshakes.FirstToken)
         {
-            if (_handshakes.End(token, state.Now) is { } encrypted)
+            if (_handshakes.End(token, state.RealNow) is { } encrypted)
             {
                 Admit(encrypted);
             }
@@ -115,7 +115,7 @@ internal sealed class Acceptor(
             switch (listener.TryAccept(out var socket))
             {
                 case AcceptOutcome.Accepted when _tls.Contains(token):
-                    _handshakes.Begin(socket!, state.Now);
+                    _handshakes.Begin(socket!, state.RealNow);
                     break;
                 case AcceptOutcome.Accepted:
                     Admit(socket!);
@@ -132,7 +132,7 @@ internal sealed class Acceptor(
     /// <summary>Ends late handshakes, and lets the listeners that rested try again.</summary>
     public void Tick()
     {
-        _handshakes.CloseLate(state.Now);
+        _handshakes.CloseLate(state.RealNow);
         foreach (var token in _resting)
         {
             if (_listeners[token - SessionTable.FirstListenerToken] is { } listener)

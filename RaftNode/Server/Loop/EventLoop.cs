@@ -52,6 +52,7 @@ internal sealed class EventLoop(ServerContext server, Acceptor acceptor, Timeout
         var count = _wait.Wait(_ready, MillisecondsToWait());
         _monitor.BeginRound();
         _state.Now = _clock.Next(Now(), _state.LeastNow);
+        server.ReadTestClock();
         if (_isStopping)
         {
             _isStopping = false;
@@ -114,7 +115,7 @@ internal sealed class EventLoop(ServerContext server, Acceptor acceptor, Timeout
         }
     }
 
-    private long Now() => _time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long Now() => server.DataTime.GetUtcNow().ToUnixTimeMilliseconds();
 
     private double MillisecondsToTimeout => timeouts.Next is { } next ? next - Now() : Tick.TotalMilliseconds;
 

@@ -20,11 +20,19 @@ internal sealed class UsedMemory
     /// <summary>A collection stalls all clients. It is worth that only if it may free this fraction of the limit.</summary>
     private const long LeastPart = 64;
 
+    /// <summary>The managed bytes of a server that shares its process: the garbage collector cannot tell whose an object is.</summary>
+    private const long NominalBytes = 64 * 1024;
+
+    private readonly bool _ownsProcess;
     private long _lastCollection;
     private long _lastFullCollection;
     private long _collectedAt;
 
-    public UsedMemory() => Start();
+    public UsedMemory(bool ownsProcess = true)
+    {
+        _ownsProcess = ownsProcess;
+        Start();
+    }
 
     /// <summary>In use now.</summary>
     public long Bytes => DataBytes + ManagedBytes;
@@ -78,6 +86,11 @@ internal sealed class UsedMemory
     /// <summary>Returns all free memory to the system (MEMORY PURGE). Clients wait meanwhile.</summary>
     public void Purge()
     {
+        if (!_ownsProcess)
+        {
+            return;
+        }
+
         GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
         Heap.Trim();
         Measure();
@@ -88,6 +101,12 @@ internal sealed class UsedMemory
     /// </summary>
     private void Measure()
     {
+        if (!_ownsProcess)
+        {
+            ManagedBytes = NominalBytes;
+            return;
+        }
+
         var (last, full) = (GC.GetGCMemoryInfo(GCKind.Any), LastFull());
         if (last.Index == 0)
         {

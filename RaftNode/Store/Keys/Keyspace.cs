@@ -287,6 +287,15 @@ internal sealed partial class Keyspace(StoreState state, int number)
         _timeLeft = default;
     }
 
+    /// <summary>Gives back all memory, which an empty keyspace has too. It cannot be used afterwards.</summary>
+    public void Free()
+    {
+        Clear();
+        _entries.Free();
+        _expiring.Free();
+        _withTimes.Free();
+    }
+
     /// <summary>
     /// Every entry that a command is handed comes from here: unless it only reads, the snapshot under way has it from here on.
     /// </summary>

@@ -10,6 +10,12 @@ internal sealed class StoreState(IStoreObserver observer)
     /// <summary>The time of the command that runs, in milliseconds of Unix time.</summary>
     public long Now { get; set; }
 
+    /// <summary>The time for deadlines between servers. It is <see cref="Now"/> unless a test holds the clock of the data.</summary>
+    public long RealNow => MachineNow ?? Now;
+
+    /// <summary>The machine's time while a test holds the clock of the data, else null.</summary>
+    public long? MachineNow { get; set; }
+
     /// <summary>The lower bound of the time: the time of changes that another server has made.</summary>
     public long LeastNow { get; set; }
 

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text;
 using RaftNode.Commands;
@@ -64,11 +63,10 @@ internal sealed class ServerDebugging(ServerCore server)
         context.Reply.WriteOk();
     }
 
-    [SuppressMessage("ApiDesign", "RS0030", Justification = "That nothing else is done meanwhile is what is asked for.")]
-    private static void Sleep(CommandContext context)
+    private void Sleep(CommandContext context)
     {
         _ = double.TryParse(Encoding.UTF8.GetString(context[2]), CultureInfo.InvariantCulture, out var seconds);
-        Thread.Sleep(TimeSpan.FromSeconds(double.IsNaN(seconds) ? 0 : Math.Clamp(seconds, 0, MaxSleepSeconds)));
+        server.Machine.Killed.WaitHandle.WaitOne(TimeSpan.FromSeconds(double.IsNaN(seconds) ? 0 : Math.Clamp(seconds, 0, MaxSleepSeconds)));
         context.Reply.WriteOk();
     }
 }

@@ -48,8 +48,8 @@ internal sealed class GroupBlockedClients(BlockedClients blocked)
     {
         long? doneAt = null;
         string? problem = null;
-        Await(context, () => doneAt is { } time ? problem ?? outcome(context.State.Now - time) : null);
-        begin(result => (problem, doneAt) = (result, context.State.Now));
+        Await(context, () => doneAt is { } time ? problem ?? outcome(context.State.RealNow - time) : null);
+        begin(result => (problem, doneAt) = (result, context.State.RealNow));
     }
 
     /// <summary>Answers the clients whose wait is over, in order of arrival.</summary>

@@ -255,9 +255,10 @@ internal sealed class GroupGate(
         var client = GroupSession.Of(session);
         if (client.RedirectedAt == 0)
         {
-            client.RedirectedAt = server.State.Now;
+            client.RedirectedAt = server.State.RealNow;
         }
-        else if (server.State.Now - client.RedirectedAt > RedirectPatience && session.Reader.UnreadBytes == 0 && !OwesReplies(session))
+        else if (server.State.RealNow - client.RedirectedAt > RedirectPatience
+            && session.Reader.UnreadBytes == 0 && !OwesReplies(session))
         {
             // Its whole pipeline is answered by now. An unanswered request would have an unknown outcome for the client.
             client.RedirectedAt = null;

@@ -58,8 +58,9 @@ internal sealed class GroupReplication(
 
     public TimeSpan? NextDeadline => lifecycle.TimeToStep;
 
-    public bool MayEnd => _endsAt <= _state.Now && !waits.HasReady && (proxies.Owed == 0 || _endsAt + LongestDrain <= _state.Now)
-        && (maintenance.IsDrained || _endsAt + server.Configuration.Group.MovingMilliseconds <= _state.Now);
+    public bool MayEnd => _endsAt <= _state.RealNow && !waits.HasReady
+        && (proxies.Owed == 0 || _endsAt + LongestDrain <= _state.RealNow)
+        && (maintenance.IsDrained || _endsAt + server.Configuration.Group.MovingMilliseconds <= _state.RealNow);
 
     public bool TryServe(int token, Readiness readiness)
     {
@@ -139,12 +140,12 @@ internal sealed class GroupReplication(
         if (!handover.IsOn && (_lead is null || group.Members.VoterCount < 2 || !group.ReachesMajority))
         {
             _isEnding = !maintenance.IsDrained;
-            _endsAt = _isEnding ? _state.Now : null;
+            _endsAt = _isEnding ? _state.RealNow : null;
             return _isEnding;
         }
 
         _isEnding = true;
-        handover.BeginForShutdown(_ => _endsAt = _state.Now + NewsTime);
+        handover.BeginForShutdown(_ => _endsAt = _state.RealNow + NewsTime);
         return true;
     }
 

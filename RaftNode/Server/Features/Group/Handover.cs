@@ -39,7 +39,7 @@ internal sealed class Handover(GroupView group, GroupSettings settings, StoreSta
         }
 
         (_done, _target, _isTransferring) = (done, target, false);
-        _giveUpAt = state.Now + settings.LeaderlessMilliseconds;
+        _giveUpAt = state.RealNow + settings.LeaderlessMilliseconds;
     }
 
     /// <summary>Begins a handover before a shutdown, or waits for the one that is under way.</summary>
@@ -54,7 +54,7 @@ internal sealed class Handover(GroupView group, GroupSettings settings, StoreSta
             Begin(target: 0, done);
         }
 
-        _giveUpAt = Math.Min(_giveUpAt, state.Now + LongestBeforeShutdown);
+        _giveUpAt = Math.Min(_giveUpAt, state.RealNow + LongestBeforeShutdown);
     }
 
     /// <summary>Advances a handover that is on.</summary>
@@ -71,7 +71,7 @@ internal sealed class Handover(GroupView group, GroupSettings settings, StoreSta
         {
             End(core.Leader == _target ? null : "ERR different node elected leader");
         }
-        else if (hasFailed || state.Now >= _giveUpAt)
+        else if (hasFailed || state.RealNow >= _giveUpAt)
         {
             End(TimedOut);
         }

@@ -12,7 +12,9 @@ internal sealed class InfoFeature : Feature
         return new FeatureParts
         {
             Commands = CommandGroup.Server.Of(
-                new InfoCommand(server).Rows, new CommandCommands(() => server.Commands).Rows, new ServerCommands(server.Time).Rows),
+                new InfoCommand(server).Rows,
+                new CommandCommands(() => server.Commands).Rows,
+                new ServerCommands(server.DataTime).Rows),
             Info = [.. sections.All, .. new CommandSections(server).All],
             Tick = sections.Sample,
         };

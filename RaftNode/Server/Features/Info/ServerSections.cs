@@ -34,9 +34,9 @@ internal sealed class ServerSections(ServerContext server)
     /// <summary>Takes the figures that are reported as rates and peaks; to be called each tick.</summary>
     public void Sample()
     {
-        _commands.Sample(_statistics.Commands, _state.Now);
-        _input.Sample(_statistics.InputBytes, _state.Now);
-        _output.Sample(_statistics.OutputBytes, _state.Now);
+        _commands.Sample(_statistics.Commands, _state.RealNow);
+        _input.Sample(_statistics.InputBytes, _state.RealNow);
+        _output.Sample(_statistics.OutputBytes, _state.RealNow);
     }
 
     private IEnumerable<(string, object)> Server()

@@ -51,7 +51,7 @@ internal sealed class MemoryFeature : Feature
             Info = [new MemorySection(server, () => Policy).Section, new EvictionSection(server).Section],
             Guard = _limit,
             Alarm = eviction.Alarm,
-            Tick = (Action)eviction.Tick + new MemoryRelease(server.Memory).Tick,
+            Tick = server.Machine.OwnsProcess ? (Action)eviction.Tick + new MemoryRelease(server.Memory).Tick : eviction.Tick,
         };
     }
 

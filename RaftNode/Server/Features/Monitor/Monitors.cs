@@ -56,7 +56,7 @@ internal sealed class Monitors(ServerContext server) : Guard
     {
         hidden = SecretArguments.Of(request, hidden);
         _line.Clear();
-        var microseconds = (server.Time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
+        var microseconds = (server.DataTime.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
         var source = SourceOf(session);
         Write(
             string.Create(

@@ -288,5 +288,8 @@ internal sealed class ScriptEngine
         }
     }
 
-    private bool HasTakenTooMuch(bool isCollected) => GC.GetTotalMemory(isCollected) - _memoryAtStart > MaxMemoryBytes;
+    /// <summary>Other threads make the heap grow too, above all in the process of a test.</summary>
+    private bool HasTakenTooMuch(bool isCollected) =>
+        GC.GetAllocatedBytesForCurrentThread() - _allocatedAtStart > MaxMemoryBytes
+        && GC.GetTotalMemory(isCollected) - _memoryAtStart > MaxMemoryBytes;
 }

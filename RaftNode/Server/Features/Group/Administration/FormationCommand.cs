@@ -89,8 +89,8 @@ internal sealed class FormationCommand(
             return;
         }
 
-        var start = state.Now;
-        waits.Await(context, () => IsElectionOver(state.Now - start) ? $"OK {group.ClusterId:x32}" : null);
+        var start = state.RealNow;
+        waits.Await(context, () => IsElectionOver(state.RealNow - start) ? $"OK {group.ClusterId:x32}" : null);
     }
 
     private void Join(CommandContext context)

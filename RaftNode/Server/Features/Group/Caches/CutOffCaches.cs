@@ -14,11 +14,11 @@ internal sealed class CutOffCaches(ServerContext server, GroupView group)
         var contact = group.Node?.Core.LeaderContact;
         if (group.IsServing || !server.Tracking.IsOn || contact != _contact)
         {
-            (_contact, _silentSince) = (contact, server.State.Now);
+            (_contact, _silentSince) = (contact, server.State.RealNow);
         }
-        else if (server.State.Now - _silentSince > server.Configuration.Group.LeaderlessMilliseconds)
+        else if (server.State.RealNow - _silentSince > server.Configuration.Group.LeaderlessMilliseconds)
         {
-            _silentSince = server.State.Now;
+            _silentSince = server.State.RealNow;
             server.Tracking.Table.InvalidateAll();
         }
     }

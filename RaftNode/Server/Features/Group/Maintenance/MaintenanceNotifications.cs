@@ -72,7 +72,7 @@ internal sealed class MaintenanceNotifications(ServerContext server, GroupView g
     }
 
     /// <summary>Clients drop a number that they have seen. The clock keeps the numbers rising across members and restarts.</summary>
-    private long NextNumber() => _number = Math.Max(_number + 1, server.State.Now);
+    private long NextNumber() => _number = Math.Max(_number + 1, server.State.RealNow);
 
     private void Send(IEnumerable<Listener> listeners, string kind, long number, long? milliseconds, Func<Listener, string?> detailOf)
     {

@@ -71,7 +71,7 @@ internal sealed class MaintenanceWindow(
     /// <summary>Follows the handover, at the end of each round.</summary>
     public void Step()
     {
-        var now = server.State.Now;
+        var now = server.State.RealNow;
         if (_givesUpAt is null && handover.IsOn)
         {
             _givesUpAt = now + _settings.LeaderlessMilliseconds;
@@ -125,11 +125,11 @@ internal sealed class MaintenanceWindow(
     private void BeginGrace()
     {
         // A shutdown often follows a handover at once. A second MOVING would disturb the move that is under way.
-        if (_graceEndsAt <= server.State.Now)
+        if (_graceEndsAt <= server.State.RealNow)
         {
             notifications.BeginMove();
         }
 
-        _graceEndsAt = server.State.Now + _settings.MovingMilliseconds;
+        _graceEndsAt = server.State.RealNow + _settings.MovingMilliseconds;
     }
 }

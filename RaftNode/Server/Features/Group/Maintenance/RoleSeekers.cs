@@ -22,7 +22,7 @@ internal sealed class RoleSeekers(ServerContext server, Action prompt)
     private long _promptedAt;
 
     /// <summary>Whether all have learnt this server's role, and have had time to act on it.</summary>
-    public bool HaveMoved => _unaware.Count == 0 && _asking.Count == 0 && server.State.Now - _answeredAt >= ReactionTime;
+    public bool HaveMoved => _unaware.Count == 0 && _asking.Count == 0 && server.State.RealNow - _answeredAt >= ReactionTime;
 
     public static bool IsRoleQuestion(Command command, in RespRequest request) =>
         command.Name == "info" && request.Count == 2 && Ascii.EqualsIgnoreCase(request[1], "replication"u8);
@@ -31,7 +31,7 @@ internal sealed class RoleSeekers(ServerContext server, Action prompt)
     public void Add(Session session)
     {
         _unaware.Add(session);
-        _promptedAt = server.State.Now;
+        _promptedAt = server.State.RealNow;
     }
 
     public bool IsUnaware(Session session) => _unaware.Count > 0 && _unaware.Contains(session);
@@ -42,7 +42,7 @@ internal sealed class RoleSeekers(ServerContext server, Action prompt)
     public void Delay(Session session)
     {
         _unaware.Remove(session);
-        _asking.Enqueue((session, server.State.Now + ReactionTime));
+        _asking.Enqueue((session, server.State.RealNow + ReactionTime));
     }
 
     /// <summary>
@@ -64,7 +64,7 @@ internal sealed class RoleSeekers(ServerContext server, Action prompt)
 
     public void Step(bool mayPrompt)
     {
-        var now = server.State.Now;
+        var now = server.State.RealNow;
         while (_asking.TryPeek(out var next) && next.DueAt <= now)
         {
             _answeredAt = now;

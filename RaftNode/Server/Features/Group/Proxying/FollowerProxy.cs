@@ -27,7 +27,7 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
     /// <summary>Whether there is no leader just now, and one may be elected any moment: requests wait for it.</summary>
     public bool AwaitsLeader =>
         _settings.IsProxy && group is { IsServing: false, Phase: GroupPhase.Up } && !HasLeader
-            && _state.Now - _leaderSeenAt < _settings.LeaderlessMilliseconds;
+            && _state.RealNow - _leaderSeenAt < _settings.LeaderlessMilliseconds;
 
     /// <summary>Whether forwarding is available to a client for a command.</summary>
     public bool Serves(Session session, Command command) =>
@@ -54,7 +54,7 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
     public void Step()
     {
         var leader = group.Leader;
-        _leaderSeenAt = _settings.IsProxy && leader is not null ? _state.Now : _leaderSeenAt;
+        _leaderSeenAt = _settings.IsProxy && leader is not null ? _state.RealNow : _leaderSeenAt;
         connections.Step(leader);
     }
 

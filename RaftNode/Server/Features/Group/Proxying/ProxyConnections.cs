@@ -59,7 +59,7 @@ internal sealed class ProxyConnections(
             Address = address,
             Tls = tls,
             Addresses = _resolver.Resolve(address.Host),
-            WaitsSince = state.Now,
+            WaitsSince = state.RealNow,
         };
         GroupSession.Of(session).Proxy = connection;
         _open.Add(connection);
@@ -72,7 +72,7 @@ internal sealed class ProxyConnections(
     {
         if (connection.Exchange.OwedCount == 1)
         {
-            connection.WaitsSince = state.Now;
+            connection.WaitsSince = state.RealNow;
         }
 
         _due.Add(connection);
@@ -115,7 +115,7 @@ internal sealed class ProxyConnections(
     {
         if (leader is not null && leader.Id != _leader)
         {
-            (_leader, _leaderSince) = (leader.Id, state.Now);
+            (_leader, _leaderSince) = (leader.Id, state.RealNow);
         }
 
         var busy = _open.Where(static one => one is { Rests: true } or { IsQuiet: false } or { Problem: not null });
@@ -173,7 +173,7 @@ internal sealed class ProxyConnections(
         if (connection.Problem is not null)
         {
             // Another one leads, or this one is elsewhere by now.
-            if (!connection.LeadsTo(leader) || state.Now - connection.WaitsSince > settings.LeaderlessMilliseconds)
+            if (!connection.LeadsTo(leader) || state.RealNow - connection.WaitsSince > settings.LeaderlessMilliseconds)
             {
                 _open.Remove(connection);
                 Resume(connection);
@@ -181,7 +181,7 @@ internal sealed class ProxyConnections(
         }
         else if (connection.Rests)
         {
-            connection.WaitsSince = state.Now;
+            connection.WaitsSince = state.RealNow;
             Watch(connection);
         }
         else if (IsLate(connection))
@@ -282,7 +282,7 @@ internal sealed class ProxyConnections(
             connection.IsBlocked = sent == 0;
 
             // A leader that takes bytes is alive.
-            connection.WaitsSince = sent > 0 ? state.Now : connection.WaitsSince;
+            connection.WaitsSince = sent > 0 ? state.RealNow : connection.WaitsSince;
         }
 
         Watch(connection);
@@ -304,7 +304,7 @@ internal sealed class ProxyConnections(
             return;
         }
 
-        connection.WaitsSince = state.Now;
+        connection.WaitsSince = state.RealNow;
         var problem = count == 0 ? socket.TlsProblem ?? "it has closed the connection" : TakeIn(connection, _buffer.AsSpan(0, count));
         if (problem is not null)
         {
@@ -352,10 +352,10 @@ internal sealed class ProxyConnections(
         if (_leader != 0 && connection.Leader.Id != _leader)
         {
             return !connection.IsConnected
-                || state.Now - Math.Max(connection.WaitsSince, _leaderSince) > ElectionTimeouts * settings.ElectionMilliseconds;
+                || state.RealNow - Math.Max(connection.WaitsSince, _leaderSince) > ElectionTimeouts * settings.ElectionMilliseconds;
         }
 
-        return !connection.Exchange.MayTakeLong && state.Now - connection.WaitsSince > settings.ProxyMilliseconds;
+        return !connection.Exchange.MayTakeLong && state.RealNow - connection.WaitsSince > settings.ProxyMilliseconds;
     }
 
     /// <summary>Updates the poller. Receiving pauses while the client's output is full.</summary>

@@ -92,7 +92,7 @@ internal sealed class GroupUsers(ServerContext server)
             node.Peers.RequireVersion(HandshakeSelf.UserVersion);
         }
 
-        if (_copied != server.Users.OfGroup && _copiesAt <= server.State.Now)
+        if (_copied != server.Users.OfGroup && _copiesAt <= server.State.RealNow)
         {
             Copy(lifecycle.Disk!, server.Users.OfGroup);
         }
@@ -108,7 +108,7 @@ internal sealed class GroupUsers(ServerContext server)
         catch (DiskException problem)
         {
             server.Log.UsersNotCopied(problem.Message);
-            _copiesAt = server.State.Now + CopyRetry;
+            _copiesAt = server.State.RealNow + CopyRetry;
         }
     }
 }
