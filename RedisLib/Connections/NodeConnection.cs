@@ -40,7 +40,7 @@ public sealed class NodeConnection : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
         _options = options;
-        _telemetry = new NodeTelemetry(options);
+        _telemetry = new NodeTelemetry(options.Endpoint, options.Database, options.TopologyName, options.Mode);
         _keeper = new LinkKeeper(this, options, _telemetry, logger ?? NullLogger<NodeConnection>.Instance);
         RedisTelemetry.Register(_telemetry, () => PendingCommands);
         _keeper.Start();

@@ -1,3 +1,4 @@
+using System.Text;
 using RedisLib.Resp;
 
 namespace RedisLib.Connections;
@@ -80,6 +81,11 @@ public sealed record NodeConnectionOptions
 
     /// <summary>Called, in order, each time the connection comes up or goes down. It must return at once and must not throw.</summary>
     public Action<NodeConnection, NodeConnectionState>? StateChanged { get; init; }
+
+    /// <summary>The number of the database that a link begins with. Telemetry's conventions do not ask to follow a later SELECT.</summary>
+    internal string Database => SetupCommands.LastOrDefault(command => command is { Name: "SELECT", ArgumentCount: 1 }) is { } select
+        ? Encoding.UTF8.GetString(select.Argument(0))
+        : "0";
 
     /// <summary>The node; never its password.</summary>
     public override string ToString() => Endpoint.ToString();

@@ -1,7 +1,5 @@
 using System.Diagnostics;
 using System.Net;
-using System.Text;
-using RedisLib.Connections;
 
 namespace RedisLib.Telemetry;
 
@@ -11,23 +9,23 @@ internal sealed class NodeTelemetry
     private object? _peerAddress;
     private object? _peerPort;
 
-    public NodeTelemetry(NodeConnectionOptions options)
+    public NodeTelemetry(RedisEndpoint endpoint, string database, string? topologyName, RedisMode? topologyMode)
     {
-        Endpoint = options.Endpoint;
-        TopologyName = options.TopologyName;
+        Endpoint = endpoint;
+        TopologyName = topologyName;
         List<KeyValuePair<string, object?>> tags =
         [
             new(Attributes.System, "redis"),
-            new(Attributes.Namespace, DatabaseOf(options)),
-            new(Attributes.ServerAddress, options.Endpoint.Host),
-            new(Attributes.ServerPort, options.Endpoint.Port),
+            new(Attributes.Namespace, database),
+            new(Attributes.ServerAddress, endpoint.Host),
+            new(Attributes.ServerPort, endpoint.Port),
         ];
-        if (options.TopologyName is not null)
+        if (topologyName is not null)
         {
-            tags.Add(new(Attributes.Topology, options.TopologyName));
+            tags.Add(new(Attributes.Topology, topologyName));
         }
 
-        if (options.Mode is { } mode)
+        if (topologyMode is { } mode)
         {
             tags.Add(new(Attributes.Mode, ModeNames.Of(mode)));
         }
@@ -107,10 +105,4 @@ internal sealed class NodeTelemetry
             RedisTelemetry.OperationDuration.Record(duration.TotalSeconds, tags);
         }
     }
-
-    /// <summary>The number of the database that a link begins with. The conventions do not ask that a later SELECT is followed.</summary>
-    private static string DatabaseOf(NodeConnectionOptions options) =>
-        options.SetupCommands.LastOrDefault(command => command is { Name: "SELECT", ArgumentCount: 1 }) is { } select
-            ? Encoding.UTF8.GetString(select.Argument(0))
-            : "0";
 }

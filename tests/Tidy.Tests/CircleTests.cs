@@ -5,14 +5,8 @@ namespace Tidy.Tests;
 /// <summary>Finds folders that depend on each other, directly or through their siblings, by the namespaces that their files use.</summary>
 public sealed partial class CircleTests
 {
-    /// <summary>The folders that are still part of a circle, by their parent. A folder may leave this list; none may join it.</summary>
-    private static readonly string[] Known =
-    [
-        "RedisLib: Administration Connections Modes Routing Telemetry",
-    ];
-
     [Fact]
-    public void No_folder_joins_a_circle()
+    public void No_folder_is_part_of_a_circle()
     {
         var uses = Uses().Distinct().ToLookup(use => use.From, use => use.To);
         var circles = uses.Select(use => use.Key)
@@ -22,7 +16,7 @@ public sealed partial class CircleTests
             .Select(parent => $"{parent.Key}: {string.Join(' ', parent)}")
             .ToList();
 
-        Assert.True(circles.SequenceEqual(Known), $"The folders in circles are now:\n{string.Join('\n', circles)}");
+        Assert.True(circles.Count == 0, $"These folders are in circles:\n{string.Join('\n', circles)}");
     }
 
     private static HashSet<string> Reachable(ILookup<string, string> uses, string folder, HashSet<string> found)

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using RedisLib.Modes;
 using static RedisLib.RedisConfigurationException;
 
+#pragma warning disable IDE0130 // The factory knows all modes, so it stands above them. Its namespace is released.
 namespace RedisLib.Administration;
 
 /// <summary>Makes the administrator of a topology.</summary>
