@@ -11,6 +11,9 @@ internal static partial class HostingLog
     [LoggerMessage(1, LogLevel.Information, "{Topologies}: the nodes run as {Reason}.")]
     public static partial void RuntimeDecided(ILogger logger, string topologies, string reason);
 
+    [LoggerMessage(18, LogLevel.Information, "{Topologies}: the nodes would run as {Reason}.")]
+    public static partial void RuntimeMissing(ILogger logger, string topologies, string reason);
+
     [LoggerMessage(17, LogLevel.Information, "{Topology}: TLS with {Description}.")]
     public static partial void Encrypted(ILogger logger, string topology, string description);
 

@@ -54,9 +54,21 @@ public static class RedisTopologySettingsExtensions
     public static IResourceBuilder<T> WithValkeyImage<T>(this IResourceBuilder<T> builder, string tag = "9.1")
         where T : RedisTopologyResource => Change(builder, settings =>
         {
+            settings.RaftNode = null;
             settings.Image = new ContainerImage("valkey/valkey", tag);
             settings.Executable = TopologySettings.ValkeyExecutable;
         });
+
+    /// <summary>
+    /// Runs a single server, or a master with replicas, on RaftNode instead of Redis. The nodes are processes of the RaftNode that comes
+    /// with this package, or containers where <see cref="WithImage"/> names an image of it.
+    /// </summary>
+    /// <remarks>Without this call, RaftNode runs these topologies on a machine that has neither redis-server nor containers.</remarks>
+    /// <param name="builder">The topology.</param>
+    /// <param name="enabled">False for Redis on every machine.</param>
+    /// <exception cref="DistributedApplicationException">The topology needs the other server, as Sentinel and Cluster do.</exception>
+    public static IResourceBuilder<T> WithRaftNode<T>(this IResourceBuilder<T> builder, bool enabled = true)
+        where T : RedisTopologyResource => Change(builder, _ => builder.Resource.ChooseRaftNode(enabled, nameof(WithRaftNode)));
 
     /// <summary>
     /// Sets the server's executable: a name on the PATH, or for process nodes the path of a program or of an assembly, which <c>dotnet</c>
@@ -223,6 +235,11 @@ public static class RedisTopologySettingsExtensions
         if (reader.WantsDataVolume())
         {
             builder.WithDataVolume();
+        }
+
+        if (reader.WantsRaftNode(takesDefault: builder.Resource.RunsOnEitherServer) is { } isWanted)
+        {
+            builder.Resource.ChooseRaftNode(isWanted, $"{section.Path}:{nameof(TopologySettings.RaftNode)}");
         }
 
         if (reader.Password() is { } password)

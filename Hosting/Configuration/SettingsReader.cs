@@ -30,7 +30,7 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
         nameof(TopologySettings.Runtime), "Image", "Tag", nameof(TopologySettings.Executable), PasswordKey,
         nameof(TopologySettings.FirstPort), nameof(TopologySettings.AnnounceAddress), nameof(TopologySettings.DataDirectory),
         "DataVolume", "Configuration", "DownAfterMilliseconds", "FailoverTimeoutMilliseconds", "ClusterNodeTimeoutMilliseconds",
-        nameof(TopologySettings.Tls),
+        nameof(TopologySettings.Tls), nameof(TopologySettings.RaftNode),
     ];
 
     /// <summary>Copies the configured values into <paramref name="settings"/>, and leaves the others unchanged.</summary>
@@ -72,6 +72,9 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
     }
 
     public bool WantsDataVolume() => Flag("DataVolume") == true;
+
+    /// <summary>The choice of the server, or null. The default is meant for the topologies that have this choice.</summary>
+    public bool? WantsRaftNode(bool takesDefault) => (takesDefault ? this : WithoutDefaults()).Flag(nameof(TopologySettings.RaftNode));
 
     /// <summary>The password: null when it is not configured, empty for no password.</summary>
     public string? Password() => Find(PasswordKey)?.Value?.TrimEnd('\r', '\n');

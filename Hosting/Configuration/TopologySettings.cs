@@ -8,28 +8,28 @@ internal sealed class TopologySettings
     public const string RedisExecutable = "redis-server";
     public const string ValkeyExecutable = "valkey-server";
 
+    /// <summary>The program in the image that RaftNode's Dockerfile makes, and the user that it runs as there.</summary>
+    private const string RaftNodeInImage = "/app/RaftNode";
+    private const int UserOfRaftNode = 999;
+
+    /// <summary>The image and version of Aspire's own AddRedis; the engine knows the registry.</summary>
+    public static readonly ContainerImage RedisImage = new("redis", "8.6");
+
     public RedisRuntime Runtime { get; set; } = RedisRuntime.Auto;
 
-    /// <summary>
-    /// The image and version of Aspire's own AddRedis; the engine knows the registry. Null for a server that no image is known of.
-    /// </summary>
-    public ContainerImage? Image { get; set; } = new("redis", "8.6");
+    /// <summary>The image of containers, or null for a server that no image is known of.</summary>
+    public ContainerImage? Image { get; set; } = RedisImage;
 
     /// <summary>
     /// The server's executable: on this machine a name on the PATH, a path, or that of an assembly; in an image its file name.
     /// </summary>
     public string Executable { get; set; } = RedisExecutable;
 
-    /// <summary>The advice for a machine that has no such executable, or null for that about Redis.</summary>
-    public string? Installation { get; set; }
-
-    /// <summary>
-    /// The server's executable in an image that does not have it on its PATH, or null for the file name of <see cref="Executable"/>.
-    /// </summary>
-    public string? ContainerExecutable { get; set; }
+    /// <summary>True for RaftNode as the server, false for never, null for RaftNode where the machine can not run Redis.</summary>
+    public bool? RaftNode { get; set; }
 
     /// <summary>The server's executable inside the image.</summary>
-    public string CommandInContainer => ContainerExecutable ?? Path.GetFileName(Executable);
+    public string CommandInContainer => RaftNode == true ? RaftNodeInImage : Path.GetFileName(Executable);
 
     /// <summary>
     /// The image of published nodes: that of containers, else one that has the name of the program and that its operator builds.
@@ -39,7 +39,7 @@ internal sealed class TopologySettings
     /// <summary>
     /// The user of a server whose image does not start as root, or null. Its configuration must be readable for that user.
     /// </summary>
-    public int? ContainerUser { get; set; }
+    public int? ContainerUser => RaftNode == true ? UserOfRaftNode : null;
 
     /// <summary>The port of the first node; the others follow it. Null for free ports.</summary>
     public int? FirstPort { get; set; }

@@ -48,5 +48,5 @@ internal sealed record TlsPlan(KeyPair Server, KeyPair Peer, bool KeepsClearPort
         && topology.FindDeveloperCertificate() is not null
         && (runtime.IsContainer
             ? ServerRelease.OfImage(topology.Settings.Image) is not null
-            : Machine.HasTls(topology.Settings.Executable));
+            : Machine.HasTls(runtime.ExecutableOf(topology.Settings)));
 }

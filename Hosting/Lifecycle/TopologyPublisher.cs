@@ -40,11 +40,16 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
         var isNew = HasChanged(StateKey, state);
         if (HasChanged(topology.Name, summary) || isNew)
         {
-            var style = state == KnownResourceStates.FailedToStart ? KnownResourceStateStyles.Error : KnownResourceStateStyles.Info;
+            var hasFailed = state == KnownResourceStates.FailedToStart;
+
+            // The source is the only free text in the table of resources, so it shows the cause of a failure without a click.
+            ResourcePropertySnapshot[] cause = hasFailed ? [new(CustomResourceKnownProperties.Source, summary)] : [];
             await notifications.PublishUpdateAsync(topology, snapshot => snapshot with
             {
-                State = new ResourceStateSnapshot(state, style),
-                Properties = WithStatus(snapshot, [new(NodeStatus.TopologyProperty, summary)]),
+                State = new ResourceStateSnapshot(state, hasFailed ? KnownResourceStateStyles.Error : KnownResourceStateStyles.Info),
+                Properties = WithStatus(snapshot, [new(NodeStatus.TopologyProperty, summary)])
+                    .RemoveAll(property => property.Name == CustomResourceKnownProperties.Source)
+                    .AddRange(cause),
             }).ConfigureAwait(false);
         }
     }

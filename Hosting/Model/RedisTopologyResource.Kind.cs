@@ -36,8 +36,8 @@ public abstract partial class RedisTopologyResource
     /// <summary>The unit in which servers count how far a replica is behind, as OpenTelemetry writes it.</summary>
     internal virtual string LagUnit => "By";
 
-    /// <summary>Whether the nodes send metrics, logs and traces themselves.</summary>
-    internal virtual bool SendsTelemetry => false;
+    /// <summary>Whether both Redis and RaftNode can be the server of the nodes.</summary>
+    internal virtual bool RunsOnEitherServer => false;
 
     /// <summary>Whether clients of the clear ports still find the nodes when there are ports of TLS beside them.</summary>
     internal virtual bool ServesClearAndTlsClients => true;

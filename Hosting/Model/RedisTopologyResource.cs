@@ -58,6 +58,12 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     /// </summary>
     public RedisTls? Tls => Plan?.Tls?.Client;
 
+    /// <summary>
+    /// The reason why this machine can not run the nodes, and what to install, in one line; null where it can, and in publish mode. A
+    /// program that can do without the topology leaves out its <c>WaitFor</c> then. Read it after the last setting.
+    /// </summary>
+    public string? StartProblem => Plan?.Decision.Problem;
+
     internal ClientTls? ClientTls =>
         Tls is { } tls ? new(tls.Host!, ReferenceExpression.Create($"{tls.Authority}")) : Publication?.Certificates?.Client;
 
@@ -93,6 +99,30 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     /// <summary>The addresses of an endpoint of those nodes.</summary>
     internal IReadOnlyList<SeedAddress> SeedAddresses(string endpoint) =>
         Publication?.SeedAddresses ?? [.. Seeds.Select(SeedAddress (node) => node.GetEndpoint(endpoint).Property)];
+
+    /// <summary>Makes RaftNode the server of the nodes, or rules it out.</summary>
+    /// <param name="isWanted">True for RaftNode.</param>
+    /// <param name="setting">The method or key that asks for it, for the message.</param>
+    /// <exception cref="DistributedApplicationException">This kind of topology needs the other server.</exception>
+    internal void ChooseRaftNode(bool isWanted, string setting)
+    {
+        if (!RunsOnEitherServer && isWanted != (Settings.RaftNode == true))
+        {
+            throw new DistributedApplicationException(isWanted
+                ? $"{setting}: {Name} needs Redis or Valkey, since RaftNode has no {ModeNames.Of(Mode)} mode. Leave the setting out, or "
+                    + "take AddRedisRaft, which fails over by itself."
+                : $"{setting}: {Name} runs on RaftNode only. Leave the setting out, or take AddRedisServer or AddRedisSentinel.");
+        }
+
+        if (isWanted)
+        {
+            RaftNodeServer.RunIn(Settings);
+        }
+        else
+        {
+            RaftNodeServer.KeepFrom(Settings);
+        }
+    }
 
     /// <summary>Free ports for a node, the same ones whenever the nodes are made anew.</summary>
     internal NodePorts ChosenPorts(string node, int index)

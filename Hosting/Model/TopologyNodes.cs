@@ -50,15 +50,17 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
         return plan.Decision.IsContainer
             ? AddContainer(plan, new RedisNodeContainerResource(name, plan.ContainerCommand, topology, isSentinel))
             : AddProcess(plan, new RedisNodeProcessResource(
-                name, Machine.CommandLineOf(topology.Settings.Executable)[0], plan.Directory.OfNode(name), topology, isSentinel));
+                name, CommandLineOf(plan)[0], plan.Directory.OfNode(name), topology, isSentinel));
     }
+
+    private string[] CommandLineOf(TopologyPlan plan) => Machine.CommandLineOf(plan.Decision.ExecutableOf(topology.Settings));
 
     private RedisNodeProcessResource AddProcess(TopologyPlan plan, RedisNodeProcessResource node)
     {
         var resource = builder.AddResource(node);
         Describe(resource, plan, plan.AnnounceAddress.ToString());
-        resource.WithArgs([.. Machine.CommandLineOf(topology.Settings.Executable)[1..], plan.Directory.ConfigurationOf(node.Name)]);
-        if (topology.SendsTelemetry)
+        resource.WithArgs([.. CommandLineOf(plan)[1..], plan.Directory.ConfigurationOf(node.Name)]);
+        if (topology.Settings.RaftNode == true || plan.Decision.Substitute is not null)
         {
             resource.WithOtlpExporter();
         }
@@ -71,7 +73,9 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
 
     private RedisNodeContainerResource AddContainer(TopologyPlan plan, RedisNodeContainerResource node)
     {
-        var resource = builder.AddResource(node).WithImage(topology.Settings.Image!.Name, topology.Settings.Image.Tag);
+        // A node without an image is never started, but the model needs a name.
+        var image = topology.Settings.PublishedImage;
+        var resource = builder.AddResource(node).WithImage(image.Name, image.Tag);
         Describe(resource, plan, AnnounceAddresses.PublishedOn(plan.AnnounceAddress));
         resource.WithArgs($"{NodeConfiguration.ContainerConfigurationDirectory}/{TopologyDirectory.ConfigurationFile}");
         resource.WithArgs([.. topology.ArgumentsOf(node)]);
@@ -116,7 +120,7 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
             node.WithUrlForEndpoint(topology.BusEndpointName, url => url.DisplayLocation = UrlDisplayLocation.DetailsOnly);
         }
 
-        if (!plan.Membership.Includes(node.Resource.Name))
+        if (plan.Decision.Problem is not null || !plan.Membership.Includes(node.Resource.Name))
         {
             node.WithExplicitStart();
         }

@@ -72,6 +72,11 @@ internal sealed class TopologyPlan
         var directory = new TopologyDirectory(settings.DataDirectory ?? topology.TemporaryPath, topology.Name, settings.KeepsData);
         var kept = directory.ReadState(topology.Mode);
         var decision = RuntimeDecision.Decide(settings, kept?.Runtime);
+        if (topology.RunsOnEitherServer)
+        {
+            decision = decision.OrRaftNode(settings, program => Machine.ServerProgram(program).Problem);
+        }
+
         var announced = settings.AnnounceAddress
             ?? (decision.IsContainer ? AnnounceAddresses.ForContainers() : AnnounceAddresses.ForProcesses);
         if (decision is { IsContainer: true, Problem: null } && settings.AnnounceAddress is null
@@ -83,7 +88,9 @@ internal sealed class TopologyPlan
             };
         }
 
-        var server = decision.IsContainer ? ServerRelease.OfImage(settings.Image) : Machine.ServerProgram(settings.Executable).Release;
+        var server = decision.IsContainer
+            ? ServerRelease.OfImage(settings.Image)
+            : Machine.ServerProgram(decision.ExecutableOf(settings)).Release;
         var tls = TlsPlan.Decide(topology, decision, announced);
         var ports = Ports(topology, directory, kept, decision);
         var plan = new TopologyPlan(

@@ -84,7 +84,9 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
                 line => KeyValuePair.Create(NodeScript.Literal(line.Key), NodeScript.Literal(line.Value)))],
         };
         var script = topology.ScriptOf(node);
-        return (configuration.TlsDirectory is null ? script : script with { Parts = [.. script.Parts, NodeScript.Tls] }).Write(
+        string[] server = topology.Settings.RaftNode == true ? [NodeScript.RaftNode] : [];
+        string[] tls = configuration.TlsDirectory is null ? [] : [NodeScript.Tls];
+        return (script with { Parts = [.. server, .. script.Parts, .. tls] }).Write(
             $"Starts a node of {topology.Name}, forms the topology with the others and mends it: "
             + $"sh FILE [start|{NodeScript.Ready}|{NodeScript.Alive}|{NodeScript.Leave}].",
             [

@@ -5,9 +5,7 @@ namespace RedisTopologies.Hosting.Runtime;
 /// <summary>RaftNode as the server of nodes.</summary>
 internal static class RaftNodeServer
 {
-    /// <summary>The program in the image that its Dockerfile makes, and the user that it runs as there.</summary>
-    private const string ProgramInImage = "/app/RaftNode";
-    private const int UserInImage = 999;
+    public const string Installation = "install it with 'dotnet tool install --global RaftNode', or name the program with WithExecutable";
 
     /// <summary>
     /// The place of the program beside an AppHost that references this library, which puts it there. It is one build for all systems, which
@@ -18,7 +16,7 @@ internal static class RaftNodeServer
     /// <summary>The program as it is published, and the command of the .NET tool.</summary>
     private static readonly string[] Names = ["RaftNode", "raftnode"];
 
-    private static readonly string Found = Find(AppContext.BaseDirectory, Environment.GetEnvironmentVariable("PATH") ?? "");
+    public static readonly string Found = Find(AppContext.BaseDirectory, Environment.GetEnvironmentVariable("PATH") ?? "");
 
     /// <summary>
     /// The program that an AppHost has beside it when it references RaftNode, else the one of this library, whose version fits, else the
@@ -36,15 +34,25 @@ internal static class RaftNodeServer
             ?? Names[0];
     }
 
-    /// <summary>
-    /// Makes RaftNode the server of a topology. Its image is built of its Dockerfile and has the name that its builder gave it.
-    /// </summary>
+    /// <summary>Makes RaftNode the server of a topology. It replaces the programs and images of Redis and Valkey; others stay.</summary>
     public static void RunIn(TopologySettings settings)
     {
-        settings.Executable = Found;
-        settings.Installation = "install it with 'dotnet tool install --global RaftNode', or name the program with WithExecutable";
-        settings.ContainerExecutable = ProgramInImage;
-        settings.ContainerUser = UserInImage;
-        settings.Image = null;
+        settings.RaftNode = true;
+        settings.Executable = IsOfRedis(settings.Executable) ? Found : settings.Executable;
+        settings.Image = settings.Image is { } image && IsOfRedis(image.Name) ? null : settings.Image;
     }
+
+    /// <summary>Keeps RaftNode from a topology. One that has it goes back to Redis.</summary>
+    public static void KeepFrom(TopologySettings settings)
+    {
+        if (settings.RaftNode == true)
+        {
+            (settings.Executable, settings.Image) = (TopologySettings.RedisExecutable, TopologySettings.RedisImage);
+        }
+
+        settings.RaftNode = false;
+    }
+
+    private static bool IsOfRedis(string path) => Path.GetFileNameWithoutExtension(path)
+        is "redis" or "valkey" or TopologySettings.RedisExecutable or TopologySettings.ValkeyExecutable;
 }

@@ -28,12 +28,13 @@ internal static class RuntimeAnnouncement
         var loggers = starting.Services.GetRequiredService<ResourceLoggerService>();
         foreach (var alike in starting.Model.Resources.OfType<RedisTopologyResource>()
             .Where(topology => topology.Plan is not null)
-            .GroupBy(topology => topology.Plan!.Decision.Reason, StringComparer.Ordinal))
+            .GroupBy(topology => topology.Plan!.Decision))
         {
-            HostingLog.RuntimeDecided(logger, string.Join(", ", alike.Select(topology => topology.Name)), alike.Key);
+            Action<ILogger, string, string> log = alike.Key.Problem is null ? HostingLog.RuntimeDecided : HostingLog.RuntimeMissing;
+            log(logger, string.Join(", ", alike.Select(topology => topology.Name)), alike.Key.Reason);
             foreach (var topology in alike)
             {
-                HostingLog.RuntimeDecided(loggers.GetLogger(topology), topology.Name, alike.Key);
+                log(loggers.GetLogger(topology), topology.Name, alike.Key.Reason);
             }
         }
     }

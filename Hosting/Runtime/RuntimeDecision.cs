@@ -15,6 +15,26 @@ internal sealed partial record RuntimeDecision(bool IsContainer, string Reason, 
     /// <summary>The orchestrator refuses older clients.</summary>
     private const int LowestDockerVersion = 25;
 
+    /// <summary>The program of RaftNode where it runs in the place of a missing redis-server, or null.</summary>
+    public string? Substitute { get; private init; }
+
+    /// <summary>The program of process nodes.</summary>
+    public string ExecutableOf(TopologySettings settings) => Substitute ?? settings.Executable;
+
+    /// <summary>
+    /// Takes RaftNode where redis-server can not run. A program that the settings name is never replaced. Neither are containers, whose
+    /// kept data may be in volumes.
+    /// </summary>
+    /// <param name="settings">The settings of the topology.</param>
+    /// <param name="problemOf">Says why a program can not run on this machine, or null.</param>
+    public RuntimeDecision OrRaftNode(TopologySettings settings, Func<string, string?> problemOf) =>
+        !IsContainer
+        && settings is { RaftNode: null, Executable: TopologySettings.RedisExecutable }
+        && problemOf(settings.Executable) is { } missing
+        && problemOf(RaftNodeServer.Found) is null
+            ? new(IsContainer: false, $"processes of RaftNode, because {missing}") { Substitute = RaftNodeServer.Found }
+            : this;
+
     /// <summary>The decision for this machine.</summary>
     /// <param name="settings">The settings of the topology.</param>
     /// <param name="kept">
@@ -38,7 +58,7 @@ internal sealed partial record RuntimeDecision(bool IsContainer, string Reason, 
         new Lazy<string?>(() => Machine.ServerProgram(settings.Executable).Problem),
         settings.Image,
         settings.Executable,
-        settings.Installation);
+        settings.RaftNode == true ? RaftNodeServer.Installation : null);
 
     /// <summary>The decision as a function of what the machine offers; the lazy values are asked for only where they matter.</summary>
     /// <param name="runtime">The runtime that the settings name.</param>

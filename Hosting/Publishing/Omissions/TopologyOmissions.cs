@@ -1,5 +1,6 @@
 using System.Collections;
 using RedisTopologies.Hosting.Configuration;
+using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Publishing.Omissions;
 
@@ -17,6 +18,7 @@ internal sealed class TopologyOmissions(RedisTopologyResource topology)
     {
         [nameof(TopologySettings.Image)] = ("WithImage", null),
         [nameof(TopologySettings.Executable)] = ("WithExecutable", null),
+        [nameof(TopologySettings.RaftNode)] = ("WithRaftNode", null),
         [nameof(TopologySettings.Snapshots)] = ("WithPersistence", null),
         [nameof(TopologySettings.Configuration)] = ("WithRedisConfiguration", null),
         [nameof(TopologySettings.DownAfter)] = ("WithFailoverTimes", null),
@@ -86,6 +88,18 @@ internal sealed class TopologyOmissions(RedisTopologyResource topology)
             .ToDictionary(
                 setting => setting.Name, setting => (setting.Value as ICollection)?.Count ?? setting.Value, StringComparer.Ordinal);
         settings[nameof(topology.PasswordParameter)] = topology.PasswordParameter;
+
+        // WithRaftNode changes the image and the executable, and has a row of its own.
+        if (topology.Settings.Image is null)
+        {
+            settings[nameof(TopologySettings.Image)] = TopologySettings.RedisImage;
+        }
+
+        if (topology.Settings.Executable == RaftNodeServer.Found)
+        {
+            settings[nameof(TopologySettings.Executable)] = TopologySettings.RedisExecutable;
+        }
+
         if (topology.Settings.UseDataVolumes)
         {
             // WithDataVolume sets a directory for the AppHost's own notes.

@@ -17,4 +17,4 @@ write_files() {
 
 # The image of Redis has the first program, and that of RaftNode the second.
 cli() { timeout 2 redis-cli --tls --cacert $tls/authority.pem "$@"; }
-talk() { timeout "$patience" openssl s_client -quiet -verify_return_error -CAfile $tls/authority.pem -connect "$1:$port"; }
+talk() { timeout "$answer_seconds" openssl s_client -quiet -verify_return_error -CAfile $tls/authority.pem -connect "$1:$port"; }

@@ -42,8 +42,6 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
 
     internal override string LagUnit => "{entry}";
 
-    internal override bool SendsTelemetry => true;
-
     internal override ParameterResource? PeerSecret => SecretParameter;
 
     internal override bool RemembersItsRoles => true;
@@ -61,7 +59,7 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
         (configuration with { ClientRules = $"{NodeUser.ClientRules} +raft.info +raft.cache" })
             .Server(text => RaftConfiguration.AddTo(text, configuration));
 
-    internal override NodeScript ScriptOf(IRedisNodeResource node) => new(NodeScript.RaftNode, "raft.sh");
+    internal override NodeScript ScriptOf(IRedisNodeResource node) => new("raft.sh");
 
     /// <summary>
     /// A group comes together by itself, also after a partition. Only a server without a group needs a command to join, even while other

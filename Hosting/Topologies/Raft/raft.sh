@@ -1,6 +1,9 @@
 # A member of a Raft group, which is one again by itself when it comes back. Only a server without data needs a command to join.
 info() { ask "$1" raft.info; }
 
+# A member takes one password. Members need none for each other unless one has lost its data.
+keep_password() { :; }
+
 settle() {
   case $(info 127.0.0.1 | field raft_state) in
     up) return 0 ;;
@@ -35,7 +38,7 @@ join() {
     ask "$1" raft.node remove "$former" >/dev/null
   else
     # The server copies all data before it answers.
-    say "joins the group of $1" && (patience=120 && me raft.cluster join "$2") >/dev/null
+    say "joins the group of $1" && (answer_seconds=120 && me raft.cluster join "$2") >/dev/null
   fi
 }
 
@@ -44,4 +47,4 @@ is_ready() {
   [ "$(echo "$told" | field raft_is_voting)" = yes ] && [ "$(echo "$told" | field raft_leader_id)" -gt 0 ]
 }
 
-hand_over() { [ "$(info 127.0.0.1 | field raft_role)" != leader ] || (patience=10 && me raft.transfer_leader) >/dev/null; }
+hand_over() { [ "$(info 127.0.0.1 | field raft_role)" != leader ] || (answer_seconds=10 && me raft.transfer_leader) >/dev/null; }

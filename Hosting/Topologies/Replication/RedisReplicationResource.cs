@@ -16,6 +16,8 @@ public sealed class RedisReplicationResource(string name, int replicas) : RedisT
 
     internal override string Icon => "DatabaseMultiple";
 
+    internal override bool RunsOnEitherServer => true;
+
     /// <summary>Without sentinels it is this command that brings a topology without a master back.</summary>
     internal override FailoverCommand Failover { get; } = FailoverCommand.OfRedis with { NeedsMaster = false };
 

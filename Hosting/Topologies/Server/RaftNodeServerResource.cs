@@ -1,12 +1,8 @@
-using RedisTopologies.Hosting.Publishing;
-
 namespace Aspire.Hosting.ApplicationModel;
 
 /// <summary>One RaftNode server by itself: a Redis-compatible server that sends its metrics, logs and traces to the dashboard.</summary>
 /// <param name="name">The name of the resource.</param>
 public sealed class RaftNodeServerResource(string name) : RedisServerResource(name)
 {
-    internal override bool SendsTelemetry => true;
-
-    internal override NodeScript ScriptOf(IRedisNodeResource node) => new(NodeScript.RaftNode);
+    internal override bool RunsOnEitherServer => false;
 }

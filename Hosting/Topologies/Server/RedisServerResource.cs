@@ -13,6 +13,8 @@ public class RedisServerResource(string name) : RedisTopologyResource(name, Redi
 
     internal override string Icon => "Database";
 
+    internal override bool RunsOnEitherServer => true;
+
     /// <summary>No setting of replication means anything to a server by itself.</summary>
     internal override string ConfigurationOf(IRedisNodeResource node, NodeConfiguration configuration) =>
         configuration.Server(text => configuration.AddPersistence(text));

@@ -217,7 +217,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "040bcfd7"
+      redis-topologies.script: "39ef16bf"
     stop_grace_period: "40s"
     restart: unless-stopped
   group-2:

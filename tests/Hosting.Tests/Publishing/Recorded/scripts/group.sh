@@ -160,19 +160,25 @@ raft.secret "$peer_secret"
 END
 }
 
-# RaftNode's image has no redis-cli, but bash, which can talk to a server as well. An answer may take $patience seconds.
-patience=2
+# RaftNode's image has no redis-cli, but bash, which can talk to a server as well.
+answer_seconds=2
 ask() {
   asked=$1
   shift
-  { [ -z "$password" ] || printf 'AUTH "%s"\r\n' "$password"; printf '%s\r\nQUIT\r\n' "$*"; } | talk "$asked" 2>/dev/null | tr -d '\r'
+  [ "$1" != -x ] || { shift && set -- "$@" "\"$(quoted "$(cat)")\""; }
+  { [ -z "$password" ] || printf 'AUTH "%s"\r\n' "$(quoted "$REDISCLI_AUTH")"; printf '%s\r\nQUIT\r\n' "$*"; } |
+    talk "$asked" 2>/dev/null | values
 }
-talk() { timeout $patience bash -c 'exec 3<>"/dev/tcp/$0/$1" && cat >&3 && cat <&3' "$1" "$port"; }
-# It takes one password. Members need none for each other unless one has lost its data.
-keep_password() { :; }
+talk() { timeout $answer_seconds bash -c 'exec 3<>"/dev/tcp/$0/$1" && cat >&3 && cat <&3' "$1" "$port"; }
+
+# A reply as redis-cli prints it, one value a line: without lengths and marks of types, and without the replies to AUTH and QUIT.
+values() { tr -d '\r' | sed "${password:+1d;}"'$d; /^[*$]/d; s/^[-+:]//'; }
 
 # A member of a Raft group, which is one again by itself when it comes back. Only a server without data needs a command to join.
 info() { ask "$1" raft.info; }
+
+# A member takes one password. Members need none for each other unless one has lost its data.
+keep_password() { :; }
 
 settle() {
   case $(info 127.0.0.1 | field raft_state) in
@@ -208,7 +214,7 @@ join() {
     ask "$1" raft.node remove "$former" >/dev/null
   else
     # The server copies all data before it answers.
-    say "joins the group of $1" && (patience=120 && me raft.cluster join "$2") >/dev/null
+    say "joins the group of $1" && (answer_seconds=120 && me raft.cluster join "$2") >/dev/null
   fi
 }
 
@@ -217,6 +223,6 @@ is_ready() {
   [ "$(echo "$told" | field raft_is_voting)" = yes ] && [ "$(echo "$told" | field raft_leader_id)" -gt 0 ]
 }
 
-hand_over() { [ "$(info 127.0.0.1 | field raft_role)" != leader ] || (patience=10 && me raft.transfer_leader) >/dev/null; }
+hand_over() { [ "$(info 127.0.0.1 | field raft_role)" != leader ] || (answer_seconds=10 && me raft.transfer_leader) >/dev/null; }
 
 run "$@"
