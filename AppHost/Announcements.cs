@@ -28,7 +28,9 @@ internal sealed class Announcements(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        var topologies = model.Resources.OfType<RedisTopologyResource>().Select(topology => topology.Name).ToArray();
+        var byProblem = model.Resources.OfType<RedisTopologyResource>()
+            .ToLookup(topology => topology.StartProblem, topology => topology.Name, StringComparer.Ordinal);
+        var topologies = byProblem[null];
         var projects = model.Resources.OfType<ProjectResource>().ToArray();
         foreach (var project in projects)
         {
@@ -38,6 +40,11 @@ internal sealed class Announcements(
         await Task.WhenAll(topologies.Concat(projects.Select(project => project.Name)).Select(name =>
             notifications.WaitForResourceHealthyAsync(name, WaitBehavior.WaitOnResourceUnavailable, stoppingToken)));
         var elapsed = TimeProvider.System.GetUtcNow() - Start();
+        foreach (var names in byProblem.Where(names => names.Key is not null))
+        {
+            Terminal.Say($"Not started: {string.Join(", ", names)}. {names.Key}.");
+        }
+
         foreach (var project in projects)
         {
             Terminal.Say($"API: {project.GetEndpoint("http").Url}");

@@ -7,8 +7,7 @@ DeferredRecompilation.Apply();
 try
 {
     var builder = DistributedApplication.CreateBuilder(args);
-    var settings = builder.Configuration;
-    var topologies = settings.GetSection("Topologies");
+    var topologies = builder.Configuration.GetSection("Topologies");
     Settings.RefuseUnknownTopologies(topologies, "master-replica", "sentinel", "cluster", "raft", "raft-node");
 
     var masterReplica = builder.AddRedisReplication("master-replica").WithConfiguration(topologies.GetSection("master-replica"));
@@ -16,7 +15,7 @@ try
     var cluster = builder.AddRedisCluster("cluster").WithConfiguration(topologies.GetSection("cluster"));
     var raft = builder.AddRedisRaft("raft", spareNodes: 2).WithConfiguration(topologies.GetSection("raft"));
 
-    var raftNode = Settings.RunsRaftNode(builder)
+    var raftNode = Settings.RunsRaftNode(builder, unlessSet: !sentinel.CanStart())
         ? builder.AddRaftNodeServer("raft-node").WithConfiguration(topologies.GetSection("raft-node"))
         : null;
 
@@ -27,16 +26,15 @@ try
         .WithHttpHealthCheck("/health")
         // Milliseconds. The dashboard is on this machine, and one that is gone must not hold up the end of the API for ten seconds.
         .WithEnvironment("OTEL_EXPORTER_OTLP_TIMEOUT", "1000")
-        .WithEnvironment("Redis__Mode", settings["Redis:Mode"] ?? "Sentinel")
-        .WithEnvironment("Redis__Client", settings["Redis:Client"] ?? "RedisLib")
-        .WithReference(masterReplica).WaitFor(masterReplica)
-        .WithReference(sentinel).WaitFor(sentinel)
-        .WithReference(cluster).WaitFor(cluster)
-        .WithReference(raft).WaitFor(raft);
+        .WithRedisSettings(defaultMode: sentinel.CanStart() ? "Sentinel" : masterReplica.CanStart() ? "MasterReplica" : "Raft")
+        .WithTopology(masterReplica)
+        .WithTopology(sentinel)
+        .WithTopology(cluster)
+        .WithTopology(raft);
 
     if (raftNode is not null)
     {
-        api.WithReference(raftNode).WaitFor(raftNode);
+        api.WithTopology(raftNode);
     }
 
     builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = Settings.ShutdownTimeout);

@@ -36,13 +36,12 @@ internal static class Settings
 
     /// <summary>Whether a single RaftNode server runs beside the topologies: the setting <c>RaftNode</c>.</summary>
     /// <exception cref="DistributedApplicationException">The setting is neither <c>true</c> nor <c>false</c>.</exception>
-    public static bool RunsRaftNode(IDistributedApplicationBuilder builder)
+    public static bool RunsRaftNode(IDistributedApplicationBuilder builder, bool unlessSet)
     {
         var text = builder.Configuration["RaftNode"];
-        return !string.IsNullOrEmpty(text)
-            && (bool.TryParse(text, out var runs)
-                ? runs
-                : throw new DistributedApplicationException($"RaftNode: '{text}' is not a choice; write true or false."));
+        return string.IsNullOrEmpty(text) ? unlessSet
+            : bool.TryParse(text, out var runs) ? runs
+            : throw new DistributedApplicationException($"RaftNode: '{text}' is not a choice; write true or false.");
     }
 
     /// <summary>Refuses settings for a topology that this application does not have, such as one whose name is mistyped.</summary>

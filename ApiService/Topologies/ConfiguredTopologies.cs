@@ -11,9 +11,11 @@ namespace ApiService.Topologies;
 internal sealed class ConfiguredTopologies
 {
     private readonly FrozenDictionary<string, IRedisConnection> _byName;
+    private readonly IConfiguration _configuration;
 
-    public ConfiguredTopologies(IReadOnlyList<IRedisConnection> connections, string defaultName)
+    public ConfiguredTopologies(IReadOnlyList<IRedisConnection> connections, string defaultName, IConfiguration configuration)
     {
+        _configuration = configuration;
         All = connections;
         _byName = connections.ToFrozenDictionary(connection => connection.Name, StringComparer.OrdinalIgnoreCase);
         Default = _byName[defaultName];
@@ -31,10 +33,19 @@ internal sealed class ConfiguredTopologies
 
     public bool TryGet(string name, [NotNullWhen(true)] out IRedisConnection? connection) => _byName.TryGetValue(name, out connection);
 
+    /// <summary>The AppHost's reason for a topology that it could not start, as a sentence; or null.</summary>
+    public static string? WhyNotStarted(IConfiguration configuration, string name) =>
+        configuration[$"NotStarted:{name}"] is { Length: > 0 } cause ? $"'{name}' is not started. {cause}." : null;
+
     /// <summary>Explains that no connection has this name, and gives the valid names.</summary>
     public string WhyMissing(string name)
     {
         var configured = string.Join(", ", All.Select(connection => connection.Name));
+        if (WhyNotStarted(_configuration, name) is { } cause)
+        {
+            return $"{cause} This instance has: {configured}.";
+        }
+
         return ModeNames.TryParse(name, out _)
             ? $"'{name}' is not configured on this instance, which has: {configured}. Set ConnectionStrings:{name} to use it."
             : $"'{name}' is neither a mode ({string.Join(", ", ModeNames.All)}) nor another name that is configured on this instance, "

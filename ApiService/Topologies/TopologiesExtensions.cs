@@ -13,7 +13,7 @@ internal static class TopologiesExtensions
     public static void AddTopologies(this WebApplicationBuilder builder)
     {
         var names = RedisSettings.Names(builder.Configuration);
-        var defaultMode = DefaultMode(SettingText.Clean(builder.Configuration[ModeSetting]), names);
+        var defaultMode = DefaultMode(builder.Configuration, names);
         foreach (var name in names)
         {
             builder.AddRedisConnection(name);
@@ -21,14 +21,16 @@ internal static class TopologiesExtensions
         }
 
         builder.Services.AddSingleton(services => new ConfiguredTopologies(
-            [.. names.Select(name => services.GetRequiredKeyedService<IRedisConnection>(name))], ModeNames.Of(defaultMode)));
+            [.. names.Select(name => services.GetRequiredKeyedService<IRedisConnection>(name))],
+            ModeNames.Of(defaultMode),
+            builder.Configuration));
     }
 
     /// <summary>Builds the connections, so that a wrong setting ends the start and the first request finds them connected.</summary>
     public static void ConnectTopologies(this WebApplication app) => app.Services.GetRequiredService<ConfiguredTopologies>();
 
     /// <summary>The mode of the routes that name none.</summary>
-    internal static RedisMode DefaultMode(string? setting, IReadOnlyCollection<string> configured)
+    private static RedisMode DefaultMode(ConfigurationManager configuration, IReadOnlyList<string> configured)
     {
         if (configured.Count == 0)
         {
@@ -38,6 +40,7 @@ internal static class TopologiesExtensions
                 "or choose an environment that does, such as DOTNET_ENVIRONMENT=RedisSentinel.");
         }
 
+        var setting = SettingText.Clean(configuration[ModeSetting]);
         if (!ModeNames.TryParse(setting, out var mode))
         {
             throw new RedisConfigurationException(
@@ -45,6 +48,12 @@ internal static class TopologiesExtensions
         }
 
         var name = ModeNames.Of(mode);
+        if (!configured.Contains(name) && ConfiguredTopologies.WhyNotStarted(configuration, name) is { } cause)
+        {
+            throw new RedisConfigurationException(
+                ModeSetting, $"{cause} Or choose one of {string.Join(", ", configured.Intersect(ModeNames.All, StringComparer.Ordinal))}.");
+        }
+
         return configured.Contains(name)
             ? mode
             : throw new RedisConfigurationException(
