@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
 
 namespace RedisLib.Resp;
@@ -42,7 +43,10 @@ public sealed class RespRequestReader(RespLimits? limits = null)
     private const int TrustedPart = 16;
 
     /// <summary>The longest header that <see cref="TryReadWhole"/> reads: five digits cover all that fits into a shared buffer.</summary>
-    private const int MaxShortHeaderBytes = 8;
+    private const int MaxShortHeaderBytes = sizeof(ulong);
+
+    /// <summary><c>\r\n</c> as a little-endian number.</summary>
+    private const ushort LineEnd = 0x0a0d;
 
     private const int NoLength = -1;
 
@@ -64,6 +68,9 @@ public sealed class RespRequestReader(RespLimits? limits = null)
 
     /// <summary>The number of bytes that have been received and not read as a request yet.</summary>
     public int UnreadBytes => _end - _start;
+
+    /// <summary>The bytes that <see cref="UnreadBytes"/> counts; valid until the next call of any method.</summary>
+    internal ReadOnlySpan<byte> Ahead => _buffer.AsSpan(_start, UnreadBytes);
 
     /// <summary>The number of bytes that have been received since the beginning.</summary>
     public long ReceivedBytesInAll => _offset + _end;
@@ -107,7 +114,7 @@ public sealed class RespRequestReader(RespLimits? limits = null)
     public bool TryRead(out RespRequest request)
     {
         request = default;
-        if (_expected == NoLength && !TryReadWhole() && !TryBegin())
+        if (_expected == NoLength && (_at == _end || (!TryReadWhole() && !TryBegin())))
         {
             return false;
         }
@@ -150,6 +157,31 @@ public sealed class RespRequestReader(RespLimits? limits = null)
         }
     }
 
+    /// <summary>Skips a complete request of the common form, to look ahead. It applies no limits, and stops at any other form.</summary>
+    /// <param name="bytes">The requests; afterwards those that follow the first.</param>
+    /// <param name="argument">The string after the command's name, or empty.</param>
+    internal static bool TrySkip(scoped ref ReadOnlySpan<byte> bytes, out ReadOnlySpan<byte> argument)
+    {
+        argument = default;
+        var at = 0;
+        var count = ReadShortHeader(bytes, ref at, (byte)'*');
+        for (var i = 0; i < count; i++)
+        {
+            if (!TryReadShortString(bytes, ref at, out var piece))
+            {
+                return false;
+            }
+
+            if (i == 1)
+            {
+                argument = bytes.Slice(piece.Start, piece.Length);
+            }
+        }
+
+        bytes = bytes[at..];
+        return count > 0;
+    }
+
     /// <summary>Reads the common request in one pass: complete, short and well-formed. Any other is left to the resumable way.</summary>
     private bool TryReadWhole()
     {
@@ -163,38 +195,58 @@ public sealed class RespRequestReader(RespLimits? limits = null)
 
         for (var i = 0; i < count; i++)
         {
-            var length = ReadShortHeader(bytes, ref at, (byte)'$');
-            if (length < 0 || length > limits.MaxBulkBytes || length > bytes.Length - at || !bytes[(at + length)..].StartsWith("\r\n"u8))
+            if (!TryReadShortString(bytes, ref at, out var piece) || piece.Length > limits.MaxBulkBytes)
             {
                 return false;
             }
 
-            pieces[i] = new RespRequest.Piece(at, length);
-            at += length + RespHeader.LineEndLength;
+            pieces[i] = piece;
         }
 
         (_at, _count, _expected, _searched) = (at, count, count, 0);
         return true;
     }
 
+    /// <summary>Reads <c>$3\r\nkey\r\n</c>, if it is complete.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static bool TryReadShortString(ReadOnlySpan<byte> bytes, ref int at, out RespRequest.Piece piece)
+    {
+        var length = ReadShortHeader(bytes, ref at, (byte)'$');
+        piece = new RespRequest.Piece(at, length);
+        if (length < 0 || length + RespHeader.LineEndLength > bytes.Length - at)
+        {
+            return false;
+        }
+
+        at += length + RespHeader.LineEndLength;
+        return bytes[at - 2] == '\r' && bytes[at - 1] == '\n';
+    }
+
     /// <summary>Reads <c>$12\r\n</c> and returns its positive number, or else <see cref="NoLength"/>.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int ReadShortHeader(ReadOnlySpan<byte> bytes, ref int at, byte marker)
     {
-        var header = bytes.Slice(at, Math.Min(MaxShortHeaderBytes, bytes.Length - at));
-        if (header is not [var first, >= (byte)'1' and <= (byte)'9', ..] || first != marker)
+        // One load has the whole header, and its bytes are shifted out in order.
+        if (!BinaryPrimitives.TryReadUInt64LittleEndian(bytes[at..], out var header)
+            || (byte)header != marker
+            || !char.IsBetween((char)(byte)(header >> 8), '1', '9'))
         {
             return NoLength;
         }
 
-        var (number, end) = (header[1] - '0', 2);
-        while (end < header.Length && char.IsAsciiDigit((char)header[end]))
+        var (number, end) = ((byte)(header >> 8) - '0', at + 2);
+        for (header >>= 16; (ushort)header != LineEnd; header >>= 8, end++)
         {
-            number = (number * 10) + header[end++] - '0';
+            if (!char.IsAsciiDigit((char)(byte)header))
+            {
+                return NoLength;
+            }
+
+            number = (number * 10) + (byte)header - '0';
         }
 
-        at += end + RespHeader.LineEndLength;
-        return header[end..].StartsWith("\r\n"u8) ? number : NoLength;
+        at = end + RespHeader.LineEndLength;
+        return number;
     }
 
     /// <summary>Reads <c>*3\r\n</c>, or a whole inline command.</summary>

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text;
 
 namespace RedisLib.Resp;
@@ -66,6 +67,7 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
     public int BufferBytes => _buffer.Length;
 
     /// <summary>Writes bytes that are RESP already.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void WriteRaw(ReadOnlySpan<byte> resp)
     {
         if (IsTooLong(resp.Length))
@@ -326,10 +328,10 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
             return;
         }
 
-        WriteHeader(type, bytes.Length);
-        var target = Reserve(bytes.Length + RespHeader.LineEndLength);
-        bytes.CopyTo(target);
-        _count += bytes.Length + RespHeader.WriteLineEnd(target[bytes.Length..]);
+        var target = Reserve(RespHeader.MaxLength + bytes.Length + RespHeader.LineEndLength);
+        var start = RespHeader.Write(target, type, bytes.Length);
+        bytes.CopyTo(target[start..]);
+        _count += start + bytes.Length + RespHeader.WriteLineEnd(target[(start + bytes.Length)..]);
     }
 
     private void WriteLine(byte type, ReadOnlySpan<byte> text)
@@ -355,6 +357,7 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
         return _buffer.AsSpan(_count);
     }
 
+    [MethodImpl(MethodImplOptions.NoInlining)]
     private void Grow(int bytes)
     {
         if ((long)_count + bytes > Array.MaxLength)
