@@ -61,6 +61,11 @@ internal sealed class Inputs(ServerCore server, Dispatcher dispatcher, IGroupGat
         session.ActiveAt = server.State.Now;
         _statistics.InputBytes += count;
         _statistics.Reads++;
+        if (session.IsServed)
+        {
+            KeyPrefetch.Run(session.Reader.Ahead, server.Databases[session.Database].Keys);
+        }
+
         _meter.BeginBatch();
         Serve(session);
         return session.Reader.UnreadBytes + (session.Transaction?.Bytes ?? 0) <= _settings.MaxQueryBytes || Refuse(session);

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace RaftNode.Store.Keys;
 
 /// <summary>
@@ -74,6 +76,7 @@ internal sealed class KeyUses(EvictionSettings settings, Random random)
     /// </summary>
     private static int Since(uint now, uint then, int bits) => Math.Max(0, (int)((now - then) << (32 - bits)) >> (32 - bits));
 
+    [MethodImpl(MethodImplOptions.NoInlining)]
     private uint Raised(uint use, long now)
     {
         var frequency = FrequencyOf(use, now);

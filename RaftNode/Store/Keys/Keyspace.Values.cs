@@ -96,8 +96,12 @@ internal sealed partial class Keyspace
         else
         {
             BeforeChange(entry);
-            FreeValue(entry);
-            ForgetTimes(entry, place.Hash);
+            if (entry.Type != DataType.String)
+            {
+                FreeValue(entry);
+                ForgetTimes(entry, place.Hash);
+            }
+
             if (!keepExpiry && entry.ExpiresAt != 0)
             {
                 SetExpiry(entry, place.Hash, 0);

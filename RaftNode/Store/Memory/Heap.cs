@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 
@@ -7,6 +8,7 @@ namespace RaftNode.Store.Memory;
 /// <remarks>
 /// A million keys as objects would be two million objects and more for the collector to visit, with pauses that grow with the
 /// data. Here a collection never sees them, and each takes its own bytes and the eight of the C library's allocator.
+/// Calls of the allocator are not inlined: each caller would set up a frame for native code, even when it allocates nothing.
 /// </remarks>
 internal static unsafe partial class Heap
 {
@@ -34,6 +36,7 @@ internal static unsafe partial class Heap
 
     /// <summary>A new block, of unknown content.</summary>
     /// <exception cref="OutOfMemoryException">The machine has none left.</exception>
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public static Address Allocate(int bytes)
     {
         Count(Taken(bytes));
@@ -48,6 +51,7 @@ internal static unsafe partial class Heap
     }
 
     /// <summary>A new block of zeros that begins at a line of the processor's cache.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public static Address AllocateLines(int bytes)
     {
         Count(Taken(bytes + CacheLineBytes));
@@ -57,6 +61,7 @@ internal static unsafe partial class Heap
     }
 
     /// <summary>The same block with another length; it may have moved, and content beyond the old length is unknown.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public static Address Resize(Address block, int oldBytes, int newBytes)
     {
         Count(Taken(newBytes) - Taken(oldBytes));
@@ -66,6 +71,7 @@ internal static unsafe partial class Heap
     /// <summary>Gives a block back.</summary>
     /// <param name="block">The block, which is not to be used any more.</param>
     /// <param name="bytes">Its length.</param>
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public static void Free(Address block, int bytes)
     {
         Count(-Taken(bytes));
@@ -73,6 +79,7 @@ internal static unsafe partial class Heap
     }
 
     /// <summary>Gives a block of <see cref="AllocateLines"/> back.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public static void FreeLines(Address block, int bytes)
     {
         Count(-Taken(bytes + CacheLineBytes));

@@ -1,4 +1,6 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
+using System.Runtime.Intrinsics.X86;
 using RaftNode.Store.Memory;
 
 namespace RaftNode.Store.Tables;
@@ -66,6 +68,26 @@ internal sealed unsafe class HashIndex<TLayout>
         return Address.None;
     }
 
+    /// <summary>Has an x86 processor load the buckets of some hashes, and then the beginnings of the blocks that match them.</summary>
+    public void Prefetch(ReadOnlySpan<ulong> hashes)
+    {
+        foreach (var hash in hashes)
+        {
+            Sse.Prefetch0(BucketOf(hash));
+        }
+
+        foreach (var hash in hashes)
+        {
+            var bucket = BucketOf(hash);
+            var places = bucket->Matches(Bucket.TagOf(hash));
+
+            // A prefetch never faults, so the address may be null or beyond the block.
+            var next = places == 0 ? (byte*)bucket->Next : (byte*)bucket->Block(Bucket.TakePlace(ref places)).Value;
+            Sse.Prefetch0(next);
+            Sse.Prefetch0(next + Heap.CacheLineBytes - 1);
+        }
+    }
+
     /// <summary>Adds a block whose key is not here.</summary>
     public void Add(Address block, ulong hash)
     {
@@ -129,6 +151,7 @@ internal sealed unsafe class HashIndex<TLayout>
     }
 
     /// <summary>Forgets a block, which is here.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public void Remove(Address block, ulong hash)
     {
         Watcher?.Leaving(block, hash);
@@ -269,7 +292,6 @@ internal sealed unsafe class HashIndex<TLayout>
             }
         }
     }
-
 
     private Bucket* BucketOf(ulong hash)
     {

@@ -18,6 +18,8 @@ internal static class SipHash
     private static readonly ulong Key0 = DrawKey();
     private static readonly ulong Key1 = DrawKey();
 
+    /// <summary>The hash under this process's key. Inlined, it would use up the compiler's budget for inlining in a command.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public static ulong Of(ReadOnlySpan<byte> bytes) => Of(bytes, Key0, Key1);
 
     /// <summary>The hash under a key that is given, for the published test values.</summary>
