@@ -61,6 +61,9 @@ public sealed class RedisUnavailableException(
 
     /// <summary>True when a write was sent and its outcome is unknown.</summary>
     public bool MayHaveBeenApplied { get; } = mayHaveBeenApplied;
+
+    /// <summary>True when the call ended early because a migration has retired the servers.</summary>
+    internal bool IsHandedBack { get; set; }
 }
 
 /// <summary>A setting is missing or wrong; thrown when the connection is registered or built, never later.</summary>

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using RedisLib.Migrating;
 using RedisLib.Modes;
 
 namespace RedisLib;
@@ -19,6 +20,11 @@ public static class RedisConnection
     {
         ArgumentNullException.ThrowIfNull(options);
         var valid = options.Validated();
-        return TopologyModes.Get(valid.Mode).CreateConnection(valid, loggerFactory ?? NullLoggerFactory.Instance);
+        var loggers = loggerFactory ?? NullLoggerFactory.Instance;
+        return valid.MigrationTarget is null
+            ? Connect(valid)
+            : new MigratingConnection(valid, Connect, loggers.CreateLogger<MigratingConnection>());
+
+        IRedisConnection Connect(RedisOptions side) => TopologyModes.Get(side.Mode).CreateConnection(side, loggers);
     }
 }

@@ -8,6 +8,7 @@ using Microsoft.Extensions.Logging;
 using RedisLib.Caching;
 using RedisLib.Caching.Hybrid;
 using RedisLib.Locks;
+using RedisLib.Migrating;
 using RedisLib.Routing;
 
 namespace RedisLib;
@@ -60,7 +61,7 @@ public static class RedisHostApplicationBuilderExtensions
             {
                 // The application may have registered the shared connection itself, with a password or TLS that is in no setting.
                 var shared = services.Connection(connectionName);
-                var actual = (shared as TopologyConnection)?.Options ?? options;
+                var actual = (shared as TopologyConnection)?.Options ?? (shared as MigratingConnection)?.Options ?? options;
                 return actual.NearCache is null
                     ? RedisConnection.Create(actual with { NearCache = new() }, services.GetService<ILoggerFactory>())
                     : shared;

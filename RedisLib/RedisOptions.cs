@@ -79,6 +79,12 @@ public sealed record RedisOptions
     /// </summary>
     public NearCacheOptions? NearCache { get; init; }
 
+    /// <summary>
+    /// The other side of a migration, or null. The connection moves there when a switch retires these servers, and back again, without a
+    /// failed call. It keeps this <see cref="Name"/> and <see cref="NearCache"/>. The users of both sides must be allowed to run INFO.
+    /// </summary>
+    public RedisOptions? MigrationTarget { get; init; }
+
     /// <summary>The clock of time-outs and intervals.</summary>
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;
 
@@ -113,18 +119,25 @@ public sealed record RedisOptions
         RequirePositive(ConnectTimeout, "Redis:ConnectTimeout");
         RequirePositive(CommandTimeout, "Redis:CommandTimeout");
         RequirePositive(OperationTimeout, "Redis:OperationTimeout");
+        ThrowUnless(MigrationTarget is null || mode.MigrationObstacle is null, "Redis:MigrationTarget", mode.MigrationObstacle!);
         return this with
         {
             Name = Name.Length > 0 ? Name : mode.Name,
             Endpoints = [.. Endpoints.Distinct()],
             ReadFrom = ReadFrom ?? mode.DefaultReadFrom,
+            MigrationTarget = MigrationTarget?.ValidatedForMigration("Redis:MigrationTarget"),
         };
     }
+
+    /// <summary>Refuses invalid options, and those of a mode that cannot be a side of a migration.</summary>
+    internal RedisOptions ValidatedForMigration(string setting) => TopologyModes.Get(Mode).MigrationObstacle is { } obstacle
+        ? throw new RedisConfigurationException(setting, obstacle)
+        : Validated();
 
     /// <summary>The name, the mode and the endpoints; never a password.</summary>
     public override string ToString() => $"{Name} ({Mode}: {string.Join(", ", Endpoints)})";
 
-    private static void RequirePositive(TimeSpan value, string setting) => ThrowUnless(
+    internal static void RequirePositive(TimeSpan value, string setting) => ThrowUnless(
         value > TimeSpan.Zero && value < TimeSpan.FromDays(1),
         setting,
         $"'{value}' is not a time-out: write a time above zero and under a day, such as 00:00:00.500 or 500 (milliseconds).");

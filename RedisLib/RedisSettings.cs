@@ -13,6 +13,7 @@ namespace RedisLib;
 /// <c>OperationTimeout</c> (<c>00:00:00.500</c>, or a number of milliseconds), and for encryption <c>Tls</c>, <c>TlsHost</c>,
 /// <c>TlsAuthorityFile</c>, <c>TlsAuthority</c>, <c>TlsCertificateFile</c>, <c>TlsKeyFile</c>.</para>
 /// <para><c>Redis:NearCache</c> is a number of entries (<c>10000</c>), a size (<c>64MB</c>), <c>on</c> or <c>off</c>.</para>
+/// <para><c>Redis:{name}:MigrationTarget</c> names the connection string of the other side of a migration.</para>
 /// <para>White space and a pair of quotes around a value do not count: files of environment variables leave them there. Of passwords only
 /// line ends are taken away.</para>
 /// </remarks>
@@ -31,7 +32,7 @@ public static class RedisSettings
         var (text, setting) = SettingText.Clean(configuration["Redis:ConnectionString"]) is { Length: > 0 } given
             ? (given, "Redis:ConnectionString")
             : ConnectionString(configuration, name);
-        return Merge(configuration, mode, name, text, setting, configuration.GetSection(Section));
+        return WithMigrationTarget(configuration, Merge(configuration, mode, name, text, setting, configuration.GetSection(Section)));
     }
 
     /// <summary>
@@ -45,10 +46,7 @@ public static class RedisSettings
     {
         ArgumentNullException.ThrowIfNull(configuration);
         ArgumentException.ThrowIfNullOrEmpty(name);
-        var own = configuration.GetSection(Section).GetSection(name);
-        var (text, setting) = ConnectionString(configuration, name);
-        var mode = ParseMode(ModeSettingOf(configuration, name) ?? NamedMode(name), $"Redis:{name}:Mode");
-        return Merge(configuration, mode, name, text, setting, own, configuration.GetSection(Section));
+        return WithMigrationTarget(configuration, ReadNamed(configuration, name));
     }
 
     /// <summary>
@@ -71,6 +69,34 @@ public static class RedisSettings
                 .Where(name => !string.IsNullOrWhiteSpace(configuration.GetConnectionString(name)))
                 .DistinctBy(name => (VariableName(name), configuration.GetConnectionString(name))),
         ];
+    }
+
+    private static RedisOptions ReadNamed(IConfiguration configuration, string name)
+    {
+        var own = configuration.GetSection(Section).GetSection(name);
+        var (text, setting) = ConnectionString(configuration, name);
+        var mode = ParseMode(ModeSettingOf(configuration, name) ?? NamedMode(name), $"Redis:{name}:Mode");
+        return Merge(configuration, mode, name, text, setting, own, configuration.GetSection(Section));
+    }
+
+    /// <summary>A target belongs to one connection, so this setting has no form for all of them.</summary>
+    private static RedisOptions WithMigrationTarget(IConfiguration configuration, RedisOptions options)
+    {
+        var setting = $"{Section}:{options.Name}:MigrationTarget";
+        RedisConfigurationException.ThrowUnless(
+            string.IsNullOrEmpty(configuration["Redis:MigrationTarget"]), "Redis:MigrationTarget", $"name the connection: {setting}.");
+        if (SettingText.Clean(configuration[setting]) is not { Length: > 0 } target)
+        {
+            return options;
+        }
+
+        // The value stays out of the message, since it may be a connection string with a password.
+        RedisConfigurationException.ThrowUnless(
+            configuration.GetConnectionString(target) is not null, setting, "write the name of an entry of ConnectionStrings.");
+        return options.ValidatedForMigration(setting) with
+        {
+            MigrationTarget = ReadNamed(configuration, target).ValidatedForMigration(setting),
+        };
     }
 
     private static string? ModeSettingOf(IConfiguration configuration, string name) =>

@@ -98,16 +98,22 @@ internal sealed class AdministeredNodes : IAsyncDisposable
 
     /// <summary>Runs one step on a node.</summary>
     /// <exception cref="RedisAdministrationException">The node refuses it or does not answer.</exception>
-    public async Task<RespValue> RunAsync(RedisEndpoint endpoint, RedisCommand command, CancellationToken cancellationToken)
+    public Task<RespValue> RunAsync(RedisEndpoint endpoint, RedisCommand command, CancellationToken cancellationToken)
     {
         Logger.Step(endpoint, StepName(command));
+        return RunAsync(this[endpoint], command, cancellationToken);
+    }
+
+    /// <inheritdoc cref="RunAsync(RedisEndpoint, RedisCommand, CancellationToken)"/>
+    public static async Task<RespValue> RunAsync(NodeConnection node, RedisCommand command, CancellationToken cancellationToken)
+    {
         try
         {
-            return await this[endpoint].ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
+            return await node.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
         }
         catch (RedisServerException exception)
         {
-            throw new RedisAdministrationException($"{endpoint} refused {StepName(command)}: {exception.ServerMessage}", exception);
+            throw new RedisAdministrationException($"{node.Endpoint} refused {StepName(command)}: {exception.ServerMessage}", exception);
         }
         catch (RedisConnectionException exception)
         {

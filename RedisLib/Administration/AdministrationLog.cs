@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using RedisLib.Administration.Migration;
 
 namespace RedisLib.Administration;
 
@@ -25,4 +26,10 @@ internal static partial class AdministrationLog
 
     [LoggerMessage(2007, LogLevel.Information, "{Node} no longer refuses writes")]
     public static partial void WritesAreTakenAgain(this ILogger logger, RedisEndpoint node);
+
+    [LoggerMessage(2008, LogLevel.Information, "Migration from {Source} to {Target}: {Phase}")]
+    public static partial void MigrationReached(this ILogger logger, string source, string target, MigrationPhase phase);
+
+    [LoggerMessage(2009, LogLevel.Warning, "The switch is tried again: {Reason}")]
+    public static partial void SwitchFailed(this ILogger logger, string reason);
 }

@@ -26,6 +26,9 @@ internal abstract class TopologyMode
     /// <summary>The advice for options without an endpoint.</summary>
     public virtual string MissingEndpoints => "it names no server: write at least one, such as localhost:6379.";
 
+    /// <summary>The reason why a topology of this mode cannot be a side of a migration, with the remedy; null where it can.</summary>
+    public virtual string? MigrationObstacle => null;
+
     /// <summary>Refuses options that lack a setting of this mode.</summary>
     /// <exception cref="RedisConfigurationException">One is missing.</exception>
     public virtual void Validate(RedisOptions options)

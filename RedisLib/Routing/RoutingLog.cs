@@ -16,4 +16,10 @@ internal static partial class RoutingLog
 
     [LoggerMessage(3004, LogLevel.Error, "{Topology}: looking at the nodes failed")]
     public static partial void RoundFailed(this ILogger logger, Exception exception, string topology);
+
+    [LoggerMessage(3010, LogLevel.Information, "{Topology}: a migration has moved the data to {Master}, and the calls go there now")]
+    public static partial void MigrationFollowed(this ILogger logger, string topology, RedisEndpoint master);
+
+    [LoggerMessage(3011, LogLevel.Warning, "{Topology}: MigrationTarget needs a user that may run INFO on both sides: {Reason}")]
+    public static partial void MigrationNotSeen(this ILogger logger, string topology, string reason);
 }

@@ -8,6 +8,15 @@ namespace RedisLib.Routing;
 /// <summary>The retry loop, which all calls of all modes pass.</summary>
 internal abstract partial class TopologyConnection
 {
+    private volatile bool _handsCallsBack;
+
+    /// <summary>Ends each call that would wait for a node, now and later. Replies that are on their way still count.</summary>
+    public void HandCallsBack()
+    {
+        _handsCallsBack = true;
+        Changed.Set();
+    }
+
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<(RespValue Reply, NodeConnection Node)> CallAsync(Call call, CancellationToken cancellationToken)
     {
@@ -222,6 +231,13 @@ internal abstract partial class TopologyConnection
     /// <summary>Waits for a change of the topology, or for the write's turn.</summary>
     private async Task WaitAsync(Call call, Task change, CancellationToken cancellationToken)
     {
+        if (_handsCallsBack)
+        {
+            var refusal = Unavailable(call, call.IsOutcomeUnknown, "a migration has retired the servers");
+            refusal.IsHandedBack = true;
+            throw refusal;
+        }
+
         var remaining = call.Deadline.Remaining;
         var waited = Options.OperationTimeout - remaining;
         if (remaining == TimeSpan.Zero || (_masterAbsence.IsOutage && waited >= Options.OutageTimeout))

@@ -17,7 +17,7 @@ internal abstract partial class TopologyConnection : IRedisConnection
     private const string LogCategory = "RedisLib.Topologies";
 
     /// <summary>The time after which a retry is worthwhile: by then a failover has gone a good part of its way.</summary>
-    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
     /// <summary>The pause of a call that all nodes have answered "not now", when no news has come.</summary>
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(25);

@@ -68,6 +68,7 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
         var pause = await WritePause.BeginAsync(nodes, others.Select(report => report.Endpoint), cancellationToken).ConfigureAwait(false);
         await using var held = pause.ConfigureAwait(false);
         var reports = await nodes.ReadRolesAsync(cancellationToken).ConfigureAwait(false);
+        RefuseRetired(reports);
         await RefuseToWipeAsync(master, reports, cancellationToken).ConfigureAwait(false);
         foreach (var report in reports.Where(report => report.Role is not null))
         {
@@ -130,6 +131,17 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
             {
                 // It has ended or hangs since it was seen; the next description asks again.
             }
+        }
+    }
+
+    /// <summary>Refuses to give a master to a topology whose writes a migration has moved elsewhere.</summary>
+    /// <exception cref="RedisAdministrationException">A node is retired.</exception>
+    public static void RefuseRetired(IReadOnlyList<DataNodeReport> reports)
+    {
+        if (reports.FirstOrDefault(report => report.Role?.Master is { Port: 0 }) is { } retired)
+        {
+            throw new RedisAdministrationException(
+                $"{retired.Endpoint} is retired by a migration. Migrate back, or run REPLICAOF NO ONE on it to go on from its old data.");
         }
     }
 

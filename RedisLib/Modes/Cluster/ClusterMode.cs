@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using RedisLib.Administration;
+using RedisLib.Administration.Migration;
 using static RedisLib.RedisConfigurationException;
 
 namespace RedisLib.Modes.Cluster;
@@ -10,6 +11,8 @@ internal sealed class ClusterMode : TopologyMode
     public override RedisMode Mode => RedisMode.Cluster;
 
     public override string Name => "cluster";
+
+    public override string MigrationObstacle => MigrationChecks.OfCluster;
 
     public override void Validate(TopologySpecification specification)
     {

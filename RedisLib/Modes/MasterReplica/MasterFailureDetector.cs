@@ -27,6 +27,7 @@ internal static class MasterFailureDetector
         while (true)
         {
             var reports = await nodes.ReadRolesAsync(cancellationToken).ConfigureAwait(false);
+            ReplicationFormation.RefuseRetired(reports);
             if (Array.Exists(reports, report => report.Role?.Role == NodeRole.Master)
                 || await FindSilentAsync(reports, deadline, cancellationToken).ConfigureAwait(false) is not { } silent)
             {

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using RedisLib.Administration;
+using RedisLib.Administration.Migration;
 using static RedisLib.RedisConfigurationException;
 
 namespace RedisLib.Modes.Sentinel;
@@ -16,6 +17,8 @@ internal sealed class SentinelMode : TopologyMode
     public override int DefaultTlsPort => DefaultPort;
 
     public override string MissingEndpoints => "it names no sentinel: write at least one, such as localhost:26379,serviceName=mymaster.";
+
+    public override string MigrationObstacle => MigrationChecks.OfSentinels;
 
     public override void Validate(RedisOptions options) => ThrowUnless(
         !string.IsNullOrWhiteSpace(options.ServiceName),

@@ -1,0 +1,51 @@
+namespace RedisLib.Administration.Migration;
+
+/// <summary>The settings with which the target signs in at the source. The former ones come back, for the target's own failovers.</summary>
+internal sealed class LinkSettings(RedisOptions source, MigrationSide target)
+{
+    private readonly Dictionary<(RedisEndpoint Server, string Name), string> _former = [];
+
+    private readonly (string Name, string Value, string Default)[] _wanted =
+    [
+        ("tls-replication", source.Tls is null ? "no" : "yes", "no"),
+        ("masteruser", source.User ?? "", ""),
+        ("masterauth", source.Password ?? "", ""),
+    ];
+
+    /// <summary>Sets them on the head, and on all members of a group that answer, since any of them may become the leader.</summary>
+    public async Task ApplyAsync(ServerState head, CancellationToken cancellationToken)
+    {
+        foreach (var server in head.IsInGroup ? target.Options.Endpoints : [head.Endpoint])
+        {
+            foreach (var (name, value, usual) in _wanted)
+            {
+                var present = await target.SettingAsync(server, name, cancellationToken).ConfigureAwait(false);
+                if ((present ?? usual) == value)
+                {
+                    continue;
+                }
+
+                _former.TryAdd((server, name), present ?? usual);
+                try
+                {
+                    await target.RunAsync(server, Set(name, value), cancellationToken).ConfigureAwait(false);
+                }
+                catch (RedisAdministrationException failure) when (failure.InnerException is RedisConnectionException)
+                {
+                    // The wait for the link sets them again.
+                    break;
+                }
+            }
+        }
+    }
+
+    /// <summary>Sets the former values on the servers that answer. The others get them from their files when they start.</summary>
+    public async Task RestoreAsync()
+    {
+        await Task.WhenAll(_former.Select(one => target.AskAsync(one.Key.Server, Set(one.Key.Name, one.Value), CancellationToken.None)))
+            .ConfigureAwait(false);
+        _former.Clear();
+    }
+
+    private static RedisCommand Set(string name, string value) => RedisCommand.Create("CONFIG", "SET", name, value);
+}

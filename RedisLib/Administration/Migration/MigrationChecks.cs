@@ -1,0 +1,92 @@
+using RedisLib.Administration.Replication;
+
+namespace RedisLib.Administration.Migration;
+
+/// <summary>Refuses a migration that would fail or lose data, before it changes a server.</summary>
+internal static class MigrationChecks
+{
+    public const string OfCluster = "a cluster has a stream of writes for each shard, and a migration follows only one. "
+        + "Stop the writers and copy the keys with DUMP and RESTORE.";
+
+    public const string OfSentinels = "sentinels would replace the retired master, and both sides would take writes. "
+        + "Give the application the addresses of the data nodes, run SENTINEL REMOVE on each sentinel, and migrate as master-replica.";
+
+    /// <summary>Refuses servers of other kinds than their options say, and two sides that are one.</summary>
+    public static async Task CheckSidesAsync(MigrationSide source, MigrationSide target, CancellationToken cancellationToken)
+    {
+        var sourceId = await CheckKindAsync(source, cancellationToken).ConfigureAwait(false);
+        var targetId = await CheckKindAsync(target, cancellationToken).ConfigureAwait(false);
+        Require(sourceId is null || sourceId != targetId, target, "it is the source itself. Name another target.");
+    }
+
+    /// <summary>Tries the commands of the copy and of the switch, each in a form that changes nothing.</summary>
+    public static async Task CheckSourceAsync(MigrationSide source, ServerState head, CancellationToken cancellationToken)
+    {
+        Require(head.IsWritable, source, $"{head.Endpoint} follows {head.Followed}. Name the side that takes the writes as the source.");
+        (string Name, RedisCommand Command)[] probes =
+        [
+            ("PSYNC", RedisCommand.Create("PSYNC")),
+            ("REPLICAOF", MigrationSide.Promote),
+            ("CLIENT PAUSE", RedisCommand.Create("CLIENT", "PAUSE", 0, "WRITE")),
+        ];
+        foreach (var (name, command) in probes)
+        {
+            var answer = await source.AskAsync(head.Endpoint, command, cancellationToken).ConfigureAwait(false);
+            var isKnown = name == "PSYNC" && answer.Problem?.Contains("wrong number of arguments", StringComparison.Ordinal) == true;
+            Require(isKnown || answer.Replies is not [{ IsError: true, ErrorCode: "ERR" or "NOPERM" }], source, Forbids(name));
+        }
+
+        // A server counts arguments before it checks rights. Where ACL DRYRUN is withheld, the link's error shows a missing right.
+        var dryRun = RedisCommand.Create("ACL", "DRYRUN", source.Options.User ?? "default", "PSYNC", "?", -1);
+        var verdict = await source.AskAsync(head.Endpoint, dryRun, cancellationToken).ConfigureAwait(false);
+        Require(verdict.Problem is not null || verdict.Replies[0].AsString() == "OK", source, Forbids("PSYNC"));
+    }
+
+    /// <summary>Refuses a target with keys in any database, or with functions.</summary>
+    public static async Task CheckEmptyAsync(MigrationSide target, ServerState head, CancellationToken cancellationToken)
+    {
+        var info = (await target.RunAsync(head.Endpoint, RedisCommand.Create("INFO"), cancellationToken).ConfigureAwait(false)).AsString();
+        Require(InfoReply.Parse(info).Number("loading") == 0, target, "it is loading its data. Try again when it has finished.");
+        var listed = await target.AskAsync(head.Endpoint, RedisCommand.Create("FUNCTION", "LIST"), cancellationToken).ConfigureAwait(false);
+        var (keys, libraries) = (KeyCounts.Parse(info), listed.Problem is null ? listed.Replies[0].AsArray().Count : 0);
+        Require(
+            keys + libraries == 0,
+            target,
+            $"it holds data that the copy would replace (keys: {keys}, function libraries: {libraries}). "
+            + "Empty it with FLUSHALL and FUNCTION FLUSH, or ask RedisMigration to overwrite it.");
+    }
+
+    /// <summary>Checks one side, and returns the run id of its head.</summary>
+    private static async Task<string?> CheckKindAsync(MigrationSide side, CancellationToken cancellationToken)
+    {
+        var head = await side.HeadAsync(cancellationToken).ConfigureAwait(false);
+        var reply = await side.RunAsync(head.Endpoint, RedisCommand.Create("INFO"), cancellationToken).ConfigureAwait(false);
+        var info = InfoReply.Parse(reply.AsString());
+        if (!head.IsInGroup)
+        {
+            var hello = RedisCommand.Create("PUBSUB", "NUMSUB", "__sentinel__:hello");
+            var watchers = await side.AskAsync(head.Endpoint, hello, cancellationToken).ConfigureAwait(false);
+            var isWatched = watchers.Problem is null && watchers.Replies[0].AsMap().Values.Any(count => count.AsInt64() > 0);
+            Require(!isWatched && !info.ContainsKey("sentinel_masters"), side, OfSentinels);
+            Require(info.Number("cluster_enabled") == 0, side, OfCluster);
+            Require(
+                await side.SettingAsync(head.Endpoint, "replica-read-only", cancellationToken).ConfigureAwait(false) != "no",
+                side,
+                $"{head.Endpoint} would take writes as a replica. Run CONFIG SET replica-read-only yes on it.");
+        }
+
+        return info.GetValueOrDefault("run_id");
+    }
+
+    private static string Forbids(string command) =>
+        $"it does not allow {command}. A source needs Redis 6.2 or later, and a user with the rights +@admin +info +ping. "
+        + "Managed services withhold these commands: stop the writers, export an RDB file, and migrate from a server that has loaded it.";
+
+    private static void Require(bool condition, MigrationSide side, string problem)
+    {
+        if (!condition)
+        {
+            throw new RedisAdministrationException($"{side.Options.Name} cannot take part in the migration: {problem}");
+        }
+    }
+}

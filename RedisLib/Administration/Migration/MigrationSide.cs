@@ -1,0 +1,126 @@
+using RedisLib.Connections;
+using RedisLib.Resp;
+
+namespace RedisLib.Administration.Migration;
+
+/// <summary>The servers of one side of a migration. Its head is the master or leader, which gets the commands.</summary>
+internal sealed class MigrationSide(RedisOptions options) : IAsyncDisposable
+{
+    private static readonly RedisCommand[] Question = [RedisCommand.Create("INFO", "replication")];
+
+    private readonly NodePool _nodes = new(endpoint => new NodeConnection(new NodeConnectionOptions
+    {
+        Endpoint = endpoint,
+        User = options.User,
+        Password = options.Password,
+        Tls = options.Tls?.For(endpoint, options.Endpoints),
+        ConnectTimeout = options.ConnectTimeout,
+        CommandTimeout = options.CommandTimeout + AdministeredNodes.CommandTimeout,
+        TopologyName = options.Name,
+        Mode = options.Mode,
+    }));
+
+    private ServerState? _head;
+
+    public static RedisCommand Promote { get; } = RedisCommand.Create("REPLICAOF", "NO", "ONE");
+
+    public RedisOptions Options => options;
+
+    /// <summary>The reason why the last look found no head.</summary>
+    public string Problem { get; private set; } = "";
+
+    /// <summary>Whether the last look failed for the user or its rights, which waiting does not change.</summary>
+    public bool IsRefused { get; private set; }
+
+    public static RedisCommand Follow(RedisEndpoint master) => RedisCommand.Create("REPLICAOF", master.Host, master.Port);
+
+    /// <summary>Returns the state of the head, or null. The last head is asked first, so a silent member adds nothing to a pause.</summary>
+    public async Task<ServerState?> LookAsync(CancellationToken cancellationToken)
+    {
+        if (_head is { } last
+            && await LookAtAsync([last.Endpoint], cancellationToken).ConfigureAwait(false) is { } same
+            && (same.IsMaster || same.IsRetired || same.Followed == last.Followed))
+        {
+            return _head = same;
+        }
+
+        return _head = await LookAtAsync(options.Endpoints, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns the state of the head, and waits for an election if need be.</summary>
+    public async Task<ServerState> HeadAsync(CancellationToken cancellationToken)
+    {
+        ServerState? head = null;
+        await AdministeredNodes.UntilAsync(
+            async token => (head = await LookAsync(token).ConfigureAwait(false)) is not null ? null
+                : IsRefused ? throw new RedisAdministrationException(Problem)
+                : Problem,
+            options.OperationTimeout,
+            $"looking for the master of {options.Name}",
+            cancellationToken).ConfigureAwait(false);
+        return head!;
+    }
+
+    /// <summary>Makes the side follow a master, or none, through elections and lost replies.</summary>
+    public Task SetMasterAsync(RedisEndpoint? master, CancellationToken cancellationToken) => AdministeredNodes.UntilAsync(
+        async token =>
+        {
+            if (await LookAsync(token).ConfigureAwait(false) is not { } head)
+            {
+                return Problem;
+            }
+
+            var answer = await AskAsync(head.Endpoint, master is { } other ? Follow(other) : Promote, token).ConfigureAwait(false);
+            return answer.Replies is [{ IsError: true, ErrorCode: "ERR" or "NOPERM" }]
+                ? throw new RedisAdministrationException($"REPLICAOF was refused by {answer.Problem}")
+                : answer.Problem;
+        },
+        options.OperationTimeout,
+        $"REPLICAOF on {options.Name}",
+        cancellationToken);
+
+    /// <summary>Makes the head's role outlast a restart. Returns false where it has no configuration file that it can write.</summary>
+    public async Task<bool> SaveRoleAsync(ServerState head) => head.IsInGroup
+        || (await AskAsync(head.Endpoint, RedisCommand.Create("CONFIG", "REWRITE"), default).ConfigureAwait(false)).Problem is null;
+
+    public Task PauseAsync(ServerState head, TimeSpan time, CancellationToken cancellationToken) =>
+        RunAsync(head.Endpoint, RedisCommand.Create("CLIENT", "PAUSE", (long)time.TotalMilliseconds, "WRITE"), cancellationToken);
+
+    /// <summary>Ends a pause early. A failure does no harm, since the pause ends by itself.</summary>
+    public Task UnpauseAsync(ServerState head) => AskAsync(head.Endpoint, RedisCommand.Create("CLIENT", "UNPAUSE"), default);
+
+    /// <summary>Returns the value of a setting, or null where the server does not tell it.</summary>
+    public async Task<string?> SettingAsync(RedisEndpoint server, string name, CancellationToken cancellationToken) =>
+        await AskAsync(server, RedisCommand.Create("CONFIG", "GET", name), cancellationToken).ConfigureAwait(false)
+            is { Problem: null, Replies: [var reply] } && reply.AsMap().TryGetValue(name, out var value)
+            ? value.AsString()
+            : null;
+
+    /// <summary>Sends a command whose failure is an answer too.</summary>
+    public Task<NodeAnswer> AskAsync(RedisEndpoint server, RedisCommand command, CancellationToken cancellationToken) =>
+        NodeQuery.AskAsync(_nodes.Get(server), [command], options.CommandTimeout, cancellationToken);
+
+    /// <summary>Sends a command that must succeed.</summary>
+    public Task<RespValue> RunAsync(RedisEndpoint server, RedisCommand command, CancellationToken cancellationToken) =>
+        AdministeredNodes.RunAsync(_nodes.Get(server), command, cancellationToken);
+
+    public ValueTask DisposeAsync() => _nodes.DisposeAsync();
+
+    private async Task<ServerState?> LookAtAsync(IReadOnlyList<RedisEndpoint> servers, CancellationToken cancellationToken)
+    {
+        var answers = await NodeQuery.RunAsync(
+            servers.Select(_nodes.Get), Question, (server, answer) => (server, answer), options.CommandTimeout, cancellationToken)
+            .ConfigureAwait(false);
+        var states = answers.Where(one => one.answer.Problem is null)
+            .Select(one => new ServerState(one.server, one.answer.Replies[0].AsString()));
+        var head = ServerState.HeadOf([.. states], options.Endpoints);
+        IsRefused = answers.All(one => one.answer is { IsRefusal: true } or { Replies: [{ IsError: true, ErrorCode: "ERR" or "NOPERM" }] });
+        if (head is null)
+        {
+            Problem = answers.Select(one => one.answer.Problem).FirstOrDefault(problem => problem is not null)
+                ?? $"not exactly one of {string.Join(", ", servers)} is the master or leader: name all servers of {options.Name}";
+        }
+
+        return head;
+    }
+}

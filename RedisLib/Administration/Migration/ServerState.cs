@@ -1,0 +1,60 @@
+namespace RedisLib.Administration.Migration;
+
+/// <summary>A server's INFO replication. A group's leader stays a master while its group follows one, and has fields for that.</summary>
+internal sealed class ServerState(RedisEndpoint endpoint, string info)
+{
+    private readonly IReadOnlyDictionary<string, string> _fields = InfoReply.Parse(info);
+
+    /// <summary>The master of a retired side. No server listens on port 0, so its replica refuses writes and keeps its data.</summary>
+    public static RedisEndpoint Nowhere { get; } = new("127.0.0.1", 0);
+
+    public RedisEndpoint Endpoint => endpoint;
+
+    public bool IsMaster => Text("role") == "master";
+
+    public bool IsInGroup => Import is not null;
+
+    /// <summary>The master that the server or its group follows, or null.</summary>
+    public RedisEndpoint? Followed =>
+        IsInGroup ? (Import == "none" ? null : Address("import_master")) : IsMaster ? null : Address("master");
+
+    public bool IsWritable => Followed is null;
+
+    public bool IsRetired => Followed is { Port: 0 };
+
+    public bool IsCopying => IsInGroup ? Import is "receiving" or "loading" : Text("master_sync_in_progress") == "1";
+
+    public bool IsLinkUp => IsInGroup ? Import == "streaming" : Text("master_link_status") == "up";
+
+    /// <summary>The reason why the link failed last. Only RaftNode tells it.</summary>
+    public string? LinkError => Text(IsInGroup ? "import_last_error" : "master_link_error");
+
+    /// <summary>The length of the stream that the server gives to its replicas. Each member of a group has a stream of its own.</summary>
+    public long Offset => _fields.Number(IsInGroup ? "external_repl_offset" : "master_repl_offset", absent: long.MaxValue);
+
+    private string? StreamId => Text(IsInGroup ? "external_replid" : "master_replid");
+
+    private string? Import => Text("import_state");
+
+    /// <summary>The server that speaks for a side: its only master or leader, else the one that follows a server of another side.</summary>
+    public static ServerState? HeadOf(IReadOnlyList<ServerState> states, IReadOnlyList<RedisEndpoint> side) =>
+        states.Where(state => state.IsMaster).ToList() switch
+        {
+            [var only] => only,
+            [] => states.Where(state => !state.IsInGroup && !side.Contains(state.Followed!.Value))
+                .MaxBy(state => (state.IsRetired, state._fields.Number("connected_slaves"))),
+            _ => null,
+        };
+
+    /// <summary>Whether the data comes from the stream of that server.</summary>
+    public bool IsCopyOf(ServerState source) =>
+        !IsWritable && Text(IsInGroup ? "import_replid" : "master_replid") is { } id && id == source.StreamId;
+
+    /// <summary>Whether the server has every write that the source had at its report. A group counts only committed ones.</summary>
+    public bool HasAllOf(ServerState source) =>
+        IsCopyOf(source) && !IsCopying && _fields.Number(IsInGroup ? "import_offset" : "slave_repl_offset", absent: -1) >= source.Offset;
+
+    private string? Text(string name) => _fields.GetValueOrDefault(name) is { Length: > 0 } text ? text : null;
+
+    private RedisEndpoint Address(string prefix) => new(Text($"{prefix}_host") ?? "", (int)_fields.Number($"{prefix}_port", absent: -1));
+}

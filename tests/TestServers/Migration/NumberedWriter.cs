@@ -1,0 +1,101 @@
+using System.Diagnostics;
+using RedisLib;
+
+namespace TestServers.Migration;
+
+/// <summary>Appends the numbers from 0 to a list at a steady rate, without waiting for replies. The list shows the fate of each.</summary>
+public sealed class NumberedWriter : IAsyncDisposable
+{
+    /// <summary>The writer falls behind its rate at this many unanswered writes, which is half of what a connection takes.</summary>
+    private const int MaxUnanswered = 4000;
+
+    private readonly IRedisConnection _connection;
+    private readonly string _key = $"writes:{Guid.NewGuid():N}";
+    private readonly List<Task<Write>> _writes = [];
+    private readonly Stopwatch _clock = Stopwatch.StartNew();
+    private readonly Task _writing;
+    private volatile bool _isEnding;
+    private int _begun;
+    private int _ended;
+
+    /// <summary>Begins to write.</summary>
+    public NumberedWriter(IRedisConnection connection, int perSecond)
+    {
+        _connection = connection;
+        _writing = Task.Run(() => RunAsync(perSecond));
+    }
+
+    /// <summary>The time since the first write.</summary>
+    public TimeSpan Now => _clock.Elapsed;
+
+    /// <summary>Waits until the present writes and so many further ones have ended.</summary>
+    public Task WaitForAsync(int writes)
+    {
+        var wanted = Volatile.Read(ref _begun) + writes;
+        return Eventually.Is(() => Volatile.Read(ref _ended) >= wanted, TimeSpan.FromMinutes(1));
+    }
+
+    /// <summary>Ends the writes, and compares the acknowledged ones with the list.</summary>
+    public async Task<WriteCounts> CountAsync()
+    {
+        await DisposeAsync();
+        var writes = await Task.WhenAll(_writes);
+        var list = (await _connection.QueryAsync(RedisCommand.Create("LRANGE", _key, 0, -1))).AsArray()
+            .Select(one => one.AsInt64()).ToList();
+        var found = list.ToHashSet();
+        return new WriteCounts(
+            Lost: writes.Where((write, number) => write.IsAcknowledged && !found.Contains(number)).Count(),
+            Twice: list.Count - found.Count,
+            OutOfOrder: list.Zip(list.Skip(1)).Count(pair => pair.First > pair.Second),
+            Failed: writes.Count(write => !write.IsAcknowledged));
+    }
+
+    /// <summary>The durations of the writes that ended after a moment. The writer must have ended.</summary>
+    public async Task<TimeSpan[]> DurationsAsync(TimeSpan from) =>
+        [.. (await Task.WhenAll(_writes)).Where(write => write.End >= from).Select(write => write.End - write.Start)];
+
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync()
+    {
+        _isEnding = true;
+        await _writing;
+        _clock.Stop();
+    }
+
+    private async Task RunAsync(int perSecond)
+    {
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(2));
+        while (!_isEnding && await timer.WaitForNextTickAsync())
+        {
+            while (_begun < Now.TotalSeconds * perSecond && _begun - Volatile.Read(ref _ended) < MaxUnanswered)
+            {
+                _writes.Add(WriteAsync(_begun++));
+            }
+        }
+
+        await Task.WhenAll(_writes);
+    }
+
+    private async Task<Write> WriteAsync(int number)
+    {
+        var start = Now;
+        try
+        {
+            await _connection.ExecuteAsync(RedisCommand.Create("RPUSH", _key, number));
+            return new Write(start, Now, IsAcknowledged: true);
+        }
+        catch (RedisException)
+        {
+            return new Write(start, Now, IsAcknowledged: false);
+        }
+        finally
+        {
+            Interlocked.Increment(ref _ended);
+        }
+    }
+
+    private readonly record struct Write(TimeSpan Start, TimeSpan End, bool IsAcknowledged);
+}
+
+/// <summary>The faults among the writes of a <see cref="NumberedWriter"/>.</summary>
+public sealed record WriteCounts(int Lost = 0, int Twice = 0, int OutOfOrder = 0, int Failed = 0);
