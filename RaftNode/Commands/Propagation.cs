@@ -20,6 +20,12 @@ internal sealed class Propagation
     /// <summary>Whether a command runs, or a transaction: all that happens now belongs to it.</summary>
     public bool IsOpen { get; private set; }
 
+    /// <summary>Whether <see cref="Complete"/> is put off, so that several commands count as one transaction.</summary>
+    public bool IsGathering { get; set; }
+
+    /// <summary>Whether changes are left out, since one request will stand for all of them.</summary>
+    public bool IsMuted { set => _writer.IsOn = !value && _followers.Count > 0; }
+
     /// <inheritdoc cref="Effects.Trace"/>
     public ActivityContext? Trace
     {
@@ -111,7 +117,7 @@ internal sealed class Propagation
     {
         IsOpen = false;
         _effects.SentAhead = null;
-        if (_effects.Count == 0)
+        if (_effects.Count == 0 || IsGathering)
         {
             return;
         }

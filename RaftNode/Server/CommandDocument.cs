@@ -16,7 +16,7 @@ internal static class CommandDocument
         dispatches commands and that COMMAND answers; a test says when it is stale. Replies and errors are those of redis-server 7.0.15,
         byte for byte: `tests/Conformance.Tests` holds the commands to that. Deliberate differences are listed here with their reasons.
         Commands that are not listed are unknown, as a misspelt one is: those of modules,
-        replication (but for WAIT), and of Redis Cluster what a single shard has no use for.
+        and of Redis Cluster what a single shard has no use for.
 
         ## Requests that redis-server reads differently
 

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using RaftNode.Store.Keys;
+using RaftNode.Store.Programs;
 
 namespace RaftNode.Persistence.Rdb;
 
@@ -38,6 +39,7 @@ internal sealed class RdbLoader
         _databases = databases;
         _database = databases[0];
         _state = state;
+        Libraries = state.Libraries;
         _settings = settings;
         _reader = new RdbReader(source);
         _values = new RdbValueReader(_reader, state, storeSettings);
@@ -49,6 +51,9 @@ internal sealed class RdbLoader
 
     /// <summary>Whether a loaded key or library may replace an existing one.</summary>
     public bool ReplacesKeys { get; init; }
+
+    /// <summary>Takes the libraries of functions.</summary>
+    public ProgramTexts Libraries { get; init; }
 
     /// <summary>The offset of the next entry, or of the first byte after the RDB.</summary>
     public long Position => _reader.Position;
@@ -151,7 +156,7 @@ internal sealed class RdbLoader
                 ReadAuxiliary();
                 break;
             case RdbOpcode.Function2:
-                if (!_state.Libraries.Add(_reader.ReadString().ToArray()) && !ReplacesKeys)
+                if (!Libraries.Add(_reader.ReadString().ToArray()) && !ReplacesKeys)
                 {
                     throw _reader.Problem("A library of functions is there twice");
                 }

@@ -87,7 +87,7 @@ internal static class ConfigurationFile
 
     private static string LineOf(Setting setting)
     {
-        var value = setting.Read();
+        var value = setting.Read() is { Length: > 0 } text ? text : setting.WhenEmpty;
         return setting.HasManyWords && value.Length > 0 ? $"{setting.Name} {value}" : $"{setting.Name} {ConfigurationLine.Quoted(value)}";
     }
 }

@@ -11,7 +11,10 @@ internal static class FormerNames
 
         // Redis up to 4.0.
         ["min-slaves-to-write"] = "min-replicas-to-write",
-        ["slaveof"] = "replicaof",
+
+        // Valkey from 8.0 on.
+        ["primaryauth"] = "masterauth",
+        ["primaryuser"] = "masteruser",
 
         // Valkey from 8.1 on.
         ["commandlog-execution-slower-than"] = "slowlog-log-slower-than",
@@ -25,5 +28,7 @@ internal static class FormerNames
 
     /// <summary>The former name that redis-server 7.0 lists beside today's; null for none. Patterns find no other former name.</summary>
     public static string? Listed(string name) =>
-        name == "busy-reply-threshold" ? "lua-time-limit" : name.Contains("listpack") ? name.Replace("listpack", "ziplist") : null;
+        name == "busy-reply-threshold" ? "lua-time-limit"
+        : name.StartsWith("replica", StringComparison.Ordinal) && name != "replica-announced" ? name.Replace("replica", "slave")
+        : name.Contains("listpack") ? name.Replace("listpack", "ziplist") : null;
 }

@@ -27,6 +27,9 @@ internal sealed record Setting(string Name, Func<string> Read, Func<IReadOnlyLis
     /// <summary>Whether its value is several words, which CONFIG SET is given in one string.</summary>
     public bool HasManyWords { get; init; }
 
+    /// <summary>The words that CONFIG REWRITE writes for an empty value, where Redis takes no empty string.</summary>
+    public string WhenEmpty { get; init; } = "";
+
     /// <summary>The setting that this is another name of, from of old; null for none.</summary>
     public string? AliasOf { get; init; }
 

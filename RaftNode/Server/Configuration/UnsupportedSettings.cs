@@ -13,7 +13,7 @@ internal static class UnsupportedSettings
     private const string MemoryReason = "all data is in memory";
     private const string ModulesReason = "there are no modules, and their commands are unknown";
     private const string ProcessorsReason = "threads run on any processor";
-    private const string ReplicationReason = "there is no replication";
+    private const string ReplicationReason = "replication has no such choice here";
 
     /// <summary>The settings that are left out, by prefix, with the reason.</summary>
     private static readonly (string Prefix, string Reason)[] Ignored =
@@ -37,7 +37,7 @@ internal static class UnsupportedSettings
         ("bgsave-cpulist", ProcessorsReason),
         ("bgsave-default-method", ForkReason),
         ("bgsave_cpulist", ProcessorsReason),
-        ("bind-source-addr", "nothing connects to other servers"),
+        ("bind-source-addr", "the system picks the address of outgoing connections"),
         ("bio-cpulist", ProcessorsReason),
         ("bio_cpulist", ProcessorsReason),
         ("cf-", ModulesReason),
@@ -83,8 +83,6 @@ internal static class UnsupportedSettings
         ("lua-enable-deprecated-api", "scripts have what Redis documents"),
         ("lua-enable-insecure-api", "scripts have what Redis documents"),
         ("lua-replicate-commands", "logs always have the changes of a script, and never the script"),
-        ("masterauth", ReplicationReason),
-        ("masteruser", ReplicationReason),
         ("max-new-", "all waiting connections are accepted together"),
         ("maxmemory-", "only keys make room when memory is short: clients have limits of their own"),
         ("min-io-threads-", "one thread serves all clients"),
@@ -95,12 +93,10 @@ internal static class UnsupportedSettings
         ("oom-score-adj", "the system's setting stays"),
         ("pidfile", "the supervisor knows the process"),
         ("prefetch-batch-max-size", "one thread serves all clients"),
-        ("primaryauth", ReplicationReason),
-        ("primaryuser", ReplicationReason),
         ("priority-", "all clients are served alike"),
         ("proc-title-template", "the process keeps its name"),
-        ("propagation-error-behavior", ReplicationReason),
-        ("rdb-del-sync-files", ReplicationReason),
+        ("propagation-error-behavior", "a command of the master that fails stops the link"),
+        ("rdb-del-sync-files", "replication leaves no files behind"),
         ("rdb-key-save-delay", "files are written as fast as they can be"),
         ("rdb-save-incremental-fsync", "files are synchronized as they are written"),
         ("rdb-version-check", "a file of a later version is read if all its types are known"),
@@ -139,8 +135,6 @@ internal static class UnsupportedSettings
         ("min-replicas-to-write", ["0"], "there is no replication, and every write would have to be refused"),
         ("min-slaves-to-write", ["0"], "there is no replication, and every write would have to be refused"),
         ("preload-file", [""], "data is loaded from dir alone: copy the file there as dump.rdb, or the log as appendonlydir"),
-        ("replicaof", ["no one", ""], "there is no replication, and this would serve as a master of its own"),
-        ("slaveof", ["no one", ""], "there is no replication, and this would serve as a master of its own"),
         ("rdma-port", ["0"], "there is no RDMA, and clients could not connect"),
     ];
 

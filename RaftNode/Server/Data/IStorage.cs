@@ -18,6 +18,9 @@ internal interface IStorage : IDisposable
     /// <exception cref="AofException">It cannot be written, and was promised to be.</exception>
     void BeforeReplies();
 
+    /// <summary>Writes the files anew, since all data has been replaced. No snapshot is being taken.</summary>
+    void DataReplaced();
+
     /// <summary>Saves the data and ends the server.</summary>
     /// <returns>False when the server goes on, since data would be lost.</returns>
     bool TryEnd();

@@ -9,6 +9,7 @@ using RaftNode.Server.Features.Memory;
 using RaftNode.Server.Features.Monitor;
 using RaftNode.Server.Features.Persistence;
 using RaftNode.Server.Features.PubSub;
+using RaftNode.Server.Features.Replication;
 using RaftNode.Server.Features.Scripts;
 using RaftNode.Server.Features.Settings;
 using RaftNode.Server.Features.Slowlog;
@@ -30,6 +31,7 @@ internal static class FeatureList
         new PersistenceFeature(),
         new GroupFeature(),
         new MemoryFeature(),
+        new ReplicationFeature(),
         new PubSubFeature(),
         new TransactionsFeature(),
         new ScriptsFeature(),

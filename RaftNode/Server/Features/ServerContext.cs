@@ -27,6 +27,12 @@ internal sealed class ServerContext(ServerConfiguration configuration, SettingsT
     /// <summary>Agrees with others on the data.</summary>
     public IReplication Replication { get; set; } = null!;
 
+    /// <summary>Whether a master's snapshot is being loaded.</summary>
+    public bool IsLoading { get; set; }
+
+    /// <summary>INFO replication and ROLE of a single server while it follows a master.</summary>
+    public (Func<IEnumerable<(string, object)>> Info, Action<RedisLib.Resp.RespWriter> Role) ReplicaReport { get; set; }
+
     public CommandTable Commands { get; private set; } = null!;
 
     /// <summary>The subcommands of DEBUG.</summary>

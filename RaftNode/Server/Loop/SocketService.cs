@@ -30,6 +30,12 @@ internal sealed class SocketService(ServerContext server, Acceptor acceptor)
             return;
         }
 
+        if (session.MasterLink is { } link)
+        {
+            link(readiness);
+            return;
+        }
+
         if ((readiness & Readiness.Write) != Readiness.None)
         {
             _replySender.SendTo(session);

@@ -26,6 +26,11 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     /// <summary>Whether the session has no client and executes the entries of a log.</summary>
     public bool IsOfLog => Id == 0;
 
+    /// <summary>Serves the socket if this server has opened it to its master; null for a client.</summary>
+    public Action<Readiness>? MasterLink { get; set; }
+
+    public bool IsMaster => MasterLink is not null;
+
     /// <summary>The place of the connection among those that the table has.</summary>
     public int Place { get; set; }
 

@@ -71,7 +71,7 @@ internal sealed partial class Keyspace
             return entry;
         }
 
-        if (!state.IsReading)
+        if (!(state.IsReading || state.IsReadOnly))
         {
             return ExpireElements(entry, hash, int.MaxValue);
         }

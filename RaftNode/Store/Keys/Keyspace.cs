@@ -377,7 +377,7 @@ internal sealed partial class Keyspace(StoreState state, int number)
 
     private Entry Expire(Entry entry, ulong hash)
     {
-        if (state.RemovesExpired || !state.IsReading)
+        if (state.RemovesExpired || !(state.IsReading || state.IsReadOnly))
         {
             BeforeChange(entry);
             state.Observer.Expired(this, entry.Key);

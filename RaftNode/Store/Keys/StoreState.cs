@@ -26,7 +26,16 @@ internal sealed class StoreState(IStoreObserver observer)
     public bool HasUntoldChanges { get; set; }
 
     /// <summary>Whether a key is removed when it is found to have expired. Else it is hidden from reads, and a write removes it.</summary>
-    public bool RemovesExpired => !IsPaused && !HasUntoldChanges;
+    public bool RemovesExpired => MayChange && !FollowsMaster;
+
+    /// <summary>Whether the data may change without a client's write.</summary>
+    public bool MayChange => !IsPaused && !HasUntoldChanges;
+
+    /// <summary>Whether a master sends the removals of expired keys. Its next command may still need such a key.</summary>
+    public bool FollowsMaster { get; set; }
+
+    /// <summary>Whether only the master changes the data, so that no lookup removes an expired key or element.</summary>
+    public bool IsReadOnly { get; set; }
 
     /// <summary>
     /// Whether the data follows a log. Keys then expire by the log and not by the clock, since they were live when it was written. Reads

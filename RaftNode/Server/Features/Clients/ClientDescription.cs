@@ -66,6 +66,7 @@ internal sealed class ClientDescription(ServerContext server)
     {
         var flags = new StringBuilder();
         Add(session.IsMonitor, 'O');
+        Add(session.IsMaster, 'M');
         Add(session.SubscriptionCount > 0, 'P');
         Add(session.Transaction is not null, 'x');
         Add(session.Blocked is not null || session.Holds.HasFlag(Hold.Paused), 'b');

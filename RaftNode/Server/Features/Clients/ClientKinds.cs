@@ -16,7 +16,8 @@ internal enum ClientKind
 /// <summary>Reads and finds the types of clients.</summary>
 internal static class ClientKinds
 {
-    public static ClientKind Of(Session session) => session.Class == ClientClass.PubSub ? ClientKind.PubSub : ClientKind.Normal;
+    public static ClientKind Of(Session session) =>
+        session.IsMaster ? ClientKind.Master : session.Class == ClientClass.PubSub ? ClientKind.PubSub : ClientKind.Normal;
 
     /// <summary>Reads the name of a type, or answers the error.</summary>
     public static bool TryRead(CommandContext context, int index, out ClientKind? kind)

@@ -45,12 +45,12 @@ internal sealed class GroupFeature : Feature
             Commands =
             [
                 .. CommandGroup.Generic.Of(new WaitCommand(group, waits).Rows),
-                .. CommandGroup.Server.Of(new RoleCommand(group).Rows),
+                .. CommandGroup.Server.Of(new RoleCommand(group, server).Rows),
                 .. CommandGroup.Cluster.Of(new ClusterCommands(group, server.Databases).Rows),
             ],
             Info =
             [
-                new ReplicationSection(group, server.Identity).Section,
+                new ReplicationSection(group, server.Identity, server).Section,
                 section.Section,
                 new InfoSection("Cluster", () => [("cluster_enabled", group.IsOn ? 1 : 0)]),
             ],

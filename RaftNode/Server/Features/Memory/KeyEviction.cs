@@ -39,11 +39,12 @@ internal sealed class KeyEviction
     /// </summary>
     public bool IsExceeded =>
         _server.Settings.MaxMemory is > 0 and var most
+        && !_server.Memory.IgnoresLimit
         && _server.Memory.Bytes > most
         && _server.Memory.Bytes - _server.Reclaimer.PendingBytes - _server.State.LeavingBytes - _server.State.StringAhead.Bytes > most;
 
     /// <summary>Whether keys may go now. While clients are paused or the lead is handed over the data stays as it is.</summary>
-    private bool MayRemove => _server.State.RemovesExpired && _server.Replication.MayRemove;
+    private bool MayRemove => _server.State.MayChange && _server.Replication.MayRemove;
 
     /// <summary>Removes keys where there is need.</summary>
     /// <returns>Whether there is room for more, or soon will be.</returns>
@@ -66,6 +67,11 @@ internal sealed class KeyEviction
     {
         _server.Memory.Sample(_server.Settings.MaxMemory, isReached: _wasExceeded || IsExceeded, _server.State.Now);
         _wasExceeded = false;
+        if (_server.State.FollowsMaster && IsExceeded)
+        {
+            // A master's commands pass no guard that would make room for them.
+            Begin();
+        }
     }
 
     /// <summary>Starts eviction in the next round, even without a request.</summary>

@@ -69,6 +69,12 @@ internal sealed class FileStorage : IStorage
 
     public void BeforeReplies() => AppendOnlyLog.BeforeReplies();
 
+    public void DataReplaced()
+    {
+        AppendOnlyLog.BeginAnew();
+        Saver.Status.IsScheduled |= _configuration.Snapshots.Rules.All.Count > 0;
+    }
+
     public bool TryEnd() => Shutdown.TryEnd();
 
     public void Stop() => AppendOnlyLog.Stop();

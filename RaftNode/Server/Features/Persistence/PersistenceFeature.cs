@@ -22,7 +22,7 @@ internal sealed class PersistenceFeature : Feature
             Commands = CommandGroup.Server.Of(
                 new SnapshotCommands(saver, server.Snapshots).Rows, new AofCommands(log).Rows, new ShutdownCommand(storage.Shutdown).Rows),
             Debugging = [.. new SnapshotDebugging(saver, server.Log).Subcommands, .. new AofDebugging(log, server.Log).Subcommands],
-            Info = [new PersistenceSection(saver, server.Snapshots.Progress, log).Section],
+            Info = [new PersistenceSection(saver, server.Snapshots.Progress, log, () => server.IsLoading).Section],
             Open = storage.Open,
             Tick = storage.Tick,
         };

@@ -6,7 +6,7 @@ using RaftNode.Server.Metrics;
 namespace RaftNode.Server.Features.Persistence;
 
 /// <summary>INFO persistence. The copy-on-write figures are 0, since this server does not fork.</summary>
-internal sealed class PersistenceSection(Saver saver, SnapshotProgress progress, AppendOnlyLog log)
+internal sealed class PersistenceSection(Saver saver, SnapshotProgress progress, AppendOnlyLog log, Func<bool> isLoading)
 {
     public InfoSection Section => new("Persistence", () => [.. Saving(saver.Status), .. Logging(log.Status)]);
 
@@ -14,7 +14,7 @@ internal sealed class PersistenceSection(Saver saver, SnapshotProgress progress,
 
     private IEnumerable<(string Name, object Value)> Saving(SaveStatus status) =>
     [
-        ("loading", 0),
+        ("loading", isLoading() ? 1 : 0),
         ("async_loading", 0),
         ("current_cow_peak", 0),
         ("current_cow_size", 0),

@@ -22,7 +22,8 @@ internal sealed class ServerShutdown(ServerContext server, Saver saver, AppendOn
         server.Log.ShuttingDown();
         if (log.IsBeginning)
         {
-            if (!isForced)
+            // A replica gets its data from the master again.
+            if (!isForced && !server.State.FollowsMaster)
             {
                 server.Log.CannotEndWithoutLog();
                 return false;

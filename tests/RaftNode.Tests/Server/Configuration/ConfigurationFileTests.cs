@@ -46,7 +46,7 @@ public sealed class ConfigurationFileTests
     {
         _settings.Apply("timeout 9");
 
-        Assert.Equal(["timeout 9", "masterauth \"x"], ConfigurationFile.Rewrite(["timeout \"1", "masterauth \"x"], _settings.All));
+        Assert.Equal(["timeout 9", "pidfile \"x"], ConfigurationFile.Rewrite(["timeout \"1", "pidfile \"x"], _settings.All));
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class ConfigurationFileTests
     }
 
     [Theory]
-    [InlineData("replicaof 10.0.0.1 6379")]
+    [InlineData("rdma-port 6379")]
     [InlineData("cluster-enabled yes")]
     [InlineData("user alice on secret ~* +@all")]
     [InlineData("rename-command CONFIG SETTINGS")]
@@ -89,7 +89,7 @@ public sealed class ConfigurationFileTests
     [Theory]
     [InlineData("daemonize yes")]
     [InlineData("cluster-enabled no")]
-    [InlineData("replica-serve-stale-data yes")]
+    [InlineData("replica-lazy-flush yes")]
     [InlineData("io-threads 4")]
     public void What_redis_has_and_this_server_has_not_is_left_out_with_a_reason(string line) => Assert.NotNull(_settings.Apply(line));
 

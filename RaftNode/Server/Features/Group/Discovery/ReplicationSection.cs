@@ -4,9 +4,10 @@ using RaftNode.Server.Core;
 namespace RaftNode.Server.Features.Group.Discovery;
 
 /// <summary>INFO replication: the leader is the master, the others are replicas. A single server is a master.</summary>
-internal sealed class ReplicationSection(GroupView group, ServerIdentity identity)
+internal sealed class ReplicationSection(GroupView group, ServerIdentity identity, ServerContext server)
 {
-    public InfoSection Section => new("Replication", () => [.. group.IsReplica ? Replica() : Master(), .. Always()]);
+    public InfoSection Section => new("Replication", () =>
+        !group.IsOn && server.State.FollowsMaster ? server.ReplicaReport.Info() : [.. group.IsReplica ? Replica() : Master(), .. Always()]);
 
     private IEnumerable<(string Name, object Value)> Master()
     {

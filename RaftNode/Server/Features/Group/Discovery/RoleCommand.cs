@@ -5,7 +5,7 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Group.Discovery;
 
 /// <summary>ROLE: the leader of a group is its master, the others are replicas of it. https://redis.io/docs/latest/commands/role/</summary>
-internal sealed class RoleCommand(GroupView group)
+internal sealed class RoleCommand(GroupView group, ServerContext server)
 {
     public IEnumerable<Command> Rows =>
     [
@@ -18,7 +18,11 @@ internal sealed class RoleCommand(GroupView group)
 
     private void Answer(CommandContext context)
     {
-        if (group.IsReplica)
+        if (!group.IsOn && server.State.FollowsMaster)
+        {
+            server.ReplicaReport.Role(context.Reply);
+        }
+        else if (group.IsReplica)
         {
             AnswerReplica(context.Reply);
         }

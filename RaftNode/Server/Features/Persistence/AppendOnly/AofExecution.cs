@@ -1,7 +1,7 @@
 using System.Text;
 using RaftNode.Observability;
 using RaftNode.Persistence.Aof;
-using RaftNode.Server.Features.Persistence.AppendOnly.Newer;
+using RaftNode.Server.Replay;
 using RaftNode.Server.Sessions;
 using RedisLib.Resp;
 
@@ -74,19 +74,8 @@ internal sealed class AofExecution(ServerContext server, string fileName)
         _ => DataErrors.Any(start => error.StartsWith(start, StringComparison.Ordinal)),
     };
 
-    private bool TryExecuteNewer(in RespRequest request)
-    {
-        var command = NewerCommands.Find(request[0]);
-        try
-        {
-            command?.Invoke(new RequestWords(request), new ReplayedData(server, _session, Adaptations));
-            return command is not null;
-        }
-        catch (FormatException)
-        {
-            return false;
-        }
-    }
+    private bool TryExecuteNewer(in RespRequest request) =>
+        NewerCommands.TryExecute(request, new ReplayedData(server, server.Dispatcher, _session, adaptation => Adaptations.Add(adaptation)));
 
     private AofException Refusal(long offset, string problem) =>
         new($"The request at offset {offset} of the append only file {fileName} cannot be executed: {problem.TrimEnd()}. "

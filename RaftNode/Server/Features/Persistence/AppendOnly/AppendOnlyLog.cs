@@ -243,6 +243,18 @@ internal sealed class AppendOnlyLog : IDisposable
         _isRewriteScheduled = false;
     }
 
+    /// <summary>Begins the log anew for other data. The old files get no more requests, and count until the new base is whole.</summary>
+    public void BeginAnew()
+    {
+        if (_state != State.Off)
+        {
+            TurnOff();
+            _state = State.Beginning;
+            ScheduleRewrite();
+            TryRewrite();
+        }
+    }
+
     /// <summary>Has the log rewritten as soon as that can be.</summary>
     public void ScheduleRewrite()
     {

@@ -17,7 +17,8 @@ internal sealed class StreamUnit
 
     public static bool Is(in RespRequest request, ReadOnlySpan<byte> name) => Ascii.EqualsIgnoreCase(request[0], name);
 
-    public void Begin(ArraySegment<byte> bytes, bool isTransaction) => (_bytes, _next, IsTransaction) = (bytes, bytes.Offset, isTransaction);
+    public void Begin(ArraySegment<byte> bytes, bool isTransaction) =>
+        (_bytes, _next, IsTransaction) = (bytes, bytes.Offset, isTransaction);
 
     /// <summary>Goes back to the first command.</summary>
     public void Rewind() => _next = _bytes.Offset;

@@ -1,7 +1,8 @@
 using System.Text;
 using RaftNode.Persistence.Rdb;
+using RedisLib.Resp;
 
-namespace RaftNode.Server.Features.Persistence.AppendOnly.Newer;
+namespace RaftNode.Server.Replay;
 
 /// <summary>The commands and options that newer servers write into their logs, and that clients of this server cannot send.</summary>
 /// <remarks>A method gets a request that the server has refused. It throws <see cref="FormatException"/> to refuse it too.</remarks>
@@ -13,6 +14,7 @@ internal static class NewerCommands
         ["hpexpireat"] = NewerHashes.Expire,
         ["hsetex"] = NewerHashes.Set,
         ["lmovem"] = NewerLists.Move,
+        ["restore-asking"] = static (words, data) => data.Run("RESTORE", words.Take(words.Left)),
         ["xackdel"] = NewerStreams.AcknowledgeAndDelete,
         ["xadd"] = NewerStreams.Add,
         ["xcfgset"] = static (_, data) => data.Note(Adaptation.Producers),
@@ -23,6 +25,10 @@ internal static class NewerCommands
         ["zinterstore"] = static (words, data) => NewerSortedSets.StoreCounts(words, data, isUnion: false),
         ["zunionstore"] = static (words, data) => NewerSortedSets.StoreCounts(words, data, isUnion: true),
     };
+
+    /// <summary>Executes a request that the server has refused, if it is one of these.</summary>
+    public static bool TryExecute(in RespRequest request, ReplayedData data) =>
+        Find(request[0]) is { } method && data.TryApply(request, method);
 
     public static Action<RequestWords, ReplayedData>? Find(ReadOnlySpan<byte> name) =>
         Rows.GetValueOrDefault(Encoding.Latin1.GetString(name));

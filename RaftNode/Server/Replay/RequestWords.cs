@@ -4,7 +4,7 @@ using RaftNode.Store.Numbers;
 using RaftNode.Store.Streams;
 using RedisLib.Resp;
 
-namespace RaftNode.Server.Features.Persistence.AppendOnly.Newer;
+namespace RaftNode.Server.Replay;
 
 /// <summary>Reads the arguments of a request in order. A missing or wrong one is a <see cref="FormatException"/>.</summary>
 internal sealed class RequestWords(RespRequest request)

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace RaftNode.Server.Features.Persistence.AppendOnly.Newer;
+namespace RaftNode.Server.Replay;
 
 /// <summary>Changes of sorted sets in the logs of Redis 8.8.</summary>
 internal static class NewerSortedSets

@@ -1,7 +1,7 @@
 using RaftNode.Persistence.Rdb;
 using RaftNode.Store.Streams;
 
-namespace RaftNode.Server.Features.Persistence.AppendOnly.Newer;
+namespace RaftNode.Server.Replay;
 
 /// <summary>Changes of streams in the logs of Redis 8.2 and later. A policy is <c>KEEPREF | DELREF | ACKED</c>.</summary>
 internal static class NewerStreams

@@ -1,7 +1,7 @@
 using RaftNode.Commands.Keys;
 using RaftNode.Persistence.Rdb.Types;
 
-namespace RaftNode.Server.Features.Persistence.AppendOnly.Newer;
+namespace RaftNode.Server.Replay;
 
 /// <summary>Changes of hashes in the logs of Redis 8 and Valkey 9. Times are absolute there, and options come in any order.</summary>
 internal static class NewerHashes

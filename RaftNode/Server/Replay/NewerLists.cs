@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace RaftNode.Server.Features.Persistence.AppendOnly.Newer;
+namespace RaftNode.Server.Replay;
 
 /// <summary>Changes of lists in the logs of Redis 8.10.</summary>
 internal static class NewerLists

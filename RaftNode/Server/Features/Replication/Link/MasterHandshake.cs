@@ -1,0 +1,65 @@
+using System.Globalization;
+using RaftNode.Server.Core;
+using RaftNode.Server.Features.Replication.Shared;
+
+namespace RaftNode.Server.Features.Replication.Link;
+
+/// <summary>A master's answer to PSYNC.</summary>
+/// <param name="Position">The place at which its stream begins.</param>
+/// <param name="IsFull">Whether a snapshot comes first.</param>
+internal sealed record SyncAnswer(ReplicationPosition Position, bool IsFull);
+
+/// <summary>The requests with which a replica introduces itself, one at a time, and the meaning of their replies. Pure.</summary>
+internal sealed class MasterHandshake
+{
+    /// <summary>Valkey picks the snapshot's format by this. Older formats have no room for hash fields that expire.</summary>
+    private const string ValkeyVersion = "9.0.0";
+
+    private readonly Queue<string[]> _requests = new([["PING"]]);
+    private readonly ReplicationPosition? _position;
+
+    public MasterHandshake(ReplicaSettings settings, int ownPort, ReplicationPosition? position, bool isFailover)
+    {
+        _position = position;
+        if (settings.Password.Length > 0)
+        {
+            _requests.Enqueue(settings.User.Length > 0 ? ["AUTH", settings.User, settings.Password] : ["AUTH", settings.Password]);
+        }
+
+        _requests.Enqueue(["REPLCONF", "listening-port", $"{(settings.AnnouncedPort > 0 ? settings.AnnouncedPort : ownPort)}"]);
+        if (settings.AnnouncedHost.Length > 0)
+        {
+            _requests.Enqueue(["REPLCONF", "ip-address", settings.AnnouncedHost]);
+        }
+
+        _requests.Enqueue(["REPLCONF", "capa", "eof", "capa", "psync2", "capa", "field-expiry"]);
+        _requests.Enqueue(["REPLCONF", "version", ValkeyVersion]);
+        string[] sync = position is var (id, offset) ? ["PSYNC", id, $"{offset + 1}"] : ["PSYNC", "?", "-1"];
+        _requests.Enqueue(isFailover ? [.. sync, "FAILOVER"] : sync);
+    }
+
+    /// <summary>The request whose reply comes next.</summary>
+    public string[] Request => _requests.Peek();
+
+    /// <summary>Takes a reply. Returns null while there is another <see cref="Request"/>.</summary>
+    /// <exception cref="IOException">The master refuses.</exception>
+    public SyncAnswer? Take(string reply) => (_requests.Dequeue()[0], reply.Split(' ', StringSplitOptions.RemoveEmptyEntries)) switch
+    {
+        ("PSYNC", ["+CONTINUE"]) when _position is { } known => new(known, IsFull: false),
+        ("PSYNC", ["+CONTINUE", var id]) when _position is { } known && IsId(id) => new(known with { Id = id }, IsFull: false),
+        ("PSYNC", ["+FULLRESYNC", var id, var text])
+            when IsId(id) && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var offset) =>
+            new(new(id, offset), IsFull: true),
+        ("PSYNC", ["-NOAUTH", ..]) => throw new IOException("it asks for a password (NOAUTH): set masterauth"),
+        ("PSYNC", ["-NOPERM", ..]) or ("REPLCONF", ["-NOPERM", ..]) =>
+            throw new IOException("it denies a command (NOPERM): give masteruser the rights +psync +replconf +ping"),
+
+        // The rest of the error may quote the password.
+        ("AUTH", [['-', .. var code], ..]) => throw new IOException($"it refuses AUTH ({code}): check masterauth and masteruser"),
+        (not "PSYNC", [['+', ..], ..]) or ("REPLCONF", [['-', ..], ..]) or ("PING", ["-NOAUTH" or "-NOPERM", ..]) => null,
+        (var command, [['+' or '-', ..], ..]) => throw new IOException($"it answers {command} with: {reply[1..]}"),
+        _ => throw new IOException("it does not speak Redis's protocol"),
+    };
+
+    private static bool IsId(string text) => text.Length == ServerIdentity.RunIdLength && text.All(char.IsAsciiLetterOrDigit);
+}

@@ -1,0 +1,68 @@
+using System.Globalization;
+using System.Text;
+using RaftNode.Server.Features.Replication.Shared;
+
+namespace RaftNode.Server.Features.Replication.Link;
+
+/// <summary>Copies a master's snapshot to a stream. The snapshot follows its length, or stands between two equal marks. Pure.</summary>
+internal sealed class SnapshotTransfer(Stream file, ReplicationPosition position)
+{
+    private const string MarkPrefix = "$EOF:";
+    private const int MarkBytes = 40;
+
+    private byte[]? _mark;
+
+    public Stream File => file;
+
+    public ReplicationPosition Position => position;
+
+    /// <summary>The length that the master has announced, or -1.</summary>
+    public long TotalBytes { get; private set; } = -1;
+
+    public long ReadBytes { get; private set; }
+
+    /// <summary>Takes the available bytes of the snapshot, and returns whether it is whole.</summary>
+    /// <exception cref="IOException">The master sends no snapshot, or the stream cannot be written.</exception>
+    public bool TryComplete(MasterInput input)
+    {
+        if (_mark is null && TotalBytes < 0 && !TryBegin(input.TakeLine()))
+        {
+            return false;
+        }
+
+        if (_mark is null)
+        {
+            Copy(input, (int)Math.Min(input.Unread.Count, TotalBytes - ReadBytes));
+            return ReadBytes == TotalBytes;
+        }
+
+        // The last bytes may be the beginning of the mark.
+        var end = input.Unread.AsSpan().IndexOf(_mark);
+        Copy(input, end >= 0 ? end : Math.Max(0, input.Unread.Count - MarkBytes));
+        input.Drop(end >= 0 ? MarkBytes : 0);
+        return end >= 0;
+    }
+
+    private bool TryBegin(string? line)
+    {
+        if (line?.Length == MarkPrefix.Length + MarkBytes && line.StartsWith(MarkPrefix, StringComparison.Ordinal))
+        {
+            _mark = Encoding.ASCII.GetBytes(line[MarkPrefix.Length..]);
+        }
+        else if (line is not null)
+        {
+            TotalBytes = line[0] == '$' && long.TryParse(line.AsSpan(1), NumberStyles.None, CultureInfo.InvariantCulture, out var length)
+                ? length
+                : throw new IOException($"it sends no snapshot, but: {line}");
+        }
+
+        return line is not null;
+    }
+
+    private void Copy(MasterInput input, int count)
+    {
+        file.Write(input.Unread.AsSpan(0, count));
+        input.Drop(count);
+        ReadBytes += count;
+    }
+}

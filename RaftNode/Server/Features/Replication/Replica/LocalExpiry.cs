@@ -1,0 +1,79 @@
+using System.Text;
+using RaftNode.Commands;
+using RaftNode.Server.Data;
+using RaftNode.Server.Sessions;
+using RaftNode.Store.Keys;
+
+namespace RaftNode.Server.Features.Replication.Replica;
+
+/// <summary>Removes the expired keys that clients have written to a writable replica. The master never sends their removal.</summary>
+internal sealed class LocalExpiry(ServerContext server) : IKeyObserver
+{
+    /// <summary>The keys looked at in a tick, beside one for each new key: about a millisecond's work.</summary>
+    private const int KeysInTick = 2000;
+
+    /// <summary>The keys of the queue, and whether a client has changed each after the master did.</summary>
+    private readonly Dictionary<(int Database, string Key), bool> _isLocal = [];
+    private readonly Queue<(int Database, string Key)> _queue = [];
+    private int _added;
+
+    public void Turn(bool isOn)
+    {
+        server.News.Unfollow(this);
+        if (isOn)
+        {
+            server.News.Follow(this);
+        }
+        else
+        {
+            _isLocal.Clear();
+            _queue.Clear();
+        }
+    }
+
+    public void Tick()
+    {
+        for (var left = server.State.MayChange ? Math.Min(_queue.Count, KeysInTick + _added) : 0; left > 0; left--)
+        {
+            // The lookup removes a key that has expired.
+            var name = _queue.Dequeue();
+            var key = Encoding.Latin1.GetBytes(name.Key);
+            if (_isLocal[name] && server.Databases[name.Database].Inspect(key) is { IsNone: false } entry && entry.ExpiresAt != 0)
+            {
+                _queue.Enqueue(name);
+            }
+            else
+            {
+                _isLocal.Remove(name);
+            }
+        }
+
+        _added = 0;
+    }
+
+    public void Changed(Keyspace keyspace, ReadOnlySpan<byte> key, IClient? changer)
+    {
+        var (name, isLocal) = ((keyspace.Number, Encoding.Latin1.GetString(key)), changer is Session { IsOfLog: false });
+        if (isLocal && _isLocal.TryAdd(name, true))
+        {
+            _queue.Enqueue(name);
+            _added++;
+        }
+        else if (changer is not null && _isLocal.ContainsKey(name))
+        {
+            _isLocal[name] = isLocal;
+        }
+    }
+
+    public void Expired(Keyspace keyspace, ReadOnlySpan<byte> key)
+    {
+    }
+
+    public void Changed(Keyspace keyspace, Keyspace? becomes)
+    {
+        foreach (var name in _queue.Where(name => name.Database == keyspace.Number))
+        {
+            _isLocal[name] = false;
+        }
+    }
+}

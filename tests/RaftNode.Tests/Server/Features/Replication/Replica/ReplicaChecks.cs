@@ -1,0 +1,28 @@
+using TestServers;
+
+namespace RaftNode.Tests.Server.Features.Replication.Replica;
+
+/// <summary>The questions that tests ask of masters and replicas.</summary>
+internal static class ReplicaChecks
+{
+    /// <summary>The text of a reply, be it a string, a number or an error; null for nil.</summary>
+    public static string? Say(this TestConnection server, string line) => server.Ask(line) is { IsNull: false } text ? text.AsString() : null;
+
+    public static void Do(this TestConnection server, params string[] lines) =>
+        Assert.All(lines, line => Assert.False(server.Ask(line).IsError));
+
+    public static string InfoField(this TestConnection server, string name) =>
+        server.Say("INFO")!.Split("\r\n").Select(line => line.Split(':', 2)).FirstOrDefault(pair => pair[0] == name)?[1] ?? "";
+
+    public static Task Shows(this TestConnection server, string name, string part) =>
+        Eventually.Is(() => server.InfoField(name) is var value && value.Contains(part, StringComparison.Ordinal)
+            ? true
+            : throw new InvalidOperationException(server.Say("INFO replication")));
+
+    public static async Task CatchesUpWith(this TestConnection replica, TestConnection master)
+    {
+        await replica.Shows("master_link_status", "up");
+        await Eventually.Is(() => replica.InfoField("slave_repl_offset") == master.InfoField("master_repl_offset"));
+        Assert.Equal(master.Say("DEBUG DIGEST"), replica.Say("DEBUG DIGEST"));
+    }
+}
