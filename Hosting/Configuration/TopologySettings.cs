@@ -75,8 +75,9 @@ internal sealed class TopologySettings
 
     /// <summary>
     /// The time that a node stays silent before a sentinel takes it for down: short, since on one machine silence means death.
+    /// <see cref="RedisLib.Administration.TopologySpecification.DownAfter"/> says why it is not shorter.
     /// </summary>
-    public TimeSpan DownAfter { get; set; } = TimeSpan.FromSeconds(1);
+    public TimeSpan DownAfter { get; set; } = TimeSpan.FromMilliseconds(1500);
 
     /// <summary>The time that a failover of the sentinels may take before another is tried.</summary>
     public TimeSpan FailoverTimeout { get; set; } = TimeSpan.FromSeconds(5);
