@@ -5,19 +5,12 @@ internal sealed class LinkSettings(RedisOptions source, MigrationSide target)
 {
     private readonly Dictionary<(RedisEndpoint Server, string Name), string> _former = [];
 
-    private readonly (string Name, string Value, string Default)[] _wanted =
-    [
-        ("tls-replication", source.Tls is null ? "no" : "yes", "no"),
-        ("masteruser", source.User ?? "", ""),
-        ("masterauth", source.Password ?? "", ""),
-    ];
-
     /// <summary>Sets them on the head, and on all members of a group that answer, since any of them may become the leader.</summary>
     public async Task ApplyAsync(ServerState head, CancellationToken cancellationToken)
     {
         foreach (var server in head.IsInGroup ? target.Options.Endpoints : [head.Endpoint])
         {
-            foreach (var (name, value, usual) in _wanted)
+            foreach (var (name, value, usual) in Wanted(head))
             {
                 var present = await target.SettingAsync(server, name, cancellationToken).ConfigureAwait(false);
                 if ((present ?? usual) == value)
@@ -48,4 +41,12 @@ internal sealed class LinkSettings(RedisOptions source, MigrationSide target)
     }
 
     private static RedisCommand Set(string name, string value) => RedisCommand.Create("CONFIG", "SET", name, value);
+
+    /// <summary>A group has a setting of its own for TLS, since tls-replication also switches the links between its members.</summary>
+    private (string Name, string Value, string Default)[] Wanted(ServerState head) =>
+    [
+        (head.IsInGroup ? "raft.import-tls" : "tls-replication", source.Tls is null ? "no" : "yes", head.IsInGroup ? "auto" : "no"),
+        ("masteruser", source.User ?? "", ""),
+        ("masterauth", source.Password ?? "", ""),
+    ];
 }

@@ -64,6 +64,8 @@ internal static class MigrationChecks
         var info = InfoReply.Parse(reply.AsString());
         if (!head.IsInGroup)
         {
+            var raft = await side.AskAsync(head.Endpoint, RedisCommand.Create("RAFT.INFO"), cancellationToken).ConfigureAwait(false);
+            Require(raft.Problem is not null, side, "its release of RaftNode has no replication. Upgrade all members first.");
             var hello = RedisCommand.Create("PUBSUB", "NUMSUB", "__sentinel__:hello");
             var watchers = await side.AskAsync(head.Endpoint, hello, cancellationToken).ConfigureAwait(false);
             var isWatched = watchers.Problem is null && watchers.Replies[0].AsMap().Values.Any(count => count.AsInt64() > 0);
@@ -79,7 +81,7 @@ internal static class MigrationChecks
     }
 
     private static string Forbids(string command) =>
-        $"it does not allow {command}. A source needs Redis 6.2 or later, and a user with the rights +@admin +info +ping. "
+        $"it does not allow {command}. A source needs Redis 6.2 or later, and a user with the rights +@admin +info. "
         + "Managed services withhold these commands: stop the writers, export an RDB file, and migrate from a server that has loaded it.";
 
     private static void Require(bool condition, MigrationSide side, string problem)

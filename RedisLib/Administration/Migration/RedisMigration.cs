@@ -123,6 +123,7 @@ public sealed class RedisMigration : IAsyncDisposable
         {
             var (from, to, phase) = await LookAsync(cancellationToken).ConfigureAwait(false);
             Require(IsPointed(phase), phase, "Point the target at a source that takes writes first.");
+            Require(!to.HasStopped, phase, $"{to.Endpoint} has stopped following: {to.LinkError}");
             if (phase != logged)
             {
                 _logger.MigrationReached(_source.Options.Name, _target.Options.Name, (logged = phase).Value);
@@ -217,7 +218,7 @@ public sealed class RedisMigration : IAsyncDisposable
     {
         await _settings.ApplyAsync(to, cancellationToken).ConfigureAwait(false);
         var address = _options.AddressForTarget(from.Endpoint);
-        if (to.Followed != address)
+        if (to.Followed != address || to.HasStopped)
         {
             await _target.SetMasterAsync(address, cancellationToken).ConfigureAwait(false);
         }

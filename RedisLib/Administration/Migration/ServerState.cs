@@ -26,6 +26,9 @@ internal sealed class ServerState(RedisEndpoint endpoint, string info)
 
     public bool IsLinkUp => IsInGroup ? Import == "streaming" : Text("master_link_status") == "up";
 
+    /// <summary>Whether RaftNode has given the link up for a lasting error, such as data of a module.</summary>
+    public bool HasStopped => Import == "stopped" || Text("master_link_stopped") == "1";
+
     /// <summary>The reason why the link failed last. Only RaftNode tells it.</summary>
     public string? LinkError => Text(IsInGroup ? "import_last_error" : "master_link_error");
 
@@ -51,8 +54,8 @@ internal sealed class ServerState(RedisEndpoint endpoint, string info)
         !IsWritable && Text(IsInGroup ? "import_replid" : "master_replid") is { } id && id == source.StreamId;
 
     /// <summary>Whether the server has every write that the source had at its report. A group counts only committed ones.</summary>
-    public bool HasAllOf(ServerState source) =>
-        IsCopyOf(source) && !IsCopying && _fields.Number(IsInGroup ? "import_offset" : "slave_repl_offset", absent: -1) >= source.Offset;
+    public bool HasAllOf(ServerState source) => IsCopyOf(source) && !IsCopying && !HasStopped
+        && _fields.Number(IsInGroup ? "import_offset" : "slave_repl_offset", absent: -1) >= source.Offset;
 
     private string? Text(string name) => _fields.GetValueOrDefault(name) is { Length: > 0 } text ? text : null;
 

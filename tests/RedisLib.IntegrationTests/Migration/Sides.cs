@@ -8,7 +8,8 @@ namespace RedisLib.IntegrationTests.Migration;
 /// <summary>Starts and asks the sides of migrations.</summary>
 internal static class Sides
 {
-    public static readonly string[] QuickCopy = ["repl-diskless-sync no"];
+    /// <summary>The copy begins at once, and no ping moves the offset behind a test's back.</summary>
+    public static readonly string[] QuickCopy = ["repl-diskless-sync no", "repl-ping-replica-period 3600"];
 
     public static Task<RedisProcess> StartAsync(params string[] lines) => RedisProcess.StartAsync([.. QuickCopy, .. lines]);
 

@@ -67,8 +67,7 @@ public sealed class SwitchTests : IAsyncLifetime
         await CatchUpAsync();
         await _target.AskAsync("CLIENT", "PAUSE", 600_000, "WRITE");
         await _source.AskAsync("SET", "key", "late");
-        await using var hasty =
-            new RedisMigration(_source.Options().To(_target.Options()) with { MaxPause = TimeSpan.FromMilliseconds(20) });
+        await using var hasty = Hasty();
 
         await AssertRefusedAsync("MaxPause", hasty.SwitchAsync());
 
@@ -98,7 +97,6 @@ public sealed class SwitchTests : IAsyncLifetime
     [InlineData(false)]
     public async Task A_switch_that_was_broken_off_is_finished_or_cancelled(bool finishes)
     {
-        await _source.AskAsync("CONFIG", "SET", "repl-ping-replica-period", 3600);
         await CatchUpAsync();
         await RedisMigration.RetireAsync(_source.Options());
         Assert.Equal(MigrationPhase.Interrupted, await _migration.ReadPhaseAsync());
@@ -106,6 +104,23 @@ public sealed class SwitchTests : IAsyncLifetime
         await (finishes ? _migration.RunAsync() : _migration.CancelAsync());
 
         await AssertOnlyWritableAsync(finishes ? _target : _source);
+    }
+
+    [Fact]
+    public async Task A_target_that_lacks_a_write_of_the_retired_source_is_not_promoted()
+    {
+        await CatchUpAsync();
+        await _source.AskAsync("ACL", "SETUSER", "default", "-psync", "-sync");
+        await _source.AskAsync("CLIENT", "KILL", "TYPE", "replica");
+        await _source.AskAsync("SET", "key", "late");
+        await RedisMigration.RetireAsync(_source.Options());
+        await using var hasty = Hasty();
+
+        await AssertRefusedAsync("interrupted", hasty.SwitchAsync());
+
+        await hasty.CancelAsync();
+        await AssertOnlyWritableAsync(_source);
+        Assert.Equal("late", await _source.AskAsync("GET", "key"));
     }
 
     [Theory]
@@ -162,6 +177,8 @@ public sealed class SwitchTests : IAsyncLifetime
         await AssertRefusedAsync("SENTINEL REMOVE", fromSentinel.RunAsync());
         await AssertRefusedAsync("the source itself", circle.RunAsync(overwrite: true));
     }
+
+    private RedisMigration Hasty() => new(_source.Options().To(_target.Options()) with { MaxPause = TimeSpan.FromMilliseconds(20) });
 
     private async Task CatchUpAsync()
     {
