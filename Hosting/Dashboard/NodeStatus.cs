@@ -94,6 +94,7 @@ internal static partial class NodeStatus
         RedisTopologyResource topology, TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names) =>
         description.Masters.Select(master => Name(master, names)).ToArray() switch
         {
+            [] when topology.IsRetired => "retired by a migration",
             [] => $"no {topology.RoleNames.Master}",
             [var only] => $"{topology.RoleNames.Master} {only}",
             var several => $"{topology.RoleNames.Master}s {string.Join(", ", several)}",

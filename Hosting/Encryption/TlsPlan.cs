@@ -19,11 +19,11 @@ internal sealed record TlsPlan(KeyPair Server, KeyPair Peer, bool KeepsClearPort
         new() { Host = KeyPair.Host, Authority = Convert.ToBase64String(Encoding.ASCII.GetBytes(Server.Certificate)) };
 
     /// <summary>The files of each node, by their names.</summary>
-    public IReadOnlyDictionary<string, string> Files => new Dictionary<string, string>(StringComparer.Ordinal)
+    public Dictionary<string, string> FilesTrusting(TlsPlan? other) => new(StringComparer.Ordinal)
     {
         [TlsFiles.Server] = $"{Server.Certificate}\n{Server.Key}\n",
         [TlsFiles.Peer] = $"{Peer.Certificate}\n{Peer.Key}\n",
-        [TlsFiles.Authority] = $"{Server.Certificate}\n{Peer.Certificate}\n",
+        [TlsFiles.Authority] = $"{Server.Certificate}\n{Peer.Certificate}\n{other?.Server.Certificate}",
     };
 
     /// <summary>The encryption by the settings and by this machine, or null for none.</summary>

@@ -34,7 +34,7 @@ internal sealed class NodePreparation(RedisTopologyResource topology, TopologyPl
             await plan.Directory.WriteConfigurationAsync(node.Name, text, cancellationToken).ConfigureAwait(false);
         }
 
-        foreach (var (name, content) in plan.TlsFiles)
+        foreach (var (name, content) in topology.TlsFiles)
         {
             PrivateFiles.CreateDirectory(TlsDirectoryOf(node));
             PrivateFiles.Write(Path.Combine(TlsDirectoryOf(node), name), content);
@@ -61,7 +61,9 @@ internal sealed class NodePreparation(RedisTopologyResource topology, TopologyPl
                 : AddressOf(topology.DataNodes.First(other => other.Name == master)),
             Snapshots = topology.Settings.Snapshots,
             EndsUnsaved = !plan.Directory.IsKept && plan.Server is not null,
-            Extra = topology.Settings.Configuration,
+            Extra = topology.IsRetired && (master ?? node.Name) == node.Name
+                ? [.. topology.Settings.Configuration, new("replicaof", "127.0.0.1 0")]
+                : topology.Settings.Configuration,
         };
         return topology.ConfigurationOf(node, configuration);
     }

@@ -78,8 +78,9 @@ internal sealed class TopologyWatcher(
 
     /// <summary>Fails the topology over, while nothing else is done to it, and shows the new roles.</summary>
     /// <exception cref="RedisException">The failover could not be done.</exception>
-    public Task<FailoverResult> FailOverAsync(RedisEndpoint? replica, CancellationToken cancellationToken) =>
-        ChangeAsync(() => administrator.FailOverAsync(replica, cancellationToken), cancellationToken);
+    public Task<FailoverResult> FailOverAsync(RedisEndpoint? replica, CancellationToken cancellationToken) => topology.IsRetired
+        ? throw new RedisAdministrationException($"{topology.Name} is retired by a migration: migrate to it first.")
+        : ChangeAsync(() => administrator.FailOverAsync(replica, cancellationToken), cancellationToken);
 
     /// <summary>Removes a member of a Raft group, while nothing else is done to it, and shows the remaining ones.</summary>
     /// <exception cref="RedisException">The group can not do without it, or did not agree.</exception>
@@ -159,7 +160,7 @@ internal sealed class TopologyWatcher(
             {
                 _newest = look;
                 memory.Learn(description, publisher.Names);
-                Volatile.Write(ref _description, description);
+                Volatile.Write(ref _description, topology.IsRetired ? AsRetired(description) : description);
             }
 
             return _description!;
@@ -171,6 +172,14 @@ internal sealed class TopologyWatcher(
         _turn.Dispose();
         _showing.Dispose();
     }
+
+    /// <summary>A retired topology is meant to have no master: it needs no repair, and programs that wait for it may start.</summary>
+    private static TopologyDescription AsRetired(TopologyDescription seen) => NodeStatus.SilentNodes(seen).Count > 0 ? seen : seen with
+    {
+        Health = TopologyHealth.Healthy,
+        Problems = [],
+        Nodes = [.. seen.Nodes.Select(node => node with { Problem = null })],
+    };
 
     private void Tell(TopologyDescription now)
     {

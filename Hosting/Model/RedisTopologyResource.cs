@@ -78,6 +78,15 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     /// <summary>The published form of the topology; absent when the application runs.</summary>
     internal Publication? Publication { get; set; }
 
+    /// <summary>The topology on the other side of a migration, or null.</summary>
+    internal RedisTopologyResource? MigrationPartner { get; set; }
+
+    /// <summary>Whether a migration has the writes elsewhere, so that no node may become a master.</summary>
+    internal bool IsRetired { get; set; }
+
+    /// <summary>The certificates and keys of each node by their file names. Nodes also trust the other side of a migration.</summary>
+    internal IReadOnlyDictionary<string, string> TlsFiles => Plan!.Tls?.FilesTrusting(MigrationPartner?.Plan!.Tls) ?? [];
+
     internal TopologySettings Settings { get; } = new();
 
     /// <summary>The nodes in the application model; absent when the application is published.</summary>

@@ -82,7 +82,7 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
         resource.WithContainerFiles(NodeConfiguration.ContainerConfigurationDirectory, async (context, cancellationToken) =>
         {
             var text = await Controller(context.Services).ContainerConfigurationAsync(node, cancellationToken).ConfigureAwait(false);
-            return plan.TlsFiles.Prepend(new(TopologyDirectory.ConfigurationFile, text))
+            return topology.TlsFiles.Prepend(new(TopologyDirectory.ConfigurationFile, text))
                 .Select(file => new ContainerFile { Name = file.Key, Contents = file.Value, Mode = PrivateFiles.FileMode });
         }, defaultOwner: topology.Settings.ContainerUser, defaultGroup: topology.Settings.ContainerUser);
         // An image's own check starts a program every few seconds, which asks at the port that the image has by default.

@@ -56,9 +56,6 @@ internal sealed class TopologyPlan
     /// <summary>The directory of the keys of processes. It is never kept, since people copy kept data and hand it on.</summary>
     public required TopologyDirectory KeyDirectory { get; init; }
 
-    /// <summary>The files that each node has beside its configuration, by their names.</summary>
-    public IReadOnlyDictionary<string, string> TlsFiles => Tls?.Files ?? ImmutableDictionary<string, string>.Empty;
-
     /// <summary>Decides about the nodes from the settings, the kept state and the programs of this machine.</summary>
     /// <exception cref="DistributedApplicationException">The settings do not fit together, or not to what is kept.</exception>
     public static TopologyPlan Make(RedisTopologyResource topology)

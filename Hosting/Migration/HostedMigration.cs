@@ -1,0 +1,135 @@
+using System.Net;
+using Microsoft.Extensions.DependencyInjection;
+using RedisLib;
+using RedisLib.Administration.Migration;
+using RedisTopologies.Hosting.Encryption;
+using RedisTopologies.Hosting.Files;
+
+namespace RedisTopologies.Hosting.Migration;
+
+/// <summary>Runs <see cref="RedisMigration"/> between two resources, and keeps the AppHost from reviving the retired one.</summary>
+internal sealed class HostedMigration(IResourceWithConnectionString source, RedisTopologyResource target) : IResourceAnnotation
+{
+    /// <summary>The name of this machine in containers.</summary>
+    private const string ContainerHost = "host.docker.internal";
+
+    private bool _isRunning;
+
+    /// <summary>This file says that the source is retired. It lies beside the target's data, so it lasts as long as that data.</summary>
+    private string RecordPath => Path.Combine(target.Plan!.Directory.Path, $"migrated-from-{source.Name}");
+
+    public Task<ExecuteCommandResult> MoveInAsync(ExecuteCommandContext context) => ExecuteAsync(context, source, target);
+
+    public Task<ExecuteCommandResult> MoveBackAsync(ExecuteCommandContext context) => ExecuteAsync(context, target, source);
+
+    /// <summary>Retires a source again that has started as a master. Programs that wait for it start afterwards.</summary>
+    public async Task KeepRetiredAsync(CancellationToken cancellationToken)
+    {
+        if (File.Exists(RecordPath) && !Volatile.Read(ref _isRunning))
+        {
+            Record(source, isRetired: true);
+            await RedisMigration.RetireAsync(await OptionsAsync(source, cancellationToken).ConfigureAwait(false), cancellationToken)
+                .ConfigureAwait(false);
+        }
+    }
+
+    private static bool IsLocal(RedisEndpoint endpoint) =>
+        endpoint.Host == KeyPair.Host || (IPAddress.TryParse(endpoint.Host, out var address) && IPAddress.IsLoopback(address));
+
+    private static bool IsInContainers(IResource side) =>
+        side is ContainerResource or RedisTopologyResource { Plan.Decision.IsContainer: true };
+
+    private async Task<ExecuteCommandResult> ExecuteAsync(
+        ExecuteCommandContext context, IResourceWithConnectionString from, IResourceWithConnectionString to)
+    {
+        if (Interlocked.Exchange(ref _isRunning, value: true))
+        {
+            return CommandResults.Failure($"A migration is under way. The console log of {target.Name} shows its phase.");
+        }
+
+        try
+        {
+            var options = new MigrationOptions
+            {
+                Source = await OptionsAsync(from, context.CancellationToken).ConfigureAwait(false),
+                Target = await OptionsAsync(to, context.CancellationToken).ConfigureAwait(false),
+                AddressForTarget = server => IsInContainers(to) && IsLocal(server) ? server with { Host = ContainerHost } : server,
+            };
+            var migration = new RedisMigration(options, context.Services.GetRequiredService<ResourceLoggerService>().GetLogger(target));
+            await using var closing = migration.ConfigureAwait(false);
+            var result = await MoveAsync(migration, from, to, context.CancellationToken).ConfigureAwait(false);
+            var warning = result.IsSaved || from is RedisTopologyResource or ContainerResource
+                ? string.Empty
+                : $" {from.Name} could not save its role: add 'replicaof 127.0.0.1 0' to its configuration before it restarts.";
+            return CommandResults.Success(
+                $"{to.Name} takes the writes, after a pause of {result.Pause.TotalMilliseconds:F0} ms. {from.Name} is read-only.{warning}");
+        }
+        catch (RedisException refusal)
+        {
+            return CommandResults.Failure(refusal.Message);
+        }
+        finally
+        {
+            Volatile.Write(ref _isRunning, false);
+        }
+    }
+
+    private async Task<SwitchResult> MoveAsync(RedisMigration migration, IResource from, IResource to, CancellationToken cancellationToken)
+    {
+        var phase = await migration.ReadPhaseAsync(cancellationToken).ConfigureAwait(false);
+        if (phase is MigrationPhase.Apart or MigrationPhase.TargetRetired)
+        {
+            await migration.PointAsync(overwrite: phase == MigrationPhase.TargetRetired, cancellationToken).ConfigureAwait(false);
+            Record(to, isRetired: true);
+        }
+
+        try
+        {
+            var result = await migration.RunAsync(overwrite: false, cancellationToken).ConfigureAwait(false);
+            Record(to, isRetired: false);
+            Record(from, isRetired: true);
+            return result;
+        }
+        catch (Exception failure) when (failure is RedisException or OperationCanceledException)
+        {
+            // The first failure is the one to report. A migration that cannot be cancelled goes on with the next command.
+            await migration.CancelAsync(CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+    }
+
+    private void Record(IResource side, bool isRetired)
+    {
+        // The log of a group has its role.
+        if (side is RedisTopologyResource { RemembersItsRoles: false } topology)
+        {
+            topology.IsRetired = isRetired;
+        }
+
+        if (side == source && isRetired)
+        {
+            PrivateFiles.CreateDirectory(target.Plan!.Directory.Path);
+            PrivateFiles.Write(RecordPath, $"The AppHost keeps {source.Name} read-only while this file exists.\n");
+        }
+        else if (side == source && File.Exists(RecordPath))
+        {
+            File.Delete(RecordPath);
+        }
+    }
+
+    private async Task<RedisOptions> OptionsAsync(IResourceWithConnectionString side, CancellationToken cancellationToken)
+    {
+        var topology = side as RedisTopologyResource;
+        var text = await side.GetConnectionStringAsync(cancellationToken).ConfigureAwait(false);
+
+        // A migration finds out from the servers whether a foreign connection string names a group, sentinels or a cluster.
+        var options = RedisConnectionString.Parse(topology?.Mode ?? default, text ?? string.Empty, $"ConnectionStrings:{side.Name}");
+        var tls = topology?.Tls ?? options.Tls;
+        if (tls is not null && side is ContainerResource && target.FindDeveloperCertificate() is { } certificate)
+        {
+            tls = tls with { Authority = certificate.Certificate };
+        }
+
+        return options with { Name = side.Name, Tls = tls };
+    }
+}

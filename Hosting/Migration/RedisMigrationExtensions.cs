@@ -1,0 +1,73 @@
+using RedisTopologies.Hosting.Commands;
+using RedisTopologies.Hosting.Migration;
+
+namespace Aspire.Hosting;
+
+/// <summary>Moves the data of a running application from another Redis into a topology, and back.</summary>
+public static class RedisMigrationExtensions
+{
+    /// <summary>
+    /// Adds the commands <c>migrate-in</c> and <c>migrate-back</c>. Each copies the data, waits until the copy has caught up, switches the
+    /// writes, and leaves the other side read-only. A program that refers to both sides gets <c>Redis:{source}:MigrationTarget</c>, by
+    /// which RedisLib follows without a restart.
+    /// </summary>
+    /// <param name="builder">The new side, such as a Raft group.</param>
+    /// <param name="source">The old side: a topology, Aspire's own Redis resource, or a connection string.</param>
+    /// <exception cref="DistributedApplicationException">The topology is its own source, or has a source already.</exception>
+    public static IResourceBuilder<T> WithMigrationFrom<T>(
+        this IResourceBuilder<T> builder, IResourceBuilder<IResourceWithConnectionString> source)
+        where T : RedisTopologyResource
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(source);
+        var (from, to) = (source.Resource.Name, builder.Resource.Name);
+        if (from == to || builder.Resource.HasAnnotationOfType<HostedMigration>())
+        {
+            throw new DistributedApplicationException($"{to}: call {nameof(WithMigrationFrom)} once, and with another resource.");
+        }
+
+        var application = builder.ApplicationBuilder;
+        application.Eventing.Subscribe<BeforeStartEvent>((start, _) =>
+        {
+            TellPrograms(start.Model, from, to);
+            return Task.CompletedTask;
+        });
+        if (application.ExecutionContext.IsPublishMode)
+        {
+            return builder;
+        }
+
+        var migration = new HostedMigration(source.Resource, builder.Resource);
+        builder.Resource.MigrationPartner = source.Resource as RedisTopologyResource;
+        builder.Resource.MigrationPartner?.MigrationPartner = builder.Resource;
+        source.OnResourceReady((_, _, cancellationToken) => migration.KeepRetiredAsync(cancellationToken));
+        builder.AddCommand("migrate-in", $"Migrate from {from}", migration.MoveInAsync, Options(from, to, "ArrowImport"));
+        builder.AddCommand("migrate-back", $"Migrate back to {from}", migration.MoveBackAsync, Options(to, from, "ArrowExport"));
+        return builder.WithAnnotation(migration);
+    }
+
+    private static CommandOptions Options(string from, string to, string icon) => new()
+    {
+        Description = $"Copies the data of {from} to {to} while applications run, and switches the writes with a pause below a second.",
+        ConfirmationMessage = $"Move the data and the writes from {from} to {to}? {from} is read-only afterwards. "
+            + $"Data that an earlier migration left in {to} is replaced.",
+        IconName = icon,
+        UpdateState = TopologyCommands.WhenServing,
+    };
+
+    /// <summary>Gives the setting only to programs that have both connection strings, so no program gains a password by it.</summary>
+    private static void TellPrograms(DistributedApplicationModel model, string from, string to)
+    {
+        foreach (var program in model.Resources.OfType<IResourceWithEnvironment>())
+        {
+            program.Annotations.Add(new EnvironmentCallbackAnnotation((EnvironmentCallbackContext context) =>
+            {
+                var variables = context.EnvironmentVariables;
+                if (variables.ContainsKey($"ConnectionStrings__{from}") && variables.ContainsKey($"ConnectionStrings__{to}"))
+                {
+                    variables.TryAdd($"Redis__{from}__MigrationTarget", to);
+                }
+            }));
+        }
+    }
+}
