@@ -16,6 +16,7 @@ try
         "group" => GroupThroughput.RunAsync(settings),
         "failing-follower" => FailingFollower.RunAsync(settings),
         "long-value" => LongValue.RunAsync(settings),
+        "migration" => LiveMigration.RunAsync(settings),
         "starting" => Starting.RunAsync(settings),
         "tls" => TlsCost.RunAsync(settings),
         "log" => LogSpeed.RunAsync(settings),
