@@ -63,17 +63,22 @@ public static class RedisConnectionString
                 : $"part {(index + 1).ToString(CultureInfo.InvariantCulture)}, which is not shown here since it follows the password,";
     }
 
-    /// <summary>Reads <c>host:port</c>, <c>host</c>, or an IPv6 address with or without brackets.</summary>
+    /// <summary>Reads <c>host:port</c>, <c>host</c>, <c>!path</c>, or an IPv6 address with or without brackets.</summary>
     /// <param name="text">The endpoint.</param>
     /// <param name="defaultPort">The port when it names none.</param>
     /// <param name="setting">The setting that it comes from.</param>
     /// <param name="shown">Its description for errors, or null to quote it.</param>
     internal static RedisEndpoint ParseEndpoint(string text, int defaultPort, string setting, string? shown = null)
     {
+        if (new RedisEndpoint(text, 0) is { SocketPath: not null } socket)
+        {
+            return socket;
+        }
+
         RedisConfigurationException.ThrowUnless(
             !text.StartsWith('!'),
             setting,
-            "an endpoint that begins with ! is a Unix socket, and this client speaks TCP: write host:port.");
+            $"an endpoint that begins with ! is a Unix socket: write its full path, of at most {RedisEndpoint.MaxSocketPathBytes} bytes.");
         if (IPAddress.TryParse(text, out var address) && address.AddressFamily == AddressFamily.InterNetworkV6 && !text.StartsWith('['))
         {
             return new RedisEndpoint(text, defaultPort);

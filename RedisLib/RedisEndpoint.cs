@@ -1,13 +1,23 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using System.Text;
 
 namespace RedisLib;
 
 /// <summary>The address at which a Redis server listens.</summary>
-/// <param name="Host">A host name or an IP address, without brackets.</param>
-/// <param name="Port">1 to 65,535.</param>
+/// <param name="Host">A host name or an IP address, without brackets; or <c>!</c> and the full path of a Unix socket.</param>
+/// <param name="Port">1 to 65,535; 0 for a Unix socket.</param>
 public readonly record struct RedisEndpoint(string Host, int Port)
 {
+    /// <summary>The longest path of a Unix socket that all systems take.</summary>
+    internal const int MaxSocketPathBytes = 103;
+
+    /// <summary>The path of the Unix socket, or null if this is none.</summary>
+    internal string? SocketPath =>
+        Port == 0 && Host is ['!', .. var path] && Path.IsPathRooted(path) && Encoding.UTF8.GetByteCount(path) <= MaxSocketPathBytes
+            ? path
+            : null;
+
     /// <summary>Reads <c>host:port</c>; an IPv6 address stands in brackets, <c>[::1]:6379</c>.</summary>
     /// <exception cref="FormatException">The text is not of that form, the host is empty, or the port is not 1 to 65,535.</exception>
     public static RedisEndpoint Parse(string text) => TryParse(text, out var endpoint)
@@ -50,7 +60,7 @@ public readonly record struct RedisEndpoint(string Host, int Port)
         text.Length is > 0 and <= MaxHostLength
             && !text.Any(character => char.IsWhiteSpace(character) || Foreign.Contains(character, StringComparison.Ordinal));
 
-    /// <summary>The form that <see cref="Parse"/> reads.</summary>
+    /// <summary>The form that <see cref="Parse"/> reads; for a Unix socket, that of a connection string.</summary>
     public override string ToString() =>
-        Host?.Contains(':', StringComparison.Ordinal) == true ? $"[{Host}]:{Port}" : $"{Host}:{Port}";
+        SocketPath is not null ? Host : Host?.Contains(':', StringComparison.Ordinal) == true ? $"[{Host}]:{Port}" : $"{Host}:{Port}";
 }

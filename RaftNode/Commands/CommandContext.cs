@@ -243,6 +243,9 @@ internal sealed class CommandContext(
         State.Libraries.Clear();
     }
 
+    /// <summary>The keyspace into which RESTORE reads a value, so that a damaged payload leaves the key as it is.</summary>
+    public Keyspace? Aside { get; set; }
+
     /// <summary>Notes that all databases were emptied.</summary>
     public void DataCleared() => host.DataCleared(Changes);
 

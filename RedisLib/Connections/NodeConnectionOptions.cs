@@ -93,7 +93,10 @@ public sealed record NodeConnectionOptions
     internal void Validate()
     {
         Require(!string.IsNullOrWhiteSpace(Endpoint.Host), nameof(Endpoint), "the host is empty");
-        Require(Endpoint.Port is >= 1 and <= 65535, nameof(Endpoint), $"{Endpoint.Port} is no port: write 1 to 65535");
+        Require(
+            Endpoint is { Port: >= 1 and <= 65535 } or { SocketPath: not null },
+            nameof(Endpoint),
+            $"{Endpoint.Port} is no port: write 1 to 65535");
         Require(ConnectTimeout > TimeSpan.Zero, nameof(ConnectTimeout), "write a time longer than zero");
         Require(CommandTimeout > TimeSpan.Zero, nameof(CommandTimeout), "write a time longer than zero");
         Require(TransferTimeout > TimeSpan.Zero, nameof(TransferTimeout), "write a time longer than zero");

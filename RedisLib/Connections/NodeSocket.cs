@@ -5,7 +5,7 @@ using RedisLib.Connections.Tls;
 namespace RedisLib.Connections;
 
 /// <summary>
-/// A TCP socket used without the thread pool: it never blocks on its own, and waiting is done by polling. On Linux this saves both the
+/// A socket used without the thread pool: it never blocks on its own, and waiting is done by polling. On Linux this saves both the
 /// epoll thread and the hop to a pool thread on every reply.
 /// </summary>
 internal sealed class NodeSocket : IDisposable
@@ -40,6 +40,11 @@ internal sealed class NodeSocket : IDisposable
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public static NodeSocket Connect(RedisEndpoint endpoint, Deadline deadline, CancellationToken cancellationToken)
     {
+        if (endpoint.SocketPath is { } path)
+        {
+            return ConnectTo(new UnixDomainSocketEndPoint(path), deadline, cancellationToken);
+        }
+
         var addresses = Resolve(endpoint.Host, deadline, cancellationToken);
         for (var left = addresses.Length; left > 0; left--)
         {
@@ -158,12 +163,18 @@ internal sealed class NodeSocket : IDisposable
             ? [address]
             : Dns.GetHostAddressesAsync(host, cancellationToken).WaitAsync(deadline.Remaining, cancellationToken).GetAwaiter().GetResult();
 
-    private static NodeSocket ConnectTo(IPEndPoint address, Deadline deadline, CancellationToken cancellationToken)
+    private static NodeSocket ConnectTo(EndPoint address, Deadline deadline, CancellationToken cancellationToken)
     {
-        var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { Blocking = false, NoDelay = true };
+        var protocol = address is IPEndPoint ? ProtocolType.Tcp : ProtocolType.Unspecified;
+        var socket = new Socket(address.AddressFamily, SocketType.Stream, protocol) { Blocking = false };
         try
         {
-            SetKeepAlive(socket);
+            if (protocol == ProtocolType.Tcp)
+            {
+                socket.NoDelay = true;
+                SetKeepAlive(socket);
+            }
+
             StartConnect(socket, address);
             Wait(socket, SelectMode.SelectWrite, deadline, cancellationToken);
             var error = (int)socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error)!;
@@ -176,7 +187,7 @@ internal sealed class NodeSocket : IDisposable
         }
     }
 
-    private static void StartConnect(Socket socket, IPEndPoint address)
+    private static void StartConnect(Socket socket, EndPoint address)
     {
         try
         {

@@ -11,6 +11,12 @@ internal static class PortProbe
     /// </summary>
     public static async Task<bool> IsClosedAsync(RedisEndpoint node, Deadline deadline, CancellationToken cancellationToken)
     {
+        if (node.SocketPath is not null)
+        {
+            // A missing file does not prove that its server has ended.
+            return false;
+        }
+
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(deadline.Remaining);
         using var client = new TcpClient();

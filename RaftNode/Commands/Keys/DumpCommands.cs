@@ -31,8 +31,6 @@ internal sealed class DumpCommands(RdbSettings settings)
     ];
 
     // The value is read aside first, so that a bad payload leaves the old value in place.
-    private Keyspace? _aside;
-
     private static ReadOnlySpan<byte> TooLong => "ERR The value is longer than a payload of DUMP can be"u8;
 
     private void Dump(CommandContext context)
@@ -95,11 +93,11 @@ internal sealed class DumpCommands(RdbSettings settings)
 
     private void Restore(CommandContext context, Options options, long expiresAt)
     {
-        _aside ??= new Keyspace(context.State, context.Database.Number) { KeepsEnded = true };
+        var aside = context.Aside ??= new Keyspace(context.State, context.Database.Number) { KeepsEnded = true };
         byte[]? ownPayload;
         try
         {
-            var entry = DumpPayload.Read(context[3], _aside, context[1], context.State, context.Settings);
+            var entry = DumpPayload.Read(context[3], aside, context[1], context.State, context.Settings);
 
             // Logs get the value in this server's own format, which older members of a group read too.
             var isConverted = DumpPayload.IsForeign(context[3]) && !context.State.IsReplaying;
@@ -107,7 +105,7 @@ internal sealed class DumpCommands(RdbSettings settings)
         }
         catch (IOException)
         {
-            _aside.Remove(context[1]);
+            aside.Remove(context[1]);
             context.Fail(TooLong);
             return;
         }
@@ -120,13 +118,13 @@ internal sealed class DumpCommands(RdbSettings settings)
         var isOld = context.Database.Remove(context[1]);
         if (expiresAt != 0 && context.State.IsOver(expiresAt))
         {
-            _aside.Remove(context[1]);
+            aside.Remove(context[1]);
             NoteExpired(context, isOld);
         }
         else
         {
             // A lookup would remove its expired elements, and propagate that before the value itself.
-            Finish(context, _aside.MoveTo(context.Database, _aside.Locate(context[1]), context[1]), options, expiresAt, ownPayload);
+            Finish(context, aside.MoveTo(context.Database, aside.Locate(context[1]), context[1]), options, expiresAt, ownPayload);
         }
 
         context.Reply.WriteOk();

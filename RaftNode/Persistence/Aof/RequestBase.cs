@@ -41,8 +41,18 @@ internal sealed class RequestBase : IStoreObserver, IRequestTarget
     /// <param name="rdbSettings">Whether the checksum is looked at.</param>
     /// <exception cref="RdbException">The file is damaged.</exception>
     /// <exception cref="IOException">It cannot be read, the target does not take it, or a request would be longer than 2 GB.</exception>
-    public static void Write(Stream rdb, Stream target, int databases, StoreSettings storeSettings, RdbSettings rdbSettings) =>
-        new RequestBase(rdb, target, databases, storeSettings, rdbSettings).Write();
+    public static void Write(Stream rdb, Stream target, int databases, StoreSettings storeSettings, RdbSettings rdbSettings)
+    {
+        var requests = new RequestBase(rdb, target, databases, storeSettings, rdbSettings);
+        try
+        {
+            requests.Write();
+        }
+        finally
+        {
+            Array.ForEach(requests._databases, database => database.Free());
+        }
+    }
 
     public void Expired(Keyspace keyspace, ReadOnlySpan<byte> key)
     {
