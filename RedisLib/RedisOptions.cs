@@ -101,7 +101,7 @@ public sealed record RedisOptions
                 "Redis:ConnectionString",
                 $"the endpoint '{endpoint}' has an empty host: write host:port.");
             ThrowUnless(
-                endpoint.Port is >= 1 and <= 65535,
+                endpoint is { Port: >= 1 and <= 65535 } or { SocketPath: not null },
                 "Redis:ConnectionString",
                 $"the endpoint '{endpoint}' has no valid port: write one from 1 to 65535.");
         }

@@ -14,7 +14,7 @@ public sealed class LayeringTests
         ["ApiService"] = ["RedisLib", "ServiceDefaults"],
         // RaftNode as a program that comes along, of which the code knows nothing.
         ["Hosting"] = ["RedisLib", "RaftNode"],
-        ["Testing"] = ["Hosting"],
+        ["Testing"] = ["Hosting", "RaftNode"],
         ["AppHost"] = ["Hosting", "ApiService", "RaftNode"],
         ["RaftNode"] = ["RedisLib"],
     };

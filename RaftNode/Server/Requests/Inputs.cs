@@ -58,6 +58,7 @@ internal sealed class Inputs(ServerCore server, Dispatcher dispatcher, IGroupGat
         }
 
         session.Reader.Advance(count);
+        server.ReadTestClock();
         session.ActiveAt = server.State.Now;
         _statistics.InputBytes += count;
         _statistics.Reads++;

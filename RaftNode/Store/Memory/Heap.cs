@@ -31,8 +31,16 @@ internal static unsafe partial class Heap
 
     private static long _usedBytes;
 
+    /// <summary>The counts of servers that share a process. It stays null in a server's own process, which so pays no lookup.</summary>
+    private static AsyncLocal<StrongBox<long>?>? _accounts;
+
     /// <summary>The memory that all blocks take, in bytes, with what the allocator is taken to add to each.</summary>
-    public static long UsedBytes => Volatile.Read(ref _usedBytes);
+    public static long UsedBytes => Volatile.Read(ref Counter);
+
+    private static ref long Counter => ref _accounts?.Value is { } account ? ref account.Value : ref _usedBytes;
+
+    /// <summary>Counts the blocks of the calling thread, and of all work that it starts, apart from the rest of the process.</summary>
+    public static void CountApart() => LazyInitializer.EnsureInitialized(ref _accounts, static () => new()).Value = new StrongBox<long>();
 
     /// <summary>A new block, of unknown content.</summary>
     /// <exception cref="OutOfMemoryException">The machine has none left.</exception>
@@ -123,7 +131,7 @@ internal static unsafe partial class Heap
     public const int CacheLineBytes = 64;
 
     /// <summary>Big values are given back by another thread.</summary>
-    private static void Count(long bytes) => Interlocked.Add(ref _usedBytes, bytes);
+    private static void Count(long bytes) => Interlocked.Add(ref Counter, bytes);
 
     /// <summary>Advises the system on the pages that lie wholly inside a block: those at its ends hold other blocks too.</summary>
     [SupportedOSPlatform("linux")]
