@@ -7,8 +7,8 @@ internal static class AbsentCommands
 {
     private static readonly string[] Names =
     [
-        "asking", "client|capa", "client|no-touch", "client|setinfo", "failover", "migrate", "module", "psync", "replconf", "replicaof",
-        "restore-asking", "script|debug", "sentinel", "slaveof", "sync", "waitaof",
+        "asking", "client|capa", "client|no-touch", "client|setinfo", "migrate", "module", "restore-asking", "script|debug", "sentinel",
+        "waitaof",
     ];
 
     private static readonly string[] Families = ["cluster|", "module|", "raft.", "sentinel|"];

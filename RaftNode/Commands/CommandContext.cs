@@ -234,6 +234,7 @@ internal sealed class CommandContext(
     /// </summary>
     public void ClearAll()
     {
+        Propagation.DataReplaced?.Invoke();
         foreach (var database in Databases)
         {
             Clear(database, changes: 0);

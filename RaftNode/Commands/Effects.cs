@@ -35,6 +35,21 @@ internal sealed class Effects
 
     public int DatabaseOf(int index) => _requests[index].Database;
 
+    /// <summary>Returns the name of a request's command: the third line of <c>*3 $3 SET ...</c>.</summary>
+    public ReadOnlySpan<byte> NameOf(int index)
+    {
+        var strings = AfterLine(this[index]);
+        var name = AfterLine(strings.IsEmpty ? SentAhead!.BytesOf(_requests[index].Named) : strings);
+        return name[..name.IndexOf((byte)'\r')];
+
+        static ReadOnlySpan<byte> AfterLine(ReadOnlySpan<byte> bytes) => bytes[(bytes.IndexOf((byte)'\n') + 1)..];
+    }
+
+    /// <summary>Whether a request is a message to subscribers, which changes no data.</summary>
+    public bool IsMessage(int index) => _requests[index].IsMessage;
+
+    public void MarkLastAsMessage() => _requests[^1] = _requests[^1] with { IsMessage = true };
+
     /// <summary>The part of what was sent ahead that belongs to a request, and after how many of its bytes.</summary>
     public (SentPart Part, int At) NamedOf(int index) => (_requests[index].Named, _requests[index].NamedAt);
 
@@ -71,5 +86,7 @@ internal sealed class Effects
         public SentPart Named { get; init; }
 
         public int NamedAt { get; init; }
+
+        public bool IsMessage { get; init; }
     }
 }

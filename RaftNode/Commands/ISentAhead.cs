@@ -12,6 +12,9 @@ internal interface ISentAhead
 
     /// <summary>Finds a single string, if it was sent and is longer than its name.</summary>
     bool TryFind(ReadOnlySpan<byte> text, out SentPart part);
+
+    /// <summary>Returns a part itself, for a follower of effects that was sent nothing ahead.</summary>
+    ReadOnlySpan<byte> BytesOf(SentPart part);
 }
 
 /// <summary>A part of what was sent: strings in RESP, one after the other.</summary>

@@ -26,6 +26,12 @@ internal sealed class Propagation
     /// <summary>Whether changes are left out, since one request will stand for all of them.</summary>
     public bool IsMuted { set => _writer.IsOn = !value && _followers.Count > 0; }
 
+    /// <summary>Whether a follower passes published messages on to replicas.</summary>
+    public bool CarriesMessages { get; set; }
+
+    /// <summary>Called before all data is loaded anew, which no effect tells.</summary>
+    public Action? DataReplaced { get; set; }
+
     /// <inheritdoc cref="Effects.Trace"/>
     public ActivityContext? Trace
     {
@@ -76,6 +82,17 @@ internal sealed class Propagation
     /// <summary>Notes that clients of other servers wait for what this command has added.</summary>
     public void Hasten() => _effects.AreAwaited = true;
 
+    /// <summary>Adds a request that publishes a message.</summary>
+    public void AddMessage(in RespRequest request)
+    {
+        Add(request.Count).WriteStrings(request);
+        if (_writer.IsOn)
+        {
+            _effects.MarkLastAsMessage();
+            Hasten();
+        }
+    }
+
     /// <summary>Adds the removal of a key.</summary>
     public void AddDelete(ReadOnlySpan<byte> key)
     {
@@ -116,18 +133,17 @@ internal sealed class Propagation
     public void Complete()
     {
         IsOpen = false;
+        if (_effects.Count > 0 && !IsGathering)
+        {
+            foreach (var follower in _followers)
+            {
+                follower.Take(_effects);
+            }
+
+            _effects.Clear();
+        }
+
         _effects.SentAhead = null;
-        if (_effects.Count == 0 || IsGathering)
-        {
-            return;
-        }
-
-        foreach (var follower in _followers)
-        {
-            follower.Take(_effects);
-        }
-
-        _effects.Clear();
     }
 
     private void CompleteUnasked()

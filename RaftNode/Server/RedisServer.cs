@@ -24,7 +24,7 @@ internal sealed class RedisServer : IDisposable
     {
         _setup = setup;
         var server = _server = new ServerContext(setup.Configuration, setup.Table, machine, log);
-        _features = [.. setup.Features.Select(feature => feature.Join(server))];
+        _features = [.. setup.Features.Select(feature => feature.Join(server)).SelectMany(parts => parts.Sides.Prepend(parts))];
         server.Complete(_features);
         _acceptor = new Acceptor(
             machine.Network, server.Poller, server.Sessions, server.Settings, server.Statistics, server.State, server.Authentication, log);
@@ -133,6 +133,7 @@ internal sealed class RedisServer : IDisposable
         _server.Storage.TryStop();
         CloseParts();
         _server.State.StringAhead.Clear();
+        _server.Context.Aside?.Free();
         foreach (var database in _server.Databases)
         {
             database.Free();

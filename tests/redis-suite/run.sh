@@ -4,6 +4,8 @@
 #   tests/redis-suite/run.sh                        all units of units.txt; the suite is downloaded from Debian
 #   tests/redis-suite/run.sh --suite FOLDER         the suite of a source tree that is there already
 #   tests/redis-suite/run.sh --on group unit/expire only a group (or 'alone'), only these units
+#   tests/redis-suite/run.sh --on outer unit/wait   replication with redis-server: RaftNode is a test's first server (or 'inner': the others)
+#   tests/redis-suite/run.sh --only /PATTERN UNIT   only the tests whose names match
 #   tests/redis-suite/run.sh --listed               those that not-expected.txt names, and tells which of them pass by now
 set -uo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
@@ -16,13 +18,14 @@ test_seconds=120
 first_port=29600
 ports=200
 
-suite='' places=(alone group) units=() is_listed=no
+suite='' places=(alone outer inner group) units=() only=() is_listed=no
 while [ $# -gt 0 ]; do
   case $1 in
     --suite) suite=$(cd "$2" && pwd) && shift ;;
     --on) places=("$2") && shift ;;
+    --only) only+=(--only "$2") && shift ;;
     --listed) is_listed=yes ;;
-    -*) fail "run.sh: unknown option $1 (known: --suite FOLDER, --on alone|group, --listed)" ;;
+    -*) fail "run.sh: unknown option $1 (known: --suite FOLDER, --on alone|outer|inner|group, --only NAME, --listed)" ;;
     *) units+=("$1") ;;
   esac
   shift
@@ -32,6 +35,7 @@ done
 need_dotnet
 install tclsh tcl
 install redis-cli redis-tools
+install redis-server redis-server
 # Another build than that of this folder can be named, to compare the two.
 server=${RAFTNODE:-$repository/RaftNode/bin/Release/net10.0/RaftNode}
 [ -n "${RAFTNODE:-}" ] || build "$repository/RaftNode/RaftNode.csproj" || exit 1
@@ -60,6 +64,7 @@ ln -s "$(command -v redis-cli)" "$(command -v redis-benchmark)" "$(command -v re
 cat >"$folder/src/redis-server" <<END
 #!/bin/bash
 echo \$\$ >>"$folder/servers"
+[ "\$PLACE" = alone ] || [ "\$PLACE" = "\$NESTING" ] || exec "$(command -v redis-server)" "\$@"
 exec "$server" "\$@" > >(sed -u "s/^.*\"event\":\"\(Ready\|Failed\)\"/ PID: \$\$\\n&/")
 END
 chmod +x "$folder/src/redis-server"
@@ -75,6 +80,8 @@ sed -i '/DRYRUN command-test MIGRATE/d' "$folder/tests/unit/acl-v2.tcl"
 
 # There is no debugger of scripts, and this line, which is in no test, would end the unit.
 sed -i '/^    r script debug sync$/d' "$folder/tests/unit/scripting.tcl"
+
+. "$here/replication.sh"
 
 # The other file of settings that the suite has names this address already.
 printf 'bind 127.0.0.1\n' >>"$folder/tests/assets/minimal.conf"
@@ -121,6 +128,12 @@ run() {
   mapfile -t options < <(options_of "$place" "$unit")
   [ $is_listed = no ] || [ ${#options[@]} -gt 0 ] || return
 
+  # Only the units of replication run beside redis-server, and all of them start servers of their own.
+  case $unit in
+    integration/replication* | integration/failover | unit/wait) [ "$place" != group ] || return ;;
+    *) [ "$place" = alone ] || [ "$place" = group ] || return ;;
+  esac
+
   # This unit is empty without --tls. It moves ports, so it needs servers of its own.
   if [ "$unit" = unit/tls ]; then
     [ "$place" = alone ] || return
@@ -129,11 +142,12 @@ run() {
   fi
 
   # unit/type/hash leaves this setting at 2, which servers of their own do not live to see.
-  [ "$place" = alone ] || redis-cli -p $first_port CONFIG SET hash-max-listpack-entries 512 >/dev/null
-  local tags='-needs:repl -repl -large-memory'
-  [ "$place" = alone ] || { options+=(--host 127.0.0.1 --port $first_port) tags+=' -needs:save'; }
+  [ "$place" != group ] || redis-cli -p $first_port CONFIG SET hash-max-listpack-entries 512 >/dev/null
+  local tags='-large-memory -fork'
+  [ "$place" = outer ] || tags+=' -inner-fork'
+  [ "$place" != group ] || { options+=(--host 127.0.0.1 --port $first_port) tags+=' -needs:save -needs:repl -repl'; }
   output=$folder/output
-  (cd "$folder" && ./runtest --single "$unit" "${options[@]}" --tags "$tags" --durable --no-latency --clients 1 \
+  (cd "$folder" && PLACE=$place ./runtest --single "$unit" "${options[@]}" "${only[@]}" --tags "$tags" --durable --no-latency --clients 1 \
     --baseport $((first_port + 40)) --portcount $ports --timeout $test_seconds) 2>&1 | sed -u 's/\x1b\[[0-9;]*m//g' >"$output"
 
   # What fails is told twice, the second time at the end.
@@ -151,7 +165,7 @@ run() {
 }
 
 for place in "${places[@]}"; do
-  [ "$place" = alone ] || form_group
+  [ "$place" != group ] || form_group
   for unit in "${units[@]}"; do
     run "$place" "$unit"
   done

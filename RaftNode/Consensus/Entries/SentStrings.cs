@@ -17,6 +17,18 @@ internal sealed class SentStrings(IReadOnlyList<RespRequest> requests) : ISentAh
 
     private int _next;
     private long _start;
+    private byte[]? _bytes;
+
+    public ReadOnlySpan<byte> BytesOf(SentPart part)
+    {
+        if (_bytes is null)
+        {
+            _bytes = new byte[requests.Sum(request => RequestStream.LengthOf(request, 0, request.Count))];
+            new RequestStream().Read(requests, _bytes);
+        }
+
+        return _bytes.AsSpan(part.Start, part.Length);
+    }
 
     public bool TryFind(in RespRequest request, out SentPart part)
     {

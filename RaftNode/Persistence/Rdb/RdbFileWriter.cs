@@ -18,12 +18,14 @@ internal sealed class RdbFileWriter(RdbWriter writer, StoreState state, Action w
     /// <summary>Writes the part before the entries.</summary>
     /// <param name="auxiliary">Facts that readers may pass over, by name.</param>
     /// <param name="databases">The databases, whose numbers of keys are written first, so that a reader can make room.</param>
-    public void WriteHead(IEnumerable<(string Name, string Value)> auxiliary, IReadOnlyList<Keyspace> databases)
+    /// <param name="hasScripts">Whether a group's loaded scripts are written. Redis 7.0 refuses a file that has them.</param>
+    public void WriteHead(IEnumerable<(string Name, string Value)> auxiliary, IReadOnlyList<Keyspace> databases, bool hasScripts)
     {
         writer.Write(RdbFormat.Magic);
 
         // A member of the first version would pass over scripts, and lack them for good: it does not read the newer version.
-        var isNewer = state.Scripts.All.Count > 0 || databases.Any(database => database.WithTimesCount > 0);
+        var scripts = hasScripts ? state.Scripts.All : [];
+        var isNewer = scripts.Count > 0 || databases.Any(database => database.WithTimesCount > 0);
         var version = isNewer ? RdbFormat.VersionWithTimes : RdbFormat.Version;
         writer.Write(System.Text.Encoding.ASCII.GetBytes($"{version:0000}"));
         foreach (var (name, value) in auxiliary)
@@ -33,7 +35,7 @@ internal sealed class RdbFileWriter(RdbWriter writer, StoreState state, Action w
             writer.WriteString(System.Text.Encoding.UTF8.GetBytes(value));
         }
 
-        foreach (var script in state.Scripts.All)
+        foreach (var script in scripts)
         {
             writer.WriteOpcode(RdbOpcode.Auxiliary);
             writer.WriteString(RdbFormat.ScriptField);

@@ -13,12 +13,13 @@ internal static class RdbSaver
         IReadOnlyList<Keyspace> databases,
         StoreState state,
         RdbSettings settings,
-        IEnumerable<(string Name, string Value)> auxiliary)
+        IEnumerable<(string Name, string Value)> auxiliary,
+        bool hasScripts = true)
     {
         var buffer = new RdbBuffer();
         var output = new RdbOutput(target, settings.HasChecksum);
         var file = new RdbFileWriter(new RdbWriter(buffer, settings.Compresses), state, () => output.WriteFull(buffer));
-        file.WriteHead(auxiliary, databases);
+        file.WriteHead(auxiliary, databases, hasScripts);
         foreach (var database in databases)
         {
             Blocks.ForEach(database.Scan, block => file.WriteEntry(database.Number, new Entry(block)));

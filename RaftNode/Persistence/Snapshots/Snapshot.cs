@@ -33,13 +33,15 @@ internal sealed class Snapshot : ISnapshot
     /// <param name="limits">The limits of one step.</param>
     /// <param name="auxiliary">The auxiliary fields of the file.</param>
     /// <param name="rent">Returns empty buffers.</param>
+    /// <param name="hasScripts">Whether a group's loaded scripts are written.</param>
     public Snapshot(
         StoreState state,
         IReadOnlyList<Keyspace> databases,
         RdbSettings settings,
         SnapshotLimits limits,
         IEnumerable<(string Name, string Value)> auxiliary,
-        Func<RdbBuffer> rent)
+        Func<RdbBuffer> rent,
+        bool hasScripts = true)
     {
         if (state.Snapshot is not null)
         {
@@ -50,7 +52,7 @@ internal sealed class Snapshot : ISnapshot
         _limits = limits;
         _output = new SnapshotSections(rent, settings.Compresses, state, limits.PieceBytes);
         BeginEpoch(databases);
-        _output.Entries.File.WriteHead(auxiliary, databases);
+        _output.Entries.File.WriteHead(auxiliary, databases, hasScripts);
         foreach (var database in databases.Where(database => database.Count > 0))
         {
             _walks.Enqueue(new DatabaseWalk(database.Keys, database.Number));

@@ -42,7 +42,9 @@ internal sealed class SnapshotTaker(
     /// <param name="open">Opens the target. It is called on another thread, and may throw an <see cref="IOException"/>.</param>
     /// <param name="auxiliary">The auxiliary fields of the file.</param>
     /// <param name="done">Called by <see cref="Work"/> with the outcome.</param>
-    public void Begin(Func<ISnapshotTarget> open, IEnumerable<(string Name, string Value)> auxiliary, Action<SnapshotResult> done)
+    /// <param name="hasScripts">Whether a group's loaded scripts are written.</param>
+    public void Begin(
+        Func<ISnapshotTarget> open, IEnumerable<(string Name, string Value)> auxiliary, Action<SnapshotResult> done, bool hasScripts = true)
     {
         if (IsRunning)
         {
@@ -51,7 +53,7 @@ internal sealed class SnapshotTaker(
 
         _writer = new SnapshotWriter(open, settings, wake, startThread);
         Progress.Total = databases.Sum(database => (long)database.Count);
-        _snapshot = new Snapshot(state, databases, settings, new SnapshotLimits(), auxiliary, _writer.Rent);
+        _snapshot = new Snapshot(state, databases, settings, new SnapshotLimits(), auxiliary, _writer.Rent, hasScripts);
         _done = done;
         _isAborted = false;
         _sliceEnd = time.GetTimestamp();

@@ -9,9 +9,6 @@ internal static class FormerNames
         ["hash-max-zipmap-entries"] = "hash-max-listpack-entries",
         ["hash-max-zipmap-value"] = "hash-max-listpack-value",
 
-        // Redis up to 4.0.
-        ["min-slaves-to-write"] = "min-replicas-to-write",
-
         // Valkey from 8.0 on.
         ["primaryauth"] = "masterauth",
         ["primaryuser"] = "masteruser",
@@ -29,6 +26,6 @@ internal static class FormerNames
     /// <summary>The former name that redis-server 7.0 lists beside today's; null for none. Patterns find no other former name.</summary>
     public static string? Listed(string name) =>
         name == "busy-reply-threshold" ? "lua-time-limit"
-        : name.StartsWith("replica", StringComparison.Ordinal) && name != "replica-announced" ? name.Replace("replica", "slave")
+        : name.Contains("replica") && name is not ("replica-announced" or "tls-replication") ? name.Replace("replica", "slave")
         : name.Contains("listpack") ? name.Replace("listpack", "ziplist") : null;
 }

@@ -86,8 +86,6 @@ internal static class UnsupportedSettings
         ("max-new-", "all waiting connections are accepted together"),
         ("maxmemory-", "only keys make room when memory is short: clients have limits of their own"),
         ("min-io-threads-", "one thread serves all clients"),
-        ("min-replicas-max-lag", ReplicationReason),
-        ("min-slaves-max-lag", ReplicationReason),
         ("min-string-size-avoid-copy-", "one thread serves all clients"),
         ("mptcp", "connections have one path"),
         ("oom-score-adj", "the system's setting stays"),
@@ -132,8 +130,6 @@ internal static class UnsupportedSettings
     private static readonly (string Name, string[] Harmless, string Reason)[] Refused =
     [
         ("cluster-enabled", ["no"], "there is no cluster, and cluster clients would fail"),
-        ("min-replicas-to-write", ["0"], "there is no replication, and every write would have to be refused"),
-        ("min-slaves-to-write", ["0"], "there is no replication, and every write would have to be refused"),
         ("preload-file", [""], "data is loaded from dir alone: copy the file there as dump.rdb, or the log as appendonlydir"),
         ("rdma-port", ["0"], "there is no RDMA, and clients could not connect"),
     ];

@@ -10,14 +10,8 @@ internal sealed record ServerIdentity(string RunId, long StartedAt, string? Conf
 {
     public const int RunIdLength = 40;
 
-    /// <summary>The id of the history of the data, with as many digits.</summary>
-    public string ReplicationId { get; private set; } = NewId();
-
     public static ServerIdentity Create(TimeProvider time, string? configurationPath) =>
         new(NewId(), time.GetUtcNow().ToUnixTimeMilliseconds(), configurationPath);
-
-    /// <summary>Begins another history.</summary>
-    public void ChangeReplicationId() => ReplicationId = NewId();
 
     private static string NewId() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(RunIdLength / 2));
 }

@@ -30,6 +30,12 @@ internal sealed record FeatureParts
     /// <summary>Runs ten times a second.</summary>
     public Action? Tick { get; init; }
 
+    /// <summary>Runs in each round after the logs have taken its changes, and before replies are sent.</summary>
+    public Action? EndRound { get; init; }
+
+    /// <summary>The parts of further sides of the feature, each with a guard and an alarm of its own.</summary>
+    public IEnumerable<FeatureParts> Sides { get; init; } = [];
+
     /// <summary>Drops the state of a client that has disconnected or sent RESET.</summary>
     public Action<Session>? Forget { get; init; }
 }

@@ -15,6 +15,9 @@ internal interface IReplication : IDisposable
 
     bool IsReplica { get; }
 
+    /// <summary>The part of the data that may leave the group.</summary>
+    LogProgress Progress { get; }
+
     /// <summary>The metrics of the member; null without a group.</summary>
     GroupMetrics? Metrics { get; }
 

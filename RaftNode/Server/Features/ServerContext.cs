@@ -30,15 +30,15 @@ internal sealed class ServerContext(ServerConfiguration configuration, SettingsT
     /// <summary>Whether a master's snapshot is being loaded.</summary>
     public bool IsLoading { get; set; }
 
-    /// <summary>INFO replication and ROLE of a single server while it follows a master.</summary>
-    public (Func<IEnumerable<(string, object)>> Info, Action<RedisLib.Resp.RespWriter> Role) ReplicaReport { get; set; }
-
     public CommandTable Commands { get; private set; } = null!;
 
     /// <summary>The subcommands of DEBUG.</summary>
     public IReadOnlyList<DebugSubcommand> Debugging { get; private set; } = [];
 
     public IReadOnlyList<InfoSection> Info { get; private set; } = [];
+
+    /// <inheritdoc cref="FeatureParts.EndRound"/>
+    public Action? EndRound { get; private set; }
 
     public Permissions Permissions { get; private set; } = null!;
 
@@ -58,6 +58,7 @@ internal sealed class ServerContext(ServerConfiguration configuration, SettingsT
         Debugging = [.. features.SelectMany(feature => feature.Debugging)];
         Info = [.. features.SelectMany(feature => feature.Info)];
         _forget = [.. features.Select(feature => feature.Forget).OfType<Action<Session>>()];
+        EndRound = (Action?)Delegate.Combine([.. features.Select(feature => feature.EndRound)]);
         var guards = new Guards(features.Select(feature => feature.Guard).OfType<Guard>());
         Permissions = new Permissions(Commands, Denials);
         Dispatcher = new Dispatcher(this, Commands, Permissions, guards, Replication.Gate, Storage);

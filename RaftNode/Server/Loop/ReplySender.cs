@@ -31,6 +31,7 @@ internal sealed class ReplySender(ServerContext server)
             server.Tracking.Flush();
             WriteLog();
             server.Replication.EndRound();
+            server.EndRound?.Invoke();
             server.Sockets.SendPending();
             HasMore = server.Holds.HasReleased || server.Outputs.HasPending || server.Replication.WriteLast() || server.Tracking.HasMore;
         }

@@ -52,6 +52,12 @@ internal sealed class UsedMemory
     /// <summary>The memory that only passed through when the rest was measured, in bytes. It is no part of that.</summary>
     public long PassingBytes { get; private set; }
 
+    /// <summary>The memory of the replication backlog. It counts as passing, since each eviction would add to it.</summary>
+    public long BacklogBytes { get; set; }
+
+    /// <summary>The further memory of the replication stream that slow replicas still need. It counts as passing too.</summary>
+    public long ReplicaBytes { get; set; }
+
     /// <summary>Whether used memory exceeded the limit when the running command began, even after eviction.</summary>
     public bool IsShort { get; set; }
 

@@ -14,6 +14,16 @@ internal sealed class ServerStatistics
 
     public long OutputBytes { get; set; }
 
+    /// <summary>The part of <see cref="OutputBytes"/> that went to replicas.</summary>
+    public long ReplicaOutputBytes { get; set; }
+
+    public long FullSyncs { get; set; }
+
+    public long PartialSyncs { get; set; }
+
+    /// <summary>The replicas that asked to continue, and needed a snapshot.</summary>
+    public long RefusedPartialSyncs { get; set; }
+
     public long ExpiredKeys { get; set; }
 
     /// <summary>Keys that made room for others.</summary>
@@ -60,6 +70,7 @@ internal sealed class ServerStatistics
         EvictedKeys = MemoryExceededMilliseconds = 0;
         MemoryExceededSince = null;
         Connections = RejectedConnections = Commands = InputBytes = OutputBytes = ExpiredKeys = 0;
+        ReplicaOutputBytes = FullSyncs = PartialSyncs = RefusedPartialSyncs = 0;
         Reads = Writes = ExpiryCuts = 0;
         ExpiryTime = TimeSpan.Zero;
         QueryBufferDisconnections = OutputBufferDisconnections = 0;

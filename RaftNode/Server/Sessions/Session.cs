@@ -161,6 +161,12 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     /// <summary>Whether it is shown every command that is executed (MONITOR). It is to read and write no keys meanwhile.</summary>
     public bool IsMonitor { get; set; }
 
+    /// <summary>Whether it gets the replication stream, after SYNC or PSYNC.</summary>
+    public bool IsReplica { get; set; }
+
+    /// <summary>The bytes of the replication stream that wait for it. They lie in the backlog, not in <see cref="Output"/>.</summary>
+    public long StreamBytes { get; set; }
+
     /// <summary>The class that sets the limits of its output.</summary>
     public ClientClass Class => SubscriptionCount > 0 ? ClientClass.PubSub : ClientClass.Normal;
 

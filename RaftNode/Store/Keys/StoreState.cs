@@ -26,7 +26,10 @@ internal sealed class StoreState(IStoreObserver observer)
     public bool HasUntoldChanges { get; set; }
 
     /// <summary>Whether a key is removed when it is found to have expired. Else it is hidden from reads, and a write removes it.</summary>
-    public bool RemovesExpired => MayChange && !FollowsMaster;
+    public bool RemovesExpired => MayChange && !FollowsMaster && !IsFailingOver;
+
+    /// <summary>Whether FAILOVER holds the data still, until a replica has all of it and has taken over.</summary>
+    public bool IsFailingOver { get; set; }
 
     /// <summary>Whether the data may change without a client's write.</summary>
     public bool MayChange => !IsPaused && !HasUntoldChanges;

@@ -39,7 +39,7 @@ internal sealed class ClientDescription(ServerContext server)
             + $" qbuf={unread} qbuf-free={Math.Max(0, input - unread)} argv-mem={running + waiting} multi-mem={queued}"
             + $" rbs={output} rbp={session.OutputBytes} obl={session.OutputBytes - session.QueuedBytes} "
             + $"oll={(session.QueuedBytes > 0 ? 1 : 0)}"
-            + $" omem={session.QueuedBytes} tot-mem={input + output + queued + waiting}"
+            + $" omem={session.QueuedBytes + session.StreamBytes} tot-mem={input + output + queued + waiting + session.StreamBytes}"
             + $" events={EventsOf(session)} cmd={session.LastCommand} user={AclText.Readable(session.User.Name)}"
             + $" redir={tracking?.Options.Redirect ?? -1} "
             + $"resp={(session.Version == RespVersion.Resp3 ? 3 : 2)}";
@@ -66,6 +66,7 @@ internal sealed class ClientDescription(ServerContext server)
     {
         var flags = new StringBuilder();
         Add(session.IsMonitor, 'O');
+        Add(session.IsReplica, 'S');
         Add(session.IsMaster, 'M');
         Add(session.SubscriptionCount > 0, 'P');
         Add(session.Transaction is not null, 'x');

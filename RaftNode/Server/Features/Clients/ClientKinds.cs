@@ -17,7 +17,8 @@ internal enum ClientKind
 internal static class ClientKinds
 {
     public static ClientKind Of(Session session) =>
-        session.IsMaster ? ClientKind.Master : session.Class == ClientClass.PubSub ? ClientKind.PubSub : ClientKind.Normal;
+        session.IsMaster ? ClientKind.Master : session.IsReplica ? ClientKind.Replica
+        : session.Class == ClientClass.PubSub ? ClientKind.PubSub : ClientKind.Normal;
 
     /// <summary>Reads the name of a type, or answers the error.</summary>
     public static bool TryRead(CommandContext context, int index, out ClientKind? kind)

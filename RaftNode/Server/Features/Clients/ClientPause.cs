@@ -52,7 +52,7 @@ internal sealed class ClientPause : Guard
     }
 
     public override bool Delays(Session session, Command command, in RespRequest request) =>
-        !session.IsMonitor && (_holdsAll || CommandUse.MayChangeData(Transaction.FlagsOf(session, command)));
+        session is { IsMonitor: false, IsReplica: false } && (_holdsAll || CommandUse.MayChangeData(Transaction.FlagsOf(session, command)));
 
     public override void HoldClient(Session session)
     {

@@ -16,14 +16,6 @@ internal sealed class ServerDebugging(ServerCore server)
 
     public IReadOnlyList<DebugSubcommand> Subcommands =>
     [
-        new(
-            "CHANGE-REPL-ID", 2, 2,
-            [
-                "CHANGE-REPL-ID",
-                "    Change the replication IDs of the instance.",
-                "    Dangerous: should be used only for testing the replication subsystem.",
-            ],
-            ChangeReplicationId),
         new("LOG", 3, 3, ["LOG <message>", "    Write <message> to the server log."], Log),
         new("PAUSE-CRON", 3, 3, ["PAUSE-CRON <0|1>", "    Stop periodic cron job processing."], PauseTicks),
         new(
@@ -37,13 +29,6 @@ internal sealed class ServerDebugging(ServerCore server)
             SetActiveExpiry),
         new("SLEEP", 3, 3, ["SLEEP <seconds>", "    Stop the server for <seconds>. Decimals allowed."], Sleep),
     ];
-
-    private void ChangeReplicationId(CommandContext context)
-    {
-        server.Log.ReplicationIdChanged();
-        server.Identity.ChangeReplicationId();
-        context.Reply.WriteOk();
-    }
 
     private void Log(CommandContext context)
     {

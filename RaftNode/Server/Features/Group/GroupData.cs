@@ -72,11 +72,16 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
         _reader.Begin(payload);
         server.Meter.BeginBatch();
         _state.LeastNow = Math.Max(_state.LeastNow, _reader.Time);
+
+        // An entry does not show where its transactions end, so replicas get all of it as one.
+        server.Propagation.IsGathering = true;
         while (_reader.TryRead(out var request))
         {
             Execute(request, _reader.Database);
         }
 
+        server.Propagation.IsGathering = false;
+        server.Propagation.Complete();
         _state.StringAhead.Clear();
         server.Publisher.IsMuted = false;
         _state.IsReplaying = wasReplaying;

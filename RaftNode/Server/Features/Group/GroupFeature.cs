@@ -42,18 +42,8 @@ internal sealed class GroupFeature : Feature
         server.Users.CommitToGroup = group.IsOn ? userCommands.Commit : null;
         var always = new FeatureParts
         {
-            Commands =
-            [
-                .. CommandGroup.Generic.Of(new WaitCommand(group, waits).Rows),
-                .. CommandGroup.Server.Of(new RoleCommand(group, server).Rows),
-                .. CommandGroup.Cluster.Of(new ClusterCommands(group, server.Databases).Rows),
-            ],
-            Info =
-            [
-                new ReplicationSection(group, server.Identity, server).Section,
-                section.Section,
-                new InfoSection("Cluster", () => [("cluster_enabled", group.IsOn ? 1 : 0)]),
-            ],
+            Commands = CommandGroup.Cluster.Of(new ClusterCommands(group, server.Databases).Rows),
+            Info = [section.Section, new InfoSection("Cluster", () => [("cluster_enabled", group.IsOn ? 1 : 0)])],
         };
         return !group.IsOn ? always : always with
         {
@@ -64,7 +54,10 @@ internal sealed class GroupFeature : Feature
                 [new CacheCommand(caches, group, settings, handover).Row, notifications.Row],
                 userCommands.Rows,
                 new OnceCommands(retries, server).Rows,
-                new SessionCommands(group).Rows)),
+                new SessionCommands(group).Rows))
+                .Concat(CommandGroup.Generic.Of(new WaitCommand(group, waits).Rows))
+                .Concat(CommandGroup.Server.Of(new RoleCommand(group).Rows)),
+            Info = always.Info.Append(new ReplicationSection(group, server.Identity).Section),
             Open = () =>
             {
                 // A member begins as a follower, whose keys expire by the log.

@@ -48,6 +48,8 @@ internal sealed class GroupReplication(
 
     public bool IsReplica => group.IsReplica;
 
+    public LogProgress Progress => group.Progress;
+
     public GroupMetrics? Metrics => GroupMetricsCollector.Collect(group, _held);
 
     public bool MayRemove => !group.IsOn || (_lead is { MayWrite: true } && !handover.HoldsCommands);

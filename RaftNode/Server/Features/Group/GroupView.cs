@@ -33,6 +33,13 @@ internal sealed class GroupView(GroupLifecycle lifecycle, GroupSettings settings
 
     public long CommitIndex => Node?.Core.Commit ?? 0;
 
+    public LogProgress Progress => !IsOn ? LogProgress.Alone
+        : Node is not { Execution.IsLoading: false } node || !node.Core.Has(node.Execution.Position) ? default
+        : new LogProgress(
+            node.Lead is { HasUnproposed: true } ? null : node.Execution.Position.Index,
+            node.Core.Commit,
+            IsServing || node.DataAge?.TotalMilliseconds <= settings.LeaderlessMilliseconds);
+
     public MemberSet Members => Node?.Core.Members ?? MemberSet.Empty;
 
     /// <summary>Whether this server executes commands on data, as the leader.</summary>

@@ -6,27 +6,16 @@ using RaftNode.Server.Sessions;
 namespace RaftNode.Server.Features.Group;
 
 /// <summary>
-/// WAIT counts the other members that have a connection's last write on their disks. A single server has none.
+/// WAIT counts the other members that have a connection's last write on their disks.
 /// https://redis.io/docs/latest/commands/wait/
 /// </summary>
 internal sealed class WaitCommand(GroupView group, GroupBlockedClients waits)
 {
-    public const string Name = "wait";
+    public const string Name = ReplicationRows.WaitName;
 
     private static ReadOnlySpan<byte> NotHere => "ERR WAIT cannot be used with replica instances: only the leader tracks replication"u8;
 
-    public IEnumerable<Command> Rows =>
-    [
-        new(Name, 3, CommandFlags.NoScript, KeySpecification.None, Wait)
-        {
-            Summary = "Wait for the synchronous replication of all the write commands sent in the context of the current connection",
-            Since = "3.0.0",
-            Complexity = "O(1)",
-            Arguments = "numreplicas:integer timeout:integer",
-            Categories = AclCategories.Connection, Tips = ["request_policy:all_shards", "response_policy:agg_min"],
-            Difference = "in a Raft group, members count that have the write on their disks.",
-        },
-    ];
+    public IEnumerable<Command> Rows => [ReplicationRows.Wait(Wait)];
 
     private void Wait(CommandContext context)
     {
@@ -35,11 +24,7 @@ internal sealed class WaitCommand(GroupView group, GroupBlockedClients waits)
             return;
         }
 
-        if (!group.IsOn)
-        {
-            Answer(context, wanted, deadline, static () => 0);
-        }
-        else if (group.Node is { Lead: not null } node)
+        if (group.Node is { Lead: not null } node)
         {
             var index = Math.Max(1, ProposeLastWrite((Session)context.Client, node));
             int Count() => node.Core.Progress.Count(other => other.Match >= index);

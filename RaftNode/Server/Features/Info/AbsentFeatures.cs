@@ -9,12 +9,7 @@ internal static class AbsentFeatures
     public static IReadOnlyList<(string Name, object Value)> Statistics { get; } =
     [
         ("total_net_repl_input_bytes", 0),
-        ("total_net_repl_output_bytes", 0),
         ("instantaneous_input_repl_kbps", "0.00"),
-        ("instantaneous_output_repl_kbps", "0.00"),
-        ("sync_full", 0),
-        ("sync_partial_ok", 0),
-        ("sync_partial_err", 0),
         ("evicted_clients", 0),
         ("latest_fork_usec", 0),
         ("total_forks", 0),

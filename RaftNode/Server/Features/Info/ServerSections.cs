@@ -20,6 +20,7 @@ internal sealed class ServerSections(ServerContext server)
     private readonly RateMeter _commands = new();
     private readonly RateMeter _input = new();
     private readonly RateMeter _output = new();
+    private readonly RateMeter _replicaOutput = new();
 
     public IEnumerable<InfoSection> All =>
     [
@@ -36,6 +37,7 @@ internal sealed class ServerSections(ServerContext server)
     {
         _commands.Sample(_statistics.Commands, _state.RealNow);
         _input.Sample(_statistics.InputBytes, _state.RealNow);
+        _replicaOutput.Sample(_statistics.ReplicaOutputBytes, _state.RealNow);
         _output.Sample(_statistics.OutputBytes, _state.RealNow);
     }
 
@@ -93,6 +95,11 @@ internal sealed class ServerSections(ServerContext server)
         ("total_net_output_bytes", _statistics.OutputBytes),
         ("instantaneous_input_kbps", string.Create(CultureInfo.InvariantCulture, $"{_input.PerSecond / 1024:F2}")),
         ("instantaneous_output_kbps", string.Create(CultureInfo.InvariantCulture, $"{_output.PerSecond / 1024:F2}")),
+        ("total_net_repl_output_bytes", _statistics.ReplicaOutputBytes),
+        ("instantaneous_output_repl_kbps", string.Create(CultureInfo.InvariantCulture, $"{_replicaOutput.PerSecond / 1024:F2}")),
+        ("sync_full", _statistics.FullSyncs),
+        ("sync_partial_ok", _statistics.PartialSyncs),
+        ("sync_partial_err", _statistics.RefusedPartialSyncs),
         ("rejected_connections", _statistics.RejectedConnections),
         ("client_query_buffer_limit_disconnections", _statistics.QueryBufferDisconnections),
         ("client_output_buffer_limit_disconnections", _statistics.OutputBufferDisconnections),

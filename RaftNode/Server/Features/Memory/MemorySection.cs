@@ -22,7 +22,6 @@ internal sealed class MemorySection(ServerContext server, Func<string> policy)
         ("used_memory_functions", 0),
         ("used_memory_scripts", 0),
         ("used_memory_scripts_human", "0B"),
-        ("mem_total_replication_buffers", 0),
         ("mem_cluster_links", 0),
     ];
 
@@ -54,8 +53,9 @@ internal sealed class MemorySection(ServerContext server, Func<string> policy)
             ("mem_fragmentation_ratio", string.Create(CultureInfo.InvariantCulture, $"{now.FragmentationRatio:F2}")),
             ("mem_fragmentation_bytes", now.FragmentationBytes),
             ("mem_not_counted_for_evict", server.Memory.PassingBytes),
-            ("mem_replication_backlog", 0),
-            ("mem_clients_slaves", 0),
+            ("mem_replication_backlog", server.Memory.BacklogBytes),
+            ("mem_total_replication_buffers", server.Memory.BacklogBytes + server.Memory.ReplicaBytes),
+            ("mem_clients_slaves", server.Memory.ReplicaBytes),
             ("mem_clients_normal", now.ClientBytes),
             ("mem_aof_buffer", now.LogBytes),
             ("mem_allocator", "libc"),

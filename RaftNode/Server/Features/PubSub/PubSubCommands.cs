@@ -132,20 +132,14 @@ internal sealed class PubSubCommands(Publisher publisher, Outputs outputs, bool 
     ];
 
     /// <summary>
-    /// Delivers a message here, and has the log of a group bring it to the others. An append-only file has no use for it.
+    /// Delivers a message here, and passes it on to replicas and to the members of a group. An append-only file has no use for it.
     /// </summary>
     private void Publish(CommandContext context, Delivery deliver)
     {
         context.Reply.WriteInteger(deliver(context[1], context[2]));
-        if (isOfGroup)
+        if (isOfGroup || context.Propagation.CarriesMessages)
         {
-            var effect = context.Propagation.Add(context.Count);
-            for (var i = 0; i < context.Count; i++)
-            {
-                effect.WriteBulkString(context[i]);
-            }
-
-            context.Propagation.Hasten();
+            context.Propagation.AddMessage(context.Request);
         }
     }
 

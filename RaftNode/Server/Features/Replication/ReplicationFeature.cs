@@ -1,4 +1,5 @@
 using RaftNode.Server.Configuration;
+using RaftNode.Server.Features.Replication.Master;
 using RaftNode.Server.Features.Replication.Replica;
 using RaftNode.Server.Features.Replication.Shared;
 
@@ -8,24 +9,24 @@ namespace RaftNode.Server.Features.Replication;
 internal sealed class ReplicationFeature : Feature
 {
     private readonly ReplicaSettings _settings = new();
+    private readonly MasterSettings _masterSettings = new();
     private Action? _applyRules;
 
     public override IEnumerable<Setting> Settings(ServerConfiguration configuration) =>
-        ReplicaSettingRows.Of(_settings, () => _applyRules?.Invoke());
+        ReplicaSettingRows.Of(_settings, () => _applyRules?.Invoke()).Concat(_masterSettings.Rows(configuration));
 
     public override FeatureParts Join(ServerContext server)
     {
+        var history = new ReplicationHistory();
         if (server.Configuration.Group.IsOn)
         {
             return _settings.Master is null
-                ? new FeatureParts()
+                ? MasterSide.Join(server, history, _masterSettings, _settings, upstream: null)
                 : throw new ConfigurationException("replicaof has no place beside raft.enabled yes. Leave one of them out");
         }
 
-        var downstream = new NoReplicas();
-        var role = new ReplicaRole(server, _settings, downstream);
+        var role = new ReplicaRole(server, _settings, new Downstream(history, server.State));
         _applyRules = role.ApplyRules;
-        server.ReplicaReport = (() => [.. role.Info, .. downstream.Info], role.WriteRole);
-        return role.Parts;
+        return role.Parts with { Sides = [MasterSide.Join(server, history, _masterSettings, _settings, role)] };
     }
 }

@@ -3,11 +3,10 @@ using RaftNode.Server.Core;
 
 namespace RaftNode.Server.Features.Group.Discovery;
 
-/// <summary>INFO replication: the leader is the master, the others are replicas. A single server is a master.</summary>
-internal sealed class ReplicationSection(GroupView group, ServerIdentity identity, ServerContext server)
+/// <summary>INFO replication: the leader is the master, the others are replicas.</summary>
+internal sealed class ReplicationSection(GroupView group, ServerIdentity identity)
 {
-    public InfoSection Section => new("Replication", () =>
-        !group.IsOn && server.State.FollowsMaster ? server.ReplicaReport.Info() : [.. group.IsReplica ? Replica() : Master(), .. Always()]);
+    public InfoSection Section => new("Replication", () => [.. group.IsReplica ? Replica() : Master(), .. Always()]);
 
     private IEnumerable<(string Name, object Value)> Master()
     {
@@ -41,13 +40,9 @@ internal sealed class ReplicationSection(GroupView group, ServerIdentity identit
     private IEnumerable<(string Name, object Value)> Always() =>
     [
         ("master_failover_state", "no-failover"),
-        ("master_replid", identity.ReplicationId),
+        ("master_replid", identity.RunId),
         ("master_replid2", new string('0', ServerIdentity.RunIdLength)),
         ("master_repl_offset", group.CommitIndex),
         ("second_repl_offset", -1),
-        ("repl_backlog_active", 0),
-        ("repl_backlog_size", 0),
-        ("repl_backlog_first_byte_offset", 0),
-        ("repl_backlog_histlen", 0),
     ];
 }

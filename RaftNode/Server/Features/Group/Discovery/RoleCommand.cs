@@ -5,24 +5,13 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Group.Discovery;
 
 /// <summary>ROLE: the leader of a group is its master, the others are replicas of it. https://redis.io/docs/latest/commands/role/</summary>
-internal sealed class RoleCommand(GroupView group, ServerContext server)
+internal sealed class RoleCommand(GroupView group)
 {
-    public IEnumerable<Command> Rows =>
-    [
-        new("role", 1, CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale | CommandFlags.Fast, KeySpecification.None, Answer)
-        {
-            Summary = "Return the role of the instance in the context of replication", Since = "2.8.12", Complexity = "O(1)",
-            Categories = AclCategories.Admin | AclCategories.Dangerous,
-        },
-    ];
+    public IEnumerable<Command> Rows => [ReplicationRows.Role(Answer)];
 
     private void Answer(CommandContext context)
     {
-        if (!group.IsOn && server.State.FollowsMaster)
-        {
-            server.ReplicaReport.Role(context.Reply);
-        }
-        else if (group.IsReplica)
+        if (group.IsReplica)
         {
             AnswerReplica(context.Reply);
         }

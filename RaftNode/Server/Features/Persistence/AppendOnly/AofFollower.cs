@@ -15,10 +15,24 @@ internal sealed class AofFollower(AofAppender appender) : IEffectFollower
             throw new AofException("A command or transaction has changed more than 2 GB, which the AOF cannot take");
         }
 
-        appender.Begin(effects.DatabaseOf(0), effects.Count);
+        var count = 0;
         for (var i = 0; i < effects.Count; i++)
         {
-            appender.Append(effects.DatabaseOf(i), effects[i]);
+            count += effects.IsMessage(i) ? 0 : 1;
+        }
+
+        if (count == 0)
+        {
+            return;
+        }
+
+        appender.Begin(effects.DatabaseOf(0), count);
+        for (var i = 0; i < effects.Count; i++)
+        {
+            if (!effects.IsMessage(i))
+            {
+                appender.Append(effects.DatabaseOf(i), effects[i]);
+            }
         }
 
         appender.End();

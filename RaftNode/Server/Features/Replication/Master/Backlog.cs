@@ -1,4 +1,4 @@
-namespace RaftNode.Server.Features.Replication;
+namespace RaftNode.Server.Features.Replication.Master;
 
 /// <summary>
 /// The latest bytes of the replication stream, addressed by their offsets. All replicas read from it, so they share its memory.

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 
-namespace RaftNode.Server.Features.Replication;
+namespace RaftNode.Server.Features.Replication.Master;
 
 /// <summary>
 /// The replication stream that has led to the present data. Two servers with the same id and offset have the same data, so a replica that
@@ -8,8 +8,6 @@ namespace RaftNode.Server.Features.Replication;
 /// </summary>
 internal sealed class ReplicationHistory
 {
-    public const int NoDatabase = -1;
-
     private const int IdDigits = 40;
 
     private static readonly string NoId = new('0', IdDigits);
@@ -26,9 +24,6 @@ internal sealed class ReplicationHistory
 
     /// <summary>The number of bytes of the stream.</summary>
     public long Offset => Backlog?.End ?? _offsetWithoutBacklog;
-
-    /// <summary>The database that the stream has selected last.</summary>
-    public int Database { get; set; } = NoDatabase;
 
     /// <summary>Whether the stream is a master's, byte for byte. This server adds nothing of its own then.</summary>
     public bool IsRelaying
@@ -80,7 +75,7 @@ internal sealed class ReplicationHistory
 
     private void Replace(string id, Backlog? backlog)
     {
-        (Id, FormerId, FormerOffset, Database, Backlog) = (id, NoId, -1, NoDatabase, backlog);
+        (Id, FormerId, FormerOffset, Backlog) = (id, NoId, -1, backlog);
         Changed();
     }
 }

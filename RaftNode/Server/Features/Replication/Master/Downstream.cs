@@ -1,0 +1,34 @@
+using RaftNode.Server.Features.Replication.Shared;
+using RaftNode.Store.Keys;
+
+namespace RaftNode.Server.Features.Replication.Master;
+
+/// <summary>Keeps the history in step with the role of a single server, and with the stream of its master.</summary>
+internal sealed class Downstream(ReplicationHistory history, StoreState state) : IDownstream
+{
+    public ReplicationPosition Position => new(history.Id, history.Offset);
+
+    public bool HasHistory => history.IsKept;
+
+    public bool IsFailingOver => state.IsFailingOver;
+
+    public void Demoted() => history.IsRelaying = true;
+
+    public void Promoted()
+    {
+        history.Shift(ReplicationHistory.NewId());
+        history.IsRelaying = false;
+    }
+
+    public void Restart(ReplicationPosition position) => history.Reset(position.Id, position.Offset);
+
+    public void Continue(string id)
+    {
+        if (id != history.Id)
+        {
+            history.Shift(id);
+        }
+    }
+
+    public void Relay(ReadOnlySpan<byte> bytes) => history.Append(bytes);
+}

@@ -1,0 +1,75 @@
+using RaftNode.Commands;
+using RaftNode.Server.Features.Replication.Shared;
+using RedisLib.Resp;
+
+namespace RaftNode.Server.Features.Replication.Master;
+
+/// <summary>The replicas and the stream as INFO and ROLE show them.</summary>
+internal sealed class MasterReport(
+    ReplicationHistory history, MasterSettings settings, IUpstream? upstream, ReplicaFeed feed, MasterGuard guard, Failover failover)
+{
+    public InfoSection Section => new("Replication", upstream is null ? OfMember : OfServer);
+
+    public Command Role => ReplicationRows.Role(context => WriteRole(context.Reply));
+
+    private AttachedReplica[] Replicas => Array.FindAll(feed.Replicas, static replica => !replica.IsEnded);
+
+    private IEnumerable<(string Name, object Value)> OfServer() =>
+    [
+        .. history.IsRelaying ? upstream!.Info : [("role", "master")],
+        ("connected_slaves", Replicas.Length),
+        .. settings.NeedsReplicas ? [("min_slaves_good_slaves", guard.GoodReplicas)] : Array.Empty<(string, object)>(),
+        .. ReplicaLines("slave"),
+        ("master_failover_state", failover.State),
+        ("master_replid", history.Id),
+        ("master_replid2", history.FormerId),
+        ("master_repl_offset", history.Offset),
+        ("second_repl_offset", history.FormerOffset),
+        .. BacklogLines(),
+    ];
+
+    /// <summary>In a group, Redis's names stand for members and the log. Clients that find members by them must not find others.</summary>
+    private IEnumerable<(string Name, object Value)> OfMember() =>
+    [
+        .. BacklogLines(),
+        ("external_replicas", Replicas.Length),
+        .. ReplicaLines("external_replica"),
+        ("external_replid", history.Id),
+        ("external_repl_offset", history.Offset),
+    ];
+
+    private void WriteRole(RespWriter reply)
+    {
+        if (history.IsRelaying)
+        {
+            upstream!.WriteRole(reply);
+            return;
+        }
+
+        reply.WriteArrayHeader(3);
+        reply.WriteBulkString("master");
+        reply.WriteInteger(history.Offset);
+        var online = Array.FindAll(feed.Replicas, static replica => replica.IsOnline);
+        reply.WriteArrayHeader(online.Length);
+        foreach (var replica in online)
+        {
+            reply.WriteArrayHeader(3);
+            reply.WriteBulkString(replica.Host);
+            reply.WriteBulkInteger(replica.Options.Port);
+            reply.WriteBulkInteger(replica.Acknowledged ?? 0);
+        }
+    }
+
+    private static string Describe(AttachedReplica replica) => $"ip={replica.Host},port={replica.Options.Port},state={replica.State},"
+        + $"offset={replica.Acknowledged ?? 0},lag={(replica.IsOnline ? (long)replica.Silence.TotalSeconds : 0)}";
+
+    private IEnumerable<(string, object)> ReplicaLines(string name) => Replicas.Select((one, i) => ($"{name}{i}", (object)Describe(one)));
+
+    private IEnumerable<(string, object)> BacklogLines() =>
+    [
+        ("repl_backlog_active", history.IsKept ? 1 : 0),
+        ("repl_backlog_size", settings.BacklogBytes),
+        ("repl_backlog_first_byte_offset", (history.Backlog?.Start + 1) ?? 0),
+        ("repl_backlog_histlen", (history.Offset - history.Backlog?.Start) ?? 0),
+    ];
+}

@@ -1,0 +1,50 @@
+using RaftNode.Server.Configuration;
+
+namespace RaftNode.Server.Features.Replication.Master;
+
+/// <summary>The settings of a master, with Redis's defaults.</summary>
+internal sealed class MasterSettings
+{
+    public const string NoMinimumInGroup = "a Raft group commits each write on a majority of its members: leave min-replicas-to-write at 0";
+
+    public long BacklogBytes { get; private set; } = 1 << 20;
+
+    /// <summary>The time for which the backlog outlives the last replica; 0 for ever.</summary>
+    public long BacklogSeconds { get; private set; } = 3600;
+
+    public long PingSeconds { get; private set; } = 10;
+
+    public long MinReplicas { get; private set; }
+
+    public long MaxLagSeconds { get; private set; } = 10;
+
+    /// <summary>Whether writes need <see cref="MinReplicas"/> replicas.</summary>
+    public bool NeedsReplicas => MinReplicas > 0 && MaxLagSeconds > 0;
+
+    /// <summary>Called when <see cref="NeedsReplicas"/> may have changed.</summary>
+    public Action MinimumChanged { get; set; } = static () => { };
+
+    public IEnumerable<Setting> Rows(ServerConfiguration configuration)
+    {
+        var minimum = Setting.Number("min-replicas-to-write", () => MinReplicas, value => Require(value, MaxLagSeconds), 0, int.MaxValue);
+        return
+        [
+            Setting.Number("min-replicas-max-lag", () => MaxLagSeconds, value => Require(MinReplicas, value), 0, int.MaxValue),
+            minimum with
+            {
+                ParseWords = words => configuration.Group.IsOn && words is not ["0"]
+                    ? throw new SettingException(NoMinimumInGroup)
+                    : minimum.ParseWords(words),
+            },
+            Setting.Memory("repl-backlog-size", () => BacklogBytes, value => BacklogBytes = value, least: 1),
+            Setting.Number("repl-backlog-ttl", () => BacklogSeconds, value => BacklogSeconds = value, 0, long.MaxValue),
+            Setting.Number("repl-ping-replica-period", () => PingSeconds, value => PingSeconds = value, 1, int.MaxValue),
+        ];
+    }
+
+    private void Require(long replicas, long lagSeconds)
+    {
+        (MinReplicas, MaxLagSeconds) = (replicas, lagSeconds);
+        MinimumChanged();
+    }
+}

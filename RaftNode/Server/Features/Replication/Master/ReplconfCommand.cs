@@ -1,0 +1,91 @@
+using System.Text;
+using RaftNode.Commands;
+using RaftNode.Server.Sessions;
+
+namespace RaftNode.Server.Features.Replication.Master;
+
+/// <summary>REPLCONF, by which a replica describes itself and reports its offset. https://redis.io/docs/latest/commands/replconf/</summary>
+internal sealed class ReplconfCommand(ReplicaFeed feed)
+{
+    /// <summary>The longest name in the DNS.</summary>
+    private const int MaxHostBytes = 255;
+
+    private const CommandFlags Flags =
+        CommandFlags.Admin | CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale | CommandFlags.AllowBusy;
+
+    public Command Row => new("replconf", -1, Flags, KeySpecification.None, Configure)
+    {
+        Summary = "Describe a replica to its master, or report its offset", Since = "3.0.0", Complexity = "O(1)",
+    };
+
+    private static void Set(CommandContext context, int name, ReplicaOptions options)
+    {
+        var value = name + 1;
+        switch (Errors.Repeated(context[name]).ToLowerInvariant())
+        {
+            case "listening-port":
+                options.Port = context.TryReadInteger(value, out var port) ? port : options.Port;
+                break;
+            case "ip-address" when IsHost(context[value]):
+                options.Host = Encoding.ASCII.GetString(context[value]);
+                break;
+            case "ip-address":
+                context.Fail($"ERR REPLCONF ip-address takes an address or a host name of at most {MaxHostBytes} bytes");
+                break;
+            case "capa":
+                options.KnowsSecondId |= context.Is(value, "psync2"u8);
+
+                // Redis names no version, but only Redis 8 has the second of these.
+                options.KnowsFieldExpiry |= context.Is(value, "field-expiry"u8) || context.Is(value, "rdb-channel-repl"u8);
+                break;
+            case "rdb-only":
+                options.WantsSnapshotOnly = context.TryReadInteger(value, out var isOn) && isOn != 0;
+                break;
+            case "rdb-filter-only" when context.Is(value, "functions"u8) || context[value].IsEmpty:
+                options.WantsFunctionsOnly = true;
+                break;
+            case "rdb-filter-only":
+                context.Fail($"ERR Unsupported rdb-filter-only option: {Errors.Repeated(context[value])}");
+                break;
+            case "version":
+                // Valkey would log a refusal at each connection.
+                break;
+            default:
+                context.Fail($"ERR Unrecognized REPLCONF option: {Errors.Repeated(context[name])}");
+                break;
+        }
+    }
+
+    /// <summary>INFO shows the host between commas, on one line.</summary>
+    private static bool IsHost(ReadOnlySpan<byte> text) =>
+        text.Length <= MaxHostBytes && !text.ContainsAnyExceptInRange((byte)'!', (byte)'~') && !text.Contains((byte)',');
+
+    private void Configure(CommandContext context)
+    {
+        var session = (Session)context.Client;
+        if (context.Count % 2 == 0)
+        {
+            context.Fail(Errors.Syntax);
+        }
+        else if (feed.Find(session) is { } replica)
+        {
+            // Its options are fixed by now, and it gets no replies.
+            if (context.Count > 1 && context.Is(1, "ACK"u8) && context.TryReadInteger(2, out var offset))
+            {
+                replica.Acknowledged = offset;
+            }
+        }
+        else
+        {
+            for (var i = 1; i < context.Count && !context.HasFailed; i += 2)
+            {
+                Set(context, i, session.Kept<ReplicaOptions>());
+            }
+
+            if (!context.HasFailed)
+            {
+                context.Reply.WriteOk();
+            }
+        }
+    }
+}

@@ -1,0 +1,40 @@
+using System.Globalization;
+using RaftNode.Tests.Commands;
+using RaftNode.Tests.Server.Features.Users;
+using TestServers;
+
+namespace RaftNode.Tests.Server.Features.Replication.Master;
+
+internal static class MasterConnections
+{
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+
+    public static string? Field(this TestConnection server, string name) =>
+        server.Text("INFO").Split("\r\n")
+            .FirstOrDefault(line => line.StartsWith(name + ":", StringComparison.Ordinal))?[(name.Length + 1)..];
+
+    public static long Number(this TestConnection server, string name) => long.Parse(server.Field(name)!, CultureInfo.InvariantCulture);
+
+    public static Task ShowsAsync(this TestConnection server, string name, string value) =>
+        Eventually.Is(() => server.Field(name) == value, Patience, $"{name} is {value}");
+
+    public static Task FollowAsync(this TestConnection replica, int port)
+    {
+        replica.Do($"REPLICAOF 127.0.0.1 {port}");
+        return replica.ShowsAsync("master_link_status", "up");
+    }
+
+    public static Task HasDataOfAsync(this TestConnection replica, TestConnection master) =>
+        Eventually.Is(() => replica.Text("DEBUG DIGEST") == master.Text("DEBUG DIGEST"), Patience);
+
+    /// <summary>Sends commands of all kinds, each in a transaction, in which it cannot block.</summary>
+    public static void WriteAtRandom(this TestConnection master, int seed, int count)
+    {
+        var requests = new Tests.Commands.RandomRequests(new Random(seed), hasNewer: false);
+        IReadOnlyList<byte[]>[] One(int number) => [CommandRunner.Words("MULTI"), requests.Next(), CommandRunner.Words("EXEC")];
+        master.AskAll([.. Enumerable.Range(0, count).SelectMany(One)]);
+    }
+
+    public static void WriteMegabytes(this TestConnection master, int count) =>
+        master.AskAll([.. Enumerable.Repeat<IReadOnlyList<byte[]>>(["SET"u8.ToArray(), "large"u8.ToArray(), new byte[1 << 20]], count)]);
+}

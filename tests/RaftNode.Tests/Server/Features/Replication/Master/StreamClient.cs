@@ -1,0 +1,67 @@
+using System.Globalization;
+using System.Net.Sockets;
+using System.Text;
+
+namespace RaftNode.Tests.Server.Features.Replication.Master;
+
+/// <summary>A replica that reads only when the test says so, and executes nothing.</summary>
+internal sealed class StreamClient(int port) : IDisposable
+{
+    private readonly TcpClient _client = new("127.0.0.1", port) { NoDelay = true, ReceiveTimeout = 60_000 };
+
+    public string Id { get; private set; } = "";
+
+    /// <summary>The number of bytes of the stream up to the last command that it has read.</summary>
+    public long Offset { get; private set; }
+
+    public void Send(string line) => _client.GetStream().Write(Encoding.ASCII.GetBytes(line + "\r\n"));
+
+    public string Ask(string line)
+    {
+        Send(line);
+        return Line();
+    }
+
+    /// <summary>Asks for a full synchronisation, and returns the snapshot.</summary>
+    public string Synchronize()
+    {
+        var answer = Ask("PSYNC ? -1").Split(' ');
+        Assert.Equal("+FULLRESYNC", answer[0]);
+        var snapshot = Snapshot();
+        (Id, Offset) = (answer[1], long.Parse(answer[2], CultureInfo.InvariantCulture));
+        return snapshot;
+    }
+
+    public string Snapshot() => Read(Length());
+
+    /// <summary>Returns the next commands.</summary>
+    public string[] Next(int count) => [.. Enumerable.Range(0, count).Select(_ => Next())];
+
+    public string Next() => string.Join(' ', Enumerable.Range(0, Length()).Select(_ => Read(Length() + 2)[..^2]));
+
+    /// <summary>Returns all that comes until the master closes the connection.</summary>
+    public string Rest() => new StreamReader(_client.GetStream(), Encoding.Latin1).ReadToEnd();
+
+    public void Dispose() => _client.Dispose();
+
+    private int Length() => int.Parse(Line()[1..], CultureInfo.InvariantCulture);
+
+    private string Line()
+    {
+        var line = "";
+        while (!line.EndsWith("\r\n", StringComparison.Ordinal))
+        {
+            line += Read(1);
+        }
+
+        return line.Trim();
+    }
+
+    private string Read(int count)
+    {
+        var bytes = new byte[count];
+        _client.GetStream().ReadExactly(bytes);
+        Offset += count;
+        return Encoding.Latin1.GetString(bytes);
+    }
+}
