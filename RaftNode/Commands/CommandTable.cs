@@ -4,7 +4,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands;
 
-/// <summary>All commands by their names.</summary>
+/// <summary>All commands by their names. Only the thread that executes commands looks them up.</summary>
 internal sealed class CommandTable
 {
     /// <summary>Longer than any name, so that a huge one is not even looked up.</summary>
@@ -14,6 +14,9 @@ internal sealed class CommandTable
     private readonly FrozenDictionary<string, Command>.AlternateLookup<ReadOnlySpan<char>> _lookup;
     private readonly Dictionary<ulong, Command> _byShortName;
     private readonly CommandTable? _whole;
+
+    /// <summary>The last short name that was looked up. The requests of a pipeline mostly have the same.</summary>
+    private (ulong Name, Command? Command) _last;
 
     /// <summary>Makes the table. A row with a name such as <c>client|tracking</c> joins the subcommands of its container.</summary>
     public CommandTable(IEnumerable<Command> commands)
@@ -51,8 +54,7 @@ internal sealed class CommandTable
     }
 
     /// <summary>The command of a name in any case, or null.</summary>
-    public Command? Find(ReadOnlySpan<byte> name) =>
-        name.Length >= sizeof(ulong) ? FindLong(name) : _byShortName.TryGetValue(Pack(name), out var command) ? command : null;
+    public Command? Find(ReadOnlySpan<byte> name) => name.Length >= sizeof(ulong) ? FindLong(name) : FindShort(Pack(name));
 
     private static Command Merge(IGrouping<string, Command> rows)
     {
@@ -73,6 +75,17 @@ internal sealed class CommandTable
         }
 
         return packed;
+    }
+
+    private Command? FindShort(ulong name)
+    {
+        if (name != _last.Name)
+        {
+            _last.Name = name;
+            _byShortName.TryGetValue(name, out _last.Command);
+        }
+
+        return _last.Command;
     }
 
     private Command? FindLong(ReadOnlySpan<byte> name)
