@@ -1,4 +1,3 @@
-using System.Buffers.Text;
 using RedisLib.Resp;
 
 namespace RaftNode.Consensus.Entries;
@@ -6,9 +5,6 @@ namespace RaftNode.Consensus.Entries;
 /// <summary>Reads requests in chunks: the strings of one after the other, as RESP has them, <c>$3 SET $1 k $1 v</c>.</summary>
 internal sealed class RequestStream
 {
-    /// <summary><c>$2147483647</c> and the end of the line.</summary>
-    private const int MaxHeaderBytes = 13;
-
     private int _request;
     private int _string;
     private int _offset;
@@ -18,11 +14,10 @@ internal sealed class RequestStream
     /// <summary>Returns the bytes that the strings from <paramref name="first"/> to before <paramref name="end"/> take.</summary>
     public static long LengthOf(in RespRequest request, int first, int end)
     {
-        Span<byte> header = stackalloc byte[MaxHeaderBytes];
         var length = 0L;
         for (var i = first; i < end; i++)
         {
-            length += HeaderOf(request[i], header).Length + request[i].Length + LineEnd.Length;
+            length += RespHeader.Size(request[i].Length) + request[i].Length + LineEnd.Length;
         }
 
         return length;
@@ -32,12 +27,12 @@ internal sealed class RequestStream
     /// <returns>The number of bytes; fewer than there is room for only at the end.</returns>
     public int Read(IReadOnlyList<RespRequest> requests, Span<byte> target)
     {
-        Span<byte> scratch = stackalloc byte[MaxHeaderBytes];
+        Span<byte> scratch = stackalloc byte[RespHeader.MaxLength];
         var count = 0;
         while (count < target.Length && _request < requests.Count)
         {
             var text = requests[_request][_string];
-            var header = HeaderOf(text, scratch);
+            var header = scratch[..RespHeader.Write(scratch, (byte)'$', text.Length)];
             count += Copy(header, 0, target[count..]);
             count += Copy(text, header.Length, target[count..]);
             count += Copy(LineEnd, header.Length + text.Length, target[count..]);
@@ -54,14 +49,6 @@ internal sealed class RequestStream
         }
 
         return count;
-    }
-
-    private static ReadOnlySpan<byte> HeaderOf(ReadOnlySpan<byte> text, Span<byte> scratch)
-    {
-        scratch[0] = (byte)'$';
-        Utf8Formatter.TryFormat(text.Length, scratch[1..], out var digits);
-        LineEnd.CopyTo(scratch[(1 + digits)..]);
-        return scratch[..(1 + digits + LineEnd.Length)];
     }
 
     /// <summary>Copies what is next of a piece that begins at a place of its string.</summary>
