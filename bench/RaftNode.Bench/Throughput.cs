@@ -20,6 +20,7 @@ internal static class Throughput
     [
         new("set", 1.0, 1.3),
         new("get", 1.0, 1.3),
+        new("get_spread", 1.0, 1.3) { Command = ["GET", "key:__rand_int__"], Keys = 100_000 },
         new("incr", 1.0, 1.3),
         new("ping_mbulk", 1.0, 1.1),
         new("lpush", 1.0, 1.1),
@@ -111,7 +112,7 @@ internal static class Throughput
             + $"+{all.Average(one => one.System.TotalMicroseconds) / requests:F2}";
     }
 
-    /// <summary>Empties a server, and fills the list that LPOP is to take from and the stream that XRANGE is to read.</summary>
+    /// <summary>Empties a server, and fills the list for LPOP, the keys for a spread GET and the stream for XRANGE.</summary>
     private static async Task PrepareAsync(ServerUnderTest server, BenchmarkLoad load)
     {
         await using var connection = await server.ConnectAsync();
@@ -119,6 +120,12 @@ internal static class Throughput
         if (load.Test is "lpop")
         {
             await RedisBenchmark.RunAsync(server.Endpoint, load with { Test = "lpush", Pipeline = 16 });
+        }
+
+        if (load is { Test: "get_spread", Keys: { } keys })
+        {
+            // Keys are drawn by chance: twice as many requests set 86 % of them.
+            await RedisBenchmark.RunAsync(server.Endpoint, load with { Test = "set", Command = null, Pipeline = 64, Requests = 2 * keys });
         }
 
         for (var i = 0; load.Test is "xrange_100" && i < 100; i++)
