@@ -18,6 +18,7 @@ try
         "long-value" => LongValue.RunAsync(settings),
         "migration" => LiveMigration.RunAsync(settings),
         "starting" => Starting.RunAsync(settings),
+        "tests" => ServerPerTest.RunAsync(settings),
         "tls" => TlsCost.RunAsync(settings),
         "log" => LogSpeed.RunAsync(settings),
         _ => throw new FormatException(BenchSettings.Usage),

@@ -192,6 +192,8 @@ expect PONG redis-cli -p "$port" ping
 end_program
 printf '%s: passed\n' "$name"
 
+tests/packages/check-in-process.sh "$work/in-process" "<PackageReference Include=\"RedisTopologies.Testing\" Version=\"$version\" />" "$feed"
+
 for aspire in "$@"; do
   name="The packages with Aspire $aspire"
   if [ "${aspire%%.*}" -ge 17 ]; then
@@ -216,3 +218,4 @@ new_solution "$folder" 13.6.5 \
   '<ProjectReference Include="../redis-topologies/Hosting/Hosting.csproj" IsAspireProjectResource="false" />' \
   '<ProjectReference Include="../redis-topologies/Testing/Testing.csproj" IsAspireProjectResource="false" />'
 check_solution "$folder"
+tests/packages/check-in-process.sh "$folder/InProcess" '<ProjectReference Include="../redis-topologies/Testing/Testing.csproj" />'

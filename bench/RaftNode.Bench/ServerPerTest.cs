@@ -1,0 +1,141 @@
+using System.Diagnostics;
+using System.Globalization;
+using RedisLib;
+using RedisTopologies.Testing;
+using TestServers;
+
+namespace RaftNode.Bench;
+
+/// <summary>Tests with a server each: in the test's process, against a process of redis-server.</summary>
+internal static class ServerPerTest
+{
+    private const int Tests = 1000;
+
+    /// <summary>The servers that run at once while memory is measured.</summary>
+    private const int AtOnce = 100;
+
+    /// <summary>A group takes longer to start, so there is one for so many tests.</summary>
+    private const int TestsPerGroup = 20;
+
+    public static async Task RunAsync(BenchSettings settings)
+    {
+        var (tests, atOnce) = (Tests / settings.Shorten, AtOnce / settings.Shorten);
+        Console.WriteLine("a test starts a server, connects, writes, reads and ends it; in brackets this process before -> after");
+        await MeasureAsync("RaftNodeServer", StartOwnAsync, tests, atOnce);
+        await MeasureAsync("redis-server", StartPeerAsync, tests, atOnce);
+        await MeasureAsync("RaftNodeGroup", StartGroupAsync, tests / TestsPerGroup, atOnce / 3);
+    }
+
+    private static async Task MeasureAsync(string name, Func<Task<Started>> start, int tests, int atOnce)
+    {
+        var first = await TimeAsync(start, 1);
+        var before = Holdings();
+        var all = await TimeAsync(start, tests);
+        var after = Holdings();
+        Console.WriteLine(
+            $"{name,-15} first {first.TotalMilliseconds:F0} ms, then {tests} tests in {all.TotalSeconds:F2} s, "
+            + $"{all.TotalMilliseconds / tests:F1} ms each; {await MemoryAsync(start, atOnce):F2} MB each of {atOnce} at once "
+            + $"({before} -> {after})");
+    }
+
+    private static async Task<TimeSpan> TimeAsync(Func<Task<Started>> start, int tests)
+    {
+        var begun = Stopwatch.GetTimestamp();
+        for (var i = 0; i < tests; i++)
+        {
+            await using var server = await start();
+            await UseAsync(server);
+        }
+
+        return Stopwatch.GetElapsedTime(begun);
+    }
+
+    private static async Task<double> MemoryAsync(Func<Task<Started>> start, int count)
+    {
+        var before = OwnMegabytes();
+        var servers = new List<Started>();
+        try
+        {
+            while (servers.Count < count)
+            {
+                servers.Add(await start());
+                await UseAsync(servers[^1]);
+            }
+
+            return (OwnMegabytes() - before + servers.Sum(server => server.ProcessId is { } id ? MegabytesOf(id) : 0)) / count;
+        }
+        finally
+        {
+            await Task.WhenAll(servers.Select(server => server.DisposeAsync().AsTask()));
+        }
+    }
+
+    private static async Task UseAsync(Started server)
+    {
+        await using var client = RedisConnection.Create(server.Options);
+        await client.WriteAsync("key", "value"u8.ToArray());
+        if ((await client.ReadAsync("key")).Text != "value")
+        {
+            throw new InvalidOperationException("The server has lost the value.");
+        }
+    }
+
+    private static async Task<Started> StartOwnAsync()
+    {
+        var server = await RaftNodeServer.StartAsync();
+        return new Started(server.Options, server.DisposeAsync);
+    }
+
+    private static async Task<Started> StartGroupAsync()
+    {
+        var group = await RaftNodeGroup.StartAsync();
+        return new Started(group.Options, group.DisposeAsync);
+    }
+
+    /// <summary>Waits for the line in the log and ends the server by a kill, since polling and SIGTERM would add their delays.</summary>
+    private static async Task<Started> StartPeerAsync()
+    {
+        var (port, folder) = (FreePorts.Next(), new TemporaryDirectory());
+        string[] arguments = ["--bind", "127.0.0.1", "--port", $"{port}", "--dir", folder.Path, "--save", ""];
+        var process = Process.Start(
+            new ProcessStartInfo("redis-server", arguments) { UseShellExecute = false, RedirectStandardOutput = true })!;
+        string line;
+        do
+        {
+            line = await process.StandardOutput.ReadLineAsync() ?? throw new InvalidOperationException("redis-server did not start.");
+        }
+        while (!line.Contains("Ready to accept", StringComparison.Ordinal));
+        return new Started(RedisConnectionString.Parse(RedisMode.MasterReplica, $"127.0.0.1:{port}"), EndAsync, process.Id);
+
+        async ValueTask EndAsync()
+        {
+            process.Kill();
+            await process.WaitForExitAsync();
+            process.StandardOutput.Dispose();
+            process.Dispose();
+            folder.Dispose();
+        }
+    }
+
+    private static string Holdings() =>
+        $"{Directory.GetDirectories("/proc/self/task").Length} threads, {Directory.GetFiles("/proc/self/fd").Length} descriptors, "
+        + $"{OwnMegabytes():F0} MB";
+
+    private static double OwnMegabytes()
+    {
+        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+        return MegabytesOf(Environment.ProcessId);
+    }
+
+    /// <summary>The resident memory without mapped files, which processes share.</summary>
+    private static double MegabytesOf(int processId)
+    {
+        var line = File.ReadLines($"/proc/{processId}/status").First(line => line.StartsWith("RssAnon:", StringComparison.Ordinal));
+        return long.Parse(string.Concat(line.Where(char.IsAsciiDigit)), CultureInfo.InvariantCulture) / 1024.0;
+    }
+
+    private sealed record Started(RedisOptions Options, Func<ValueTask> End, int? ProcessId = null) : IAsyncDisposable
+    {
+        public ValueTask DisposeAsync() => End();
+    }
+}
