@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging.Abstractions;
 using RaftNode;
+using RaftNode.Backups.Restoring;
 using RaftNode.Consensus.Entries;
 using RaftNode.Observability;
 using RaftNode.Observability.Logs;
@@ -41,6 +42,12 @@ try
             Console.Out);
     }
 
+    if (RestoreOptions.AreIn(args))
+    {
+        Restore.Run(args, Console.Out);
+        return 0;
+    }
+
     var setup = ServerSetup.Read(CommandLine.Read(args));
     log = new ServerLogger(setup.Configuration.Logs, TimeProvider.System);
     log.Start(setup.Configuration.Snapshots.Folder);
@@ -72,7 +79,7 @@ try
     }
 }
 catch (Exception problem) when (problem is ConfigurationException or RdbException or AofException or LogException or EntryException
-    or IOException or System.Net.Sockets.SocketException)
+    or IOException or UnauthorizedAccessException or System.Net.Sockets.SocketException)
 {
     log?.Failed(problem.Message);
     await Console.Error.WriteLineAsync(problem.Message);

@@ -48,7 +48,9 @@ internal sealed class GroupLifecycle(GroupContext context, Func<MemberEndpoints>
     /// <summary>The time until the next <see cref="Step"/> is due; null if none is.</summary>
     public TimeSpan? TimeToStep => (Node?.NextDeadline ?? _reopensAt) is { } deadline ? deadline - context.Now : null;
 
-    private string Folder => Path.Combine(dataFolder(), context.Settings.FolderName);
+    public IGroupData Data => context.Data;
+
+    public string Folder => Path.Combine(dataFolder(), context.Settings.FolderName);
 
     /// <summary>Takes the member's folder, and resumes the membership that is stored there, if any.</summary>
     /// <exception cref="LogException">The folder cannot be used: the message says what to do.</exception>

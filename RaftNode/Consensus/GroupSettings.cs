@@ -59,6 +59,9 @@ internal sealed class GroupSettings
     /// <summary><c>raft.log-max-cache-size</c>: the part of the log that stays in memory for members that lag a little.</summary>
     public long CachedLogBytes { get; set; } = 64L << 20;
 
+    /// <summary>The latest part of the log that compaction spares, for a backup that lags.</summary>
+    public long KeptLogBytes { get; set; }
+
     /// <summary>A request of this size goes ahead in chunks. A shorter one delays others less than one more message would.</summary>
     public int LongRequestBytes { get; set; } = 1 << 20;
 

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using RaftNode.Commands;
+using RaftNode.Raft.Log;
 using RedisLib.Resp;
 
 namespace RaftNode.Consensus.Entries;
@@ -22,6 +23,10 @@ internal sealed class EntryReader
 
     /// <summary>The database that the request of the last <see cref="TryRead"/> is for.</summary>
     public int Database { get; private set; }
+
+    /// <summary>Returns the <see cref="Time"/> of an entry; 0 for Raft's own entries, which have none.</summary>
+    public static long TimeOf(LogEntry entry) =>
+        entry.Kind == EntryKind.Data ? BinaryPrimitives.ReadInt64LittleEndian(entry.Payload.Span[1..]) : 0;
 
     /// <summary>Whether a payload begins with a request that names what was sent ahead in chunks.</summary>
     public static bool NamesChunks(ReadOnlySpan<byte> payload)

@@ -1,4 +1,5 @@
 using RaftNode.Observability;
+using RaftNode.Persistence.ConsensusLog;
 using RaftNode.Persistence.ConsensusLog.Snapshots;
 using RaftNode.Persistence.Rdb;
 using RaftNode.Persistence.Snapshots;
@@ -19,6 +20,7 @@ internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGro
 
     private readonly SnapshotParts _parts = new(store, context.Environment);
     private readonly SnapshotReception _reception = new(store, context.Environment);
+    private readonly LogBacklog _backlog = new(context.Settings.KeptLogBytes);
     private Action<string?>? _waiting;
     private SnapshotFile? _taking;
     private LogPosition? _installing;
@@ -32,6 +34,8 @@ internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGro
     /// Whether the log has to grow before a damaged snapshot is replaced. A follower would mix the parts of two files of one position.
     /// </summary>
     public bool NeedsNewEntry => _damaged == execution.Position;
+
+    public SnapshotStore Store => store;
 
     public bool IsTaking => _taking is not null;
 
@@ -195,6 +199,7 @@ internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGro
             execution.BytesSinceSnapshot -= bytes;
             execution.NoteApplied();
             core.SnapshotTaken(file.Position.Index);
+            _backlog.Add(file.Position.Index, bytes);
             Compact();
             context.Logger.SnapshotTaken(file.Position.Index, _lastBytes);
             answered?.Invoke(null);
@@ -220,7 +225,7 @@ internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGro
         _parts.CloseAllBut(core.Snapshot.Position);
         if (store.Previous is { } previous)
         {
-            log.PostCompact(core.Compact(previous.Content.Position.Index));
+            log.PostCompact(core.Compact(Math.Min(previous.Content.Position.Index, _backlog.Expendable)));
         }
     }
 

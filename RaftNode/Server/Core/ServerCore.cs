@@ -73,6 +73,9 @@ internal class ServerCore
 
     public ServerStatistics Statistics { get; } = new();
 
+    /// <summary>Reads the metrics of the group's backup; null without one.</summary>
+    public Func<BackupMetrics?>? BackupMetrics { get; set; }
+
     /// <summary>The errors sent to clients, by their code.</summary>
     public ErrorCounts Errors { get; } = new();
 

@@ -1,3 +1,4 @@
+using RaftNode.Server.Features.Backup;
 using RaftNode.Server.Features.ClientCaching;
 using RaftNode.Server.Features.Clients;
 using RaftNode.Server.Features.Debugging;
@@ -29,6 +30,7 @@ internal static class FeatureList
         new UsersFeature(),
         new ClientsFeature(),
         new PersistenceFeature(),
+        new BackupFeature(),
         new GroupFeature(),
         new MemoryFeature(),
         new ReplicationFeature(),

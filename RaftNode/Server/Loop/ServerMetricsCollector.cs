@@ -26,6 +26,7 @@ internal sealed class ServerMetricsCollector(ServerContext server)
         Commands = [.. server.Commands.All.SelectMany(command => command.Subcommands.Prepend(command)).Where(IsUsed).Select(Of)],
         Errors = [.. server.Errors.ByCode.Select(error => (Encoding.UTF8.GetString(error.Key), error.Value))],
         Rounds = DurationMetrics.Of(rounds),
+        Backup = server.BackupMetrics?.Invoke(),
         Group = server.Replication.Metrics,
     };
 

@@ -133,6 +133,7 @@ internal static class MetricTable
             "raft.peer.round_trip", MetricUnit.Seconds, "How long a member took to answer the leader's latest heartbeat.",
             peer => peer.RoundTrip?.TotalSeconds),
         OfPeers("raft.peer.waiting", MetricUnit.Bytes, "Bytes that wait to be sent to a member.", peer => peer.WaitingBytes),
+        .. BackupMetrics.Rows,
     ];
 
     private static NumberMetric OfGroup(string name, MetricKind kind, MetricUnit unit, string help, Func<GroupMetrics, double> read) =>

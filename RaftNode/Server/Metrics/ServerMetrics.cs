@@ -28,6 +28,9 @@ internal sealed record ServerMetrics
     /// <summary>The metrics of the server as a member of a Raft group; null for a single server.</summary>
     public required GroupMetrics? Group { get; init; }
 
+    /// <summary>Null unless the server leads a group that has a backup.</summary>
+    public BackupMetrics? Backup { get; init; }
+
     /// <summary>The durations of the event loop's rounds, without the waits.</summary>
     public required DurationMetrics Rounds { get; init; }
 }

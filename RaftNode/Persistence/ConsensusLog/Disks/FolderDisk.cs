@@ -7,7 +7,7 @@ namespace RaftNode.Persistence.ConsensusLog.Disks;
 internal sealed class FolderDisk : IDisk, IDisposable
 {
     /// <summary>A file that the folder's owner keeps open. The system closes it when the process is killed.</summary>
-    private const string LockName = "lock";
+    public const string LockName = "lock";
 
     /// <summary>
     /// The time to wait for a folder that another process has: where containers are replaced, the new one starts before the former one has

@@ -1,0 +1,70 @@
+using RaftNode.Backups.Layout;
+using RaftNode.Consensus;
+
+namespace RaftNode.Backups.Copying;
+
+/// <summary>The backup during one leader's term. A deposed leader's last calls do no harm, since they carry committed data.</summary>
+internal sealed class BackupTerm : IDisposable
+{
+    /// <summary>A log this many milliseconds overdue counts as a problem, though no call has failed.</summary>
+    private const long Tolerance = 30_000;
+
+    private readonly CopyContext _context;
+    private readonly LogCopier _log;
+    private readonly SnapshotCopier _snapshots;
+    private readonly Retention _retention;
+    private readonly long _start;
+    private long _wanted;
+    private bool _isLate;
+
+    public BackupTerm(CopyContext context, long now)
+    {
+        (_context, _start, _log) = (context, now, new LogCopier(context));
+        (_snapshots, _retention) = (new SnapshotCopier(context, _log), new Retention(context, _log));
+    }
+
+    public LeaderTerm Lead => _context.Lead;
+
+    public Catalog? Catalog => _log.Catalog;
+
+    /// <summary>The latest moment that can be restored; null if none is known.</summary>
+    public long? Reach => Catalog?.Windows is [.., var last] ? last.Until : null;
+
+    public bool IsBusy => _log.IsBusy || _snapshots.Job.IsRunning;
+
+    /// <summary>The failure of a copy since the last <see cref="Want"/>, until it is tried again.</summary>
+    public string? Obstacle => new[] { _log.Job, _snapshots.Job }.FirstOrDefault(job => job.IsPausing)?.Problem;
+
+    public string? Problem => _log.Job.Problem ?? _snapshots.Job.Problem
+        ?? (_isLate ? $"The store is slow or silent: the log is over {Tolerance / 1000} s overdue" : _retention.Job.Problem);
+
+    /// <summary>Returns the milliseconds since <see cref="Reach"/>, or since the term began if that is unknown.</summary>
+    public long LagAt(long now) => now - (Reach ?? _start);
+
+    /// <summary>Works without pauses until the backup reaches a moment.</summary>
+    public void Want(long moment)
+    {
+        _wanted = moment;
+        _log.Refresh();
+        _log.Job.RetryAtOnce();
+        _snapshots.Job.RetryAtOnce();
+    }
+
+    public bool Reaches(long moment) => _log.IsFresh && Reach >= moment;
+
+    public void Step(long now)
+    {
+        var copied = Catalog?.LastRun?.Time ?? 0;
+        if (copied <= _wanted && !_log.IsBusy)
+        {
+            _log.Hasten();
+        }
+
+        _log.Step(now);
+        _snapshots.Step(now);
+        _retention.Step(now);
+        _isLate = now - Math.Max(_start, copied) - Tolerance > _context.Settings.Interval;
+    }
+
+    public void Dispose() => _snapshots.Dispose();
+}

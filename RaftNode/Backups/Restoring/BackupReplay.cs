@@ -1,0 +1,69 @@
+using RaftNode.Backups.Layout;
+using RaftNode.Consensus;
+using RaftNode.Consensus.Entries;
+using RaftNode.Persistence.Files;
+using RaftNode.Raft.Log;
+
+namespace RaftNode.Backups.Restoring;
+
+/// <summary>Brings data to a moment of a backup, as a follower would. It blocks, since the data belongs to one thread.</summary>
+internal sealed class BackupReplay(Archive archive, string group, Catalog catalog, IGroupData data, TextWriter output)
+{
+    /// <summary>Loads the first intact one of some snapshots through a temporary file, and returns its index.</summary>
+    public long Load(IReadOnlyList<BackupSnapshot> snapshots, string temporaryPath)
+    {
+        for (var i = 0; ; i++)
+        {
+            try
+            {
+                Load(snapshots[i], temporaryPath);
+                return snapshots[i].Index;
+            }
+            catch (BackupException problem) when (i + 1 < snapshots.Count)
+            {
+                output.WriteLine($"{problem.Message}. An earlier snapshot leads to the same data, and is used instead.");
+            }
+        }
+    }
+
+    /// <summary>Executes the entries after an index, and stops before the first that is later than the moment.</summary>
+    public void Execute(long index, long? until)
+    {
+        foreach (var entry in catalog.After(index).SelectMany(Read).TakeWhile(entry => until is null || EntryReader.TimeOf(entry) <= until))
+        {
+            if (entry.Index > index && entry.Kind != EntryKind.Members)
+            {
+                // A new term drops the chunks of the former leader.
+                data.Execute(entry.Kind == EntryKind.Data ? entry.Payload : EntryChunk.End(data.Time), isNews: false);
+                index = entry.Index;
+            }
+        }
+    }
+
+    private List<LogEntry> Read(LogRange range)
+    {
+        try
+        {
+            return archive.ReadAsync(group, range).GetAwaiter().GetResult();
+        }
+        catch (BackupException problem)
+        {
+            throw new BackupException($"{problem.Message}. As for the rest of the backup, {catalog.Without(range)}");
+        }
+    }
+
+    private void Load(BackupSnapshot snapshot, string temporaryPath)
+    {
+        using var file = DataFiles.CreateTemporary(temporaryPath, bufferBytes: 0);
+        for (var number = 1; number <= snapshot.Pieces; number++)
+        {
+            file.Write(archive.ReadAsync(new SnapshotPiece(snapshot, number).NameIn(group)).GetAwaiter().GetResult().Span);
+        }
+
+        file.Position = 0;
+        using var load = data.BeginLoad(file);
+        while (load.Step())
+        {
+        }
+    }
+}

@@ -1,0 +1,47 @@
+using RaftNode.Backups.Layout;
+using RaftNode.Backups.Stores;
+
+namespace RaftNode.Backups.Restoring;
+
+/// <summary>A command line with <c>--restore LOCATION[/GROUP] [--until TIME | --list]</c> among a server's settings.</summary>
+internal sealed record RestoreOptions(StoreLocation Location, string? Group, long? Until, bool Lists, IReadOnlyList<string> Settings)
+{
+    private const string RestoreOption = "--restore";
+    private const string UntilOption = "--until";
+    private const string ListOption = "--list";
+
+    public static bool AreIn(IEnumerable<string> arguments) => arguments.Any(argument => Is(argument, RestoreOption));
+
+    /// <summary>Separates the options from the settings.</summary>
+    /// <exception cref="BackupException">An option is wrong.</exception>
+    public static RestoreOptions Read(IEnumerable<string> arguments)
+    {
+        var rest = arguments.ToList();
+        var location = StoreLocation.Parse(Take(rest, RestoreOption) ?? "")
+            ?? throw new BackupException($"{RestoreOption} takes a folder, {StoreLocation.Forms}");
+        long? until = Take(rest, UntilOption) is not { } time ? null : Moment.Parse(time) ?? throw new BackupException(
+            $"{UntilOption} takes a time with its zone, such as 2026-12-21T10:00:00Z or 2026-12-21T11:00:00.250+01:00");
+        var (lists, text) = (rest.Remove(ListOption), location.ToString());
+        return Path.GetFileName(text) is var group && BackupObject.IsGroup(group) && StoreLocation.Parse(text[..^group.Length]) is { } above
+            ? new RestoreOptions(above, group, until, lists, rest)
+            : new RestoreOptions(location, Group: null, until, lists, rest);
+    }
+
+    private static bool Is(string argument, string option) =>
+        argument.Split('=', ' ')[0].Equals(option, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Removes an option and returns its value, which follows in the same argument or in the next ones.</summary>
+    private static string? Take(List<string> arguments, string option)
+    {
+        var at = arguments.FindIndex(argument => Is(argument, option));
+        if (at < 0)
+        {
+            return null;
+        }
+
+        var count = 1 + arguments.Skip(at + 1).TakeWhile(argument => argument is not ['-', '-', ..]).Count();
+        var value = string.Join(' ', arguments.GetRange(at, count))[option.Length..].TrimStart('=', ' ');
+        arguments.RemoveRange(at, count);
+        return arguments.Exists(argument => Is(argument, option)) ? throw new BackupException($"{option} is given twice") : value;
+    }
+}

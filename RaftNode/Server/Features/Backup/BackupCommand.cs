@@ -1,0 +1,77 @@
+using System.Text;
+using RaftNode.Backups.Copying;
+using RaftNode.Backups.Layout;
+using RaftNode.Commands;
+using RaftNode.Commands.Blocking;
+using RaftNode.Server.Sessions;
+
+namespace RaftNode.Server.Features.Backup;
+
+/// <summary>RAFT.BACKUP waits until the backup has all writes acknowledged so far, and answers the moment that it reaches.</summary>
+internal sealed class BackupCommand(ServerContext server, GroupBackup backup)
+{
+    /// <summary>The longest wait, in milliseconds. A first snapshot may need longer, and a hanging mount never answers.</summary>
+    private const long Patience = 60_000;
+
+    private const CommandFlags Flags =
+        CommandFlags.Admin | CommandFlags.NoScript | CommandFlags.NoMulti | CommandFlags.Loading | CommandFlags.Stale;
+
+    private readonly List<(Session Session, BlockedRequest Request, Func<bool> IsOver)> _waits = [];
+
+    public Command Row => new("raft.backup", 1, Flags, KeySpecification.None, Run)
+    {
+        Summary = "Back up now, and answer the latest moment that can be restored", Since = "7.0.0", Complexity = "O(1)",
+        Difference = "is RaftNode's own; it is unknown unless raft.enabled is yes",
+    };
+
+    /// <summary>Answers the clients whose wait is over.</summary>
+    public void Answer() => _waits.RemoveAll(wait => !ReferenceEquals(wait.Session.Blocked, wait.Request)
+        || (wait.IsOver() && server.Blocked.TryUnblock(wait.Session, withError: false)));
+
+    private void Run(CommandContext context)
+    {
+        if (!backup.IsOn)
+        {
+            context.Fail("ERR there is no backup: start the members with raft.backup"u8);
+            return;
+        }
+
+        var (session, lifecycle) = ((Session)context.Client, server.Replication.Lifecycle);
+        backup.FollowLead();
+        if (backup.Term is { } term)
+        {
+            Await(context, session, term);
+        }
+        else if (lifecycle.Node?.Core is { } core && core.Leader != core.Id && core.Members.Find(core.Leader) is { } leader)
+        {
+            var address = lifecycle.ClientAddressOf(leader, session.Socket.IsEncrypted);
+            context.Fail($"MOVED 0 {address.Host}:{address.Port}");
+        }
+        else
+        {
+            context.Fail("CLUSTERDOWN only a leader backs up, and this server knows of none"u8);
+        }
+    }
+
+    private void Await(CommandContext context, Session session, BackupTerm term)
+    {
+        var moment = context.Now;
+        term.Want(moment);
+        backup.Alarm.At = moment;
+        context.Block(moment + Patience, reply =>
+        {
+            if (term.Reaches(moment))
+            {
+                reply.WriteBulkString(Moment.Text(term.Reach!.Value));
+                return;
+            }
+
+            ReadOnlySpan<byte> error = Encoding.UTF8.GetBytes(backup.Term != term
+                ? "ERR this server no longer leads: ask the next leader"
+                : $"ERR {term.Obstacle ?? "the backup is not complete yet and goes on: see INFO backup"}");
+            context.ErrorCounts.Add(error);
+            reply.WriteError(error);
+        });
+        _waits.Add((session, session.Blocked!, () => backup.Term != term || term.Reaches(moment) || term.Obstacle is not null));
+    }
+}

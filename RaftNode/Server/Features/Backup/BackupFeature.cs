@@ -1,0 +1,43 @@
+using RaftNode.Backups.Copying;
+using RaftNode.Backups.Restoring;
+using RaftNode.Commands;
+using RaftNode.Server.Configuration;
+
+namespace RaftNode.Server.Features.Backup;
+
+/// <summary>Copies the log and the snapshots of a group to a store.</summary>
+internal sealed class BackupFeature : Feature
+{
+    private readonly BackupSettings _settings = new();
+
+    public override IEnumerable<Setting> Settings(ServerConfiguration configuration) => BackupSettingRows.Of(_settings);
+
+    public override FeatureParts Join(ServerContext server)
+    {
+        var group = server.Configuration.Group;
+        if (!group.IsOn)
+        {
+            return _settings.Location is null
+                ? new FeatureParts()
+                : throw new ConfigurationException("raft.backup needs raft.enabled yes: only a group has the log that it copies");
+        }
+
+        var backup = new GroupBackup(server, _settings);
+        var command = new BackupCommand(server, backup);
+        var parts = new FeatureParts
+        {
+            Commands = CommandGroup.Cluster.Of([command.Row]),
+            Info = [new InfoSection("Backup", backup.Lines) { IsUsual = backup.IsOn }],
+            Open = () => RestoredFolder.RequireNoDraft(server.Replication.Lifecycle.Folder),
+        };
+        if (!backup.IsOn)
+        {
+            return parts;
+        }
+
+        group.KeptLogBytes = _settings.BacklogBytes;
+        server.BackupMetrics = backup.Metrics;
+        backup.Stepped = command.Answer;
+        return parts with { Open = parts.Open + backup.Open, Close = backup.Dispose, Tick = backup.Step, Alarm = backup.Alarm };
+    }
+}

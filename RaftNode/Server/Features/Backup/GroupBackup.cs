@@ -1,0 +1,98 @@
+using RaftNode.Backups;
+using RaftNode.Backups.Copying;
+using RaftNode.Backups.Layout;
+using RaftNode.Backups.Stores;
+using RaftNode.Observability;
+using RaftNode.Server.Metrics;
+
+namespace RaftNode.Server.Features.Backup;
+
+/// <summary>Runs the backup while this member leads, and reports its state.</summary>
+internal sealed class GroupBackup(ServerContext server, BackupSettings settings) : IDisposable
+{
+    /// <summary>The milliseconds between steps while objects are under way. One object a tick would be 40 MB a second at most.</summary>
+    private const long BusyInterval = 10;
+
+    /// <summary>A lasting problem is logged again after this many milliseconds.</summary>
+    private const long LogInterval = 60_000;
+
+    private Archive? _archive;
+    private long _failures;
+    private long? _warnedAt;
+
+    public bool IsOn => settings.Location is not null;
+
+    /// <summary>Null unless this member leads.</summary>
+    public BackupTerm? Term { get; private set; }
+
+    public Alarm Alarm => field ??= new Alarm(Step);
+
+    public Action? Stepped { get; set; }
+
+    private long Now => server.State.Now;
+
+    /// <summary>Makes the store's client. Missing credentials stop each member's start, not a later leader's backup.</summary>
+    public void Open() => _archive = new Archive(settings.Location!, StoreVariables.OfProcess);
+
+    /// <summary>Begins or ends <see cref="Term"/> with the member's lead.</summary>
+    public void FollowLead()
+    {
+        var (node, group) = (server.Replication.Lifecycle.Node, server.Replication.Lifecycle.Identity);
+        var lead = node?.Lead is { IsCurrent: true } current ? current : null;
+        if (lead != Term?.Lead)
+        {
+            Term?.Dispose();
+            _warnedAt = null;
+            Term = lead is null
+                ? null
+                : new BackupTerm(new CopyContext(settings, _archive!, group.Cluster, node!, lead, server.Log, () => _failures++), Now);
+        }
+    }
+
+    public void Step()
+    {
+        FollowLead();
+        Term?.Step(Now);
+        Alarm.At = Term is { IsBusy: true } ? Now + BusyInterval : null;
+        Log(Term?.Problem);
+        Stepped?.Invoke();
+    }
+
+    public BackupMetrics? Metrics() =>
+        Term is { } term ? new BackupMetrics(term.Problem is not null, term.LagAt(Now) / 1000.0, _failures, term.Catalog?.Gaps ?? 0) : null;
+
+    public IEnumerable<(string Name, object Value)> Lines() => Term is not { } term
+        ? [("backup_status", IsOn ? "standby" : "off"), ("backup_location", $"{settings.Location}")]
+        :
+        [
+            ("backup_status", term.Problem is not null ? "failing" : term is { Catalog.Base: null } or { Reach: null } ? "starting" : "ok"),
+            ("backup_location", $"{settings.Location}"),
+            ("backup_until", term.Reach is { } reach ? Moment.Text(reach) : ""),
+            ("backup_lag_ms", term.LagAt(Now)),
+            ("backup_index", term.Catalog?.LastIndex ?? 0),
+            ("backup_windows", string.Join(',', term.Catalog?.Windows ?? [])),
+            ("backup_gaps", term.Catalog?.Gaps ?? 0),
+            ("backup_failures", _failures),
+            ("backup_problem", term.Problem ?? ""),
+        ];
+
+    public void Dispose()
+    {
+        Term?.Dispose();
+        _archive?.Dispose();
+    }
+
+    private void Log(string? problem)
+    {
+        if (problem is null && _warnedAt is not null)
+        {
+            _warnedAt = null;
+            server.Log.BackupRecovered();
+        }
+        else if (problem is not null && (_warnedAt is null || Now - _warnedAt >= LogInterval))
+        {
+            _warnedAt = Now;
+            server.Log.BackupFails(problem);
+        }
+    }
+}

@@ -1,0 +1,104 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using RaftNode.Backups;
+using RaftNode.Backups.Layout;
+using RaftNode.Backups.Restoring;
+using RaftNode.Backups.Stores;
+using RaftNode.Network;
+using RaftNode.Persistence.Snapshots;
+using RaftNode.Server.Configuration;
+
+namespace RaftNode.Server;
+
+/// <summary><c>--restore</c>: replays a backup in a server without ports, and leaves its data as a new group's first member.</summary>
+internal static class Restore
+{
+    /// <summary>The longest wait for the thread that writes the snapshot, in milliseconds. It wakes the poller sooner.</summary>
+    private const int WriterWait = 100;
+
+    /// <summary>Lists or restores, and only reads the backup.</summary>
+    /// <exception cref="IOException">The backup or the folder does not allow it; the message says why.</exception>
+    public static void Run(IEnumerable<string> arguments, TextWriter output)
+    {
+        var options = RestoreOptions.Read(arguments);
+        var setup = ServerSetup.Read(CommandLine.Read([.. options.Settings, "--raft.enabled", "yes"]));
+
+        // A server ignores most unknown settings. Here a misspelt --until would restore the very mistake that it is to undo.
+        if (setup.LeftOut.FirstOrDefault(line => line.Origin.StartsWith("option", StringComparison.Ordinal)) is { Origin: { } unknown })
+        {
+            throw new ConfigurationException($"{unknown}: --restore does not know it. It takes --until, --list and a server's settings");
+        }
+
+        using var archive = new Archive(options.Location, StoreVariables.OfProcess);
+        var groups = archive.ListAsync(options.Group).GetAwaiter().GetResult()
+            .GroupBy(name => name.Split('/')[0])
+            .Where(names => BackupObject.IsGroup(names.Key))
+            .Select(names => (Id: names.Key, Catalog: Catalog.Of(names)))
+            .OrderBy(group => group.Catalog.LastRun?.Time)
+            .ToList();
+        var list = string.Join(Environment.NewLine, groups.Select(group => $"{options.Location}/{group.Id}: {group.Catalog}"));
+        switch (groups)
+        {
+            case []:
+                throw new BackupException($"{options.Location}/{options.Group} has no backup. Give the location of raft.backup");
+            case not null when options.Lists:
+                output.WriteLine(list);
+                break;
+            case [var (id, catalog)]:
+                Run(setup, archive, id, catalog, options.Until, output);
+                break;
+            default:
+                throw new BackupException($"Several groups have backups there. Give --restore one of them:{Environment.NewLine}{list}");
+        }
+    }
+
+    private static void Run(ServerSetup setup, Archive archive, string group, Catalog catalog, long? until, TextWriter output)
+    {
+        if (catalog.BasesFor(until) is not [_, ..] snapshots)
+        {
+            var wanted = until is { } moment ? Moment.Text(moment) : "its end";
+            throw new BackupException($"The backup cannot be restored to {wanted}: {catalog}. Give --until a moment that it covers");
+        }
+
+        RequireNoOtherData(setup.Configuration);
+        using var server = RedisServer.Create(setup, TimeProvider.System, NullLogger.Instance);
+        var (context, data, reached) = (server.Context, server.Group.Data, until ?? catalog.LastRun!.Time);
+        (context.State.Now, context.State.IsReplaying) = (reached, true);
+        using var folder = new RestoredFolder(server.Group.Folder, (ulong)Math.Max(1, setup.Configuration.Group.Id));
+        var replay = new BackupReplay(archive, group, catalog, data, output);
+        replay.Execute(replay.Load(snapshots, folder.TemporaryPath), until);
+        Save(server, folder.Found(server.Group.Endpoints, context.Time));
+        folder.Commit();
+        output.WriteLine($"Restored {context.Databases.Sum(keys => (long)keys.Count)} keys of group {group} as of {Moment.Text(reached)}.");
+        output.WriteLine($"{server.Group.Folder} holds the only member of the new group {folder.Identity.Cluster}.");
+        output.WriteLine("Start a server there with --raft.enabled yes, and add empty servers with RAFT.CLUSTER JOIN.");
+    }
+
+    /// <summary>A member ignores the files of a single server, so their data would seem lost.</summary>
+    private static void RequireNoOtherData(ServerConfiguration configuration)
+    {
+        string[] names = [configuration.Snapshots.FileName, configuration.Aof.FileName, configuration.Aof.FolderName];
+        if (names.Select(name => Path.Combine(configuration.Snapshots.Folder, name)).FirstOrDefault(Path.Exists) is { } path)
+        {
+            throw new BackupException($"{path} has the data of a server. Give another --dir, or move it away");
+        }
+    }
+
+    private static void Save(RedisServer server, ISnapshotTarget target)
+    {
+        IOException? problem = null;
+        server.Group.Data.BeginSnapshot(target, result => problem = result.Problem);
+        var (snapshots, ready) = (server.Context.Snapshots, new (int, Readiness)[1]);
+        while (snapshots.IsRunning)
+        {
+            if (!snapshots.Work() && snapshots.IsRunning)
+            {
+                server.Context.Poller.Wait(ready, WriterWait);
+            }
+        }
+
+        if (problem is not null)
+        {
+            throw new BackupException($"The restored data cannot be written: {problem.Message}");
+        }
+    }
+}

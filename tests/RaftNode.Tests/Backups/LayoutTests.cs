@@ -1,0 +1,80 @@
+using RaftNode.Backups.Layout;
+using RaftNode.Backups.Stores;
+using RaftNode.Raft.Log;
+using RaftNode.Server;
+using RaftNode.Server.Configuration;
+
+namespace RaftNode.Tests.Backups;
+
+public sealed class LayoutTests
+{
+    private static readonly SnapshotPiece Early = new(new BackupSnapshot(Index: 5, Time: 100, Term: 2, Pieces: 1), Number: 1);
+    private static readonly SnapshotPiece Late = new(new BackupSnapshot(Index: 25, Time: 300, Term: 3, Pieces: 1), Number: 1);
+
+    /// <summary>Two leaders have both copied entries 11 to 15.</summary>
+    private static readonly LogRange[] Logs = [new(1, 10, 100), new(11, 20, 200), new(11, 15, 150), new(16, 30, 300), new(31, 40, 400)];
+
+    [Fact]
+    public void The_names_and_bytes_of_version_1_never_change()
+    {
+        var (range, entry) = (new LogRange(7, 7, 99), new LogEntry(new LogPosition(2, 7), EntryKind.Data, "hi"u8.ToArray()));
+        var bytes = Convert.FromHexString("02000000000000000102000000686985d9e958");
+
+        Assert.Equal(range, BackupObject.Parse("g/v1/log-0000000000000000007-0000000000000000007-99"));
+        Assert.Equal(Early, BackupObject.Parse("g/v1/snapshot-0000000000000000005-100-2-1-1"));
+        Assert.Equal(bytes, ObjectCodec.Seal(range.NameIn("g"), ObjectCodec.Encode([entry])));
+        Assert.Equal([entry], ObjectCodec.Decode(range, ObjectCodec.Open(range.NameIn("g"), bytes)));
+        Assert.Throws<BackupException>(() => ObjectCodec.Open(range.NameIn("other"), bytes));
+    }
+
+    [Fact]
+    public void Overlapping_objects_make_one_window()
+    {
+        var catalog = new Catalog([Early, Late, .. Logs]);
+
+        Assert.Equal([new BackupWindow(100, 399)], catalog.Windows);
+        Assert.Equal([10, 20, 30, 40], catalog.After(5).Select(range => range.Last));
+        Assert.Equal([0, 1, 1, 2, 2, 0], new long[] { 99, 100, 299, 300, 399, 400 }.Select(moment => catalog.BasesFor(moment).Count));
+    }
+
+    [Fact]
+    public void Retention_keeps_the_last_complete_snapshot_before_its_time_and_the_log_after_it()
+    {
+        var partial = Late with { Snapshot = Late.Snapshot with { Pieces = 2 } };
+
+        Assert.Empty(new Catalog([Early, Late, .. Logs]).NeedlessFrom(299));
+        Assert.Empty(new Catalog([Early, partial, .. Logs]).NeedlessFrom(999));
+        Assert.Equal([Early, .. Logs[..3]], new Catalog([Early, Late, .. Logs]).NeedlessFrom(999));
+    }
+
+    [Theory]
+    [InlineData("2026-12-21T10:00:00Z")]
+    [InlineData("2026-12-21t10:00z")]
+    [InlineData("2026-12-21 11:00:00 +0100")]
+    [InlineData("2026-12-21 10:00:00 UTC")]
+    [InlineData("2026-12-21 10:00:00+00")]
+    [InlineData("2026-12-21T05:00:00,000123456-05:00\r")]
+    public void A_moment_is_read_as_tools_print_it(string text) =>
+        Assert.Equal("2026-12-21T10:00:00.000Z", Moment.Text(Moment.Parse(text)!.Value));
+
+    [Theory]
+    [InlineData("raft.backup", "s3://key:hunter2@bucket")]
+    [InlineData("raft.backup", "https://127.0.0.1/container?sig=hunter2")]
+    [InlineData("raft.backup", "relative/hunter2")]
+    [InlineData("raft.backup-retention", "7")]
+    [InlineData("raft.backup-retention", "0d")]
+    public void A_wrong_setting_is_refused_without_its_value(string name, string value)
+    {
+        var problem = Assert.Throws<ConfigurationException>(() => ServerSetup.Read(CommandLine.Read([$"--{name}", value])));
+
+        Assert.Contains($"{name}: argument must be", problem.Message);
+        Assert.DoesNotContain("hunter2", problem.Message);
+    }
+
+    [Theory]
+    [InlineData(StoreVariables.SecretKey, "hunter2==\r\n")]
+    [InlineData(StoreVariables.ConnectionString, "AccountName=a;AccountKey=hunter2==;")]
+    [InlineData(StoreVariables.ConnectionString, "SharedAccessSignature=sv=1&sig=hunter2==")]
+    public void A_store_s_error_loses_the_credentials(string variable, string value) =>
+        Assert.Equal("a (redacted) b", new StoreVariables(name => name == variable ? value : null).Redact("a hunter2== b"));
+}
