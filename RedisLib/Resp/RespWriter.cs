@@ -13,6 +13,12 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
     /// <summary>Beyond this, <see cref="Clear"/> gives the buffer back: one large reply must not hold memory for ever.</summary>
     private const int MaxKeptBytes = 1024 * 1024;
 
+    /// <summary>The garbage collector makes buffers up to this cheaply. Longer ones cost page faults and full collections.</summary>
+    private const int MaxCheapBytes = 64 * 1024;
+
+    /// <summary>A longer buffer is never used again: shorter replies could keep it alive.</summary>
+    private const int MaxReusedBytes = 8 * MaxKeptBytes;
+
     private const int FirstBytes = 1024;
 
     /// <summary>The most bytes that an item takes, so that it fits into a buffer with its header and its line end.</summary>
@@ -20,6 +26,9 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
 
     private byte[] _buffer = new byte[FirstBytes];
     private int _count;
+
+    /// <summary>The buffer that <see cref="Clear"/> gave back. The next long reply takes it, unless it has been collected.</summary>
+    private WeakReference<byte[]>? _givenBack;
 
     /// <summary>The protocol that the peer speaks; HELLO changes it.</summary>
     public RespVersion Version { get; set; } = version;
@@ -42,6 +51,7 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
         IsOverflowed = false;
         if (_buffer.Length > MaxKeptBytes)
         {
+            _givenBack = _buffer.Length <= MaxReusedBytes ? new(_buffer) : null;
             _buffer = new byte[FirstBytes];
         }
     }
@@ -369,7 +379,9 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
         {
             // Spare room lets the next items fit without a copy of the long string.
             var wanted = (long)_count + bytes + (bytes > MaxKeptBytes ? MaxKeptBytes : 0);
-            var larger = LongBuffer.Allocate((int)Math.Min(Array.MaxLength, Math.Max(wanted, 2L * _buffer.Length)));
+            var larger = wanted > MaxCheapBytes && _givenBack?.TryGetTarget(out var former) == true && former.Length >= wanted
+                ? former
+                : LongBuffer.Allocate((int)Math.Min(Array.MaxLength, Math.Max(wanted, 2L * _buffer.Length)));
             _buffer.AsSpan(0, _count).CopyTo(larger);
             _buffer = larger;
         }

@@ -234,6 +234,58 @@ public sealed class RespRequestReaderTests
         }
     }
 
+    [Fact]
+    public void Looking_ahead_finds_the_first_argument_of_each_request_and_reads_nothing()
+    {
+        var reader = new RespRequestReader();
+        Receive(reader, "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1\r\nv\r\n*1\r\n$4\r\nPING\r\n*2\r\n$3\r\nGET\r\n$3\r\nkey\r"u8);
+        List<string> arguments = [];
+
+        for (var ahead = reader.Ahead; RespRequestReader.TrySkip(ref ahead, out var argument);)
+        {
+            arguments.Add(Encoding.UTF8.GetString(argument));
+        }
+
+        Assert.Equal(["k", ""], arguments);
+        Assert.Equal(["SET", "k", "v"], Read(reader));
+    }
+
+    [Fact]
+    public void A_request_with_a_wrong_byte_is_read_the_same_as_a_whole_and_byte_by_byte()
+    {
+        var intact = "*3\r\n$3\r\nSET\r\n$12\r\n123456789012\r\n$2\r\nvv\r\n"u8;
+        for (var at = 0; at < intact.Length; at++)
+        {
+            foreach (var wrong in "*$019/:-\r\n\0é"u8)
+            {
+                byte[] bytes = [.. intact[..at], wrong, .. intact[(at + 1)..]];
+                Assert.Equal(OutcomeOf(bytes.Chunk(1)), OutcomeOf([bytes]));
+            }
+        }
+    }
+
+    private static string[] OutcomeOf(IEnumerable<byte[]> pieces)
+    {
+        var reader = new RespRequestReader();
+        try
+        {
+            foreach (var piece in pieces)
+            {
+                Receive(reader, piece);
+                if (TryRead(reader, out var request))
+                {
+                    return request;
+                }
+            }
+
+            return ["incomplete"];
+        }
+        catch (RespProtocolException malformed)
+        {
+            return [malformed.Problem];
+        }
+    }
+
     private static void Receive(RespRequestReader reader, ReadOnlySpan<byte> bytes)
     {
         while (!bytes.IsEmpty)

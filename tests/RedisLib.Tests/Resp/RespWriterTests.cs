@@ -19,6 +19,25 @@ public sealed class RespWriterTests
         Assert.Equal(text, Written(writer));
     }
 
+    [Theory]
+    [InlineData(2 << 20, 100_000, true)]
+    [InlineData(2 << 20, 10_000, false)]
+    [InlineData(2 << 20, 4 << 20, false)]
+    [InlineData(9 << 20, 100_000, false)]
+    public void A_long_reply_reuses_the_buffer_of_the_last_one_if_that_suits_it(int firstBytes, int nextBytes, bool isReused)
+    {
+        var writer = new RespWriter();
+        writer.WriteBulkString(new byte[firstBytes]);
+        var first = writer.Written;
+        writer.Clear();
+
+        writer.WriteOk();
+        writer.WriteRaw(new byte[nextBytes]);
+
+        Assert.Equal(isReused, first.Span.Overlaps(writer.Written.Span));
+        Assert.Equal("+OK\r\n"u8, writer.Written.Span.TrimEnd((byte)0));
+    }
+
     [Fact]
     public void RESP2_gets_its_own_form_of_what_only_RESP3_has()
     {
