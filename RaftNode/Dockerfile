@@ -14,9 +14,9 @@ RUN dotnet publish RaftNode -c Release -r ${RUNTIME_IDENTIFIER} --self-contained
 
 FROM ${BASE_IMAGE}
 # The server needs the library of OpenSSL, and the script of a published node with TLS needs its program.
-# A base that has it needs no network here.
+# A base that has it needs no network here. A backup to a cloud store needs the public authorities too.
 RUN dpkg --status openssl >/dev/null 2>&1 || \
-    { apt-get update && apt-get install --yes --no-install-recommends openssl && rm -rf /var/lib/apt/lists/*; }
+    { apt-get update && apt-get install --yes --no-install-recommends openssl ca-certificates && rm -rf /var/lib/apt/lists/*; }
 # By number, so that an orchestrator sees that it is not root; the official images of Redis have the same one.
 RUN useradd --system --uid 999 --user-group --no-create-home --home-dir /data raftnode && install --directory --owner 999 --group 999 /data
 COPY --from=build /app /app

@@ -70,6 +70,8 @@ public sealed class LayeringTests
             "files hold data; commands and clients are above them"),
         ("RaftNode/Network/", ["RaftNode.Commands", "RaftNode.Observability", "RaftNode.Persistence", "RaftNode.Raft", "RaftNode.Server", "RaftNode.Store", "RaftNode.Transport"],
             "sockets and pollers know bytes; whose they are is known above"),
+        ("RaftNode/Backups/", ["RaftNode.Server", "RaftNode.Store"],
+            "a backup copies entries and snapshots; what is in them is the server's"),
         ("RaftNode/Consensus/", ["RaftNode.Server", "RaftNode.Store"],
             "consensus is about entries and snapshots; what is in them is the server's"),
         ("RaftNode/Transport/", ["RaftNode.Commands", "RaftNode.Persistence", "RaftNode.Server", "RaftNode.Store", "RaftNode.Raft.RaftMember"],
