@@ -51,7 +51,7 @@ internal sealed class LocalTarget(ServerContext server, IDownstream downstream) 
         }
         finally
         {
-            Array.ForEach(loaded, database => database.Clear());
+            Array.ForEach(loaded, database => database.Free());
         }
     }
 
