@@ -16,6 +16,9 @@ public sealed class RaftGroupServers : IAsyncDisposable
 
     private readonly List<(RaftNodeProcess Process, string[] Arguments)> _servers = [];
 
+    /// <summary>Starts the servers that need no environment of their own; as processes unless it is set.</summary>
+    public StartServer Start { get; init; } = ProcessRun.With(environment: null);
+
     /// <summary>The servers, in the order in which they became members.</summary>
     public IReadOnlyList<RaftNodeProcess> Servers => [.. _servers.Select(server => server.Process)];
 
@@ -31,9 +34,13 @@ public sealed class RaftGroupServers : IAsyncDisposable
     };
 
     /// <summary>Starts servers that are members of nothing yet.</summary>
-    public static async Task<RaftGroupServers> StartAsync(int count, params string[] settings)
+    public static Task<RaftGroupServers> StartAsync(int count, params string[] settings) =>
+        StartByAsync(ProcessRun.With(environment: null), count, settings);
+
+    /// <inheritdoc cref="StartAsync"/>
+    public static async Task<RaftGroupServers> StartByAsync(StartServer start, int count, params string[] settings)
     {
-        var group = new RaftGroupServers();
+        var group = new RaftGroupServers { Start = start };
         try
         {
             for (var i = 0; i < count; i++)
@@ -51,9 +58,13 @@ public sealed class RaftGroupServers : IAsyncDisposable
     }
 
     /// <summary>Starts servers and makes a group of them: the first one founds it, the others join.</summary>
-    public static async Task<RaftGroupServers> FormAsync(int count = 3, params string[] settings)
+    public static Task<RaftGroupServers> FormAsync(int count = 3, params string[] settings) =>
+        FormByAsync(ProcessRun.With(environment: null), count, settings);
+
+    /// <inheritdoc cref="FormAsync(int, string[])"/>
+    public static async Task<RaftGroupServers> FormByAsync(StartServer start, int count, params string[] settings)
     {
-        var group = await StartAsync(count, settings);
+        var group = await StartByAsync(start, count, settings);
         try
         {
             await group.FormAsync();
@@ -75,7 +86,7 @@ public sealed class RaftGroupServers : IAsyncDisposable
     public async Task<RaftNodeProcess> AddServerAsync(IReadOnlyDictionary<string, string>? environment, params string[] settings)
     {
         string[] arguments = ["--raft.enabled", "yes", PortSetting, $"{FreePorts.Next()}", "--raft.secret", Secret, .. settings];
-        var process = await RaftNodeProcess.StartAsync(environment, arguments);
+        var process = await RaftNodeProcess.StartByAsync(environment is null ? Start : ProcessRun.With(environment), arguments);
         _servers.Add((process, arguments));
         return process;
     }
@@ -151,7 +162,12 @@ public sealed class RaftGroupServers : IAsyncDisposable
     public static async Task<string> AskTextAsync(RaftNodeProcess server, params string[] words) => (await AskAsync(server, words)).ToString();
 
     /// <inheritdoc/>
-    public async ValueTask DisposeAsync() => await Task.WhenAll(Servers.Select(server => server.DisposeAsync().AsTask()));
+    public async ValueTask DisposeAsync()
+    {
+        // A leader that ends in order waits seconds for a successor that has ended too. Processes need that end to write their coverage.
+        await Task.WhenAll(Servers.Where(server => !server.IsProcess).Select(server => server.KillAsync()));
+        await Task.WhenAll(Servers.Select(server => server.DisposeAsync().AsTask()));
+    }
 
     private static async Task ExpectOkAsync(RaftNodeProcess server, params string[] words)
     {

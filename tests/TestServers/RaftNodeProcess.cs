@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using System.Text;
 using RedisLib;
 
 namespace TestServers;
@@ -17,16 +15,13 @@ public sealed class RaftNodeProcess : IAsyncDisposable
     private static readonly TimeSpan EndDeadline = TimeSpan.FromSeconds(20);
 
     private readonly TemporaryDirectory _directory = new();
-    private readonly StringBuilder _errors = new();
-    private readonly Lock _lock = new();
-    private Process? _process;
+    private readonly StartServer _start;
+    private IServerRun? _run;
 
-    private readonly IReadOnlyDictionary<string, string>? _environment;
-
-    private RaftNodeProcess(RedisEndpoint endpoint, IReadOnlyDictionary<string, string>? environment)
+    private RaftNodeProcess(RedisEndpoint endpoint, StartServer start)
     {
         Endpoint = endpoint;
-        _environment = environment;
+        _start = start;
     }
 
     /// <summary>The endpoint that the server listens on.</summary>
@@ -35,26 +30,20 @@ public sealed class RaftNodeProcess : IAsyncDisposable
     /// <summary>The folder of its data.</summary>
     public string Folder => _directory.Path;
 
+    /// <summary>Whether it is a process, and not a thread of the tests.</summary>
+    internal bool IsProcess => _run is ProcessRun;
+
     /// <summary>Its process id.</summary>
-    public int ProcessId => _process!.Id;
+    public int ProcessId => _run!.ProcessId;
 
     /// <summary>Whether the process is there, answering or paused.</summary>
-    public bool IsRunning => _process is { HasExited: false };
+    public bool IsRunning => _run is { IsRunning: true };
 
     /// <summary>The exit code of the process.</summary>
-    public int ExitCode => _process!.ExitCode;
+    public int ExitCode => _run!.ExitCode;
 
     /// <summary>The text that the server has written to its standard error stream since it was started last.</summary>
-    public string Errors
-    {
-        get
-        {
-            lock (_lock)
-            {
-                return _errors.ToString();
-            }
-        }
-    }
+    public string Errors => _run!.Errors;
 
     /// <summary>Starts the server that was built with the tests and returns when it answers.</summary>
     /// <param name="arguments">Further settings, such as <c>--requirepass</c> and its value.</param>
@@ -64,9 +53,15 @@ public sealed class RaftNodeProcess : IAsyncDisposable
     /// <inheritdoc cref="StartAsync(string[])"/>
     /// <param name="environment">The variables of its environment beside those of the tests.</param>
     /// <param name="arguments">Further settings.</param>
-    public static async Task<RaftNodeProcess> StartAsync(IReadOnlyDictionary<string, string>? environment, params string[] arguments)
+    public static Task<RaftNodeProcess> StartAsync(IReadOnlyDictionary<string, string>? environment, params string[] arguments) =>
+        StartByAsync(ProcessRun.With(environment), arguments);
+
+    /// <inheritdoc cref="StartAsync(string[])"/>
+    /// <param name="start">Starts each of its runs.</param>
+    /// <param name="arguments">Further settings.</param>
+    public static async Task<RaftNodeProcess> StartByAsync(StartServer start, params string[] arguments)
     {
-        var server = new RaftNodeProcess(new RedisEndpoint("127.0.0.1", FreePorts.Next()), environment);
+        var server = new RaftNodeProcess(new RedisEndpoint("127.0.0.1", FreePorts.Next()), start);
         try
         {
             await server.RunAsync(arguments);
@@ -84,27 +79,27 @@ public sealed class RaftNodeProcess : IAsyncDisposable
     {
         if (IsRunning)
         {
-            Signals.Send(ProcessId, Signals.Kill);
+            _run!.Send(Signals.Kill);
         }
 
-        await _process!.WaitForExitAsync();
+        await _run!.WaitForEndAsync();
     }
 
     /// <summary>SIGSTOP: the kernel still takes bytes for it, but it does not answer.</summary>
-    public void Pause() => Signals.Send(ProcessId, Signals.Stop);
+    public void Pause() => _run!.Send(Signals.Stop);
 
     /// <summary>SIGCONT: goes on after <see cref="Pause"/>.</summary>
-    public void Resume() => Signals.Send(ProcessId, Signals.Continue);
+    public void Resume() => _run!.Send(Signals.Continue);
 
     /// <summary>SIGTERM: an orderly end. Returns when it is gone.</summary>
-    public Task StopAsync() => EndAsync(_process!);
+    public Task StopAsync() => EndAsync(_run!);
 
     /// <summary>Starts it again on the same port with the data that it left; kills it first if it runs.</summary>
     /// <inheritdoc cref="StartAsync(string[])"/>
     public async Task RestartAsync(params string[] arguments)
     {
         await KillAsync();
-        _process!.Dispose();
+        _run!.Dispose();
         await RunAsync(arguments);
     }
 
@@ -120,69 +115,52 @@ public sealed class RaftNodeProcess : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        if (_process is not null)
+        if (_run is not null)
         {
             try
             {
-                await EndAsync(_process);
+                await EndAsync(_run);
             }
             finally
             {
-                _process.Dispose();
+                _run.Dispose();
                 _directory.Dispose();
             }
         }
     }
 
-    private async Task EndAsync(Process process)
+    private async Task EndAsync(IServerRun run)
     {
-        if (!process.HasExited)
+        if (run.IsRunning)
         {
-            Signals.Send(process.Id, Signals.Terminate);
+            run.Send(Signals.Terminate);
 
             // One that is paused hears of it when it goes on.
-            Signals.Send(process.Id, Signals.Continue);
+            run.Send(Signals.Continue);
         }
 
         using var patience = new CancellationTokenSource(EndDeadline);
         try
         {
-            await process.WaitForExitAsync(patience.Token);
+            await run.WaitForEndAsync().WaitAsync(patience.Token);
         }
         catch (OperationCanceledException late)
         {
-            Signals.Send(process.Id, Signals.Kill);
+            run.Send(Signals.Kill);
             throw new InvalidOperationException($"RaftNode on {Endpoint} did not end within {EndDeadline.TotalSeconds} s of SIGTERM.", late);
         }
     }
 
     private async Task RunAsync(string[] arguments)
     {
-        lock (_lock)
-        {
-            _errors.Clear();
-        }
-
-        var program = Path.Combine(_environment?.GetValueOrDefault(BuildVariable) ?? AppContext.BaseDirectory, "RaftNode.dll");
         string[] file = arguments is [var first, ..] && !first.StartsWith("--", StringComparison.Ordinal) ? [first] : [];
-        _process = await ProcessStarter.StartAsync(
-            "dotnet",
-            TakeError,
-            ["exec", program, .. file, "--port", $"{Endpoint.Port}", "--dir", Folder, "--save", "", "--enable-debug-command", "local", .. arguments.Skip(file.Length)],
-            _environment);
+        string[] defaults = ["--port", $"{Endpoint.Port}", "--dir", Folder, "--save", "", "--enable-debug-command", "local"];
+        _run = await _start([.. file, .. defaults, .. arguments.Skip(file.Length)]);
         await Eventually.Is(async () => !IsRunning || (await Ping.SendAsync(Endpoint)).Length > 0, StartDeadline);
         if (!IsRunning)
         {
-            await _process.WaitForExitAsync();
+            await _run.WaitForEndAsync();
             throw new InvalidOperationException($"RaftNode on {Endpoint} ended with code {ExitCode}:\n{Errors}");
-        }
-    }
-
-    private void TakeError(string line)
-    {
-        lock (_lock)
-        {
-            _errors.AppendLine(line);
         }
     }
 }

@@ -11,7 +11,7 @@ public sealed class ClientLimitsTests
     [Fact]
     public async Task More_clients_than_maxclients_are_told_so_and_those_who_are_here_are_served()
     {
-        await using var server = await RaftNodeProcess.StartAsync("--maxclients", "2");
+        await using var server = await InProcess.StartAsync("--maxclients", "2");
         await using var first = await TextClient.ConnectAsync(server.Endpoint);
         Assert.Equal("+PONG", await first.AskAsync("PING"));
         await using var second = await TextClient.ConnectAsync(server.Endpoint);
@@ -26,7 +26,7 @@ public sealed class ClientLimitsTests
     [Fact]
     public async Task An_idle_client_is_closed_after_the_timeout_and_a_subscriber_is_not()
     {
-        await using var server = await RaftNodeProcess.StartAsync("--timeout", "1");
+        await using var server = await InProcess.StartAsync("--timeout", "1");
         await using var subscriber = await TextClient.ConnectAsync(server.Endpoint);
         await subscriber.SendAsync("SUBSCRIBE c\r\n");
         await using var idle = await TextClient.ConnectAsync(server.Endpoint);
@@ -40,7 +40,7 @@ public sealed class ClientLimitsTests
     [Fact]
     public async Task A_subscriber_that_does_not_read_is_closed_beyond_its_hard_limit()
     {
-        await using var server = await RaftNodeProcess.StartAsync("--client-output-buffer-limit", "pubsub", "1mb", "0", "0");
+        await using var server = await InProcess.StartAsync("--client-output-buffer-limit", "pubsub", "1mb", "0", "0");
         await using var subscriber = await TextClient.ConnectAsync(server.Endpoint);
         await subscriber.SendAsync("SUBSCRIBE c\r\n");
         await using var publisher = await TextClient.ConnectAsync(server.Endpoint);
@@ -52,7 +52,7 @@ public sealed class ClientLimitsTests
     [Fact]
     public async Task A_reply_beyond_the_hard_limit_closes_its_client_and_none_of_it_is_sent()
     {
-        await using var server = await RaftNodeProcess.StartAsync("--client-output-buffer-limit", "normal", "100kb", "0", "0");
+        await using var server = await InProcess.StartAsync("--client-output-buffer-limit", "normal", "100kb", "0", "0");
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
         await client.AskAsync($"SETRANGE k {Megabyte} x");
 
@@ -67,7 +67,7 @@ public sealed class ClientLimitsTests
     [Fact]
     public async Task Client_list_tells_what_waits_for_a_client_and_what_it_has_asked()
     {
-        await using var server = await RaftNodeProcess.StartAsync();
+        await using var server = await InProcess.StartAsync();
         await using var subscriber = await TextClient.ConnectAsync(server.Endpoint);
         await subscriber.SendAsync("CLIENT SETNAME slow\r\nSUBSCRIBE c\r\n");
         await using var waiting = await TextClient.ConnectAsync(server.Endpoint);
@@ -89,7 +89,7 @@ public sealed class ClientLimitsTests
     [Fact]
     public async Task A_subscriber_beyond_its_soft_limit_is_closed_after_a_while()
     {
-        await using var server = await RaftNodeProcess.StartAsync("--client-output-buffer-limit", "pubsub", "0", "1kb", "1");
+        await using var server = await InProcess.StartAsync("--client-output-buffer-limit", "pubsub", "0", "1kb", "1");
         await using var subscriber = await TextClient.ConnectAsync(server.Endpoint);
         await subscriber.SendAsync("SUBSCRIBE c\r\n");
         await using var publisher = await TextClient.ConnectAsync(server.Endpoint);
@@ -103,7 +103,7 @@ public sealed class ClientLimitsTests
     public async Task A_client_that_asks_before_it_reads_gets_all_its_replies_when_it_reads()
     {
         const int Replies = 600;
-        await using var server = await RaftNodeProcess.StartAsync();
+        await using var server = await InProcess.StartAsync();
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
         await client.AskAsync("SETRANGE k 1048575 x");
 
@@ -128,7 +128,7 @@ public sealed class ClientLimitsTests
     [InlineData("ZRANDMEMBER z -9223372036854775807")]
     public async Task Who_asks_for_more_than_its_hard_limit_is_closed_and_the_rest_is_not_written(string request)
     {
-        await using var server = await RaftNodeProcess.StartAsync("--client-output-buffer-limit", "normal", "1mb", "0", "0");
+        await using var server = await InProcess.StartAsync("--client-output-buffer-limit", "normal", "1mb", "0", "0");
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
         await client.AskAsync("SADD numbers 1");
         await client.AskAsync("SADD words a");
@@ -145,7 +145,7 @@ public sealed class ClientLimitsTests
     [Fact]
     public async Task A_reply_that_nobody_wants_is_not_written_to_its_end()
     {
-        await using var server = await RaftNodeProcess.StartAsync();
+        await using var server = await InProcess.StartAsync();
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
         await client.AskAsync("SADD s a");
 
@@ -157,7 +157,7 @@ public sealed class ClientLimitsTests
     [Fact]
     public async Task No_string_can_be_longer_than_a_block_of_memory()
     {
-        await using var server = await RaftNodeProcess.StartAsync();
+        await using var server = await InProcess.StartAsync();
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
 
         Assert.Equal(
@@ -171,7 +171,7 @@ public sealed class ClientLimitsTests
     [Fact]
     public async Task A_request_longer_than_the_query_buffer_may_be_ends_the_connection()
     {
-        await using var server = await RaftNodeProcess.StartAsync("--client-query-buffer-limit", "1mb");
+        await using var server = await InProcess.StartAsync("--client-query-buffer-limit", "1mb");
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
         try
         {
@@ -192,7 +192,7 @@ public sealed class ClientLimitsTests
     [InlineData("*2\r\n$16385\r\n", "-ERR Protocol error: unauthenticated bulk length")]
     public async Task Who_has_not_given_the_password_can_only_send_little(string request, string error)
     {
-        await using var server = await RaftNodeProcess.StartAsync("--requirepass", "secret");
+        await using var server = await InProcess.StartAsync("--requirepass", "secret");
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
         await client.SendAsync(request);
         Assert.Equal([error], await client.LinesToEndAsync());
@@ -205,7 +205,7 @@ public sealed class ClientLimitsTests
     [Fact]
     public async Task Who_has_reset_a_connection_can_only_send_little_until_it_gives_the_password_again()
     {
-        await using var server = await RaftNodeProcess.StartAsync("--requirepass", "secret");
+        await using var server = await InProcess.StartAsync("--requirepass", "secret");
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
         Assert.Equal("+OK", await client.AskAsync("AUTH secret"));
         Assert.Equal("+RESET", await client.AskAsync("RESET"));
@@ -218,7 +218,7 @@ public sealed class ClientLimitsTests
     [Fact]
     public async Task Another_length_of_strings_counts_for_those_who_are_here_too()
     {
-        await using var server = await RaftNodeProcess.StartAsync();
+        await using var server = await InProcess.StartAsync();
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
         Assert.Equal("+OK", await client.AskAsync("CONFIG SET proto-max-bulk-len 1mb"));
 
@@ -230,7 +230,7 @@ public sealed class ClientLimitsTests
     [Fact]
     public async Task A_transaction_longer_than_the_query_buffer_may_be_ends_the_connection()
     {
-        await using var server = await RaftNodeProcess.StartAsync("--client-query-buffer-limit", "1mb");
+        await using var server = await InProcess.StartAsync("--client-query-buffer-limit", "1mb");
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
         Assert.Equal("+OK", await client.AskAsync("MULTI"));
 
@@ -255,7 +255,7 @@ public sealed class ClientLimitsTests
     [InlineData("HELLO 2 SETNAME")]
     public async Task A_name_is_no_longer_than_a_line_of_the_log_should_be(string command)
     {
-        await using var server = await RaftNodeProcess.StartAsync();
+        await using var server = await InProcess.StartAsync();
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
 
         Assert.Equal("-ERR Client names cannot be longer than 1024 bytes.", await client.AskAsync($"{command} {new string('n', 1025)}"));
@@ -267,7 +267,7 @@ public sealed class ClientLimitsTests
     [Fact]
     public async Task A_client_that_is_named_twice_is_listed_once()
     {
-        await using var server = await RaftNodeProcess.StartAsync();
+        await using var server = await InProcess.StartAsync();
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
         var id = (await client.AskAsync("CLIENT ID"))![1..];
 
@@ -277,9 +277,9 @@ public sealed class ClientLimitsTests
     [Fact]
     public async Task A_port_belongs_to_one_server()
     {
-        await using var server = await RaftNodeProcess.StartAsync();
+        await using var server = await InProcess.StartAsync();
 
-        await Assert.ThrowsAsync<InvalidOperationException>(() => RaftNodeProcess.StartAsync("--port", $"{server.Endpoint.Port}"));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => InProcess.StartAsync("--port", $"{server.Endpoint.Port}"));
     }
 
     [Fact]
@@ -287,7 +287,7 @@ public sealed class ClientLimitsTests
     {
         using var directory = new TemporaryDirectory();
         var path = Path.Combine(directory.Path, "server.sock");
-        await using var server = await RaftNodeProcess.StartAsync("--unixsocket", path, "--unixsocketperm", "700");
+        await using var server = await InProcess.StartAsync("--unixsocket", path, "--unixsocketperm", "700");
         await using var client = await TextClient.ConnectAsync(path);
 
         Assert.Equal("+PONG", await client.AskAsync("PING"));

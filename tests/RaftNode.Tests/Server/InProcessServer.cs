@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Logging;
+using RaftNode.Embedding;
 using RaftNode.Server.Configuration;
 using RaftNode.Server.Metrics;
 using RaftNode.Server;
@@ -10,8 +11,7 @@ namespace RaftNode.Tests.Server;
 /// <summary>A whole server on a thread of the tests, which starts in a few milliseconds.</summary>
 internal sealed class InProcessServer : IDisposable
 {
-    private readonly RedisServer _server;
-    private readonly Thread _thread;
+    private readonly EmbeddedServer _server;
     private readonly TemporaryDirectory _folder = new();
 
     /// <summary>Starts a server with settings as lines of redis.conf.</summary>
@@ -26,23 +26,21 @@ internal sealed class InProcessServer : IDisposable
     public InProcessServer(ILogger log, IEnumerable<string> lines)
     {
         Port = FreePorts.Next();
-        string[] own = [$"port {Port}", $"dir {_folder.Path}", "save \"\""];
+        string[] own = [$"port {Port}", $"dir {_folder.Path}", "save \"\"", "busy-wait-microseconds 0"];
         var setup = ServerSetup.Read(new CommandLine(null, [.. own.Concat(lines).Select(line => (line, "test"))]));
-        _server = RedisServer.Create(setup, TimeProvider.System, log);
-        _server.Open();
-        _thread = new Thread(Run) { IsBackground = true };
-        _thread.Start();
+        _server = new EmbeddedServer(setup, testClock: null, log);
+        _server.Opened.GetAwaiter().GetResult();
     }
 
     public int Port { get; }
 
-    public MetricsCache Metrics => _server.Metrics;
+    public MetricsCache Metrics => _server.Metrics!;
 
     /// <summary>Whether it serves still.</summary>
-    public bool IsRunning => _thread.IsAlive;
+    public bool IsRunning => !_server.Ended.IsCompleted;
 
     /// <summary>The exception that ended it before it was told to end, or null.</summary>
-    public Exception? Failure { get; private set; }
+    public Exception? Failure => IsRunning ? null : _server.Ended.Result;
 
     public TestConnection Connect() => new(Port);
 
@@ -53,20 +51,8 @@ internal sealed class InProcessServer : IDisposable
         {
             _server.Stop();
         }
-        while (!_thread.Join(TimeSpan.FromMilliseconds(200)));
-        _server.Dispose();
+        while (!_server.Ended.Wait(TimeSpan.FromMilliseconds(200)));
         _folder.Dispose();
-    }
-
-    private void Run()
-    {
-        try
-        {
-            _server.Run();
-        }
-        catch (Exception problem)
-        {
-            Failure = problem;
-        }
+        Assert.True(_server.LeakedBytes == 0, $"The server has left {_server.LeakedBytes} bytes of native memory.");
     }
 }

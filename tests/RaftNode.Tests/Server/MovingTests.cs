@@ -9,7 +9,7 @@ public sealed class MovingTests
     [Fact]
     public async Task A_server_moves_to_another_port_and_keeps_its_clients()
     {
-        await using var server = await RaftNodeProcess.StartAsync();
+        await using var server = await InProcess.StartAsync();
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
         var port = FreePorts.Next();
 
@@ -26,8 +26,8 @@ public sealed class MovingTests
     [Fact]
     public async Task A_server_that_cannot_move_stays_where_it_is()
     {
-        await using var server = await RaftNodeProcess.StartAsync();
-        await using var other = await RaftNodeProcess.StartAsync();
+        await using var server = await InProcess.StartAsync();
+        await using var other = await InProcess.StartAsync();
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
 
         Assert.Equal(
@@ -45,7 +45,7 @@ public sealed class MovingTests
     [Fact]
     public async Task A_server_listens_on_more_addresses_and_on_fewer()
     {
-        await using var server = await RaftNodeProcess.StartAsync();
+        await using var server = await InProcess.StartAsync();
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
         var elsewhere = new RedisEndpoint("127.0.0.2", server.Endpoint.Port);
 

@@ -7,6 +7,8 @@ namespace RaftNode.Tests.Server;
 /// <summary>Speaks to a server in inline commands and reads lines, as a person with telnet does.</summary>
 internal sealed class TextClient : IAsyncDisposable
 {
+    private const int ReadBytes = 32 * 1024;
+
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
 
     private readonly Socket _socket;
@@ -15,7 +17,7 @@ internal sealed class TextClient : IAsyncDisposable
     private TextClient(Socket socket)
     {
         _socket = socket;
-        _reader = new StreamReader(new NetworkStream(socket, ownsSocket: true), Encoding.Latin1);
+        _reader = new StreamReader(new NetworkStream(socket, ownsSocket: true), Encoding.Latin1, bufferSize: ReadBytes);
     }
 
     public static Task<TextClient> ConnectAsync(RedisEndpoint endpoint) =>

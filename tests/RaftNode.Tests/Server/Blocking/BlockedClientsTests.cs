@@ -10,7 +10,7 @@ public sealed class BlockedClientsTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _server = await RaftNodeProcess.StartAsync();
+        _server = await InProcess.StartAsync();
         _other = await TextClient.ConnectAsync(_server.Endpoint);
     }
 

@@ -95,7 +95,7 @@ public sealed class FileExchangeTests : IDisposable
     private string[] TheirSettings(string hasRdbBase) =>
         [$"dir {_folder.Path}", "appendonly yes", "appendfsync no", "auto-aof-rewrite-percentage 0", $"aof-use-rdb-preamble {hasRdbBase}"];
 
-    private Task<RaftNodeProcess> StartOursAsync(params string[] arguments) => RaftNodeProcess.StartAsync(["--dir", _folder.Path, .. arguments]);
+    private Task<RaftNodeProcess> StartOursAsync(params string[] arguments) => InProcess.StartAsync(["--dir", _folder.Path, .. arguments]);
 
     private static TestConnection Connect(int port) => new(port, TimeSpan.FromMinutes(5));
 

@@ -31,7 +31,7 @@ public sealed class HttpGuardTests
     [Fact]
     public async Task A_follower_that_forwards_closes_too()
     {
-        await using var group = await RaftGroupServers.FormAsync(2, "--raft.follower-proxy", "yes");
+        await using var group = await InProcess.FormGroupAsync(2, "--raft.follower-proxy", "yes");
         var leader = await group.LeaderAsync();
         var follower = group.Servers.Single(server => server != leader);
 

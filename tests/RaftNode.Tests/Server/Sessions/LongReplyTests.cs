@@ -82,7 +82,7 @@ public sealed class LongReplyTests
     [Fact]
     public async Task The_memory_of_one_that_is_gone_is_given_back_when_its_reader_goes()
     {
-        await using var server = await RaftNodeProcess.StartAsync();
+        await using var server = await InProcess.StartAsync();
         using var writer = new ByteConnection(server.Endpoint.Port);
         using (var reader = Connect(server.Endpoint.Port))
         {

@@ -13,7 +13,7 @@ public sealed class ClientPauseTests
     [Fact]
     public async Task Keys_whose_time_is_over_are_hidden_during_a_pause_and_removed_after_it()
     {
-        await using var server = await RaftNodeProcess.StartAsync();
+        await using var server = await InProcess.StartAsync();
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
         await client.SendAsync("SET k v PX 100\r\nCLIENT PAUSE 100000 WRITE\r\n");
         Assert.Equal("+OK", await client.LineAsync());
@@ -30,7 +30,7 @@ public sealed class ClientPauseTests
     [Fact]
     public async Task Who_is_paused_is_not_idle()
     {
-        await using var server = await RaftNodeProcess.StartAsync("--timeout", "1");
+        await using var server = await InProcess.StartAsync("--timeout", "1");
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
         Assert.Equal("+OK", await client.AskAsync("CLIENT PAUSE 100000 WRITE"));
         await using var paused = await TextClient.ConnectAsync(server.Endpoint);

@@ -7,7 +7,7 @@ public sealed class ClosingTests : IAsyncLifetime
 {
     private RaftNodeProcess _server = null!;
 
-    public async Task InitializeAsync() => _server = await RaftNodeProcess.StartAsync();
+    public async Task InitializeAsync() => _server = await InProcess.StartAsync();
 
     public async Task DisposeAsync() => await _server.DisposeAsync();
 

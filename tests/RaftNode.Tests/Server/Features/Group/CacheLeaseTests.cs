@@ -45,7 +45,7 @@ public sealed class CacheLeaseTests
     [Fact]
     public async Task A_client_that_hangs_is_waited_for_once()
     {
-        await using var group = await RaftGroupServers.FormAsync(1, "--raft.election-timeout", "600000");
+        await using var group = await InProcess.FormGroupAsync(1, "--raft.election-timeout", "600000");
         var server = group.Servers[0];
 
         // On a busy machine the lease may end before the first write.
@@ -66,7 +66,7 @@ public sealed class CacheLeaseTests
     [Fact]
     public async Task A_wrong_use_gets_an_error_that_says_what_to_do()
     {
-        await using var group = await RaftGroupServers.StartAsync(1);
+        await using var group = await InProcess.StartMembersAsync(1);
         var server = group.Servers[0];
         await using var plain = await TextClient.ConnectAsync(server.Endpoint);
         Assert.Contains("HELLO 3", await plain.AskAsync("RAFT.CACHE OPEN"), StringComparison.Ordinal);
@@ -96,7 +96,7 @@ public sealed class CacheLeaseTests
     }
 
     private static Task<RaftGroupServers> FormWithEndlessLeasesAsync() =>
-        RaftGroupServers.FormAsync(1, "--raft.election-timeout", "3600000", "--raft.cache-lease", "3600000");
+        InProcess.FormGroupAsync(1, "--raft.election-timeout", "3600000", "--raft.cache-lease", "3600000");
 
     /// <summary>Opens a cache of the keys a and b, and returns its connection for leases.</summary>
     private static async Task<TextClient> OpenAsync(RaftNodeProcess server)

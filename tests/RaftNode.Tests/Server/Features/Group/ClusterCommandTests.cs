@@ -8,7 +8,7 @@ public sealed class ClusterCommandTests
     [Fact]
     public async Task Every_member_knows_the_replicas_of_the_leader_the_keys_of_a_slot_and_what_can_be_asked()
     {
-        await using var group = await RaftGroupServers.FormAsync(3);
+        await using var group = await InProcess.FormGroupAsync(3);
         var leader = await group.LeaderAsync();
         using var atLeader = new TestConnection(leader.Endpoint.Port);
         Assert.Equal("OK", atLeader.Ask("MSET {a}1 1 {a}2 2 b 3").AsString());

@@ -19,7 +19,7 @@ public sealed class GroupClient : IAsyncLifetime
     public async Task InitializeAsync()
     {
         // A busy machine does not make another one lead, unless a test has it so.
-        _group = await RaftGroupServers.FormAsync(3, "--raft.election-timeout", "4000");
+        _group = await InProcess.FormGroupAsync(3, "--raft.election-timeout", "4000");
         Connection = await ConnectionMultiplexer.ConnectAsync(new ConfigurationOptions
         {
             EndPoints = [.. _group.Servers.Select(server => new IPEndPoint(IPAddress.Loopback, server.Endpoint.Port))],

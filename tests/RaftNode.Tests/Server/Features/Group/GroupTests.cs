@@ -13,7 +13,7 @@ public sealed class GroupTests
     [Fact]
     public async Task What_was_written_is_on_all_members_and_survives_the_leader()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await RaftGroupServers.FormAsync(3, InProcess.Steady);
         var first = await group.LeaderAsync();
         for (var i = 0; i < 100; i++)
         {
@@ -34,7 +34,7 @@ public sealed class GroupTests
     [Fact]
     public async Task A_follower_counts_for_a_command_of_the_log_the_time_that_it_took_and_not_the_time_before()
     {
-        await using var group = await RaftGroupServers.FormAsync(2, "--enable-debug-command", "yes");
+        await using var group = await InProcess.FormGroupAsync(2, "--enable-debug-command", "yes");
         var leader = await group.LeaderAsync();
         var follower = group.Servers.First(server => server != leader);
         await AskTextAsync(follower, "PING");
@@ -51,7 +51,7 @@ public sealed class GroupTests
     [Fact]
     public async Task Who_has_joined_knows_the_leader()
     {
-        await using var group = await RaftGroupServers.StartAsync(2);
+        await using var group = await InProcess.StartMembersAsync(2);
         await AskTextAsync(group.Servers[0], "RAFT.CLUSTER", "INIT");
         Assert.Equal("OK", await AskTextAsync(group.Servers[1], "RAFT.CLUSTER", "JOIN", $"{group.Servers[0].Endpoint}"));
 
@@ -61,7 +61,7 @@ public sealed class GroupTests
     [Fact]
     public async Task A_follower_sends_clients_that_write_to_the_leader()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
         var follower = group.Servers.First(server => server != leader);
 
@@ -76,7 +76,7 @@ public sealed class GroupTests
     [Fact]
     public async Task A_cluster_client_is_told_the_state_and_the_nodes_as_text()
     {
-        await using var group = await RaftGroupServers.FormAsync(1);
+        await using var group = await InProcess.FormGroupAsync(1);
         await group.LeaderAsync();
 
         var info = (await RaftGroupServers.AskAsync(group.Servers[0], "CLUSTER", "INFO")).AsString();
@@ -89,7 +89,7 @@ public sealed class GroupTests
     [Fact]
     public async Task A_server_is_a_member_of_nothing_until_it_is_told_to_be()
     {
-        await using var group = await RaftGroupServers.StartAsync(1);
+        await using var group = await InProcess.StartMembersAsync(1);
 
         Assert.Equal(NoGroup, await AskTextAsync(group.Servers[0], "GET", "a"));
         Assert.StartsWith("ERR cluster id must be 32 characters", await AskTextAsync(group.Servers[0], "RAFT.CLUSTER", "INIT", "short"), StringComparison.Ordinal);
@@ -105,7 +105,7 @@ public sealed class GroupTests
     [Fact]
     public async Task A_server_whose_answer_got_lost_when_it_was_taken_in_is_still_the_same_member()
     {
-        await using var group = await RaftGroupServers.FormAsync(1);
+        await using var group = await InProcess.FormGroupAsync(1);
         var leader = await group.LeaderAsync();
         string[] newcomer = ["127.0.0.1:1", "127.0.0.1:2"];
 
@@ -123,7 +123,7 @@ public sealed class GroupTests
     [Fact]
     public async Task A_leader_that_is_to_go_says_when_the_group_has_agreed_on_that()
     {
-        await using var group = await RaftGroupServers.FormAsync(5);
+        await using var group = await InProcess.FormGroupAsync(5);
         for (var i = 0; i < 3; i++)
         {
             var leader = await group.LeaderAsync();
@@ -136,7 +136,7 @@ public sealed class GroupTests
     [Fact]
     public async Task A_leader_that_lost_its_majority_answers_nothing_that_was_not_agreed_upon()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var old = await group.LeaderAsync();
         Assert.Equal("OK", await AskTextAsync(old, "SET", "a", "before"));
         var others = group.Servers.Where(server => server != old).ToArray();
@@ -170,7 +170,7 @@ public sealed class GroupTests
     [Fact]
     public async Task The_lead_is_handed_over_to_whom_is_named()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var old = await group.LeaderAsync();
         var next = group.Servers.First(server => server != old);
         var id = await RaftGroupServers.InfoAsync(next, "raft_node_id");
@@ -185,7 +185,7 @@ public sealed class GroupTests
     [Fact]
     public async Task The_lead_is_not_handed_over_to_a_member_that_is_gone()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, "--raft.election-timeout", "1000");
+        await using var group = await InProcess.FormGroupAsync(3);
         var leader = await group.LeaderAsync();
         using var client = new TestConnection(leader.Endpoint.Port);
         Assert.Equal("OK", client.Ask("SET a 1").AsString());
@@ -198,7 +198,7 @@ public sealed class GroupTests
     [Fact]
     public async Task A_member_that_was_away_gets_the_leaders_snapshot()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
         var away = group.Servers.First(server => server != leader);
         await away.KillAsync();
@@ -221,7 +221,7 @@ public sealed class GroupTests
     [Fact]
     public async Task Of_an_answer_that_is_too_long_it_is_known_that_there_was_one()
     {
-        await using var group = await RaftGroupServers.FormAsync(1);
+        await using var group = await InProcess.FormGroupAsync(1);
         var server = await group.LeaderAsync();
         await AskTextAsync(server, "SETRANGE", "long", $"{70 << 20}", "x");
 
@@ -233,7 +233,7 @@ public sealed class GroupTests
     [Fact]
     public async Task A_numbered_request_has_its_effect_once_however_often_it_is_sent()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var first = await group.LeaderAsync();
         Assert.Equal("1", await AskTextAsync(first, "RAFT.ONCE", "77", "1", "0", "INCR", "counter"));
         Assert.Equal("1", await AskTextAsync(first, "RAFT.ONCE", "77", "1", "0", "INCR", "counter"));
@@ -260,7 +260,7 @@ public sealed class GroupTests
     [Fact]
     public async Task A_follower_answers_reads_that_the_leader_has_confirmed()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
         var follower = group.Servers.First(server => server != leader);
         using var reader = new TestConnection(follower.Endpoint.Port);
@@ -280,7 +280,7 @@ public sealed class GroupTests
     [Fact]
     public async Task A_follower_asks_the_leader_once_for_all_reads_of_a_pipeline()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
         var follower = group.Servers.First(server => server != leader);
         using var reader = new TestConnection(follower.Endpoint.Port);
@@ -299,7 +299,7 @@ public sealed class GroupTests
     [Fact]
     public async Task A_follower_that_hears_of_no_leader_answers_only_stale_reads_and_those_for_a_while()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
         var follower = group.Servers.First(server => server != leader);
         Assert.Equal("OK", await AskTextAsync(leader, "SET", "a", "1"));
@@ -331,7 +331,7 @@ public sealed class GroupTests
     public async Task Info_and_metrics_tell_of_the_group()
     {
         var port = FreePorts.Next();
-        await using var group = await RaftGroupServers.StartAsync(2);
+        await using var group = await InProcess.StartMembersAsync(2);
         var leader = await group.AddServerAsync("--http-port", $"{port}");
         await RaftGroupServers.AskAsync(leader, "RAFT.CLUSTER", "INIT");
         await group.LeaderAsync();
@@ -360,7 +360,7 @@ public sealed class GroupTests
     [InlineData("SHUTDOWN")]
     public async Task A_leader_that_is_stopped_hands_over_before(string? command)
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await RaftGroupServers.FormAsync(3, InProcess.Steady);
         var leader = await group.LeaderAsync();
         var term = long.Parse((await RaftGroupServers.InfoAsync(leader, "raft_current_term"))!);
         using var client = new TestConnection(leader.Endpoint.Port);
@@ -383,7 +383,7 @@ public sealed class GroupTests
     [Fact]
     public async Task A_leader_that_is_stopped_while_it_hands_over_ends_once_that_is_done()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
         var next = group.Servers.First(server => server != leader);
         using var client = new TestConnection(leader.Endpoint.Port);
@@ -408,7 +408,7 @@ public sealed class GroupTests
         using var taken = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Loopback, 0);
         taken.Start();
         var port = ((System.Net.IPEndPoint)taken.LocalEndpoint).Port;
-        await using var group = await RaftGroupServers.StartAsync(0);
+        await using var group = await InProcess.StartMembersAsync(0);
         var server = await group.AddServerAsync("--raft.port", $"{port}");
 
         Assert.StartsWith("ERR this server cannot be a member", await AskTextAsync(server, "RAFT.CLUSTER", "INIT"), StringComparison.Ordinal);
@@ -423,7 +423,7 @@ public sealed class GroupTests
     [InlineData("CONFIG SET maxclients 100 AppendOnly YES", "ERR CONFIG SET failed (possibly related to argument 'appendonly') - the log of the Raft group keeps the data")]
     public async Task Beside_the_log_of_a_group_no_other_files_are_made(string command, string error)
     {
-        await using var group = await RaftGroupServers.StartAsync(1);
+        await using var group = await InProcess.StartMembersAsync(1);
 
         Assert.Equal(error, await AskTextAsync(group.Servers[0], command.Split(' ')));
         Assert.Equal("OK", await AskTextAsync(group.Servers[0], "CONFIG", "SET", "appendonly", "no"));

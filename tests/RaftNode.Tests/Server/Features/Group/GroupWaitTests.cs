@@ -8,7 +8,7 @@ public sealed class GroupWaitTests
     [Fact]
     public async Task Wait_answers_at_once_how_many_others_have_the_last_write_on_disk()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
         using var client = new TestConnection(leader.Endpoint.Port);
 
@@ -25,7 +25,7 @@ public sealed class GroupWaitTests
     [Fact]
     public async Task Wait_waits_for_more_members_until_its_time_is_over()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
         var away = group.Servers.First(server => server != leader);
         using var client = new TestConnection(leader.Endpoint.Port);
@@ -45,7 +45,7 @@ public sealed class GroupWaitTests
     [Fact]
     public async Task Wait_is_for_the_leader()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
         var follower = group.Servers.First(server => server != leader);
         using var asking = new TestConnection(follower.Endpoint.Port);
@@ -62,7 +62,7 @@ public sealed class GroupWaitTests
     [Fact]
     public async Task Who_has_waited_for_a_snapshot_is_told_of_a_lost_majority_as_everybody_is()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
         using var client = new TestConnection(leader.Endpoint.Port);
         Assert.Equal("OK", client.Ask("SET a 1").AsString());

@@ -12,7 +12,7 @@ public sealed class HalfClosedTests
     [InlineData("yes")]
     public async Task Who_sends_nothing_more_is_answered_by_every_member_what_it_has_asked_for(string isProxy)
     {
-        await using var group = await RaftGroupServers.FormAsync(3, "--raft.follower-proxy", isProxy);
+        await using var group = await InProcess.FormGroupAsync(3, "--raft.follower-proxy", isProxy);
         var leader = await group.LeaderAsync();
 
         Assert.Equal("+OK\r\n", await AskAsync(leader, "SET a 1\r\n"));
@@ -36,7 +36,7 @@ public sealed class HalfClosedTests
     [Fact]
     public async Task A_forwarded_write_is_answered_at_whatever_step_the_input_ends()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, "--raft.follower-proxy", "yes");
+        await using var group = await InProcess.FormGroupAsync(3, "--raft.follower-proxy", "yes");
         var leader = await group.LeaderAsync();
         var follower = group.Servers.First(server => server != leader);
 

@@ -9,7 +9,7 @@ public sealed class JoinTests
     [Fact]
     public async Task Each_command_of_a_set_up_script_succeeds_right_after_the_OK_of_the_one_before()
     {
-        await using var group = await RaftGroupServers.StartAsync(3);
+        await using var group = await InProcess.StartMembersAsync(3);
         using var first = new TestConnection(group.Servers[0].Endpoint.Port);
         using var second = new TestConnection(group.Servers[1].Endpoint.Port);
         using var third = new TestConnection(group.Servers[2].Endpoint.Port);
@@ -29,7 +29,7 @@ public sealed class JoinTests
     [Fact]
     public async Task The_founder_that_completes_a_majority_answers_once_there_is_a_leader()
     {
-        await using var group = await RaftGroupServers.StartAsync(0);
+        await using var group = await InProcess.StartMembersAsync(0);
         var members = new List<string>();
         foreach (var id in (string[])["1", "2"])
         {
@@ -47,7 +47,7 @@ public sealed class JoinTests
     [Fact]
     public async Task A_server_with_a_password_cannot_join_a_group_without_one()
     {
-        await using var group = await RaftGroupServers.FormAsync(1);
+        await using var group = await InProcess.FormGroupAsync(1);
         var newcomer = await group.AddServerAsync("--requirepass", "its-own");
         using var connection = new TestConnection(newcomer.Endpoint.Port);
         connection.Ask("AUTH its-own");
@@ -62,10 +62,10 @@ public sealed class JoinTests
     [Fact]
     public async Task A_server_with_another_secret_is_told_so_and_is_a_member_once_it_has_the_right_one()
     {
-        await using var group = await RaftGroupServers.StartAsync(1);
+        await using var group = await InProcess.StartMembersAsync(1);
         await AskTextAsync(group.Servers[0], "RAFT.CLUSTER", "INIT");
         string[] arguments = ["--raft.enabled", "yes", "--raft.port", $"{FreePorts.Next()}", "--raft.secret"];
-        await using var newcomer = await RaftNodeProcess.StartAsync([.. arguments, "another"]);
+        await using var newcomer = await InProcess.StartAsync([.. arguments, "another"]);
 
         var answer = await AskTextAsync(newcomer, "RAFT.CLUSTER", "JOIN", $"{group.Servers[0].Endpoint}");
 
@@ -79,8 +79,8 @@ public sealed class JoinTests
     [Fact]
     public async Task A_server_without_the_password_of_the_others_is_told_so_at_once()
     {
-        await using var group = await RaftGroupServers.StartAsync(1, "--requirepass", "right");
-        await using var newcomer = await RaftNodeProcess.StartAsync("--raft.enabled", "yes", "--raft.port", $"{FreePorts.Next()}");
+        await using var group = await InProcess.StartMembersAsync(1, "--requirepass", "right");
+        await using var newcomer = await InProcess.StartAsync("--raft.enabled", "yes", "--raft.port", $"{FreePorts.Next()}");
 
         Assert.Matches(
             $"^ERR failed to connect to cluster for join: {group.Servers[0].Endpoint}: .*NOAUTH", await AskTextAsync(newcomer, "RAFT.CLUSTER", "JOIN", $"{group.Servers[0].Endpoint}"));
@@ -90,7 +90,7 @@ public sealed class JoinTests
     [Fact]
     public async Task A_server_whose_id_somebody_else_has_is_told_so_at_once_whomever_it_asks()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var newcomer = await group.AddServerAsync("--raft.id", "1");
 
         Assert.EndsWith("ERR node id has already been used in this cluster", await AskTextAsync(newcomer, ["RAFT.CLUSTER", "JOIN", .. group.Servers.Take(3).Select(server => $"{server.Endpoint}")]), StringComparison.Ordinal);
@@ -99,7 +99,7 @@ public sealed class JoinTests
     [Fact]
     public async Task Another_address_takes_the_place_of_one_where_nobody_answers()
     {
-        await using var group = await RaftGroupServers.StartAsync(2);
+        await using var group = await InProcess.StartMembersAsync(2);
         var (first, newcomer) = (group.Servers[0], group.Servers[1]);
         await AskTextAsync(first, "RAFT.CLUSTER", "INIT");
 
@@ -113,7 +113,7 @@ public sealed class JoinTests
     [Fact]
     public async Task Who_gives_up_says_what_was_wrong_at_last()
     {
-        await using var group = await RaftGroupServers.StartAsync(1, "--raft.join-timeout", "2000");
+        await using var group = await InProcess.StartMembersAsync(1, "--raft.join-timeout", "2000");
 
         var address = $"127.0.0.1:{FreePorts.Next()}";
         Assert.Matches($"^ERR failed to connect to cluster for join: {address}: .*refused", await AskTextAsync(group.Servers[0], "RAFT.CLUSTER", "JOIN", address));
@@ -122,7 +122,7 @@ public sealed class JoinTests
     [Fact]
     public async Task A_server_that_is_to_join_all_passes_over_itself()
     {
-        await using var group = await RaftGroupServers.StartAsync(2);
+        await using var group = await InProcess.StartMembersAsync(2);
         var (first, newcomer) = (group.Servers[0], group.Servers[1]);
         await AskTextAsync(first, "RAFT.CLUSTER", "INIT");
 
@@ -133,7 +133,7 @@ public sealed class JoinTests
     [Fact]
     public async Task The_port_for_members_is_no_address_to_join_by()
     {
-        await using var group = await RaftGroupServers.StartAsync(0);
+        await using var group = await InProcess.StartMembersAsync(0);
         var port = FreePorts.Next();
         var first = await group.AddServerAsync("--raft.port", $"{port}");
         var newcomer = await group.AddServerAsync("--raft.join-timeout", "7000");
@@ -149,7 +149,7 @@ public sealed class JoinTests
     [Fact]
     public async Task A_server_that_has_just_made_a_group_joins_no_other()
     {
-        await using var group = await RaftGroupServers.StartAsync(2);
+        await using var group = await InProcess.StartMembersAsync(2);
         await AskTextAsync(group.Servers[0], "RAFT.CLUSTER", "INIT");
         await AskTextAsync(group.Servers[1], "RAFT.CLUSTER", "INIT");
 
@@ -159,7 +159,7 @@ public sealed class JoinTests
     [Fact]
     public async Task A_member_that_has_lost_its_folder_takes_the_place_of_the_one_that_it_was()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
         var empty = group.Servers.First(server => server != leader);
         var id = await RaftGroupServers.InfoAsync(empty, "raft_node_id");
@@ -177,7 +177,7 @@ public sealed class JoinTests
     [Fact]
     public async Task A_leader_that_is_removed_says_how_it_joins_again()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
         Assert.Equal("OK", await AskTextAsync(leader, "RAFT.NODE", "REMOVE", (await RaftGroupServers.InfoAsync(leader, "raft_node_id"))!));
         var next = await group.LeaderAsync(except: leader);
@@ -196,7 +196,7 @@ public sealed class JoinTests
     [Fact]
     public async Task A_member_that_was_removed_while_it_was_away_says_so_and_joins_anew_with_an_empty_folder()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
         var away = group.Servers.First(server => server != leader);
         var id = (await RaftGroupServers.InfoAsync(away, "raft_node_id"))!;

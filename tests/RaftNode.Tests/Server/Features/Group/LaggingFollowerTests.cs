@@ -25,9 +25,11 @@ public sealed class LaggingFollowerTests
             Beat = transport => transport.Send(new HeartbeatRequest(Leader, 1, Term, Commit: 0, ++round)),
             Answer = Confirm,
         };
-        await using var servers = await RaftGroupServers.StartAsync(0);
+        await using var servers = await InProcess.StartMembersAsync(0);
         var port = FreePorts.Next();
-        var follower = await servers.AddServerAsync("--raft.port", $"{port}", "--raft.election-timeout", "1000");
+
+        // CREATE and the read wait for multiples of the election timeout, and this follower can win no election.
+        var follower = await servers.AddServerAsync("--raft.port", $"{port}", "--raft.election-timeout", "600");
         leader.SetMembers(TransportNodes.Members([(1, port), (Leader, leader.Port)]));
         string[] members = ["1", $"127.0.0.1:{port}", $"{follower.Endpoint}", $"{Leader}", $"127.0.0.1:{leader.Port}", "127.0.0.1:1"];
         Assert.Equal($"OK {ClusterId}", $"{await RaftGroupServers.AskAsync(follower, ["RAFT.CLUSTER", "CREATE", ClusterId, "1", .. members])}");

@@ -20,7 +20,7 @@ public sealed class LongRequestTests
     [Fact]
     public async Task A_long_value_costs_no_leader_and_others_are_served_meanwhile()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, Patient);
+        await using var group = await InProcess.FormGroupAsync(3, Patient);
         var leader = await group.LeaderAsync();
         var term = await RaftGroupServers.InfoAsync(leader, "raft_current_term");
         await using var connection = new NodeConnection(OptionsFor(leader));
@@ -43,7 +43,7 @@ public sealed class LongRequestTests
     [Fact]
     public async Task All_long_requests_come_to_the_same_on_all_members_and_after_a_restart()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, Patient);
+        await using var group = await InProcess.FormGroupAsync(3, Patient);
         var leader = await group.LeaderAsync();
         var text = new string('x', 3 << 20);
         await using (var connection = new NodeConnection(OptionsFor(leader)))
@@ -87,7 +87,7 @@ public sealed class LongRequestTests
     [Fact]
     public async Task A_follower_forwards_long_requests_too()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, [.. Patient, "--raft.follower-proxy", "yes"]);
+        await using var group = await InProcess.FormGroupAsync(3, [.. Patient, "--raft.follower-proxy", "yes"]);
         var leader = await group.LeaderAsync();
         var follower = group.Servers.First(server => server != leader);
         await using var connection = new NodeConnection(OptionsFor(follower));
@@ -100,7 +100,7 @@ public sealed class LongRequestTests
     [Fact]
     public async Task What_the_others_were_sent_is_executed_though_it_would_be_refused_by_now()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, Patient);
+        await using var group = await InProcess.FormGroupAsync(3, Patient);
         var leader = await group.LeaderAsync();
         const string Name = "a-key-that-is-longer-than-the-name-of-what-was-sent";
         Assert.Equal("OK", await AskTextAsync(leader, "SET", Name, "value"));
@@ -128,7 +128,7 @@ public sealed class LongRequestTests
     [Fact]
     public async Task A_password_that_is_set_while_a_request_is_sent_ahead_holds_from_the_next_request()
     {
-        await using var group = await RaftGroupServers.FormAsync(2, Patient);
+        await using var group = await InProcess.FormGroupAsync(2, Patient);
         var leader = await group.LeaderAsync();
         var before = await LastIndexAsync(leader);
         await using var administrator = new NodeConnection(OptionsFor(leader));

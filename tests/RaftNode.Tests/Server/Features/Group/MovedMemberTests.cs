@@ -10,7 +10,7 @@ public sealed class MovedMemberTests
     [Fact]
     public async Task A_member_that_has_moved_is_found_and_clients_are_sent_to_it()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
         var moved = group.Servers.First(server => server != leader);
         await group.MoveAsync(moved);
@@ -29,7 +29,7 @@ public sealed class MovedMemberTests
     [Fact]
     public async Task A_leader_that_has_moved_while_nobody_else_was_there_says_where_it_is()
     {
-        await using var group = await RaftGroupServers.FormAsync(1);
+        await using var group = await InProcess.FormGroupAsync(1);
         var server = group.Servers[0];
         await group.MoveAsync(server);
 
@@ -40,7 +40,7 @@ public sealed class MovedMemberTests
     [Fact]
     public async Task Members_that_have_all_moved_find_each_other_once_they_are_told_of_one()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         Assert.Equal("OK", await AskTextAsync(await group.LeaderAsync(), "SET", "a", "1"));
         foreach (var server in group.Servers)
         {
@@ -74,7 +74,7 @@ public sealed class MovedMemberTests
     [Fact]
     public async Task A_member_stays_at_the_address_that_the_group_was_made_with()
     {
-        await using var group = await RaftGroupServers.StartAsync(1);
+        await using var group = await InProcess.StartMembersAsync(1);
         var server = group.Servers[0];
         await AskTextAsync(server, "RAFT.CLUSTER", "CREATE", "0123456789abcdef0123456789abcdef", "1", "1", "mapped:1", "mapped:2");
 
@@ -90,7 +90,7 @@ public sealed class MovedMemberTests
     [Fact]
     public async Task Nobody_of_another_group_says_where_a_member_is()
     {
-        await using var group = await RaftGroupServers.FormAsync(1);
+        await using var group = await InProcess.FormGroupAsync(1);
 
         Assert.Equal(
             "ERR node id does not exist",

@@ -15,7 +15,7 @@ public sealed class PublishedMessagesTests
     [Fact]
     public async Task Subscribers_of_a_leader_that_was_cut_off_get_what_was_published_under_the_next_one_and_nothing_twice()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, "--raft.election-timeout", "1000");
+        await using var group = await InProcess.FormGroupAsync(3);
         var former = await group.LeaderAsync();
         using var subscriber = Subscribe(former);
         await RaftGroupServers.AskAsync(former, "PUBLISH", "news", "yesterday");
@@ -31,7 +31,7 @@ public sealed class PublishedMessagesTests
     [Fact]
     public async Task Subscribers_of_a_leader_that_was_started_again_get_what_is_published_from_then_on()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, "--raft.election-timeout", "1000");
+        await using var group = await InProcess.FormGroupAsync(3);
         var former = await group.LeaderAsync();
         await RaftGroupServers.AskAsync(former, "PUBLISH", "news", "yesterday");
         var next = await ReplaceAsync(group, former);
@@ -46,7 +46,7 @@ public sealed class PublishedMessagesTests
     [Fact]
     public async Task A_message_that_is_sent_again_under_its_number_is_delivered_once()
     {
-        await using var group = await RaftGroupServers.FormAsync(1);
+        await using var group = await InProcess.FormGroupAsync(1);
         var server = await group.LeaderAsync();
         using var subscriber = Subscribe(server);
 
@@ -63,7 +63,7 @@ public sealed class PublishedMessagesTests
     [Fact]
     public async Task Subscribers_of_a_follower_need_not_wait_for_a_heartbeat()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var former = await group.LeaderAsync();
         var others = group.Servers.Where(server => server != former).ToArray();
         foreach (var server in others)

@@ -12,7 +12,7 @@ public sealed class RoleTests
     [Fact]
     public async Task All_commands_of_all_members_agree_on_the_role_of_each()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, "--raft.election-timeout", "4000");
+        await using var group = await InProcess.FormGroupAsync(3, "--raft.election-timeout", "4000");
         await AgreeAsync(group, await group.LeaderAsync());
         var former = await group.LeaderAsync();
 
@@ -24,7 +24,7 @@ public sealed class RoleTests
     [Fact]
     public async Task A_server_that_is_no_member_yet_is_a_replica_of_nobody()
     {
-        await using var group = await RaftGroupServers.StartAsync(1);
+        await using var group = await InProcess.StartMembersAsync(1);
         using var connection = new TestConnection(group.Servers[0].Endpoint.Port);
 
         Assert.Equal([(Replica, ""), (Replica, ""), (Replica, "")], RolesOfItself(connection).Select(told => (told.Role, told.Master.Trim(':', '0'))));

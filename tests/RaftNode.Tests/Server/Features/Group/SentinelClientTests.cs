@@ -9,7 +9,7 @@ public sealed class SentinelClientTests
     [Fact]
     public async Task Who_has_subscribed_as_at_a_sentinel_is_told_of_the_next_leader_by_the_name_that_clients_have_for_the_group()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
         using var subscriber = new TestConnection(group.Servers.First(server => server != leader).Endpoint.Port);
         subscriber.Ask("SENTINEL GET-MASTER-ADDR-BY-NAME cache");
@@ -26,7 +26,7 @@ public sealed class SentinelClientTests
     [Fact]
     public async Task A_client_that_goes_on_writing_to_the_former_leader_is_sent_away_and_one_that_has_come_to_a_follower_stays()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
         using var served = new TestConnection(leader.Endpoint.Port);
         Assert.Equal("OK", served.Ask("SET key value").AsString());

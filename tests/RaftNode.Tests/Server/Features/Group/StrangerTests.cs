@@ -11,7 +11,7 @@ public sealed class StrangerTests
     [Fact]
     public async Task B19_who_only_believes_to_be_a_member_is_refused_and_disturbs_nobody()
     {
-        await using var group = await RaftGroupServers.StartAsync(0);
+        await using var group = await InProcess.StartMembersAsync(0);
         var members = new List<string>();
         for (var id = 1; id <= 3; id++)
         {
@@ -44,7 +44,7 @@ public sealed class StrangerTests
     [Fact]
     public async Task A_member_that_was_away_while_all_others_were_replaced_finds_back()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var away = group.Servers[2];
         await away.KillAsync();
         foreach (var _ in Enumerable.Range(0, 2))
@@ -77,7 +77,7 @@ public sealed class StrangerTests
     [Fact]
     public async Task A_leader_is_followed_though_its_removal_had_been_asked_for_and_was_never_agreed_upon()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var former = await group.LeaderAsync();
         var next = group.Servers.First(server => server != former);
         var nextId = (await RaftGroupServers.InfoAsync(next, "raft_node_id"))!;

@@ -1,6 +1,5 @@
 using RedisLib;
 using RedisLib.Connections;
-using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Info;
 
@@ -10,7 +9,7 @@ public sealed class InfoLinesTests
     [Fact]
     public async Task Each_line_of_INFO_stands_once_and_functions_are_counted()
     {
-        await using var server = await RaftNodeProcess.StartAsync();
+        await using var server = await InProcess.StartAsync();
         await using var connection = new NodeConnection(new NodeConnectionOptions { Endpoint = server.Endpoint });
         await connection.WaitUntilConnectedAsync();
         await connection.SendAsync(RedisCommand.Create("FUNCTION", "LOAD", "#!lua name=sums\nredis.register_function('one', function() return 1 end)"));

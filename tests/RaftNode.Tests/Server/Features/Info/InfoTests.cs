@@ -9,7 +9,7 @@ public sealed class InfoTests
     [Fact]
     public async Task Info_has_the_sections_that_are_asked_for()
     {
-        await using var server = await RaftNodeProcess.StartAsync();
+        await using var server = await InProcess.StartAsync();
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
 
         Assert.Equal(["# Server", "# Clients"], Titles(await client.TextAsync("INFO clients SERVER nosuch")));
@@ -23,7 +23,7 @@ public sealed class InfoTests
     [Fact]
     public async Task Info_counts_commands_their_times_and_their_errors()
     {
-        await using var server = await RaftNodeProcess.StartAsync();
+        await using var server = await InProcess.StartAsync();
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
         await client.AskAsync("SET k 1");
         await client.AskAsync("LPUSH k 1");
@@ -43,7 +43,7 @@ public sealed class InfoTests
     public async Task A_transaction_fails_when_it_is_discarded_and_not_when_one_of_its_commands_fails()
     {
         await using var redis = await RedisProcess.StartAsync();
-        await using var server = await RaftNodeProcess.StartAsync();
+        await using var server = await InProcess.StartAsync();
 
         var expected = await MetricsAsync(redis.Endpoint);
 
@@ -75,7 +75,7 @@ public sealed class InfoTests
     public async Task Errors_are_counted_though_no_command_that_runs_has_answered_them()
     {
         await using var redis = await RedisProcess.StartAsync();
-        await using var server = await RaftNodeProcess.StartAsync();
+        await using var server = await InProcess.StartAsync();
 
         var expected = await CountsAsync(redis.Endpoint);
 
@@ -101,7 +101,7 @@ public sealed class InfoTests
     [Fact]
     public async Task Info_tells_how_many_keys_were_found_and_missed_and_how_long_those_that_expire_have()
     {
-        await using var server = await RaftNodeProcess.StartAsync();
+        await using var server = await InProcess.StartAsync();
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
         await client.AskAsync("MSET a 1 b 2");
         await client.AskAsync("EXISTS a b c");
@@ -119,7 +119,7 @@ public sealed class InfoTests
     [Fact]
     public async Task A_password_is_not_written_down_with_a_slow_command()
     {
-        await using var server = await RaftNodeProcess.StartAsync("--slowlog-log-slower-than", "0");
+        await using var server = await InProcess.StartAsync("--slowlog-log-slower-than", "0");
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
         await client.AskAsync("AUTH default secret");
         await client.AskAsync("CONFIG SET maxmemory 0 requirepass secret");
@@ -135,7 +135,7 @@ public sealed class InfoTests
     [Fact]
     public async Task A_slow_command_is_written_down_with_its_client_and_its_arguments_shortened()
     {
-        await using var server = await RaftNodeProcess.StartAsync("--slowlog-log-slower-than", "0");
+        await using var server = await InProcess.StartAsync("--slowlog-log-slower-than", "0");
         await using var client = await TextClient.ConnectAsync(server.Endpoint);
         await client.AskAsync("CLIENT SETNAME someone");
         await client.AskAsync($"ECHO {new string('x', 200)}");

@@ -169,6 +169,10 @@ public sealed class EvictionTests
         Assert.Equal(":55", await later.AskAsync("OBJECT FREQ key"));
     }
 
-    private static Task<RaftNodeProcess> StartAsync(string policy, params string[] settings) =>
-        RaftNodeProcess.StartAsync(["--maxmemory", $"{LimitBytes}", "--maxmemory-policy", policy, .. settings]);
+    /// <summary>One policy runs in a process, where the managed memory counts too.</summary>
+    private static Task<RaftNodeProcess> StartAsync(string policy, params string[] settings)
+    {
+        string[] arguments = ["--maxmemory", $"{LimitBytes}", "--maxmemory-policy", policy, .. settings];
+        return policy == "allkeys-random" ? RaftNodeProcess.StartAsync(arguments) : InProcess.StartAsync(arguments);
+    }
 }

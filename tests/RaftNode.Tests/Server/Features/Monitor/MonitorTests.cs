@@ -1,5 +1,3 @@
-using TestServers;
-
 namespace RaftNode.Tests.Server.Features.Monitor;
 
 public sealed class MonitorTests
@@ -59,7 +57,7 @@ public sealed class MonitorTests
     [Fact]
     public async Task A_follower_shows_a_forwarded_command_counts_its_client_as_blocked_and_names_the_log_as_a_source()
     {
-        await using var group = await RaftGroupServers.FormAsync(2, "--raft.follower-proxy", "yes", "--raft.election-timeout", "2000");
+        await using var group = await InProcess.FormGroupAsync(2, "--raft.follower-proxy", "yes", "--raft.election-timeout", "2000");
         var leader = await group.LeaderAsync();
         var follower = group.Servers.First(server => server != leader);
         using var client = new TestConnection(follower.Endpoint.Port);
@@ -78,7 +76,7 @@ public sealed class MonitorTests
     [Fact]
     public async Task A_password_within_a_numbered_request_is_hidden()
     {
-        await using var group = await RaftGroupServers.FormAsync(1, "--slowlog-log-slower-than", "0");
+        await using var group = await InProcess.FormGroupAsync(1, "--slowlog-log-slower-than", "0");
         var leader = await group.LeaderAsync();
         using var client = new TestConnection(leader.Endpoint.Port);
         using var monitor = new TestConnection(leader.Endpoint.Port);

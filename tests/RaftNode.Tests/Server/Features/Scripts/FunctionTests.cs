@@ -11,7 +11,7 @@ public sealed class FunctionTests
     [Fact]
     public async Task A_function_runs_on_the_next_leader_and_after_a_restart_of_the_group()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var first = await group.LeaderAsync();
         Assert.Equal("counters", await AskTextAsync(first, "FUNCTION", "LOAD", Library));
         Assert.Equal("OK", await AskTextAsync(first, "RAFT.SNAPSHOT"));

@@ -12,7 +12,7 @@ public sealed class LoadedScriptTests
     [Fact]
     public async Task A_loaded_script_runs_on_the_next_leader()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var first = await group.LeaderAsync();
         var hash = await AskTextAsync(first, "SCRIPT", "LOAD", Text);
 
@@ -28,7 +28,7 @@ public sealed class LoadedScriptTests
     [InlineData(true)]
     public async Task A_loaded_script_is_known_after_a_restart_of_the_group(bool hasSnapshot)
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
         var hash = await AskTextAsync(leader, "SCRIPT", "LOAD", Text);
         var windowsHash = await AskTextAsync(leader, "SCRIPT", "LOAD", WindowsText);
@@ -53,7 +53,7 @@ public sealed class LoadedScriptTests
     [Fact]
     public async Task A_flush_forgets_scripts_on_all_members()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var first = await group.LeaderAsync();
         var hash = await AskTextAsync(first, "SCRIPT", "LOAD", Text);
         Assert.Equal("OK", await AskTextAsync(first, "SCRIPT", "FLUSH"));
@@ -66,7 +66,7 @@ public sealed class LoadedScriptTests
     [Fact]
     public async Task A_follower_that_forwards_has_the_leader_load_a_script()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, "--raft.follower-proxy", "yes");
+        await using var group = await InProcess.FormGroupAsync(3, "--raft.follower-proxy", "yes");
         var leader = await group.LeaderAsync();
         var follower = group.Servers.First(server => server != leader);
 
@@ -79,7 +79,7 @@ public sealed class LoadedScriptTests
     [Fact]
     public async Task A_script_that_is_loaded_again_is_in_the_log_once()
     {
-        await using var group = await RaftGroupServers.FormAsync(1);
+        await using var group = await InProcess.FormGroupAsync(1);
         var server = await group.LeaderAsync();
         await AskTextAsync(server, "SCRIPT", "LOAD", Text);
         var index = await RaftGroupServers.InfoAsync(server, "raft_current_index");

@@ -27,7 +27,7 @@ public sealed class ReadOnlyScriptTests
     [Fact]
     public async Task A_follower_runs_the_scripts_that_are_certain_not_to_write()
     {
-        await using var group = await RaftGroupServers.FormAsync(2, "--raft.election-timeout", "2000");
+        await using var group = await InProcess.FormGroupAsync(2, "--raft.election-timeout", "2000");
         var leader = await group.LeaderAsync();
         using var atLeader = new TestConnection(leader.Endpoint.Port);
         using var client = new TestConnection(group.Servers.First(server => server != leader).Endpoint.Port);

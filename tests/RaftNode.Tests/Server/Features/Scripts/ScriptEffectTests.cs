@@ -8,7 +8,7 @@ public sealed class ScriptEffectTests
     [Fact]
     public async Task What_a_script_changes_comes_to_all_members_as_one()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
 
         var reply = await RaftGroupServers.AskAsync(

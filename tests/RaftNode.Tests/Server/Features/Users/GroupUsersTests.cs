@@ -16,7 +16,7 @@ public sealed class GroupWithUsers : IAsyncLifetime
 
     public RaftGroupServers Group { get; private set; } = null!;
 
-    public async Task InitializeAsync() => Group = await RaftGroupServers.FormAsync(3, Settings);
+    public async Task InitializeAsync() => Group = await InProcess.FormGroupAsync(3, Settings);
 
     public async Task DisposeAsync() => await Group.DisposeAsync();
 }
@@ -136,7 +136,7 @@ public sealed class GroupUsersTests(GroupWithUsers shared) : IClassFixture<Group
             .. GroupWithUsers.Settings, "--user", "member", "on", ">s3cret", "~*", "&*", "+@all",
             "--raft.user", "member", "--raft.password", "s3cret",
         ];
-        await using var group = await RaftGroupServers.FormAsync(1, settings);
+        await using var group = await InProcess.FormGroupAsync(1, settings);
         var (first, second) = (group.Servers[0], await group.AddServerAsync(settings));
         using var admin = Connect(first).As("member");
         using var joining = Connect(second).As("member");
@@ -152,7 +152,7 @@ public sealed class GroupUsersTests(GroupWithUsers shared) : IClassFixture<Group
         Assert.StartsWith("NOPERM", client.As("default").Text("PING"));
         Assert.Equal("[app, default, late, member]", client.As("late").Text("ACL USERS"));
 
-        await group.RestartAsync(first, "--raft.election-timeout", "1000");
+        await group.RestartAsync(first);
         await Eventually.Is(() => client.Text(CatchUp) == "1", TimeSpan.FromMinutes(1));
         Assert.Equal("[app, default, late, member]", client.Text("ACL USERS"));
         Assert.Contains("-@all", client.Text("ACL GETUSER default"));
@@ -162,7 +162,7 @@ public sealed class GroupUsersTests(GroupWithUsers shared) : IClassFixture<Group
     [Trait("Duration", "Long")]
     public async Task A_deposed_leader_takes_back_a_change_that_no_other_member_got()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, GroupWithUsers.Settings);
+        await using var group = await InProcess.FormGroupAsync(3, GroupWithUsers.Settings);
         var leader = await group.LeaderAsync();
         var others = group.Servers.Where(server => server != leader).ToArray();
         using var admin = Connect(leader);
@@ -174,7 +174,7 @@ public sealed class GroupUsersTests(GroupWithUsers shared) : IClassFixture<Group
         await Eventually.Is(() => observer.Text("ACL USERS") == "[agreed, app, default, lost]");
 
         leader.Pause();
-        await Task.WhenAll(others.Select(server => group.RestartAsync(server, "--raft.election-timeout", "1000")));
+        await Task.WhenAll(others.Select(server => group.RestartAsync(server)));
         using var successor = Connect(await group.LeaderAsync(except: leader));
         await Eventually.Is(() => successor.Text("SET a 1") == "OK");
         leader.Resume();

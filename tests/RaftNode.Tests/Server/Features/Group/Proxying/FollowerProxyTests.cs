@@ -7,14 +7,14 @@ namespace RaftNode.Tests.Server.Features.Group.Proxying;
 public sealed class FollowerProxyTests
 {
     /// <summary>A busy machine does not make another one lead, unless a test has it so.</summary>
-    private static readonly string[] Forwarding = ["--raft.follower-proxy", "yes", "--raft.election-timeout", "1000"];
+    private static readonly string[] Forwarding = ["--raft.follower-proxy", "yes"];
 
     [Theory]
     [InlineData(2)]
     [InlineData(3)]
     public async Task A_client_of_a_follower_gets_what_the_leader_answers_byte_for_byte(int protocol)
     {
-        await using var group = await RaftGroupServers.FormAsync(3, Forwarding);
+        await using var group = await InProcess.FormGroupAsync(3, Forwarding);
         var leader = await group.LeaderAsync();
         using var direct = new ByteConnection(leader.Endpoint.Port);
         using var proxied = new ByteConnection(FollowerOf(group, leader).Endpoint.Port);
@@ -40,7 +40,7 @@ public sealed class FollowerProxyTests
     [Fact]
     public async Task The_leader_is_told_the_password_that_all_members_have()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, Forwarding);
+        await using var group = await InProcess.FormGroupAsync(3, Forwarding);
         var leader = await group.LeaderAsync();
         using var proxied = new TestConnection(FollowerOf(group, leader).Endpoint.Port);
         using var atLeader = new TestConnection(leader.Endpoint.Port);
@@ -55,7 +55,7 @@ public sealed class FollowerProxyTests
     [Fact]
     public async Task What_a_client_watches_it_reads_at_the_leader_though_it_takes_older_data_elsewhere()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, "--raft.follower-proxy", "yes", "--raft.election-timeout", "3000");
+        await using var group = await InProcess.FormGroupAsync(3, "--raft.follower-proxy", "yes", "--raft.election-timeout", "3000");
         var leader = await group.LeaderAsync();
         var follower = FollowerOf(group, leader);
         using var proxied = new TestConnection(follower.Endpoint.Port);
@@ -74,7 +74,7 @@ public sealed class FollowerProxyTests
     [Fact]
     public async Task Databases_and_protocols_follow_the_client()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, Forwarding);
+        await using var group = await InProcess.FormGroupAsync(3, Forwarding);
         var leader = await group.LeaderAsync();
         using var direct = new TestConnection(leader.Endpoint.Port);
         using var proxied = new ByteConnection(FollowerOf(group, leader).Endpoint.Port);
@@ -91,7 +91,7 @@ public sealed class FollowerProxyTests
     [Fact]
     public async Task What_is_watched_is_watched_by_the_leader()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, Forwarding);
+        await using var group = await InProcess.FormGroupAsync(3, Forwarding);
         var leader = await group.LeaderAsync();
         using var direct = new TestConnection(leader.Endpoint.Port);
         using var proxied = new TestConnection(FollowerOf(group, leader).Endpoint.Port);
@@ -113,7 +113,7 @@ public sealed class FollowerProxyTests
     [InlineData("SHUTDOWN")]
     public async Task A_leader_that_is_ended_fails_no_request_that_is_forwarded(string? command)
     {
-        await using var group = await RaftGroupServers.FormAsync(3, Forwarding);
+        await using var group = await InProcess.FormGroupAsync(3, Forwarding);
         var leader = await group.LeaderAsync();
         var port = FollowerOf(group, leader).Endpoint.Port;
         using var ended = new CancellationTokenSource();
@@ -150,7 +150,7 @@ public sealed class FollowerProxyTests
     [Fact]
     public async Task A_leader_that_listens_on_another_port_is_asked_there()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, "--raft.follower-proxy", "yes", "--raft.election-timeout", "10000");
+        await using var group = await InProcess.FormGroupAsync(3, "--raft.follower-proxy", "yes", "--raft.election-timeout", "10000");
         var leader = await group.LeaderAsync();
         using var atLeader = new TestConnection(leader.Endpoint.Port);
         using var proxied = new TestConnection(FollowerOf(group, leader).Endpoint.Port);
@@ -163,7 +163,7 @@ public sealed class FollowerProxyTests
     [Fact]
     public async Task Transactions_that_read_wait_for_a_leader_and_nobody_waits_for_them()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, Forwarding);
+        await using var group = await InProcess.FormGroupAsync(3, Forwarding);
         var alone = FollowerOf(group, await group.LeaderAsync());
         using var other = new TestConnection(alone.Endpoint.Port);
         await Task.WhenAll(group.Servers.Where(server => server != alone).Select(server => server.KillAsync()));
@@ -188,7 +188,7 @@ public sealed class FollowerProxyTests
     [Fact]
     public async Task A_watch_ends_with_the_leader_that_it_was_at()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, Forwarding);
+        await using var group = await InProcess.FormGroupAsync(3, Forwarding);
         var leader = await group.LeaderAsync();
         var follower = FollowerOf(group, leader);
         using var atFollower = new TestConnection(follower.Endpoint.Port);
@@ -210,7 +210,7 @@ public sealed class FollowerProxyTests
     public async Task A_client_that_sends_faster_than_the_leader_takes_it_waits_and_is_served()
     {
         const int Requests = 64;
-        await using var group = await RaftGroupServers.FormAsync(3, [.. Forwarding, "--client-query-buffer-limit", "8mb"]);
+        await using var group = await InProcess.FormGroupAsync(3, [.. Forwarding, "--client-query-buffer-limit", "8mb"]);
         var leader = await group.LeaderAsync();
         using var direct = new TestConnection(leader.Endpoint.Port);
         using var proxied = new TestConnection(FollowerOf(group, leader).Endpoint.Port);
@@ -236,7 +236,7 @@ public sealed class FollowerProxyTests
     [Fact]
     public async Task A_transaction_that_only_this_connection_could_execute_is_refused_as_a_whole()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, Forwarding);
+        await using var group = await InProcess.FormGroupAsync(3, Forwarding);
         using var proxied = new TestConnection(FollowerOf(group, await group.LeaderAsync()).Endpoint.Port);
 
         Assert.StartsWith("EXECABORT Transaction discarded because of: 'select'", proxied.AskAll([.. new[] { "MULTI", "SELECT 1", "SET a 1", "EXEC" }.Select(CommandRunner.Words)])[^1].AsString(), StringComparison.Ordinal);
@@ -248,7 +248,7 @@ public sealed class FollowerProxyTests
     [Fact]
     public async Task Who_waits_for_a_list_waits_at_the_leader_and_is_told_when_that_leads_no_more()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, Forwarding);
+        await using var group = await InProcess.FormGroupAsync(3, Forwarding);
         var leader = await group.LeaderAsync();
         using var waiting = new TestConnection(FollowerOf(group, leader).Endpoint.Port);
 
@@ -268,7 +268,7 @@ public sealed class FollowerProxyTests
     [Fact]
     public async Task A_leader_has_so_long_to_answer_and_as_long_as_it_takes_where_it_is_to_wait()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, "--raft.follower-proxy", "yes", "--raft.election-timeout", "4000", "--raft.proxy-response-timeout", "1000");
+        await using var group = await InProcess.FormGroupAsync(3, "--raft.follower-proxy", "yes", "--raft.election-timeout", "4000", "--raft.proxy-response-timeout", "1000");
         var leader = await group.LeaderAsync();
         using var waiting = new TestConnection(FollowerOf(group, leader).Endpoint.Port);
         using var asking = new TestConnection(FollowerOf(group, leader).Endpoint.Port);
@@ -288,7 +288,7 @@ public sealed class FollowerProxyTests
     [Fact]
     public async Task What_a_leader_was_asked_that_hangs_is_answered_once_there_is_another()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, Forwarding);
+        await using var group = await InProcess.FormGroupAsync(3, Forwarding);
         var leader = await group.LeaderAsync();
         var follower = FollowerOf(group, leader);
         using var proxied = new TestConnection(follower.Endpoint.Port);
@@ -308,7 +308,7 @@ public sealed class FollowerProxyTests
     [Fact]
     public async Task What_is_asked_while_there_is_no_leader_waits_for_the_next_one()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, Forwarding);
+        await using var group = await InProcess.FormGroupAsync(3, Forwarding);
         var leader = await group.LeaderAsync();
         using var proxied = new TestConnection(FollowerOf(group, leader).Endpoint.Port);
         Assert.Equal("OK", proxied.Ask("SET a 1").AsString());
@@ -321,7 +321,7 @@ public sealed class FollowerProxyTests
     [Fact]
     public async Task Long_values_and_long_pipelines_pass()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, [.. Forwarding, "--raft.election-timeout", "4000"]);
+        await using var group = await InProcess.FormGroupAsync(3, [.. Forwarding, "--raft.election-timeout", "4000"]);
         using var proxied = new TestConnection(FollowerOf(group, await group.LeaderAsync()).Endpoint.Port);
         var value = new byte[2_000_000];
         new Random(1).NextBytes(value);
@@ -335,7 +335,7 @@ public sealed class FollowerProxyTests
     [Fact]
     public async Task Who_wants_to_know_the_leader_is_told()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
         var follower = FollowerOf(group, leader);
         using var client = new TestConnection(follower.Endpoint.Port);
@@ -354,7 +354,7 @@ public sealed class FollowerProxyTests
     [Fact]
     public async Task What_is_published_at_a_follower_reaches_the_subscribers_of_all_members_whether_it_forwards_commands_or_not()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var subscribers = group.Servers.Select(server => new TestConnection(server.Endpoint.Port)).ToArray();
         using var publisher = new TestConnection(FollowerOf(group, await group.LeaderAsync()).Endpoint.Port);
         Assert.All(subscribers, subscriber => Assert.Equal("[subscribe, news, 1]", $"{subscriber.Ask("SUBSCRIBE news")}"));
@@ -371,7 +371,7 @@ public sealed class FollowerProxyTests
     [Fact]
     public async Task Subscribers_are_no_elements_of_a_HyperLogLog_that_is_called_as_their_channel()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, Forwarding);
+        await using var group = await InProcess.FormGroupAsync(3, Forwarding);
         var follower = FollowerOf(group, await group.LeaderAsync());
         using var subscriber = new TestConnection(follower.Endpoint.Port);
         using var client = new TestConnection(follower.Endpoint.Port);
@@ -385,7 +385,7 @@ public sealed class FollowerProxyTests
     public async Task Who_publishes_at_a_follower_that_cannot_reach_the_leader_is_sent_there()
     {
         var mapped = $"127.0.0.1:{FreePorts.Next()}";
-        await using var group = await RaftGroupServers.FormAsync(3, "--raft.client-addr", mapped);
+        await using var group = await InProcess.FormGroupAsync(3, "--raft.client-addr", mapped);
         using var publisher = new TestConnection(FollowerOf(group, await group.LeaderAsync()).Endpoint.Port);
 
         Assert.Equal($"[MOVED 0 {mapped}, MOVED 0 {mapped}, PONG]", Ask(publisher, "PUBLISH news today", "PUBLISH news today", "PING"));
@@ -395,7 +395,7 @@ public sealed class FollowerProxyTests
     [Fact]
     public async Task Who_publishes_at_a_follower_is_sent_to_a_leader_that_takes_no_more_connections_until_it_does()
     {
-        await using var group = await RaftGroupServers.FormAsync();
+        await using var group = await InProcess.FormGroupAsync();
         var leader = await group.LeaderAsync();
         using var atLeader = new TestConnection(leader.Endpoint.Port);
         using var publisher = new TestConnection(FollowerOf(group, leader).Endpoint.Port);

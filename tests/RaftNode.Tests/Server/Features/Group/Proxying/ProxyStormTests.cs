@@ -11,7 +11,7 @@ public sealed class ProxyStormTests
     [Fact]
     public async Task J9_each_reply_is_that_of_its_request_while_leaders_change_and_connections_are_killed()
     {
-        await using var group = await RaftGroupServers.FormAsync(3, "--raft.follower-proxy", "yes");
+        await using var group = await InProcess.FormGroupAsync(3, "--raft.follower-proxy", "yes");
         using var end = new CancellationTokenSource();
         var storms = Enumerable.Range(1, Clients).Select(number => new ProxyStorm(number, [.. group.Servers.Select(server => server.Endpoint.Port)])).ToArray();
         var running = storms.Select(storm => Task.Factory.StartNew(() => storm.Run(end.Token), TaskCreationOptions.LongRunning)).ToArray();

@@ -1,0 +1,76 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using RaftNode.Embedding;
+using RaftNode.Server;
+using RaftNode.Server.Configuration;
+using TestServers;
+
+namespace RaftNode.Tests;
+
+/// <summary>
+/// Servers and groups on threads of the tests, which cost a fraction of a process. A kill comes between two rounds, so tests of torn
+/// files need processes, as do those of signals, exit codes, the environment and the memory of a process.
+/// </summary>
+internal static class InProcess
+{
+    /// <summary>An election timeout that outlasts the stalls of a busy machine.</summary>
+    public static readonly string[] Steady = ["--raft.election-timeout", "2000"];
+
+    public static Task<RaftNodeProcess> StartAsync(params string[] arguments) => RaftNodeProcess.StartByAsync(RunAsync, arguments);
+
+    /// <inheritdoc cref="RaftGroupServers.StartAsync"/>
+    public static Task<RaftGroupServers> StartMembersAsync(int count, params string[] settings) =>
+        RaftGroupServers.StartByAsync(RunAsync, count, settings);
+
+    /// <inheritdoc cref="RaftGroupServers.FormAsync(int, string[])"/>
+    public static Task<RaftGroupServers> FormGroupAsync(int count = 3, params string[] settings) =>
+        RaftGroupServers.FormByAsync(RunAsync, count, settings);
+
+    private static async Task<IServerRun> RunAsync(string[] arguments)
+    {
+        var setup = ServerSetup.Read(CommandLine.Read(["--busy-wait-microseconds", "0", .. Steady, .. arguments]));
+        var server = new EmbeddedServer(setup, testClock: null, NullLogger.Instance);
+
+        // The caller finds a failed start in Errors.
+        await server.Opened.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return new ThreadRun(server);
+    }
+
+    private sealed class ThreadRun(EmbeddedServer server) : IServerRun
+    {
+        public int ProcessId => throw new NotSupportedException("This server is a thread: start it by RaftNodeProcess.StartAsync.");
+
+        public bool IsRunning => !server.Ended.IsCompleted;
+
+        public int ExitCode => Errors.Length == 0 ? 0 : 1;
+
+        public string Errors => IsRunning ? "" : $"{server.Ended.Result}";
+
+        public void Send(int signal)
+        {
+            if (signal == Signals.Kill)
+            {
+                _ = server.KillAsync();
+            }
+            else if (signal == Signals.Terminate)
+            {
+                server.Stop();
+            }
+            else if (signal == Signals.Stop)
+            {
+                server.PauseAsync().Wait();
+            }
+            else
+            {
+                server.Resume();
+            }
+        }
+
+        public Task WaitForEndAsync() => server.Ended;
+
+        public void Dispose()
+        {
+            Assert.True(server.Opened.IsFaulted || ExitCode == 0, Errors);
+            Assert.True(server.LeakedBytes == 0, $"The server has left {server.LeakedBytes} bytes of native memory.");
+        }
+    }
+}
