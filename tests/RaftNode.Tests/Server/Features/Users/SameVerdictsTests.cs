@@ -2,6 +2,7 @@ using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using RaftNode.Commands;
 using RaftNode.Server;
+using RaftNode.Server.Configuration;
 using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Users;
@@ -61,7 +62,7 @@ public sealed class SameVerdictsTests
 
     private static SortedDictionary<string, Command> CommonCommands(TestConnection theirs, TestConnection ours)
     {
-        using var table = RedisServer.Create(CommandDocument.Setup, TimeProvider.System, NullLogger.Instance);
+        using var table = RedisServer.Create(ServerSetup.Read(CommandLine.Empty), TimeProvider.System, NullLogger.Instance);
         var names = Names(theirs).Intersect(Names(ours));
         var rows = names.Select(name => table.Commands.FindByFullName(Encoding.ASCII.GetBytes(name))!);
         return new(rows.ToDictionary(row => row.Name), StringComparer.Ordinal);
