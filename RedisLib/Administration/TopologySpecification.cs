@@ -34,7 +34,10 @@ public sealed record TopologySpecification
     public int Quorum { get; init; } = 2;
 
     /// <summary>Sentinel: how long a node stays silent before a sentinel takes it for down.</summary>
-    public TimeSpan DownAfter { get; init; } = TimeSpan.FromSeconds(1);
+    /// <remarks>
+    /// A sentinel may connect to a new master only a second after the failover. With 1 s or less it then replaces that master too.
+    /// </remarks>
+    public TimeSpan DownAfter { get; init; } = TimeSpan.FromMilliseconds(1500);
 
     /// <summary>Sentinel: how long one failover may take; a second attempt starts after twice this time.</summary>
     public TimeSpan FailoverTimeout { get; init; } = TimeSpan.FromSeconds(5);

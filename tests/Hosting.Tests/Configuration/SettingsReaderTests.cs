@@ -20,7 +20,7 @@ public sealed class SettingsReaderTests
             ("Topologies:cache:AnnounceAddress", "10.0.0.5"),
             ("Topologies:cache:DataDirectory", "data"),
             ("Topologies:cache:Configuration:maxmemory", "64mb"),
-            ("Topologies:cache:DownAfterMilliseconds", "1500"),
+            ("Topologies:cache:DownAfterMilliseconds", "2500"),
             ("Topologies:cache:FailoverTimeoutMilliseconds", "6000"),
             ("Topologies:cache:ClusterNodeTimeoutMilliseconds", "3000"));
         Assert.Equal(RedisRuntime.Process, settings.Runtime);
@@ -30,7 +30,7 @@ public sealed class SettingsReaderTests
         Assert.Equal(IPAddress.Parse("10.0.0.5"), settings.AnnounceAddress);
         Assert.Equal("/apphost/data", settings.DataDirectory);
         Assert.Equal([new("maxmemory", "64mb")], settings.Configuration);
-        Assert.Equal(TimeSpan.FromSeconds(1.5), settings.DownAfter);
+        Assert.Equal(TimeSpan.FromSeconds(2.5), settings.DownAfter);
         Assert.Equal(TimeSpan.FromSeconds(6), settings.FailoverTimeout);
         Assert.Equal(TimeSpan.FromSeconds(3), settings.ClusterNodeTimeout);
     }
