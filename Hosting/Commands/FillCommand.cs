@@ -16,7 +16,7 @@ internal static class FillCommand
     /// <summary>The number of writes that keep one connection busy.</summary>
     private const int WritesAtOnce = 64;
 
-    /// <summary>A fill that meets a failover waits for it.</summary>
+    /// <summary>A fill that meets a failover or a busy server waits for it.</summary>
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(10);
 
     public static async Task<ExecuteCommandResult> ExecuteAsync(ExecuteCommandContext context, RedisTopologyResource topology)
@@ -29,6 +29,7 @@ internal static class FillCommand
             {
                 Name = topology.Name,
                 Tls = topology.Tls,
+                CommandTimeout = WriteTimeout / 2,
                 OperationTimeout = WriteTimeout,
             };
             var connection = RedisConnection.Create(options, context.Services.GetService<ILoggerFactory>());
