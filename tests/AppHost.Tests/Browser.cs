@@ -33,8 +33,10 @@ public sealed class Browser : IAsyncDisposable
         return new Browser(playwright, browser);
     }
 
+    /// <summary>Opens a page in place of the former one: the dashboard draws each change for every open page.</summary>
     public async Task<IPage> OpenAsync(Uri address)
     {
+        await Task.WhenAll(_browser.Contexts.ToArray().Select(context => context.CloseAsync()));
         var page = await _browser.NewPageAsync(new BrowserNewPageOptions
         {
             ViewportSize = new ViewportSize { Width = 1600, Height = 1000 },

@@ -19,6 +19,16 @@ public sealed class DashboardPage(IPage page, Uri login)
         return dashboard;
     }
 
+    /// <summary>Opens a trace from the list of traces, as soon as it has arrived there.</summary>
+    public static async Task<DashboardPage> OpenTraceAsync(Browser browser, Uri login, string trace)
+    {
+        var page = await browser.OpenAsync(new Uri($"{login}&returnUrl=%2Ftraces"));
+
+        // The list shows the beginning of an id.
+        await page.GetByRole(AriaRole.Row).GetByText(trace[..7]).ClickAsync();
+        return new DashboardPage(page, login);
+    }
+
     /// <summary>The row of a resource in the table of resources.</summary>
     public ILocator Row(string resource) => page.GetByRole(AriaRole.Row).Filter(new LocatorFilterOptions
     {

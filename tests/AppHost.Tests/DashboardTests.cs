@@ -69,13 +69,10 @@ public sealed class DashboardTests(SharedRun run)
     public async Task A_request_can_be_followed_to_the_command_and_the_node_that_answered(string mode)
     {
         using var api = run.AppHost.CreateApiClient();
-        using var written = await api.PostAsJsonAsync($"{mode}/cache", new { key = "followed", value = "to the node" });
-        var answer = JsonNode.Parse(await written.Content.ReadAsStringAsync())!;
-        var dashboard = await DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin);
+        var (trace, answer) = await WriteInTraceAsync(api, $"{mode}/cache");
 
-        await dashboard.GoAsync("/traces");
-        const string route = "POST /{mode}/cache";
-        await dashboard.Page.GetByRole(AriaRole.Row).Filter(new LocatorFilterOptions { HasText = route }).Last.GetByText(route).ClickAsync();
+        var dashboard = await DashboardPage.OpenTraceAsync(run.Browser, run.AppHost.DashboardLogin, trace);
+        await Assertions.Expect(dashboard.Span("POST /{mode}/cache", "api")).ToHaveCountAsync(1);
         await dashboard.OpenSpanAsync("SET", detail: dashboard.Page.GetByText("db.operation.name").First);
 
         var port = ((string)answer["servedBy"]!).Split(':')[^1];
@@ -141,10 +138,9 @@ public sealed class DashboardTests(SharedRun run)
     public async Task RaftNode_tells_its_part_of_a_request()
     {
         using var api = run.AppHost.CreateApiClient();
-        var trace = await WriteInTraceAsync(api, "raft-node/cache");
-        var dashboard = await DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin);
+        var (trace, _) = await WriteInTraceAsync(api, "raft-node/cache");
 
-        await dashboard.GoAsync($"/traces/detail/{trace}");
+        var dashboard = await DashboardPage.OpenTraceAsync(run.Browser, run.AppHost.DashboardLogin, trace);
         await dashboard.OpenSpanAsync(RaftNode, detail: dashboard.Page.GetByText("raftnode.client.id").First);
 
         await dashboard.ScreenshotAsync("raftnode-trace");
@@ -154,10 +150,9 @@ public sealed class DashboardTests(SharedRun run)
     public async Task A_write_can_be_followed_to_the_disks_of_all_members_of_a_Raft_group()
     {
         using var api = run.AppHost.CreateApiClient();
-        var trace = await WriteInTraceAsync(api, "raft/cache");
-        var dashboard = await DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin);
+        var (trace, _) = await WriteInTraceAsync(api, "raft/cache");
 
-        await dashboard.GoAsync($"/traces/detail/{trace}");
+        var dashboard = await DashboardPage.OpenTraceAsync(run.Browser, run.AppHost.DashboardLogin, trace);
 
         await Assertions.Expect(dashboard.Span("POST /{mode}/cache", "api")).ToHaveCountAsync(1);
         foreach (var node in RaftNodes)
@@ -272,8 +267,8 @@ public sealed class DashboardTests(SharedRun run)
         await Assertions.Expect(dashboard.State("raft")).ToHaveAttributeAsync("title", "Running");
     }
 
-    /// <summary>Writes through the API in a trace of the test's own, and answers its id.</summary>
-    private static async Task<string> WriteInTraceAsync(HttpClient api, string route)
+    /// <summary>Writes through the API in a trace of the test's own.</summary>
+    private static async Task<(string Trace, JsonNode Answer)> WriteInTraceAsync(HttpClient api, string route)
     {
         var trace = ActivityTraceId.CreateRandom().ToHexString();
         using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(route, UriKind.Relative));
@@ -281,7 +276,7 @@ public sealed class DashboardTests(SharedRun run)
         request.Headers.Add("traceparent", $"00-{trace}-{ActivitySpanId.CreateRandom().ToHexString()}-01");
         using var answer = await api.SendAsync(request);
         answer.EnsureSuccessStatusCode();
-        return trace;
+        return (trace, JsonNode.Parse(await answer.Content.ReadAsStringAsync())!);
     }
 
     private static Task<string> MasterAsync(DashboardPage dashboard) => NodeThatShowsAsync(dashboard, SentinelDataNodes, "master");
