@@ -129,6 +129,9 @@ internal class ServerCore
 
     public CommandMeter Meter { get; }
 
+    /// <summary>Returns a replica's error for a script that counts as a command with some flags; null on a master.</summary>
+    public Func<Session, CommandFlags, string?>? ReplicaRefusal { get; set; }
+
     /// <summary>Whether DEBUG PAUSE-CRON has stopped the periodic work.</summary>
     public bool AreTicksPaused { get; set; }
 

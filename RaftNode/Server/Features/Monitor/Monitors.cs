@@ -83,7 +83,7 @@ internal sealed class Monitors(ServerContext server) : Guard
     /// <summary>The origin of a command. The log's has the form of an address, since client libraries split it at the colon.</summary>
     private string SourceOf(Session session) =>
         server.Context.IsInScript ? "lua"
-        : session.IsOfLog ? "raft:0"
+        : session.IsOfLog ? (server.Configuration.Group.IsOn ? "raft:0" : "master:0")
         : session.Socket.IsUnix ? $"unix:{server.Settings.UnixSocket}"
         : session.Socket.RemoteAddress;
 

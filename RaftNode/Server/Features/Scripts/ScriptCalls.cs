@@ -30,6 +30,13 @@ internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
     /// <summary>Whether used memory exceeded the limit when the running command began.</summary>
     public bool IsMemoryShort => server.Settings.MaxMemory > 0 && server.Memory.IsShort;
 
+    /// <summary>Returns the error with which a replica refuses a script before it starts, or null.</summary>
+    public string? RefusalByRole(Session session, ScriptFlags flags) => server.ReplicaRefusal?.Invoke(
+        session,
+        CommandFlags.Loading
+        | (flags.HasFlag(ScriptFlags.Declared) && !flags.HasFlag(ScriptFlags.NoWrites) ? CommandFlags.Write : CommandFlags.None)
+        | (flags.HasFlag(ScriptFlags.AllowStale) ? CommandFlags.Stale : CommandFlags.None));
+
     /// <summary>Shows monitors the request for a script, before the commands that the script calls.</summary>
     public void Announce(CommandContext context) => server.Dispatcher.Executed?.Invoke((Session)context.Client, context.Request, []);
 

@@ -109,7 +109,7 @@ internal sealed class ScriptEngine
         CommandContext context, string name, LuaFunction function, ScriptFlags flags, bool isReadOnly,
         params ReadOnlySpan<LuaValue> arguments)
     {
-        if (ProblemOf(flags, isReadOnly) is { } problem)
+        if ((ProblemOf(flags, isReadOnly) ?? _calls.RefusalByRole((Session)context.Client, flags)) is { } problem)
         {
             context.Fail(problem);
             return;

@@ -15,7 +15,7 @@ internal enum ScriptFlags
     /// <summary>The script runs when memory is short, too.</summary>
     AllowOutOfMemory = 2,
 
-    /// <summary>The script runs on replicas that have lost their master, of which there are none here.</summary>
+    /// <summary>The script runs on replicas that have lost their master.</summary>
     AllowStale = 4,
 
     /// <summary>The script does not run in a cluster, which this server is not part of.</summary>

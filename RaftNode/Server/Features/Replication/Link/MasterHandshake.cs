@@ -58,7 +58,7 @@ internal sealed class MasterHandshake
         ("AUTH", [['-', .. var code], ..]) => throw new IOException($"it refuses AUTH ({code}): check masterauth and masteruser"),
         (not "PSYNC", [['+', ..], ..]) or ("REPLCONF", [['-', ..], ..]) or ("PING", ["-NOAUTH" or "-NOPERM", ..]) => null,
         (var command, [['+' or '-', ..], ..]) => throw new IOException($"it answers {command} with: {reply[1..]}"),
-        _ => throw new IOException("it does not speak Redis's protocol"),
+        _ => throw new IOException("it does not speak Redis's protocol: check the port and tls-replication"),
     };
 
     private static bool IsId(string text) => text.Length == ServerIdentity.RunIdLength && text.All(char.IsAsciiLetterOrDigit);

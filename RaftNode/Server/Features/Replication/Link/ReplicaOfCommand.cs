@@ -16,7 +16,7 @@ internal sealed class ReplicaOfCommand(Action<CommandContext, HostAndPort?> foll
             KeySpecification.None, Execute)
         {
             Summary = "Make the server a replica of another instance, or promote it as master.", Since = since, Complexity = "O(1)",
-            Arguments = "host:string port:integer",
+            Arguments = "(host port:integer | NO ONE)",
         };
 
     private void Execute(CommandContext context)

@@ -13,28 +13,20 @@ internal sealed class ReplicaGuard(ReplicaSettings settings, MasterLink link) : 
 {
     public override string? ProblemOf(Session session, Command command, in RespRequest request)
     {
-        if (session.IsOfLog)
-        {
-            // A script of the master calls this command.
-            return null;
-        }
-
-        var flags = Transaction.FlagsOf(session, command);
-        var writes = flags.Has(CommandFlags.Write) || (command.Name == "debug" && Ascii.EqualsIgnoreCase(request[1], "POPULATE"u8));
-        if (settings.IsReadOnly && writes)
-        {
-            return "READONLY You can't write against a read only replica.";
-        }
+        var isPopulate = command.Name == "debug" && Ascii.EqualsIgnoreCase(request[1], "POPULATE"u8);
+        var flags = isPopulate ? CommandFlags.Write : Transaction.FlagsOf(session, command);
 
         // EXEC is allowed at any time, but the commands that it has queued may not be.
-        var usesKeys = (flags & ~command.Flags & (CommandFlags.ReadOnly | CommandFlags.Write)) != CommandFlags.None;
-        if (link.Phase != LinkPhase.Streaming && !settings.ServesStaleData && (usesKeys || !flags.Has(CommandFlags.Stale)))
-        {
-            return "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.";
-        }
-
-        return link.Phase == LinkPhase.Loading && (usesKeys || !flags.Has(CommandFlags.Loading))
-            ? "LOADING Redis is loading the dataset in memory"
-            : null;
+        var hasQueuedKeys = (flags & ~command.Flags & (CommandFlags.ReadOnly | CommandFlags.Write)) != CommandFlags.None;
+        return RefusalOf(session, hasQueuedKeys ? flags & CommandFlags.Write : flags);
     }
+
+    /// <summary>Returns the error for a command or script with some flags, or null. The master's own scripts are never refused.</summary>
+    public string? RefusalOf(Session session, CommandFlags flags) =>
+        session.IsOfLog ? null
+        : settings.IsReadOnly && flags.Has(CommandFlags.Write) ? "READONLY You can't write against a read only replica."
+        : link.Phase != LinkPhase.Streaming && !settings.ServesStaleData && !flags.Has(CommandFlags.Stale)
+            ? "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'."
+        : link.Phase == LinkPhase.Loading && !flags.Has(CommandFlags.Loading) ? "LOADING Redis is loading the dataset in memory"
+        : null;
 }

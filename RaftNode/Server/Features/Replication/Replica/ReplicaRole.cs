@@ -106,6 +106,7 @@ internal sealed class ReplicaRole : IUpstream, IDisposable
         var follows = _guard.IsOn = _server.State.FollowsMaster = Master is not null;
         _server.State.IsReadOnly &= follows && _settings.IsReadOnly;
         _server.Memory.IgnoresLimit = follows && _settings.IgnoresMaxMemory;
+        _server.ReplicaRefusal = follows ? _guard.RefusalOf : null;
         _expiry.Turn(follows && !_settings.IsReadOnly);
     }
 

@@ -78,6 +78,7 @@ public sealed class RedisMasterTests
         Assert.Equal("replica", replica.Ask("HELLO").AsArray()[11].AsString());
         Assert.StartsWith("READONLY", replica.Say("DEL k"), StringComparison.Ordinal);
         Assert.StartsWith("READONLY", replica.Say("EVAL \"redis.call('DEL','k')\" 0"), StringComparison.Ordinal);
+        Assert.StartsWith("READONLY", replica.Say("EVAL \"#!lua\\nreturn 1\" 0"), StringComparison.Ordinal);
         Assert.Equal("1", replica.Say("EVAL \"return redis.call('GET','k')\" 0"));
     }
 

@@ -151,6 +151,8 @@ public sealed class ScriptedMasterTests
         await master.Replica.Shows("master_link_error", "repl-timeout");
 
         Assert.StartsWith("MASTERDOWN", master.Replica.Say("GET old"), StringComparison.Ordinal);
+        Assert.StartsWith("MASTERDOWN", master.Replica.Say("EVAL \"return 1\" 0"), StringComparison.Ordinal);
+        Assert.Equal("1", master.Replica.Say("EVAL \"#!lua flags=no-writes,allow-stale\\nreturn 1\" 0"));
         Assert.Contains("MASTERDOWN", late.Say("EXEC"), StringComparison.Ordinal);
     }
 }
