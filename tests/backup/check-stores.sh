@@ -9,7 +9,7 @@ for tool in redis-cli curl openssl weed azurite-blob; do
 done
 
 work=$(mktemp -d)
-trap 'kill -KILL $(jobs -p) 2>/dev/null; wait 2>/dev/null; rm -rf "$work"' EXIT
+trap 'set +e; kill -KILL $(jobs -p) 2>/dev/null; wait 2>/dev/null; rm -rf "$work"' EXIT
 raftnode=${1:-$work/app/RaftNode}
 [ $# -gt 0 ] || dotnet publish "$(dirname "$0")/../../RaftNode" -c Release --use-current-runtime --self-contained \
   -p:RunAnalyzers=false -o "$work/app"
