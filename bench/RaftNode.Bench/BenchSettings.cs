@@ -5,7 +5,8 @@ namespace RaftNode.Bench;
 internal sealed record BenchSettings(string Measure)
 {
     public const string Usage =
-        "RaftNode.Bench throughput|group|failing-follower|long-value|migration|memory|expiry|snapshot|loading|connections|starting|tests|log|tls"
+        "RaftNode.Bench throughput|group|failing-follower|long-value|migration|memory|expiry|snapshot|loading|connections"
+        + "|starting|tests|log|tls"
         + " [--rounds N] [--shorten N] [--setting LINE]"
         + " [--only TEST|PROGRAM] [--aof everysec|always] [--against FOLDER] [--members N]";
 

@@ -19,7 +19,7 @@ public sealed partial class ModeTests
         ["ApiService/"] = ["ApiService/Cluster/", "ApiService/Topologies/ConfiguredTopologies.cs"],
         ["AppHost/"] = [],
         ["Hosting/"] = [TopologyFolders],
-        ["Testing/"] = ["Testing/TestTopology.cs"],
+        ["Testing/"] = ["Testing/TestTopology.cs", "Testing/RaftNodeServer.cs"],
     };
 
     [Fact]
