@@ -75,6 +75,14 @@ public sealed partial class AppHostProcess : IAsyncDisposable
         return Begin("script", ["--quiet", "--command", command, "/dev/null"], FreePorts.Next(), apiPort);
     }
 
+    /// <summary>Starts a run that finds only the programs of one folder.</summary>
+    public static AppHostProcess BeginWithPath(string folder, params string[] arguments)
+    {
+        var apiPort = FreePorts.Next();
+        string[] command = [$"PATH={folder}", Path.Combine(RepositoryRoot, "run"), $"--ApiPort={apiPort}", .. arguments];
+        return Begin("env", command, FreePorts.Next(), apiPort);
+    }
+
     private static AppHostProcess Begin(string program, string[] arguments, int dashboardPort, int apiPort)
     {
         var mark = Guid.NewGuid().ToString("N");

@@ -23,13 +23,17 @@ if [ "${1-}" = --tls ]; then
   openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=trial -keyout "$work/key.pem" -out "$work/certificate.pem"
   export certificates=$work
 fi
-(cd AppHost && dotnet bin/Release/net10.0/AppHost.dll --publisher compose --output-path "$work" "--Topologies:Defaults:Tls=$has_tls") >"$work/log" 2>&1 ||
-  { cat "$work/log" >&2 && fail 'The application cannot be published.'; }
+publish() {
+  (cd AppHost && dotnet bin/Release/net10.0/AppHost.dll --publisher compose --output-path "$work" "--Topologies:Defaults:Tls=$has_tls" "$@") >"$work/log" 2>&1 ||
+    { cat "$work/log" >&2 && fail 'The application cannot be published.'; }
+}
 
 topologies=("$@")
-[ $# -gt 0 ] || topologies=(master-replica sentinel cluster raft)
+[ $# -gt 0 ] || topologies=(master-replica sentinel cluster raft master-replica-on-raftnode)
 in_a_world() { unshare --mount --net --pid --fork --kill-child --mount-proc "tests/deployment/$1" "$work/compose" "$PWD/RaftNode/bin/Release/net10.0" "${@:2}"; }
 for topology in "${topologies[@]}"; do
-  in_a_world trial.sh "$work/$topology" "$topology"
+  name=${topology%-on-raftnode}
+  if [ "$name" = "$topology" ]; then publish; else publish "--Topologies:$name:RaftNode=true"; fi
+  in_a_world trial.sh "$work/$topology" "$name"
   [ "$topology" != cluster ] || in_a_world lone-masters.sh "$work/lone-masters"
 done

@@ -17,6 +17,9 @@ public sealed class TlsRunTests
     public Task Both_clients_use_every_topology_over_tls_as_a_restricted_user() =>
         UseAsync(Enum.GetValues<RedisMode>(), topology => topology.WithRuntime(RedisRuntime.Process));
 
+    [Fact]
+    public Task Replication_on_RaftNode_has_tls_and_users_too() => UseAsync([RedisMode.MasterReplica], topology => topology.WithRaftNode());
+
     [ContainerFact]
     public Task Containers_have_tls_and_users_too() => UseAsync([RedisMode.Sentinel, RedisMode.Cluster], topology =>
         topology.WithDeveloperCertificate().WithRuntime(RedisRuntime.Container).WithImage(ContainerEngine.Image, ContainerEngine.Tag));

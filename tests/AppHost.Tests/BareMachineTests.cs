@@ -1,0 +1,71 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Microsoft.Playwright;
+using TestServers;
+
+namespace AppHost.Tests;
+
+/// <summary>A machine with the .NET SDK, and without Redis, a container engine or apt.</summary>
+[Trait("Duration", "Long")]
+public sealed partial class BareMachineTests
+{
+    private const string Cause = "redis-server is not installed: install redis-server (version 7 or newer), or start a container runtime";
+
+    private static readonly string[] Missing = ["redis-", "valkey-", "docker", "podman", "apt", "sudo"];
+
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
+    [Fact]
+    public async Task RaftNode_runs_three_topologies_and_the_terminal_the_API_and_the_dashboard_name_the_need_of_the_others()
+    {
+        using var programs = new TemporaryDirectory();
+        LinkOtherPrograms(programs.Path);
+        await using var run = AppHostProcess.BeginWithPath(programs.Path, "--Redis:NearCache=off");
+
+        await run.WaitForLineAsync(ReadyLine());
+
+        Assert.Contains($"Not started: sentinel, cluster. {Cause}.", run.Output, StringComparison.Ordinal);
+        using var api = run.CreateApiClient();
+        foreach (var route in (string[])["cache", "master-replica/cache", "raft/cache", "raft-node/cache"])
+        {
+            await Eventually.Is(() => WritesAndReadsAsync(api, route), Patience);
+        }
+
+        foreach (var route in (string[])["sentinel/cache?key=a", "sentinel/near-cache?key=a", "cluster/nodes", "fillcluster"])
+        {
+            using var refusal = await api.GetAsync(route);
+            Assert.Equal(HttpStatusCode.BadRequest, refusal.StatusCode);
+            Assert.Contains(Cause, await refusal.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        }
+
+        // A near cache has statistics unless the AppHost's setting has reached the API.
+        Assert.Null(JsonNode.Parse(await api.GetStringAsync("raft-node/near-cache?key=a"))!["statistics"]);
+
+        await using var browser = await Browser.StartAsync();
+        var dashboard = await DashboardPage.OpenAsync(browser, run.DashboardLogin);
+        await Assertions.Expect(dashboard.Row("cluster")).ToContainTextAsync(Cause);
+        await dashboard.ScreenshotAsync("bare-machine");
+    }
+
+    private static async Task<bool> WritesAndReadsAsync(HttpClient api, string route)
+    {
+        using var written = await api.PostAsJsonAsync(route, new { key = "a", value = route });
+        return (string?)JsonNode.Parse(await api.GetStringAsync($"{route}?key=a"))!["value"] == route;
+    }
+
+    private static void LinkOtherPrograms(string folder)
+    {
+        var programs = Environment.GetEnvironmentVariable("PATH")!.Split(':').Where(Directory.Exists)
+            .SelectMany(path => new DirectoryInfo(path).EnumerateFiles())
+            .Where(program => !Missing.Any(name => program.Name.StartsWith(name, StringComparison.Ordinal)));
+        foreach (var program in programs.DistinctBy(program => program.Name))
+        {
+            File.CreateSymbolicLink(Path.Combine(folder, program.Name), program.FullName);
+        }
+    }
+
+    [GeneratedRegex("^Ready: master-replica, raft, raft-node ", RegexOptions.None, matchTimeoutMilliseconds: 5000)]
+    private static partial Regex ReadyLine();
+}

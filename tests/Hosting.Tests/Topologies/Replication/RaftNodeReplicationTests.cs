@@ -1,0 +1,59 @@
+using RedisLib;
+using RedisTopologies.Testing;
+using TestServers;
+using Kit = RedisTopologies.Testing.TestApplication;
+
+namespace Hosting.Tests.Topologies.Replication;
+
+/// <summary>A master with replicas whose servers are RaftNode.</summary>
+[Trait("Duration", "Long")]
+public sealed class RaftNodeReplicationTests
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
+    [Fact]
+    public async Task The_data_lives_through_both_kinds_of_failover_a_restart_and_a_change_to_redis_server()
+    {
+        using var data = new TemporaryDirectory();
+        Task<Kit> StartAsync(bool onRaftNode) => Kit.StartAsync(builder => builder.AddRedisReplication("cache")
+            .WithRaftNode(onRaftNode).WithRuntime(RedisRuntime.Process).WithPersistence().WithDataDirectory(data.Path));
+
+        await using (var application = await StartAsync(onRaftNode: true))
+        {
+            var cache = application.Topology("cache");
+            Assert.Contains("RaftNode", (await cache.Nodes[0].AskAsync("INFO", "server")).AsString(), StringComparison.OrdinalIgnoreCase);
+            await AddKeyAsync(cache, 1);
+
+            await cache.FailOverAsync();
+            await AddKeyAsync(cache, 2);
+            Assert.NotSame(cache.Nodes[0], await cache.MasterAsync());
+
+            await (await cache.MasterAsync()).KillAsync();
+            await cache.FailOverAsync();
+            await cache.RecoverAsync();
+            await AddKeyAsync(cache, 3);
+
+            await application.ExecuteAsync(cache.Resource, "restart-all");
+            await application.ExecuteAsync(cache.Resource, "show-replication");
+            await AddKeyAsync(cache, 4);
+            await cache.WaitUntilAsync(_ => cache.Nodes.All(node =>
+                application.StateOf(node.Resource)!.Properties.Any(figure => figure is { Name: "redis.keys", Value: "4" })));
+        }
+
+        await using var onRedis = await StartAsync(onRaftNode: false);
+        await AddKeyAsync(onRedis.Topology("cache"), 5);
+    }
+
+    /// <summary>Writes the key of that number, and waits until each node has it and all before it.</summary>
+    private static async Task AddKeyAsync(TestTopology cache, int number)
+    {
+        await using var redis = RedisConnection.Create(cache.Options with { OperationTimeout = Patience, CommandTimeout = Patience });
+        await redis.WriteAsync($"key-{number}", "value"u8.ToArray());
+        foreach (var node in cache.Nodes)
+        {
+            await Eventually.Is(async () => (await node.AskAsync("DBSIZE")).AsInt64() == number, Patience, $"{node} has {number} keys");
+        }
+
+        await cache.WaitUntilHealthyAsync();
+    }
+}
