@@ -66,6 +66,9 @@ internal enum CommandFlags
     /// <summary>Needs no right of its own, since it only says how other commands travel. Not among the words of COMMAND.</summary>
     AnyUser = 1 << 25,
 
+    /// <summary>Changes the master of a group. Any member takes it, also while writes are paused. Not among the words of COMMAND.</summary>
+    ChangesRole = 1 << 26,
+
     /// <summary>Runs at once also after MULTI. Not among the words of COMMAND.</summary>
     NoQueue = 1 << 13,
 

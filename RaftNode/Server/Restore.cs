@@ -66,6 +66,12 @@ internal static class Restore
         using var folder = new RestoredFolder(server.Group.Folder, (ulong)Math.Max(1, setup.Configuration.Group.Id));
         var replay = new BackupReplay(archive, group, catalog, data, output);
         replay.Execute(replay.Load(snapshots, folder.TemporaryPath), until);
+        if (context.GroupFields.Exists(field => field.IsDataPartial))
+        {
+            throw new BackupException(
+                $"At {Moment.Text(reached)} the group had only a part of its master's snapshot. Give --until another moment");
+        }
+
         Save(server, folder.Found(server.Group.Endpoints, context.Time));
         folder.Commit();
         output.WriteLine($"Restored {context.Databases.Sum(keys => (long)keys.Count)} keys of group {group} as of {Moment.Text(reached)}.");

@@ -52,6 +52,9 @@ internal sealed class RdbLoader
     /// <summary>Whether a loaded key or library may replace an existing one.</summary>
     public bool ReplacesKeys { get; init; }
 
+    /// <summary>Takes each key with the number of its database. The databases then keep none.</summary>
+    public Action<int, Entry>? Consumer { get; init; }
+
     /// <summary>Takes the libraries of functions.</summary>
     public ProgramTexts Libraries { get; init; }
 
@@ -224,6 +227,11 @@ internal sealed class RdbLoader
         {
             Finish(entry);
             LoadedKeys++;
+            if (Consumer is not null)
+            {
+                Consumer(_database.Number, entry);
+                _database.Remove(key);
+            }
         }
 
         _expiresAt = null;
@@ -270,7 +278,7 @@ internal sealed class RdbLoader
     private static string NameOf(ReadOnlySpan<byte> key) => Encoding.UTF8.GetString(key);
 
     /// <summary>A damaged file may promise more keys than it has bytes for.</summary>
-    private int KeysOf(ulong count) => (int)Math.Min(count, (ulong)Math.Min(_mostKeys, int.MaxValue));
+    private int KeysOf(ulong count) => Consumer is null ? (int)Math.Min(count, (ulong)Math.Min(_mostKeys, int.MaxValue)) : 0;
 
     private void Select(ulong number) => _database = number < (ulong)_databases.Count
         ? _databases[(int)number]

@@ -17,6 +17,10 @@ internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
 
     private static ReadOnlySpan<byte> Unblocked => "UNBLOCKED client unblocked via CLIENT UNBLOCK"u8;
 
+    /// <summary>The error for a blocked client of a server that takes no more writes.</summary>
+    public static ReadOnlySpan<byte> Demoted =>
+        "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)"u8;
+
     /// <summary>The number of clients that wait.</summary>
     public int Count => _clients.Count;
 

@@ -27,6 +27,9 @@ internal sealed class ServerContext(ServerConfiguration configuration, SettingsT
     /// <summary>Agrees with others on the data.</summary>
     public IReplication Replication { get; set; } = null!;
 
+    /// <summary>The state that features keep in the snapshots of a group.</summary>
+    public List<IGroupField> GroupFields { get; } = [];
+
     /// <summary>Whether a master's snapshot is being loaded.</summary>
     public bool IsLoading { get; set; }
 

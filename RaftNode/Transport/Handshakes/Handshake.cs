@@ -106,7 +106,7 @@ internal sealed class Handshake(HandshakeSelf self, ulong? target, ReadOnlyMemor
 
     private Refusal? CheckRequiredVersion() => Version >= self.RequiredVersion
         ? null
-        : new(RefusalReason.Version, $"the group has ACL users, and member {Peer.Id} runs a version without them: update it");
+        : new(RefusalReason.Version, $"the group uses ACL users or REPLICAOF, and member {Peer.Id} runs a version without them: update it");
 
     private Refusal? CheckCluster(ReadOnlySpan<byte> cluster) => cluster.SequenceEqual(self.Cluster)
         ? null

@@ -13,7 +13,7 @@ internal sealed class HandshakeSelf
     /// <summary>From this version on the log may have chunks of long requests. Messages are the same.</summary>
     public const ushort ChunkVersion = 2;
 
-    /// <summary>From this version on the log and snapshots may have ACL users.</summary>
+    /// <summary>From this version on the log and snapshots may have ACL users, and a master that the group follows.</summary>
     public const ushort UserVersion = 3;
 
     /// <summary>Twice the length of the ids that groups get.</summary>

@@ -60,9 +60,9 @@ internal sealed class ListDescription : TypeDescription
         var left = count;
         ForEachSorted(entry, objects, (element, _) =>
         {
-            if ((count - left) % MaxElementsOfRequest == 0)
+            if ((count - left) % requests.ElementsOfRequest == 0)
             {
-                Begin(requests, "RPUSH"u8, entry, (int)Math.Min(left, MaxElementsOfRequest));
+                Begin(requests, "RPUSH"u8, entry, (int)Math.Min(left, requests.ElementsOfRequest));
             }
 
             requests.Write(element);

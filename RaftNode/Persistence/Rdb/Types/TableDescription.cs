@@ -47,9 +47,9 @@ internal abstract class TableDescription<TValue> : TypeDescription, ITableDescri
         var (count, left) = (value.Count, value.Count);
         value.ForEach((name, content) =>
         {
-            if ((count - left) % MaxElementsOfRequest == 0)
+            if ((count - left) % requests.ElementsOfRequest == 0)
             {
-                Begin(requests, command, entry, words * Math.Min(left, MaxElementsOfRequest));
+                Begin(requests, command, entry, words * Math.Min(left, requests.ElementsOfRequest));
             }
 
             write(name, content);

@@ -9,11 +9,6 @@ namespace RaftNode.Persistence.Rdb.Types;
 /// <remarks>Measuring, copying and freeing a value depend on its encoding, and belong to the store.</remarks>
 internal abstract class TypeDescription
 {
-    /// <summary>
-    /// Redis's AOF_REWRITE_ITEMS_PER_CMD: a request is executed as a whole when a log is loaded, and should not take long.
-    /// </summary>
-    protected const int MaxElementsOfRequest = 64;
-
     public abstract DataType Type { get; }
 
     /// <summary>The name of the type, as TYPE answers it.</summary>

@@ -52,7 +52,8 @@ internal sealed class ClientPause : Guard
     }
 
     public override bool Delays(Session session, Command command, in RespRequest request) =>
-        session is { IsMonitor: false, IsReplica: false } && (_holdsAll || CommandUse.MayChangeData(Transaction.FlagsOf(session, command)));
+        session is { IsMonitor: false, IsReplica: false }
+        && (_holdsAll || (CommandUse.MayChangeData(Transaction.FlagsOf(session, command)) && !command.Flags.Has(CommandFlags.ChangesRole)));
 
     public override void HoldClient(Session session)
     {

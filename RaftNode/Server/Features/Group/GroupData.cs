@@ -9,6 +9,7 @@ using RaftNode.Persistence.Rdb;
 using RaftNode.Persistence.Snapshots;
 using RaftNode.Server.Data;
 using RaftNode.Server.Features.Group.Users;
+using RaftNode.Server.Replay;
 using RaftNode.Server.Sessions;
 using RaftNode.Store.Keys;
 using RedisLib.Resp;
@@ -94,6 +95,7 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
             (TimeFact, Time.ToString(CultureInfo.InvariantCulture)),
             (RetriesFact, RetryTableCodec.Encode(retries)),
             (UsersFact, users.Executed.Text),
+            .. server.GroupFields.Where(field => field.Text.Length > 0).Select(field => (field.Name, field.Text)),
         ],
         done);
 
@@ -104,7 +106,7 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
         Clear();
         var settings = server.Configuration;
         var loader = new RdbLoader(snapshot, _context.Databases, _state, settings.Store, settings.Rdb) { KeepsExpired = true };
-        return new SnapshotLoad(snapshot, loader, _state, retries, users);
+        return new SnapshotLoad(snapshot, loader, server, retries, users);
     }
 
     public void Clear()
@@ -114,6 +116,7 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
         _context.ClearAll();
         retries.Clear();
         users.Clear();
+        server.GroupFields.ForEach(field => field.Text = "");
 
         // Loading a snapshot raises no events for watched keys.
         foreach (var session in server.Sessions.All.Where(session => session.Kept<KeyWatch>().IsOn))
@@ -138,14 +141,16 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
             problem = Encoding.UTF8.GetString(_reply.Written.Span).TrimEnd();
         }
 
-        if (problem is not null)
+        // The log of a group that has followed a newer master may have its commands.
+        if (problem is not null
+            && !NewerCommands.TryExecute(request, new ReplayedData(server, server.Dispatcher, _session, static _ => { })))
         {
             throw new EntryException($"'{Encoding.UTF8.GetString(request[0])}' of an entry of the log cannot be executed: {problem}");
         }
     }
 
     /// <summary>An RDB file that is read some entries at a time.</summary>
-    private sealed class SnapshotLoad(Stream stream, RdbLoader loader, StoreState state, RetryTable retries, GroupUsers users)
+    private sealed class SnapshotLoad(Stream stream, RdbLoader loader, ServerContext server, RetryTable retries, GroupUsers users)
         : ISnapshotLoad
     {
         /// <summary>The number of entries in a step: so many take about a tenth of a millisecond.</summary>
@@ -160,9 +165,11 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
 
             try
             {
+                var state = server.State;
                 state.LeastNow = Math.Max(state.LeastNow, long.Parse(loader.Auxiliary[TimeFact], CultureInfo.InvariantCulture));
                 RetryTableCodec.Decode(loader.Auxiliary[RetriesFact], retries);
                 users.Advance(UserChanges.Parse(loader.Auxiliary.GetValueOrDefault(UsersFact, "")));
+                server.GroupFields.ForEach(field => field.Text = loader.Auxiliary.GetValueOrDefault(field.Name, ""));
                 return false;
             }
             catch (Exception problem) when (problem is KeyNotFoundException or FormatException or OverflowException or RuleException)

@@ -244,6 +244,11 @@ internal sealed class GroupGate(
         {
             longRequests.BeginExecution(session, request);
         }
+        else if (command.Flags.Has(CommandFlags.ChangesRole))
+        {
+            // A write that is being sent ahead has passed the guards, and would run in a group that has become read-only.
+            longRequests.GiveUp();
+        }
     }
 
     /// <summary>

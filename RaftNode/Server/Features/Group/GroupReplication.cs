@@ -1,6 +1,7 @@
 using RaftNode.Commands;
 using RaftNode.Consensus;
 using RaftNode.Network;
+using RaftNode.Server.Blocking;
 using RaftNode.Server.Features.Group.Caches;
 using RaftNode.Server.Features.Group.Maintenance;
 using RaftNode.Server.Features.Group.Proxying;
@@ -38,9 +39,6 @@ internal sealed class GroupReplication(
     private LeaderTerm? _lead;
     private bool _isEnding;
     private long? _endsAt;
-
-    private static ReadOnlySpan<byte> ForceUnblocked =>
-        "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)"u8;
 
     public IGroupGate? Gate => group.IsOn ? gate : null;
 
@@ -210,7 +208,7 @@ internal sealed class GroupReplication(
         var blocked = server.Sessions.All.Where(one => one.Blocked is { KeyCount: > 0 } or { Command.Name: WaitCommand.Name });
         foreach (var session in blocked.ToArray())
         {
-            server.Blocked.Unblock(session, ForceUnblocked);
+            server.Blocked.Unblock(session, BlockedClients.Demoted);
         }
     }
 }

@@ -170,8 +170,8 @@ internal sealed class LongRequests(GroupView group, GroupSettings settings, Prop
         return true;
     }
 
-    /// <summary>Resumes the waiting clients: another server leads, or a member knows no chunks.</summary>
-    private void GiveUp()
+    /// <summary>Resumes the waiting clients: another server leads, a member knows no chunks, or the guards are to judge anew.</summary>
+    public void GiveUp()
     {
         if (_session is { } session && _sent < _total)
         {

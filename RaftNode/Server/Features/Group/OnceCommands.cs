@@ -82,6 +82,12 @@ internal sealed class OnceCommands(RetryTable retries, ServerContext server)
             return;
         }
 
+        if (context.State.IsReadOnly && context.Reply.Written.Span[start..].StartsWith("-READONLY "u8))
+        {
+            // A script was refused its first write. The client sends the same number again when the group takes writes.
+            return;
+        }
+
         var reply = KeptOf(context.Reply.Written.Span[start..]);
         retries.Record(session, sequence, acknowledged, context.Now, reply);
         var effect = context.Propagation.Add(6);

@@ -50,6 +50,8 @@ internal sealed class FileStorage : IStorage
     /// <summary>Loads the data. That of a member of a group is in the log of the group, and in no file here.</summary>
     public void Open()
     {
+        TemporaryFiles.Remove(
+            _configuration.Snapshots.Folder, [_configuration.Snapshots.FileName, _configuration.Aof.FileName], _server.Log);
         if (_configuration.Group.IsOn)
         {
             LeaveToGroup();
@@ -85,8 +87,6 @@ internal sealed class FileStorage : IStorage
 
     private void Load()
     {
-        TemporaryFiles.Remove(
-            _configuration.Snapshots.Folder, [_configuration.Snapshots.FileName, _configuration.Aof.FileName], _server.Log);
         if (_configuration.Aof.IsOn)
         {
             AppendOnlyLog.Start();

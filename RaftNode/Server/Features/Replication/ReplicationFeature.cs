@@ -1,4 +1,5 @@
 using RaftNode.Server.Configuration;
+using RaftNode.Server.Features.Replication.Import;
 using RaftNode.Server.Features.Replication.Master;
 using RaftNode.Server.Features.Replication.Replica;
 using RaftNode.Server.Features.Replication.Shared;
@@ -10,10 +11,11 @@ internal sealed class ReplicationFeature : Feature
 {
     private readonly ReplicaSettings _settings = new();
     private readonly MasterSettings _masterSettings = new();
+    private readonly ImportSettings _importSettings = new();
     private Action? _applyRules;
 
     public override IEnumerable<Setting> Settings(ServerConfiguration configuration) =>
-        ReplicaSettingRows.Of(_settings, () => _applyRules?.Invoke()).Concat(_masterSettings.Rows(configuration));
+        [.. ReplicaSettingRows.Of(_settings, () => _applyRules?.Invoke()), .. _masterSettings.Rows(configuration), _importSettings.Row];
 
     public override FeatureParts Join(ServerContext server)
     {
@@ -21,8 +23,11 @@ internal sealed class ReplicationFeature : Feature
         if (server.Configuration.Group.IsOn)
         {
             return _settings.Master is null
-                ? MasterSide.Join(server, history, _masterSettings, _settings, upstream: null)
-                : throw new ConfigurationException("replicaof has no place beside raft.enabled yes. Leave one of them out");
+                ? new GroupImport(server, _settings, _importSettings, history.Discard).Parts with
+                {
+                    Sides = [MasterSide.Join(server, history, _masterSettings, _settings, upstream: null)],
+                }
+                : throw new ConfigurationException("replicaof has no place beside raft.enabled yes. Send REPLICAOF to the running group");
         }
 
         var role = new ReplicaRole(server, _settings, new Downstream(history, server.State));

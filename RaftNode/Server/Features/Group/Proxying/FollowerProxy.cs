@@ -136,12 +136,13 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
     }
 
     /// <summary>
-    /// Whether the client is escorted, or publishes, which clients expect any node to take. It gets MOVED if this server cannot reach the
-    /// leader, since the client may still be able to.
+    /// Whether the client is escorted, or sends PUBLISH or REPLICAOF, which clients expect any node to take. It gets MOVED if this server
+    /// cannot reach the leader, since the client may still be able to.
     /// </summary>
     private static bool ForwardsWithoutProxy(Session session, Command command) =>
         GroupSession.Of(session) is { Proxy: null or { Problem: null } } client
-            && (client.IsEscorted || (command.Flags.Has(CommandFlags.MayReplicate | CommandFlags.PubSub) && session.Transaction is null));
+            && (client.IsEscorted || command.Flags.Has(CommandFlags.ChangesRole)
+            || (command.Flags.Has(CommandFlags.MayReplicate | CommandFlags.PubSub) && session.Transaction is null));
 
     /// <summary>Counts this server's subscribers, which are added to the leader's: clients publish where they subscribe.</summary>
     private Func<int>? SubscribersOf(Command command, in RespRequest request)

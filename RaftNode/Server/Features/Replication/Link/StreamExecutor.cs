@@ -19,12 +19,8 @@ internal sealed class StreamExecutor(ServerContext server)
     public int Database { get => Session.Database; set => Session.Database = value; }
 
     /// <summary>Selects the database that a snapshot names. The stream of a master that is a replica begins without SELECT.</summary>
-    public void SelectFrom(IReadOnlyDictionary<string, string> auxiliary)
-    {
-        var number = int.TryParse(auxiliary.GetValueOrDefault("repl-stream-db"), out var named) ? Math.Max(0, named) : 0;
-        CheckDatabase(number);
-        Database = number;
-    }
+    public void SelectFrom(IReadOnlyDictionary<string, string> auxiliary) =>
+        Database = int.TryParse(auxiliary.GetValueOrDefault("repl-stream-db"), out var named) ? Math.Max(0, named) : 0;
 
     /// <summary>Executes a unit. Keys do not expire meanwhile: the master has sent the removals that it made.</summary>
     /// <exception cref="NotAppliedException">A command has failed. Those before it in its transaction may have taken effect.</exception>
@@ -94,6 +90,13 @@ internal sealed class StreamExecutor(ServerContext server)
 
     private void Execute(in RespRequest request)
     {
+        if (Database >= server.Databases.Count)
+        {
+            // A snapshot may name a database that the master has just emptied. It counts only if the stream goes on there.
+            Database = StreamUnit.Is(request, "SELECT"u8) ? 0 : Database;
+            CheckDatabase(Database);
+        }
+
         _reply.Clear();
         var error = server.Dispatcher.Replay(Session, request, _reply)
             ?? (_reply.Written.Span is [(byte)'-', .. var text] ? Encoding.UTF8.GetString(text).TrimEnd() : null);

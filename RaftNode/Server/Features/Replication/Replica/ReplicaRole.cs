@@ -1,6 +1,7 @@
 using RaftNode.Commands;
 using RaftNode.Observability;
 using RaftNode.Raft.Membership;
+using RaftNode.Server.Blocking;
 using RaftNode.Server.Features.Replication.Link;
 using RaftNode.Server.Features.Replication.Shared;
 using RedisLib.Resp;
@@ -77,8 +78,7 @@ internal sealed class ReplicaRole : IUpstream, IDisposable
             // A blocked client would take elements that the master still has.
             foreach (var session in _server.Sessions.All.Where(session => session.Blocked is not null).ToArray())
             {
-                _server.Blocked.Unblock(
-                    session, "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)"u8);
+                _server.Blocked.Unblock(session, BlockedClients.Demoted);
             }
 
             _downstream.Demoted();

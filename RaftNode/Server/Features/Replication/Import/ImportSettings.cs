@@ -1,0 +1,21 @@
+using RaftNode.Server.Configuration;
+
+namespace RaftNode.Server.Features.Replication.Import;
+
+/// <summary>The link to a master has its own switch for TLS: in a group, <c>tls-replication</c> is also about the members.</summary>
+internal sealed class ImportSettings
+{
+    private Tls _tls;
+
+    private enum Tls
+    {
+        Auto,
+        Yes,
+        No,
+    }
+
+    public Setting Row =>
+        Setting.Choice("raft.import-tls", [("auto", Tls.Auto), ("yes", Tls.Yes), ("no", Tls.No)], () => _tls, value => _tls = value);
+
+    public bool UsesTls(ServerSettings server) => _tls == Tls.Auto ? server.Tls.Replication : _tls == Tls.Yes;
+}

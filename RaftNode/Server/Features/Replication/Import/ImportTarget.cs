@@ -1,0 +1,96 @@
+using RaftNode.Server.Features.Replication.Link;
+using RaftNode.Server.Features.Replication.Shared;
+
+namespace RaftNode.Server.Features.Replication.Import;
+
+/// <summary>Executes a master's snapshot and stream at the leader, which proposes their effects as it does those of clients.</summary>
+internal sealed class ImportTarget(ServerContext server, ImportRecord record, ImportWindow window) : IReplicaTarget, IDisposable
+{
+    private readonly StreamExecutor _executor = new(server);
+    private StagedSnapshot? _staged;
+
+    public ReplicationPosition? Position => record.State.Position;
+
+    /// <summary>An offset under another id may be of another history, and would satisfy a WAIT that it should not.</summary>
+    public long AcknowledgedOffset => window.Committed.Position is { } committed && committed.Id == Position?.Id ? committed.Offset : 0;
+
+    public bool IsReady =>
+        server.Replication.MayRemove && !server.State.IsPaused && window.HasRoom && _staged is not { IsWritten: false };
+
+    /// <summary>The part of a snapshot that is in the log, from 0 to 1.</summary>
+    public double Progress => _staged?.Progress ?? (Position is null ? 0 : 1);
+
+    public void Continue(string id)
+    {
+        if (id != Position?.Id)
+        {
+            record.Set(record.State with { Position = new ReplicationPosition(id, record.State.Offset) });
+            server.Propagation.Complete();
+        }
+    }
+
+    public IEnumerable<long> Load(Stream snapshot, ReplicationPosition position)
+    {
+        var length = snapshot.Length;
+        var staged = _staged = new StagedSnapshot(snapshot, server);
+        try
+        {
+            while (!staged.IsWritten)
+            {
+                yield return 0;
+            }
+
+            var auxiliary = staged.EndWriting();
+            _executor.Database = 0;
+            record.BeginLoad();
+            server.Propagation.Complete();
+            var unit = new StreamUnit();
+            foreach (var batch in staged.Read())
+            {
+                unit.Begin(batch, isTransaction: false);
+                _executor.Execute(unit);
+                window.Take(batch.Count);
+                yield return (long)(staged.Progress * length);
+            }
+
+            _executor.SelectFrom(auxiliary);
+            record.Set(record.State with { IsLoading = false, Position = position, Database = _executor.Database });
+            server.Propagation.Complete();
+        }
+        finally
+        {
+            Dispose();
+        }
+    }
+
+    public void Apply(StreamUnit unit)
+    {
+        var changes = server.State.Changes;
+        _executor.Database = record.State.Database;
+        server.Propagation.IsGathering = true;
+        try
+        {
+            _executor.Execute(unit);
+            record.Advance(unit.Bytes.Length, _executor.Database);
+            window.Take(unit.Bytes.Length);
+        }
+        catch (NotAppliedException) when (server.State.Changes != changes)
+        {
+            // The data is between two offsets. Going on from the earlier one would apply commands twice.
+            record.Set(record.State with { Position = null });
+            throw;
+        }
+        finally
+        {
+            server.Propagation.IsGathering = false;
+            server.Propagation.Complete();
+        }
+    }
+
+    /// <summary>Drops the snapshot that is being loaded.</summary>
+    public void Dispose()
+    {
+        _staged?.Dispose();
+        _staged = null;
+    }
+}

@@ -1,0 +1,157 @@
+using RaftNode.Persistence.Rdb;
+using RaftNode.Persistence.Rdb.Types;
+using RaftNode.Server.Configuration;
+using RaftNode.Store.Keys;
+using RaftNode.Store.Streams;
+using RedisLib.Resp;
+
+namespace RaftNode.Server.Features.Replication.Import;
+
+/// <summary>Rewrites an RDB file as batches of short requests, each after its length. It holds one key at a time, on any thread.</summary>
+internal sealed class SnapshotRequests(BinaryWriter target, ServerConfiguration settings, CancellationToken cancellation)
+    : IStoreObserver, IRequestTarget
+{
+    /// <summary>A batch of this size is executed in a fraction of a millisecond.</summary>
+    private const int BatchBytes = 16 * 1024;
+
+    /// <summary>A longer string or stream is split. Shorter pieces would make a string move too often while it grows.</summary>
+    private const int PieceBytes = 256 * 1024;
+
+    private readonly RespWriter _batch = new(RespVersion.Resp2);
+    private int _selected = -1;
+
+    public int ElementsOfRequest { get; private set; }
+
+    /// <summary>Writes all keys, functions and scripts.</summary>
+    /// <returns>The auxiliary fields of the file.</returns>
+    /// <exception cref="RdbException">The file is damaged, or has data that this server cannot hold.</exception>
+    public IReadOnlyDictionary<string, string> Convert(Stream snapshot)
+    {
+        var state = new StoreState(this);
+        Keyspace[] databases = [.. Enumerable.Range(0, settings.Server.Databases).Select(number => new Keyspace(state, number))];
+        var loader = new RdbLoader(snapshot, databases, state, settings.Store, settings.Rdb)
+        {
+            KeepsExpired = true,
+            Consumer = (database, entry) => WriteKey(database, entry, state.Objects),
+        };
+        try
+        {
+            loader.LoadAll();
+        }
+        finally
+        {
+            Array.ForEach(databases, database => database.Free());
+        }
+
+        state.Libraries.All.ToList().ForEach(library => Write("FUNCTION"u8, "LOAD"u8, library));
+        state.Scripts.All.ToList().ForEach(script => Write("SCRIPT"u8, "LOAD"u8, script));
+        EndBatch();
+        return loader.Auxiliary;
+    }
+
+    public void Begin(int count)
+    {
+        if (_batch.WrittenCount >= BatchBytes || _batch.IsOverflowed)
+        {
+            EndBatch();
+        }
+
+        _batch.WriteArrayHeader(count);
+    }
+
+    public void Write(ReadOnlySpan<byte> text) => _batch.WriteBulkString(text);
+
+    public void Write(long number) => _batch.WriteBulkInteger(number);
+
+    public void Discarded(IStoredObject value) => value.Free();
+
+    public void Expired(Keyspace keyspace, ReadOnlySpan<byte> key)
+    {
+        // The clock of these databases stands at 0.
+    }
+
+    /// <summary>Whether a group awaits an entry that was deleted, or that no consumer has. Only RESTORE can bring that about.</summary>
+    private static bool HasOrphans(StreamValue stream)
+    {
+        foreach (var group in stream.Groups.All)
+        {
+            for (var cursor = group.Pending.From(StreamId.Zero); !cursor.IsEnd; cursor.MoveNext())
+            {
+                var pending = new PendingEntry(cursor.Block);
+                if (!stream.Has(pending.Id) || group.OwnerOf(pending) is null)
+                {
+                    return true;
+                }
+            }
+        }
+
+        return false;
+    }
+
+    private void WriteKey(int database, Entry entry, ObjectStore objects)
+    {
+        if (_selected != database)
+        {
+            _selected = database;
+            Begin(2);
+            Write("SELECT"u8);
+            Write(database);
+        }
+
+        WriteValue(entry, objects);
+        if (entry.ExpiresAt != 0)
+        {
+            Begin(3);
+            Write("PEXPIREAT"u8);
+            Write(entry.Key);
+            Write(entry.ExpiresAt);
+        }
+    }
+
+    private void WriteValue(Entry entry, ObjectStore objects)
+    {
+        var value = entry.IsObject ? objects[entry.ObjectNumber] : null;
+        var bytes = value?.BytesTaken(IStoredObject.FewSamples) ?? entry.ValueLength;
+        if (entry.Type == DataType.String && bytes > PieceBytes)
+        {
+            for (var start = 0; start < bytes; start += PieceBytes)
+            {
+                Write("APPEND"u8, entry.Key, entry.Bytes.Slice(start, (int)Math.Min(PieceBytes, bytes - start)));
+            }
+        }
+        else if (value is StreamValue stream && (bytes <= PieceBytes || HasOrphans(stream)))
+        {
+            Begin(4);
+            Write("RESTORE"u8);
+            Write(entry.Key);
+            Write(0);
+            Write(DumpPayload.Create(entry, objects, settings.Rdb));
+        }
+        else
+        {
+            ElementsOfRequest = bytes > (long?)value?.Pieces * BatchBytes ? 1 : IRequestTarget.UsualElements;
+            TypeTable.Of(entry).WriteRequests(this, entry, objects);
+        }
+    }
+
+    private void Write(ReadOnlySpan<byte> command, ReadOnlySpan<byte> first, ReadOnlySpan<byte> second)
+    {
+        Begin(3);
+        Write(command);
+        Write(first);
+        Write(second);
+    }
+
+    private void EndBatch()
+    {
+        cancellation.ThrowIfCancellationRequested();
+        if (_batch.IsOverflowed)
+        {
+            throw new RdbException("Some elements of one key take more than 2 GB, which the log of a group cannot take", offset: 0);
+        }
+
+        target.Write(_batch.WrittenCount);
+        target.Write(_batch.Written.Span);
+        _batch.Clear();
+    }
+}

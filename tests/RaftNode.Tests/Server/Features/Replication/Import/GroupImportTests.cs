@@ -1,0 +1,154 @@
+using System.Text;
+using RaftNode.Tests.Commands;
+using RaftNode.Tests.Server.Exchange;
+using RaftNode.Tests.Server.Features.Users;
+using TestServers;
+
+namespace RaftNode.Tests.Server.Features.Replication.Import;
+
+/// <summary>A group of one follows a redis-server. A near cache that does not answer stops its commits at a chosen entry.</summary>
+public sealed class GroupImportTests(ImportServers servers) : IClassFixture<ImportServers>, IAsyncLifetime
+{
+    private readonly TestConnection _master = servers.Master;
+    private readonly RaftNodeProcess _member = servers.Group.Servers[0];
+
+    public async Task InitializeAsync()
+    {
+        await servers.AskAsync("REPLICAOF NO ONE");
+        await servers.AskAsync("FLUSHALL");
+        _master.Do("SELECT 0", "FLUSHALL", "FUNCTION FLUSH", "CONFIG RESETSTAT", "DEBUG SET-ACTIVE-EXPIRE 0");
+    }
+
+    public Task DisposeAsync() => Task.CompletedTask;
+
+    [Fact]
+    public async Task The_masters_keys_and_functions_replace_those_of_the_group_and_its_password_is_not_stored()
+    {
+        _master.Do("SETRANGE long 1000000 end", "XADD s 1-1 a b", "XGROUP CREATE s g 0", "XREADGROUP GROUP g c STREAMS s >", "XDEL s 1-1");
+        _master.Do("""FUNCTION LOAD "#!lua name=lib\nredis.register_function('seven', function() return 7 end)" """);
+        ManyKeys.Fill(_master, 0, 300);
+        Ask("SET former 1");
+
+        await servers.FollowAsync();
+        _master.Do("MULTI", "INCR n", "SELECT 1", $"SET long {new string('x', 1_200_000)}", "EXEC");
+
+        await servers.AllHaveTheMastersDataAsync();
+        Assert.Equal("streaming", await servers.InfoAsync("import_state"));
+        Assert.Contains("1-1", Ask("XPENDING s g"), StringComparison.Ordinal);
+        Assert.Equal("OK", Ask("REPLICAOF NO ONE"));
+        Assert.Equal("7", Ask("FCALL seven 0"));
+        Assert.Equal("none", await servers.InfoAsync("import_state"));
+        var files = new DirectoryInfo(Path.Combine(_member.Folder, "raft")).GetFiles("*", SearchOption.AllDirectories);
+        var stored = string.Concat(files.Where(file => file.Length > 0).Select(ReadShared));
+        Assert.Contains("RAFT.IMPORT", stored, StringComparison.Ordinal);
+        Assert.DoesNotContain(ImportServers.Password, stored, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Every_way_to_write_is_refused_until_the_import_ends()
+    {
+        using var blocked = Connect();
+        using var queued = Connect();
+        using var paused = Connect();
+        blocked.Send(CommandRunner.Words("BLPOP list 0"));
+        await Eventually.Is(() => Ask("INFO clients").Contains("blocked_clients:1", StringComparison.Ordinal));
+        queued.Do("RAFT.ONCE 1 1 0 INCR n", "MULTI", "INCR n");
+        Ask("CLIENT PAUSE 600000 WRITE");
+        paused.Send(CommandRunner.Words("INCR n"));
+
+        Assert.Equal("OK", Ask("REPLICAOF 127.0.0.1 0"));
+        Ask("CLIENT UNPAUSE");
+
+        Assert.StartsWith("UNBLOCKED", blocked.Receive().ToString());
+        Assert.All(
+            [paused.Receive().ToString(), queued.Text("EXEC"), Ask("RAFT.ONCE 1 2 0 INCR n"), Ask("EVAL \"redis.call('incr', 'n')\" 0")],
+            reply => Assert.Contains("READONLY", reply, StringComparison.Ordinal));
+        Assert.StartsWith("ERR RAFT.IMPORT is for the log", Ask("RAFT.IMPORT \"1 none\""));
+        Assert.Equal(["1", "1", "OK", "2"], [Ask("RAFT.ONCE 1 1 0 INCR n"), Ask("GET n"), Ask("REPLICAOF NO ONE"), Ask("INCR n")]);
+    }
+
+    [Fact]
+    public async Task An_expired_key_is_hidden_and_stays_until_the_master_removes_it()
+    {
+        await servers.FollowAsync();
+        _master.Do("SET brief 1 PX 1");
+        await servers.CatchesUpAsync();
+
+        await Eventually.Is(() => Ask("EXISTS brief") == "0");
+        Ask("WATCH brief");
+        Assert.Equal("1", Ask("DBSIZE"));
+
+        await Eventually.Is(() => _master.Text("EXISTS brief") == "0");
+        await servers.CatchesUpAsync();
+        Assert.Equal("0", Ask("DBSIZE"));
+    }
+
+    [Fact]
+    public async Task An_offset_is_shown_and_acknowledged_once_it_is_committed_and_near_caches_have_dropped_its_keys()
+    {
+        await servers.FollowAsync();
+        var before = await servers.InfoAsync("import_offset");
+        using var cache = servers.OpenCache();
+
+        _master.Do("SET cached 1");
+
+        Assert.Contains("cached", cache.Receive().ToString(), StringComparison.Ordinal);
+        Assert.Equal("0", _master.Text("WAIT 1 100"));
+        Assert.Equal(before, await servers.InfoAsync("import_offset"));
+        cache.Do("RAFT.CACHE CLOSE");
+        Assert.Equal("1", _master.Text("WAIT 1 0"));
+    }
+
+    [Fact]
+    public async Task A_part_of_a_snapshot_is_not_read_and_is_removed_when_the_import_ends()
+    {
+        using var cache = await servers.StallWithinSnapshotAsync();
+        using var client = Connect();
+
+        Assert.StartsWith("LOADING", Ask("GET key:1"));
+        Assert.Equal("-1", await servers.InfoAsync("import_offset"));
+        client.Send(CommandRunner.Words("REPLICAOF NO ONE"));
+        await Eventually.Is(() => !servers.HasKeys());
+        cache.Do("RAFT.CACHE CLOSE");
+
+        Assert.StartsWith("OK the group is empty", client.Receive().ToString());
+        Assert.Equal("0", Ask("DBSIZE"));
+    }
+
+    [Fact]
+    public async Task A_database_that_the_group_lacks_stops_the_import_before_anything_changes()
+    {
+        Ask("SET former 1");
+        _master.Do("SELECT 20", "SET far 1");
+        Ask(servers.ReplicaOf);
+        await ExpectStopAsync();
+        Assert.Equal("1", Ask("GET former"));
+
+        _master.Do("DEL far", "SELECT 0");
+        await servers.FollowAsync();
+        _master.Do("SET near 0");
+        _master.Do("MULTI", "SET near 1", "SELECT 20", "SET far 1", "EXEC");
+        await ExpectStopAsync();
+        Assert.Equal("0", Ask("GET near"));
+
+        async Task ExpectStopAsync()
+        {
+            await servers.ReachesAsync("stopped");
+            Assert.Contains("databases", await servers.InfoAsync("import_last_error"), StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public void A_group_does_not_follow_its_own_member() =>
+        Assert.StartsWith("ERR REPLICAOF names a member", Ask($"REPLICAOF 127.0.0.1 {_member.Endpoint.Port}"));
+
+    private static string ReadShared(FileInfo file)
+    {
+        using var reader = new StreamReader(file.Open(FileMode.Open, FileAccess.Read, FileShare.ReadWrite), Encoding.Latin1);
+        return reader.ReadToEnd();
+    }
+
+    private string Ask(string line) => ImportServers.Ask(_member, line);
+
+    private TestConnection Connect() => new(_member.Endpoint.Port);
+}

@@ -1,0 +1,73 @@
+using RaftNode.Tests.Backups;
+using RaftNode.Tests.Server.Features.Users;
+using TestServers;
+
+namespace RaftNode.Tests.Server.Features.Replication.Import;
+
+/// <summary>A group that follows a master starts again from its files, or from its backup.</summary>
+[Trait("Duration", "Long")]
+public sealed class ImportRestartTests : IAsyncLifetime
+{
+    private readonly ImportServers _servers = new();
+
+    public Task InitializeAsync() => _servers.InitializeAsync();
+
+    public Task DisposeAsync() => _servers.DisposeAsync();
+
+    [Fact]
+    public async Task A_part_of_a_snapshot_is_neither_read_after_a_restart_nor_restored()
+    {
+        using var cache = await _servers.StallWithinSnapshotAsync();
+        await Eventually.Is(async () => await RaftGroupServers.InfoAsync(_servers.Member, "raft_persisted_index")
+            != await RaftGroupServers.InfoAsync(_servers.Member, "raft_commit_index"));
+
+        using var backup = new TemporaryDirectory();
+        using var folder = new TemporaryDirectory();
+        await RestartAsync("--masterauth", "wrong", "--raft.backup", backup.Path);
+
+        await Eventually.Is(async () => (await _servers.InfoAsync("import_last_error"))!.Contains("masterauth", StringComparison.Ordinal));
+        Assert.StartsWith("LOADING", await _servers.AskAsync("GET key:1"));
+        var moment = await _servers.AskAsync("RAFT.BACKUP");
+        var refusal = await Assert.ThrowsAnyAsync<IOException>(() => SoleMember.RestoreAsync(folder.Path, backup.Path, moment));
+        Assert.Contains("only a part", refusal.Message, StringComparison.Ordinal);
+
+        await _servers.AskAsync($"CONFIG SET masterauth {ImportServers.Password}");
+        await _servers.AllHaveTheMastersDataAsync();
+    }
+
+    [Fact]
+    public async Task A_cut_link_and_a_restart_from_a_snapshot_go_on_at_the_offset_and_in_the_database()
+    {
+        await _servers.FollowAsync();
+        _servers.Master.Do("SELECT 3", "INCR n", "CLIENT KILL TYPE replica", "INCR n");
+        await _servers.CatchesUpAsync();
+        Assert.Equal("OK", await _servers.AskAsync("RAFT.SNAPSHOT"));
+        _servers.Master.Do("INCR n");
+        await _servers.CatchesUpAsync();
+
+        await _servers.Member.KillAsync();
+        _servers.Master.Do("INCR n");
+        await RestartAsync();
+
+        await _servers.AllHaveTheMastersDataAsync();
+        Assert.Equal("1", _servers.MasterInfo("sync_full"));
+    }
+
+    [Fact]
+    public async Task A_restored_group_has_the_data_and_follows_no_master()
+    {
+        using var backup = new TemporaryDirectory();
+        using var folder = new TemporaryDirectory();
+        await RestartAsync("--raft.backup", backup.Path);
+        _servers.Master.Do("INCR n");
+        await _servers.FollowAsync();
+
+        using var restored = await SoleMember.RestoreAsync(folder.Path, backup.Path, await _servers.AskAsync("RAFT.BACKUP"));
+
+        Assert.Equal(["2", "none", "1"], [restored.Do("INCR n"), restored.Info("import_state"), _servers.MasterInfo("connected_slaves")!]);
+    }
+
+    /// <summary>A member that starts waits for the end of its former leases, so they must not be endless any more.</summary>
+    private Task RestartAsync(params string[] settings) =>
+        _servers.Group.RestartAsync(_servers.Member, ["--raft.election-timeout", "600", .. settings]);
+}

@@ -1,0 +1,100 @@
+using RaftNode.Tests.Server.Features.Users;
+using TestServers;
+
+namespace RaftNode.Tests.Server.Features.Replication.Import;
+
+/// <summary>A redis-server and a group that can follow it. As a fixture, the group is one member whose leases never end.</summary>
+public sealed class ImportServers : IAsyncLifetime
+{
+    internal const string Password = "the-password-of-the-master";
+
+    internal static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+
+    internal int Members { get; init; } = 1;
+
+    internal string[] Settings { get; init; } = ["--raft.election-timeout", "3600000", "--raft.cache-lease", "3600000"];
+
+    internal RedisProcess Redis { get; private set; } = null!;
+
+    internal TestConnection Master { get; private set; } = null!;
+
+    internal RaftGroupServers Group { get; private set; } = null!;
+
+    internal RaftNodeProcess Member => Group.Servers[0];
+
+    internal string ReplicaOf => $"REPLICAOF 127.0.0.1 {Redis.Endpoint.Port}";
+
+    public async Task InitializeAsync()
+    {
+        Redis = await RedisProcess.StartAsync(
+            "databases 32", "repl-backlog-size 64mb", "repl-ping-replica-period 3600", $"user importer on >{Password} +@all");
+        Master = new TestConnection(Redis.Endpoint.Port);
+        Group = await RaftGroupServers.FormAsync(Members, [.. Settings, "--masteruser", "importer", "--masterauth", Password]);
+    }
+
+    public async Task DisposeAsync()
+    {
+        Master.Dispose();
+        await Group.DisposeAsync();
+        await Redis.DisposeAsync();
+    }
+
+    internal static string Ask(RaftNodeProcess member, string line)
+    {
+        using var connection = new TestConnection(member.Endpoint.Port);
+        return connection.Text(line);
+    }
+
+    internal async Task<string> AskAsync(string line) => Ask(await Group.LeaderAsync(), line);
+
+    internal async Task<string?> InfoAsync(string name) => Field(await AskAsync("INFO replication"), name);
+
+    internal string? MasterInfo(string name) => Field(Master.Text("INFO"), name);
+
+    internal Task ReachesAsync(string state) => Eventually.Is(async () => await InfoAsync("import_state") == state, Patience, state);
+
+    internal Task CatchesUpAsync() =>
+        Eventually.Is(async () => await InfoAsync("import_offset") == MasterInfo("master_repl_offset"), Patience);
+
+    internal async Task FollowAsync()
+    {
+        Assert.Equal("OK", await AskAsync(ReplicaOf));
+        await CatchesUpAsync();
+    }
+
+    internal async Task AllHaveTheMastersDataAsync()
+    {
+        await CatchesUpAsync();
+        var digest = Master.Text("DEBUG DIGEST");
+        foreach (var member in Group.Servers)
+        {
+            await Eventually.Is(() => Ask(member, "DEBUG DIGEST") == digest, Patience);
+        }
+    }
+
+    internal bool HasKeys() => Ask(Member, "INFO keyspace").Contains("db0", StringComparison.Ordinal);
+
+    internal TestConnection OpenCache()
+    {
+        var cache = new TestConnection(Member.Endpoint.Port);
+        cache.Do("HELLO 3");
+        using var data = new TestConnection(Member.Endpoint.Port);
+        data.Do($"CLIENT TRACKING ON REDIRECT {cache.Text("RAFT.CACHE OPEN")}", "GET cached");
+        Assert.NotEqual(0, cache.Ask("RAFT.CACHE LEASE 0").AsInt64());
+        return cache;
+    }
+
+    /// <summary>The snapshot is larger than the window, so back pressure stops it until the returned cache closes.</summary>
+    internal async Task<TestConnection> StallWithinSnapshotAsync()
+    {
+        Master.Do("DEBUG POPULATE 1000 key 2000");
+        var cache = OpenCache();
+        Assert.Equal("OK", Ask(Member, ReplicaOf));
+        cache.Receive();
+        await Eventually.Is(HasKeys);
+        return cache;
+    }
+
+    private static string? Field(string info, string name) =>
+        info.Split("\r\n").FirstOrDefault(line => line.StartsWith(name + ":", StringComparison.Ordinal))?[(name.Length + 1)..];
+}

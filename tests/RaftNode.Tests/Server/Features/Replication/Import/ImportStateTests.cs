@@ -1,0 +1,27 @@
+using RaftNode.Raft.Membership;
+using RaftNode.Server.Features.Replication.Import;
+using RaftNode.Server.Features.Replication.Shared;
+
+namespace RaftNode.Tests.Server.Features.Replication.Import;
+
+/// <summary>The text is stored in logs and snapshots, so it is frozen.</summary>
+public sealed class ImportStateTests
+{
+    [Fact]
+    public void Each_state_has_its_text()
+    {
+        var state = new ImportState(0xab, new HostAndPort("::1", 6379));
+        (ImportState State, string Text)[] cases =
+        [
+            (ImportState.None, "1 none"),
+            (state with { IsLoading = true }, "1 ab loading ? -1 0 6379 ::1"),
+            (state with { Position = new ReplicationPosition("f00", 77), Database = 3 }, "1 ab whole f00 77 3 6379 ::1"),
+        ];
+
+        Assert.All(cases, one => Assert.Equal(one, (ImportState.Parse(one.Text), one.State.Text)));
+    }
+
+    [Fact]
+    public void A_later_version_is_refused() =>
+        Assert.Contains("update", Assert.Throws<FormatException>(() => ImportState.Parse("2 none")).Message, StringComparison.Ordinal);
+}
