@@ -44,7 +44,7 @@ try
 
     if (RestoreOptions.AreIn(args))
     {
-        Restore.Run(args, Console.Out);
+        Restorer.Run(args, Console.Out);
         return 0;
     }
 

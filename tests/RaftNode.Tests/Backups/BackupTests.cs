@@ -216,7 +216,7 @@ public sealed class BackupTests : IDisposable
 
     private string Refusal(params string[] arguments)
     {
-        var problem = Record.Exception(() => Restore.Run(["--restore", Store, "--dir", NewFolder(), .. arguments], TextWriter.Null));
+        var problem = Record.Exception(() => Restorer.Run(["--restore", Store, "--dir", NewFolder(), .. arguments], TextWriter.Null));
         Assert.True(problem is BackupException or ConfigurationException, $"{problem}");
         return problem.Message;
     }

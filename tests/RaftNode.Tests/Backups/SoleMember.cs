@@ -30,7 +30,7 @@ internal sealed class SoleMember : IDisposable
 
     public static Task<SoleMember> RestoreAsync(string folder, string backup, string? until, params string[] settings)
     {
-        Restore.Run(["--restore", backup, "--dir", folder, .. until is null ? (string[])[] : ["--until", until]], TextWriter.Null);
+        Restorer.Run(["--restore", backup, "--dir", folder, .. until is null ? (string[])[] : ["--until", until]], TextWriter.Null);
         return StartAsync(folder, settings);
     }
 

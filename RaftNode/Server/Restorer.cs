@@ -10,7 +10,7 @@ using RaftNode.Server.Configuration;
 namespace RaftNode.Server;
 
 /// <summary><c>--restore</c>: replays a backup in a server without ports, and leaves its data as a new group's first member.</summary>
-internal static class Restore
+internal static class Restorer
 {
     /// <summary>The longest wait for the thread that writes the snapshot, in milliseconds. It wakes the poller sooner.</summary>
     private const int WriterWait = 100;
