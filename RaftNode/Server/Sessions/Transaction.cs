@@ -18,7 +18,11 @@ internal sealed class Transaction
     /// <summary>The command that forgets it.</summary>
     public const string DiscardName = "discard";
 
+    /// <summary>The flags that allow a command in some state of the server. A transaction has them only if all its commands do.</summary>
+    private const CommandFlags Allowances = CommandFlags.Stale | CommandFlags.Loading;
+
     private readonly List<RespRequest> _requests = [];
+    private CommandFlags _lacking;
 
     /// <summary>Whether a command was refused when it was queued, so that EXEC is to refuse all of them.</summary>
     public bool HasFailed { get; set; }
@@ -34,6 +38,7 @@ internal sealed class Transaction
     public void Queue(in RespRequest request, CommandFlags flags)
     {
         Flags |= flags;
+        _lacking |= Allowances & ~flags;
         _requests.Add(request.Copy());
         Bytes += request.Bytes + RequestBytes + ((long)ArgumentBytes * request.Count);
     }
@@ -44,7 +49,9 @@ internal sealed class Transaction
 
     /// <summary>Returns the flags of a command; those of EXEC include the flags of the queued commands.</summary>
     public static CommandFlags FlagsOf(Session session, Command command) =>
-        session.Transaction is { } transaction && command.Name == ExecName ? command.Flags | transaction.Flags : command.Flags;
+        session.Transaction is { } transaction && command.Name == ExecName
+            ? (command.Flags | transaction.Flags) & ~transaction._lacking
+            : command.Flags;
 
     /// <summary>Whether a transaction is over after a command, one way or another.</summary>
     public static bool IsEndedBy(Command command) => command.Name is ExecName or DiscardName or "quit" or "reset";

@@ -76,7 +76,7 @@ internal sealed class ServerSections(ServerContext server)
         var all = server.Sessions.All.ToArray();
         return
         [
-            ("connected_clients", server.Sessions.Count),
+            ("connected_clients", server.Sessions.Count - server.Sessions.All.Count(static session => session.IsReplica)),
             ("cluster_connections", 0),
             ("maxclients", server.Settings.MaxClients),
             ("client_recent_max_input_buffer", all.Select(session => (long)session.Reader.BufferBytes).DefaultIfEmpty().Max()),

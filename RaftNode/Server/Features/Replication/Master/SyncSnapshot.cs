@@ -39,7 +39,7 @@ internal sealed class SyncSnapshot : IDisposable
             ("repl-offset", Offset.ToString(CultureInfo.InvariantCulture)),
         ];
         _isBeingTaken = true;
-        server.Snapshots.Begin(() => new Target(_content = CreateFile(folder)), [.. facts, .. position], End, hasScripts: false);
+        server.Snapshots.Begin(() => CreateFile(folder), [.. facts, .. position], End, hasScripts: false);
     }
 
     /// <summary>The offset at which the stream continues it.</summary>
@@ -79,17 +79,20 @@ internal sealed class SyncSnapshot : IDisposable
     }
 
     /// <summary>The file loses its name at once, so that a crash leaves nothing behind.</summary>
-    private static FileStream CreateFile(string folder)
+    private Target CreateFile(string folder)
     {
         var path = Path.Combine(folder, $"temp-sync-{Guid.NewGuid():N}");
+        var file = new AppendFile(path);
         try
         {
-            var file = new FileStream(path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.Delete, bufferSize: 0);
+            _content = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
             File.Delete(path);
-            return file;
+            return new Target(file);
         }
-        catch (UnauthorizedAccessException problem)
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
+            file.Dispose();
+            DataFiles.Delete(path);
             throw new IOException(FileErrors.Describe(problem), problem);
         }
     }
@@ -109,9 +112,9 @@ internal sealed class SyncSnapshot : IDisposable
     }
 
     /// <summary>The file stays open for reading, and need not reach the disk.</summary>
-    private sealed class Target(Stream file) : ISnapshotTarget
+    private sealed class Target(AppendFile file) : ISnapshotTarget
     {
-        public Stream Stream => file;
+        public Stream Stream { get; } = new AppendStream(file);
 
         public void Complete()
         {
@@ -121,8 +124,6 @@ internal sealed class SyncSnapshot : IDisposable
         {
         }
 
-        public void Dispose()
-        {
-        }
+        public void Dispose() => file.Dispose();
     }
 }

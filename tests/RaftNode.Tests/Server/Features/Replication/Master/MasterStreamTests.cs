@@ -174,6 +174,19 @@ public sealed class MasterStreamTests : IDisposable
     }
 
     [Fact]
+    public void A_replica_without_its_master_refuses_replicas_and_a_transaction_with_any_command_that_needs_the_link()
+    {
+        using var other = _server.Connect();
+        other.Do("MULTI", "PING", "TIME");
+
+        _master.Do("REPLICAOF 127.0.0.1 0");
+        Assert.Contains("NOMASTERLINK", _master.Text("PSYNC ? -1"));
+        _master.Do("CONFIG SET replica-serve-stale-data no");
+
+        Assert.Contains("MASTERDOWN", other.Text("EXEC"));
+    }
+
+    [Fact]
     public void FAILOVER_holds_writes_until_it_gives_up_a_replica_that_does_not_catch_up()
     {
         _master.Do("FAILOVER TO replica.example 7000 TIMEOUT 50", "SET a 1");
