@@ -132,6 +132,9 @@ internal class ServerCore
     /// <summary>Returns a replica's error for a script that counts as a command with some flags; null on a master.</summary>
     public Func<Session, CommandFlags, string?>? ReplicaRefusal { get; set; }
 
+    /// <summary>Returns a master's error for a script with some flags, or null. It is set while writes need replicas.</summary>
+    public Func<Session, CommandFlags, string?>? MasterRefusal { get; set; }
+
     /// <summary>Whether DEBUG PAUSE-CRON has stopped the periodic work.</summary>
     public bool AreTicksPaused { get; set; }
 

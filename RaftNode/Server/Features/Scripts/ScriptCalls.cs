@@ -30,8 +30,8 @@ internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
     /// <summary>Whether used memory exceeded the limit when the running command began.</summary>
     public bool IsMemoryShort => server.Settings.MaxMemory > 0 && server.Memory.IsShort;
 
-    /// <summary>Returns the error with which a replica refuses a script before it starts, or null.</summary>
-    public string? RefusalByRole(Session session, ScriptFlags flags) => server.ReplicaRefusal?.Invoke(
+    /// <summary>Returns the error with which replication refuses a script before it starts, or null.</summary>
+    public string? RefusalByRole(Session session, ScriptFlags flags) => (server.ReplicaRefusal ?? server.MasterRefusal)?.Invoke(
         session,
         CommandFlags.Loading
         | (flags.HasFlag(ScriptFlags.Declared) && !flags.HasFlag(ScriptFlags.NoWrites) ? CommandFlags.Write : CommandFlags.None)

@@ -17,6 +17,7 @@ internal sealed class MasterGuard(ServerContext server, ReplicationHistory histo
     public void Update()
     {
         IsOn = settings.NeedsReplicas || server.State.IsFailingOver;
+        server.MasterRefusal = settings.NeedsReplicas ? RefusalOf : null;
         CountReplicas();
     }
 
@@ -49,10 +50,7 @@ internal sealed class MasterGuard(ServerContext server, ReplicationHistory histo
     }
 
     public override string? ProblemOf(Session session, Command command, in RespRequest request) =>
-        settings.NeedsReplicas && GoodReplicas < settings.MinReplicas && !history.IsRelaying
-        && Transaction.FlagsOf(session, command).Has(CommandFlags.Write)
-            ? "NOREPLICAS Not enough good replicas to write."
-            : null;
+        settings.NeedsReplicas ? RefusalOf(session, Transaction.FlagsOf(session, command)) : null;
 
     public override bool Delays(Session session, Command command, in RespRequest request) =>
         server.State.IsFailingOver && CommandUse.MayChangeData(Transaction.FlagsOf(session, command));
@@ -64,4 +62,9 @@ internal sealed class MasterGuard(ServerContext server, ReplicationHistory histo
     }
 
     public void Forget(Session session) => _held.Remove(session);
+
+    private string? RefusalOf(Session session, CommandFlags flags) =>
+        GoodReplicas < settings.MinReplicas && flags.Has(CommandFlags.Write) && !history.IsRelaying && !session.IsOfLog
+            ? "NOREPLICAS Not enough good replicas to write."
+            : null;
 }

@@ -131,6 +131,7 @@ public sealed class MasterStreamTests : IDisposable
 
         Assert.Contains("NOREPLICAS", _master.Text("SET a 2"));
         Assert.Contains("NOREPLICAS", _master.Text("EVAL \"return redis.call('del', 'a')\" 0"));
+        Assert.Contains("NOREPLICAS", _master.Text("EVAL \"#!lua\\nreturn 1\" 0"));
         Assert.Equal("1", _master.Text("GET a"));
     }
 
