@@ -7,6 +7,7 @@ public sealed class Browser : IAsyncDisposable
 {
     private readonly IPlaywright _playwright;
     private readonly IBrowser _browser;
+    private IPage? _page;
 
     private Browser(IPlaywright playwright, IBrowser browser)
     {
@@ -33,23 +34,32 @@ public sealed class Browser : IAsyncDisposable
         return new Browser(playwright, browser);
     }
 
-    /// <summary>Opens a page in place of the former one: the dashboard draws each change for every open page.</summary>
+    /// <summary>Loads an address in the only tab. A new tab costs seconds, and the dashboard draws each change for every tab.</summary>
     public async Task<IPage> OpenAsync(Uri address)
     {
-        await Task.WhenAll(_browser.Contexts.ToArray().Select(context => context.CloseAsync()));
-        var page = await _browser.NewPageAsync(new BrowserNewPageOptions
-        {
-            ViewportSize = new ViewportSize { Width = 1600, Height = 1000 },
-        });
-        page.SetDefaultTimeout(PatienceMilliseconds);
-        await page.GotoAsync(address.ToString());
-        return page;
+        _page ??= await NewPageAsync();
+        await _page.GotoAsync(address.AbsoluteUri);
+        return _page;
     }
 
     public async ValueTask DisposeAsync()
     {
         await _browser.DisposeAsync();
         _playwright.Dispose();
+    }
+
+    private async Task<IPage> NewPageAsync()
+    {
+        var page = await _browser.NewPageAsync(new BrowserNewPageOptions
+        {
+            ViewportSize = new ViewportSize { Width = 1600, Height = 1000 },
+            ReducedMotion = ReducedMotion.Reduce,
+        });
+        page.SetDefaultTimeout(PatienceMilliseconds);
+
+        // The dashboard stores folded rows and chosen resources, which the next test must not find.
+        await page.AddInitScriptAsync("sessionStorage.clear(); localStorage.clear();");
+        return page;
     }
 
     private static string FindChromium() =>

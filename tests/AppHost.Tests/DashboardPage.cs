@@ -19,21 +19,22 @@ public sealed class DashboardPage(IPage page, Uri login)
         return dashboard;
     }
 
+    /// <summary>Opens another page than the table of resources.</summary>
+    public static async Task<DashboardPage> OpenAsync(Browser browser, Uri login, string path) =>
+        new(await browser.OpenAsync(new Uri($"{login}&returnUrl={Uri.EscapeDataString(path)}")), login);
+
     /// <summary>Opens a trace from the list of traces, as soon as it has arrived there.</summary>
     public static async Task<DashboardPage> OpenTraceAsync(Browser browser, Uri login, string trace)
     {
-        var page = await browser.OpenAsync(new Uri($"{login}&returnUrl=%2Ftraces"));
+        var dashboard = await OpenAsync(browser, login, "/traces");
 
         // The list shows the beginning of an id.
-        await page.GetByRole(AriaRole.Row).GetByText(trace[..7]).ClickAsync();
-        return new DashboardPage(page, login);
+        await dashboard.Page.GetByRole(AriaRole.Row).GetByText(trace[..7]).ClickAsync();
+        return dashboard;
     }
 
     /// <summary>The row of a resource in the table of resources.</summary>
-    public ILocator Row(string resource) => page.GetByRole(AriaRole.Row).Filter(new LocatorFilterOptions
-    {
-        Has = page.Locator($"td[title$=': {resource}']"),
-    });
+    public ILocator Row(string resource) => page.Locator($"td[title$=': {resource}']").Locator("..");
 
     /// <summary>An instrument in the tree of the page of metrics.</summary>
     public ILocator Instrument(string name) => page.Locator($"fluent-tree-item[title='{name}']");

@@ -52,9 +52,7 @@ public sealed class DashboardTests(SharedRun run)
     [Fact]
     public async Task The_console_of_a_node_shows_what_it_says()
     {
-        var dashboard = await DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin);
-
-        await dashboard.GoAsync("/consolelogs/resource/cluster-1");
+        var dashboard = await OpenAsync("/consolelogs/resource/cluster-1");
 
         await Assertions.Expect(dashboard.Page.GetByText("Ready to accept connections")).ToBeVisibleAsync();
         await dashboard.ScreenshotAsync("console");
@@ -85,9 +83,7 @@ public sealed class DashboardTests(SharedRun run)
     {
         using var api = run.AppHost.CreateApiClient();
         using var written = await api.PostAsJsonAsync("cluster/cache", new { key = "measured", value = "twice" });
-        var dashboard = await DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin);
-
-        await dashboard.GoAsync("/metrics/resource/api/meter/RedisLib/instrument/db.client.operation.duration");
+        var dashboard = await OpenAsync("/metrics/resource/api/meter/RedisLib/instrument/db.client.operation.duration");
 
         await Assertions.Expect(dashboard.Page.GetByText("http.server.request.duration").First).ToBeVisibleAsync();
         await Assertions.Expect(dashboard.Page.GetByText("db.client.operation.duration").First).ToBeVisibleAsync();
@@ -110,8 +106,7 @@ public sealed class DashboardTests(SharedRun run)
     [Fact]
     public async Task The_servers_of_a_topology_have_metrics_under_its_name()
     {
-        var dashboard = await DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin);
-        await dashboard.GoAsync("/metrics/resource/sentinel");
+        var dashboard = await OpenAsync("/metrics/resource/sentinel");
         await dashboard.Instrument("redis.operations").ClickAsync();
         await Assertions.Expect(dashboard.Page.GetByText("Commands that a server executes a second.")).ToBeVisibleAsync();
         await Assertions.Expect(dashboard.Page.GetByText("sentinel-3", new PageGetByTextOptions { Exact = true }).First).ToBeVisibleAsync();
@@ -124,9 +119,7 @@ public sealed class DashboardTests(SharedRun run)
         using var written = await api.PostAsJsonAsync("raft-node/cache", new { key = "measured", value = "twice" });
         using var read = await api.GetAsync("raft-node/cache?key=measured");
         Assert.Equal("twice", (string)JsonNode.Parse(await read.Content.ReadAsStringAsync())!["value"]!);
-        var dashboard = await DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin);
-
-        await dashboard.GoAsync($"/metrics/resource/{RaftNode}");
+        var dashboard = await OpenAsync($"/metrics/resource/{RaftNode}");
         await dashboard.Instrument("raftnode.commands").ClickAsync();
 
         await Assertions.Expect(dashboard.Page.GetByText("Commands that were executed, by command.").First).ToBeVisibleAsync();
@@ -166,9 +159,7 @@ public sealed class DashboardTests(SharedRun run)
     [Fact]
     public async Task RaftNode_tells_its_log_as_text_and_in_structure()
     {
-        var dashboard = await DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin);
-
-        await dashboard.GoAsync($"/consolelogs/resource/{RaftNode}");
+        var dashboard = await OpenAsync($"/consolelogs/resource/{RaftNode}");
         await Assertions.Expect(dashboard.Page.GetByText("Ready to accept connections").First).ToBeVisibleAsync();
         await dashboard.ScreenshotAsync("raftnode-console");
 
@@ -266,6 +257,8 @@ public sealed class DashboardTests(SharedRun run)
 
         await Assertions.Expect(dashboard.State("raft")).ToHaveAttributeAsync("title", "Running");
     }
+
+    private Task<DashboardPage> OpenAsync(string path) => DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin, path);
 
     /// <summary>Writes through the API in a trace of the test's own.</summary>
     private static async Task<(string Trace, JsonNode Answer)> WriteInTraceAsync(HttpClient api, string route)
