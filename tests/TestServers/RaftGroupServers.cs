@@ -162,12 +162,7 @@ public sealed class RaftGroupServers : IAsyncDisposable
     public static async Task<string> AskTextAsync(RaftNodeProcess server, params string[] words) => (await AskAsync(server, words)).ToString();
 
     /// <inheritdoc/>
-    public async ValueTask DisposeAsync()
-    {
-        // A leader that ends in order waits seconds for a successor that has ended too. Processes need that end to write their coverage.
-        await Task.WhenAll(Servers.Where(server => !server.IsProcess).Select(server => server.KillAsync()));
-        await Task.WhenAll(Servers.Select(server => server.DisposeAsync().AsTask()));
-    }
+    public async ValueTask DisposeAsync() => await Task.WhenAll(Servers.Select(server => server.DisposeAsync().AsTask()));
 
     private static async Task ExpectOkAsync(RaftNodeProcess server, params string[] words)
     {

@@ -31,8 +31,6 @@ public sealed class RaftNodeProcess : IAsyncDisposable
     public string Folder => _directory.Path;
 
     /// <summary>Whether it is a process, and not a thread of the tests.</summary>
-    internal bool IsProcess => _run is ProcessRun;
-
     /// <summary>Its process id.</summary>
     public int ProcessId => _run!.ProcessId;
 

@@ -20,6 +20,7 @@ internal sealed class Handover(GroupView group, GroupSettings settings, StoreSta
     private ulong _target;
     private long _giveUpAt;
     private bool _isTransferring;
+    private bool _isForShutdown;
 
     /// <summary>Whether a handover is under way. Near caches get no leases meanwhile.</summary>
     public bool IsOn => _done is not null;
@@ -42,7 +43,7 @@ internal sealed class Handover(GroupView group, GroupSettings settings, StoreSta
         _giveUpAt = state.RealNow + settings.LeaderlessMilliseconds;
     }
 
-    /// <summary>Begins a handover before a shutdown, or waits for the one that is under way.</summary>
+    /// <summary>Begins a handover before a shutdown, or waits for the one that is under way. It ends when the majority is gone.</summary>
     public void BeginForShutdown(Action<string?> done)
     {
         if (IsOn)
@@ -54,6 +55,7 @@ internal sealed class Handover(GroupView group, GroupSettings settings, StoreSta
             Begin(target: 0, done);
         }
 
+        _isForShutdown = true;
         _giveUpAt = Math.Min(_giveUpAt, state.RealNow + LongestBeforeShutdown);
     }
 
@@ -71,7 +73,7 @@ internal sealed class Handover(GroupView group, GroupSettings settings, StoreSta
         {
             End(core.Leader == _target ? null : "ERR different node elected leader");
         }
-        else if (hasFailed || state.RealNow >= _giveUpAt)
+        else if (hasFailed || (_isForShutdown && !group.ReachesMajority) || state.RealNow >= _giveUpAt)
         {
             End(TimedOut);
         }
@@ -101,7 +103,7 @@ internal sealed class Handover(GroupView group, GroupSettings settings, StoreSta
     private void End(string? problem)
     {
         var done = _done;
-        _done = null;
+        (_done, _isForShutdown) = (null, false);
         done?.Invoke(problem);
     }
 }
