@@ -15,7 +15,7 @@ TEST_ORCHESTRATOR=$(sed -n 's/.*"dcpclipath", "\(.*\)".*/\1/p' "$project/obj/Rel
 if [ -n "$TEST_ORCHESTRATOR" ]; then
   export TEST_ORCHESTRATOR TEST_ORCHESTRATOR_TLS=$TMPDIR/orchestrator DcpPublisher__CliPath=$PWD/scripts/orchestrator.sh
   openssl req -x509 -newkey rsa:2048 -nodes -days 1 -subj /CN=localhost -addext subjectAltName=DNS:localhost,IP:127.0.0.1,IP:::1 \
-    -out "$TEST_ORCHESTRATOR_TLS.crt" -keyout "$TEST_ORCHESTRATOR_TLS.key" 2>/dev/null
+    -out "$TEST_ORCHESTRATOR_TLS.crt" -keyout "$TEST_ORCHESTRATOR_TLS.key" 2>"$TMPDIR/errors" || { cat "$TMPDIR/errors"; exit 1; }
 fi
 
 dotnet test "$project/bin/Release/net10.0/$name.dll" --nologo "${@:3}" --results-directory "$results" \

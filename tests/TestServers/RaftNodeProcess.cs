@@ -30,7 +30,6 @@ public sealed class RaftNodeProcess : IAsyncDisposable
     /// <summary>The folder of its data.</summary>
     public string Folder => _directory.Path;
 
-    /// <summary>Whether it is a process, and not a thread of the tests.</summary>
     /// <summary>Its process id.</summary>
     public int ProcessId => _run!.ProcessId;
 
