@@ -25,4 +25,13 @@ internal static partial class MasterLog
 
     [LoggerMessage(766, LogLevel.Warning, "FAILOVER is aborted, and this server stays the master: {Reason}")]
     public static partial void FailoverAborted(this ILogger log, string reason);
+
+    [LoggerMessage(767, LogLevel.Information, "The shutdown holds writes, and waits up to {Seconds} s for replicas (shutdown-timeout)")]
+    public static partial void AwaitingReplicas(this ILogger log, long seconds);
+
+    [LoggerMessage(768, LogLevel.Warning, "The server ends, and replica {Replica} has not acknowledged all writes")]
+    public static partial void ReplicaLeftBehind(this ILogger log, string replica);
+
+    [LoggerMessage(769, LogLevel.Warning, "The shutdown is aborted, and the server takes writes again")]
+    public static partial void ShutdownAborted(this ILogger log);
 }

@@ -3,8 +3,8 @@
 # A test's first server is the outer one, which is the master in most units. In the places 'outer' and 'inner' the others are redis-server.
 sed -i '/^proc spawn_server /a set ::env(NESTING) [expr {[llength $::servers] ? "inner" : "outer"}]' "$folder/tests/support/server.tcl"
 
-# These settings choose how redis-server moves a snapshot and how it ends. RaftNode has one way, and refuses them.
-sed -i -E 's/^( *)(.* config set (repl-diskless-[a-z-]+|shutdown-timeout|propagation-error-behavior) [^;]*)$/\1catch {\2}/' \
+# These settings choose how redis-server moves a snapshot and treats a failed command. RaftNode has one way, and refuses them.
+sed -i -E 's/^( *)(.* config set (repl-diskless-[a-z-]+|propagation-error-behavior) [^;]*)$/\1catch {\2}/' \
   "$folder"/tests/integration/replication*.tcl
 sed -i '/config set repl-diskless-sync/d' "$folder/tests/integration/redis-cli.tcl"
 

@@ -9,6 +9,9 @@ internal sealed record Setting(string Name, Func<string> Read, Func<IReadOnlyLis
     /// <summary>Whether only the start can set it.</summary>
     public bool IsFixed { get; init; }
 
+    /// <summary>Whether releases started with any value of it. The start leaves an invalid value out, with a warning.</summary>
+    public bool WasIgnored { get; init; }
+
     /// <summary>Whether MONITOR and SLOWLOG hide the value.</summary>
     public bool IsSecret { get; init; }
 

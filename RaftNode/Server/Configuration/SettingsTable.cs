@@ -131,9 +131,10 @@ internal sealed class SettingsTable
         IReadOnlyList<string> values = [.. words.Skip(1)];
         if (Find(words[0]) is not { } setting)
         {
+            var strictNames = All.Where(static row => !row.WasIgnored).Select(static row => row.Name);
             return Directives.TryApply(words[0], values, isOfFile)
                 ? null
-                : (ConfigurationLine.ShownName(line), UnknownSettings.ReasonToIgnore(words[0], values, _settings.Keys, isOfFile));
+                : (ConfigurationLine.ShownName(line), UnknownSettings.ReasonToIgnore(words[0], values, strictNames, isOfFile));
         }
 
         if (values is [var newer] && NewerValues.NearestTo(setting.Name, newer) is var (nearest, reason))
@@ -142,9 +143,16 @@ internal sealed class SettingsTable
             return ($"{setting.Name} {newer}", $"{reason}, so '{nearest}' counts instead");
         }
 
-        var set = values is [var only] ? setting.Parse(only) : setting.ParseWords(values);
-        set();
-        return null;
+        try
+        {
+            var set = values is [var only] ? setting.Parse(only) : setting.ParseWords(values);
+            set();
+            return null;
+        }
+        catch (SettingException problem) when (setting.WasIgnored)
+        {
+            return (setting.Name, problem.Message);
+        }
     }
 
     /// <summary>Access that only the start can give.</summary>

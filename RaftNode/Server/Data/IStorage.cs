@@ -21,7 +21,7 @@ internal interface IStorage : IDisposable
     /// <summary>Writes the files anew, since all data has been replaced. No snapshot is being taken.</summary>
     void DataReplaced();
 
-    /// <summary>Saves the data and ends the server.</summary>
+    /// <summary>Saves the data and ends the server, once its replicas have caught up. A second call does not wait for them.</summary>
     /// <returns>False when the server goes on, since data would be lost.</returns>
     bool TryEnd();
 

@@ -27,6 +27,9 @@ internal sealed class ServerContext(ServerConfiguration configuration, SettingsT
     /// <summary>Agrees with others on the data.</summary>
     public IReplication Replication { get; set; } = null!;
 
+    /// <summary>Lets replicas catch up before a shutdown; null in a group, whose other members keep its writes.</summary>
+    public IReplicaDrain? ReplicaDrain { get; set; }
+
     /// <summary>The state that features keep in the snapshots of a group.</summary>
     public List<IGroupField> GroupFields { get; } = [];
 

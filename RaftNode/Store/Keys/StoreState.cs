@@ -26,10 +26,16 @@ internal sealed class StoreState(IStoreObserver observer)
     public bool HasUntoldChanges { get; set; }
 
     /// <summary>Whether a key is removed when it is found to have expired. Else it is hidden from reads, and a write removes it.</summary>
-    public bool RemovesExpired => MayChange && !FollowsMaster && !IsFailingOver;
+    public bool RemovesExpired => MayChange && !FollowsMaster && !AwaitsReplicas;
 
     /// <summary>Whether FAILOVER holds the data still, until a replica has all of it and has taken over.</summary>
     public bool IsFailingOver { get; set; }
+
+    /// <summary>Whether a shutdown holds the data still, until the replicas have all of it.</summary>
+    public bool IsDraining { get; set; }
+
+    /// <summary>Whether writes, expiry and eviction wait, so that replicas can catch up.</summary>
+    public bool AwaitsReplicas => IsFailingOver || IsDraining;
 
     /// <summary>Whether the data may change without a client's write.</summary>
     public bool MayChange => !IsPaused && !HasUntoldChanges;

@@ -44,6 +44,9 @@ internal sealed class InProcessServer : IDisposable
 
     public TestConnection Connect() => new(Port);
 
+    /// <summary>Asks it to end, as the signal TERM does.</summary>
+    public void Signal() => _server.Stop();
+
     /// <summary>Ends it in order. One that is not ready to end yet is asked again.</summary>
     public void Dispose()
     {

@@ -67,6 +67,7 @@ internal sealed class FileStorage : IStorage
     {
         AppendOnlyLog.Tick();
         Saver.Tick();
+        Shutdown.Tick();
     }
 
     public void BeforeReplies() => AppendOnlyLog.BeforeReplies();
@@ -77,7 +78,7 @@ internal sealed class FileStorage : IStorage
         Saver.Status.IsScheduled |= _configuration.Snapshots.Rules.All.Count > 0;
     }
 
-    public bool TryEnd() => Shutdown.TryEnd();
+    public bool TryEnd() => (!_server.State.IsDraining && Shutdown.TryAwaitReplicas()) || Shutdown.TryEnd();
 
     public void Stop() => AppendOnlyLog.Stop();
 

@@ -1,4 +1,5 @@
 using RaftNode.Commands;
+using RaftNode.Commands.Blocking;
 
 namespace RaftNode.Server.Features.Persistence;
 
@@ -52,14 +53,41 @@ internal sealed class ShutdownCommand(ServerShutdown shutdown)
             }
         }
 
-        if (isAborted)
+        if (!isAborted)
         {
-            // A shutdown happens at once and waits for nothing, so there is never one to abort.
-            context.Fail(isNow || isForced || saves is not null ? Errors.Syntax : "ERR No shutdown in progress."u8);
+            End(context, saves, isForced, isNow);
+        }
+        else if (isNow || isForced || saves is not null)
+        {
+            context.Fail(Errors.Syntax);
+        }
+        else
+        {
+            Abort(context);
+        }
+    }
+
+    private void End(CommandContext context, bool? saves, bool isForced, bool isNow)
+    {
+        if (!isNow && shutdown.TryAwaitReplicas(saves, isForced))
+        {
+            context.Block(BlockingTimeout.Never, static reply => reply.WriteError(ServerShutdown.Failed));
         }
         else if ((isNow || !shutdown.TryHandOver()) && !shutdown.TryEnd(saves, isForced))
         {
-            context.Fail("ERR Errors trying to SHUTDOWN. Check logs."u8);
+            context.Fail(ServerShutdown.Failed);
+        }
+    }
+
+    private void Abort(CommandContext context)
+    {
+        if (shutdown.TryAbort())
+        {
+            context.Reply.WriteOk();
+        }
+        else
+        {
+            context.Fail("ERR No shutdown in progress."u8);
         }
     }
 }

@@ -33,6 +33,16 @@ public sealed class RedisConfTests : IDisposable
     }
 
     [Theory]
+    [InlineData("masterauth")]
+    [InlineData("masterauth two 5ecrets")]
+    [InlineData("slave-announce-ip")]
+    [InlineData("repl-backlog-size 0")]
+    [InlineData("repl-timout 5")]
+    [InlineData("shutdown-timeout 10s")]
+    public void A_wrong_line_of_replication_that_releases_ignored_is_left_out_with_a_warning(string line) =>
+        Assert.DoesNotContain("5ecret", Assert.Single(Read(line).LeftOut).ToString());
+
+    [Theory]
     [InlineData("tree-max-node-entries", "128")]
     [InlineData("aof-compression", "no")]
     [InlineData("json.max-depth", "64")]

@@ -52,6 +52,9 @@ internal sealed class AttachedReplica(ServerContext server, Session session, boo
 
     private bool HasRoom => session.OutputBytes == 0 && !IsEnded;
 
+    /// <summary>Whether it is still to acknowledge an offset. Tools that only read the snapshot or the stream never do.</summary>
+    public bool Owes(long offset) => usesOffsets && !Options.WantsSnapshotOnly && !IsEnded && (Acknowledged ?? -1) < offset;
+
     public void Continue(long offset) => Sent = offset;
 
     public void Await(SyncSnapshot snapshot)

@@ -90,7 +90,8 @@ internal sealed class Failover(ServerContext server, ReplicationHistory history,
         }
 
         (_request, _begunAt, _finalOffset, _isAccepted) = (request, server.Time.GetTimestamp(), null, null);
-        guard.PauseWrites();
+        server.State.IsFailingOver = true;
+        guard.Update();
         context.Reply.WriteOk();
     }
 
@@ -153,6 +154,7 @@ internal sealed class Failover(ServerContext server, ReplicationHistory history,
     private void End()
     {
         (_request, _isSwitching) = (null, false);
-        guard.ResumeWrites();
+        server.State.IsFailingOver = false;
+        guard.Update();
     }
 }

@@ -5,7 +5,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
-/// <summary>Refuses writes while too few replicas are in touch (<c>min-replicas-to-write</c>), and holds them during FAILOVER.</summary>
+/// <summary>Refuses writes with too few replicas (<c>min-replicas-to-write</c>), and holds them while replicas catch up.</summary>
 internal sealed class MasterGuard(ServerContext server, ReplicationHistory history, MasterSettings settings, ReplicaFeed feed) : Guard
 {
     private readonly HashSet<Session> _held = [];
@@ -13,12 +13,16 @@ internal sealed class MasterGuard(ServerContext server, ReplicationHistory histo
     /// <summary>The replicas that count for the minimum. They are counted between commands, so that no script is cut in two.</summary>
     public int GoodReplicas { get; private set; }
 
-    /// <summary>Takes the present settings and replicas into account.</summary>
+    /// <summary>Takes the present settings, state and replicas into account.</summary>
     public void Update()
     {
-        IsOn = settings.NeedsReplicas || server.State.IsFailingOver;
+        IsOn = settings.NeedsReplicas || server.State.AwaitsReplicas;
         server.MasterRefusal = settings.NeedsReplicas ? RefusalOf : null;
         CountReplicas();
+        if (!server.State.AwaitsReplicas)
+        {
+            ResumeWrites();
+        }
     }
 
     public void CountReplicas()
@@ -30,30 +34,11 @@ internal sealed class MasterGuard(ServerContext server, ReplicationHistory histo
         }
     }
 
-    public void PauseWrites()
-    {
-        server.State.IsFailingOver = true;
-        Update();
-    }
-
-    public void ResumeWrites()
-    {
-        server.State.IsFailingOver = false;
-        Update();
-        foreach (var session in _held)
-        {
-            session.ActiveAt = server.State.Now;
-            server.Holds.Release(session, Hold.Paused);
-        }
-
-        _held.Clear();
-    }
-
     public override string? ProblemOf(Session session, Command command, in RespRequest request) =>
         settings.NeedsReplicas ? RefusalOf(session, Transaction.FlagsOf(session, command)) : null;
 
     public override bool Delays(Session session, Command command, in RespRequest request) =>
-        server.State.IsFailingOver && CommandUse.MayChangeData(Transaction.FlagsOf(session, command));
+        server.State.AwaitsReplicas && CommandUse.MayChangeData(Transaction.FlagsOf(session, command));
 
     public override void HoldClient(Session session)
     {
@@ -62,6 +47,17 @@ internal sealed class MasterGuard(ServerContext server, ReplicationHistory histo
     }
 
     public void Forget(Session session) => _held.Remove(session);
+
+    private void ResumeWrites()
+    {
+        foreach (var session in _held)
+        {
+            session.ActiveAt = server.State.Now;
+            server.Holds.Release(session, Hold.Paused);
+        }
+
+        _held.Clear();
+    }
 
     private string? RefusalOf(Session session, CommandFlags flags) =>
         GoodReplicas < settings.MinReplicas && flags.Has(CommandFlags.Write) && !history.IsRelaying && !session.IsOfLog

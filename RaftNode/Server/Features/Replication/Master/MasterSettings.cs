@@ -2,7 +2,7 @@ using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
-/// <summary>The settings of a master, with Redis's defaults.</summary>
+/// <summary>The settings of a master.</summary>
 internal sealed class MasterSettings
 {
     public const string NoMinimumInGroup = "a Raft group commits each write on a majority of its members: leave min-replicas-to-write at 0";
@@ -13,6 +13,9 @@ internal sealed class MasterSettings
     public long BacklogSeconds { get; private set; } = 3600;
 
     public long PingSeconds { get; private set; } = 10;
+
+    /// <summary>The longest wait of a shutdown for replicas. Docker kills after Redis's ten seconds, before the data is saved.</summary>
+    public long ShutdownSeconds { get; private set; } = 5;
 
     public long MinReplicas { get; private set; }
 
@@ -29,18 +32,24 @@ internal sealed class MasterSettings
         var minimum = Setting.Number("min-replicas-to-write", () => MinReplicas, value => Require(value, MaxLagSeconds), 0, int.MaxValue);
         return
         [
-            Setting.Number("min-replicas-max-lag", () => MaxLagSeconds, value => Require(MinReplicas, value), 0, int.MaxValue),
             minimum with
             {
                 ParseWords = words => configuration.Group.IsOn && words is not ["0"]
                     ? throw new SettingException(NoMinimumInGroup)
                     : minimum.ParseWords(words),
             },
-            Setting.Memory("repl-backlog-size", () => BacklogBytes, value => BacklogBytes = value, least: 1),
-            Setting.Number("repl-backlog-ttl", () => BacklogSeconds, value => BacklogSeconds = value, 0, long.MaxValue),
-            Setting.Number("repl-ping-replica-period", () => PingSeconds, value => PingSeconds = value, 1, int.MaxValue),
+            .. TuningRows().Select(static row => row with { WasIgnored = true }),
         ];
     }
+
+    private Setting[] TuningRows() =>
+    [
+        Setting.Number("min-replicas-max-lag", () => MaxLagSeconds, value => Require(MinReplicas, value), 0, int.MaxValue),
+        Setting.Memory("repl-backlog-size", () => BacklogBytes, value => BacklogBytes = value, least: 1),
+        Setting.Number("repl-backlog-ttl", () => BacklogSeconds, value => BacklogSeconds = value, 0, long.MaxValue),
+        Setting.Number("repl-ping-replica-period", () => PingSeconds, value => PingSeconds = value, 1, int.MaxValue),
+        Setting.Number("shutdown-timeout", () => ShutdownSeconds, value => ShutdownSeconds = value, 0, int.MaxValue),
+    ];
 
     private void Require(long replicas, long lagSeconds)
     {

@@ -24,6 +24,7 @@ internal static class MasterSide
         var waits = new ReplicaWaits(server.Blocked, history, feed);
         var report = new MasterReport(history, settings, upstream, feed, guard, failover);
         settings.MinimumChanged = guard.Update;
+        server.ReplicaDrain = upstream is null ? null : new ReplicaDrain(server, settings, feed, guard);
         var rows = CommandGroup.Server.Of(
             new SyncCommands(server, history, upstream, feed).Rows, [new ReplconfCommand(feed).Row, failover.Row]);
         return new FeatureParts

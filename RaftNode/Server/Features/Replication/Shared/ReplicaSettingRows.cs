@@ -14,6 +14,11 @@ internal static class ReplicaSettingRows
         Setting.OfWords(
             "replicaof", () => settings.Master is var (host, port) ? $"{host} {port}" : "", MasterOf, value => settings.Master = value)
             with { IsFixed = true, WhenEmpty = "no one" },
+        .. TuningRows(settings, activate).Select(static row => row with { WasIgnored = true }),
+    ];
+
+    private static Setting[] TuningRows(ReplicaSettings settings, Action activate) =>
+    [
         Setting.Text("masterauth", () => settings.Password, value => settings.Password = value) with { IsSecret = true },
         Setting.Text("masteruser", () => settings.User, value => settings.User = value) with { IsSecret = true },
         Setting.Number("repl-timeout", () => settings.TimeoutSeconds, value => settings.TimeoutSeconds = value, 1, int.MaxValue),

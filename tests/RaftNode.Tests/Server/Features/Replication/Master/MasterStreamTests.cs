@@ -195,6 +195,59 @@ public sealed class MasterStreamTests : IDisposable
         Assert.Equal(("master", "no-failover"), (_master.Field("role"), _master.Field("master_failover_state")));
     }
 
+    [Fact]
+    public void FAILOVER_holds_eviction_too()
+    {
+        _master.Do("SET a 1", "FAILOVER", "CONFIG SET maxmemory-policy allkeys-random maxmemory 1");
+
+        Assert.Equal("1", _master.Text("GET a"));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_shutdown_holds_writes_and_waits_until_the_replica_has_the_earlier_ones(bool isSignal)
+    {
+        using var writer = _server.Connect();
+        using var ender = _server.Connect();
+        _master.Do("CONFIG SET shutdown-timeout 3600", "SET a 1");
+
+        Action end = isSignal ? _server.Signal : () => ender.Send(CommandRunner.Words("SHUTDOWN"));
+        end();
+
+        Assert.Equal("REPLCONF GETACK *", _replica.Next(3)[^1]);
+        writer.Send(CommandRunner.Words("SET a 2"));
+        await _master.ShowsAsync("blocked_clients", isSignal ? "1" : "2");
+        Assert.Equal(("0", "1"), (_master.Text("WAIT 1 250"), _master.Text("GET a")));
+        _replica.Send($"REPLCONF ACK {_replica.Offset}");
+        Assert.DoesNotContain("SET", _replica.Rest());
+    }
+
+    [Fact]
+    public void SHUTDOWN_ABORT_fails_a_waiting_shutdown_and_lets_writes_through()
+    {
+        using var ender = _server.Connect();
+        _master.Do("CONFIG SET shutdown-timeout 3600");
+        ender.Send(CommandRunner.Words("SHUTDOWN"));
+        _replica.Next();
+
+        _master.Do("SHUTDOWN ABORT", "SET a 1");
+
+        Assert.Contains("Errors trying to SHUTDOWN", ender.Receive().ToString());
+    }
+
+    [Theory]
+    [InlineData("SHUTDOWN", 1)]
+    [InlineData("SHUTDOWN NOW", 3600)]
+    public async Task A_replica_that_never_catches_up_does_not_keep_the_master_alive(string command, int seconds)
+    {
+        _master.Do($"CONFIG SET shutdown-timeout {seconds} repl-timeout 3600");
+
+        _master.Send(CommandRunner.Words(command));
+
+        await Eventually.Is(() => !_server.IsRunning, MasterConnections.Patience);
+    }
+
     [Theory]
     [InlineData("PSYNC ? x", "not an integer")]
     [InlineData("PSYNC ? -1 FAILOVER", "can't be sent to a master")]
