@@ -64,6 +64,17 @@ public sealed class MasterStreamTests : IDisposable
         Assert.Equal((1, 1), (_master.Number("sync_full"), _master.Number("sync_partial_ok")));
     }
 
+    [Fact]
+    public void A_former_id_continues_only_up_to_the_promotion()
+    {
+        _master.Do("REPLICAOF 127.0.0.1 0", "REPLICAOF NO ONE", "SET a 1");
+        using var level = new StreamClient(_server.Port);
+        using var ahead = new StreamClient(_server.Port);
+
+        Assert.Equal("+CONTINUE", level.Ask($"PSYNC {_replica.Id} {_replica.Offset + 1}"));
+        Assert.StartsWith("+FULLRESYNC", ahead.Ask($"PSYNC {_replica.Id} {_replica.Offset + 2}"));
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(long.MaxValue)]

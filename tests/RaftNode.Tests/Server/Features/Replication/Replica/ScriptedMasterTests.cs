@@ -94,6 +94,19 @@ public sealed class ScriptedMasterTests
     }
 
     [Fact]
+    public async Task A_key_that_expires_during_the_transfer_is_there_for_the_stream()
+    {
+        const string ExpiresIn1970 = "\u00fc\u0001\0\0\0\0\0\0\0";
+        using var master = new ScriptedMaster();
+        await master.AcceptAsync();
+        master.Send(FullSync(ExpiresIn1970 + OldKey));
+
+        await master.Apply("PERSIST old");
+
+        Assert.Equal("1", master.Replica.Say("GET old"));
+    }
+
+    [Fact]
     public async Task A_writable_replica_expires_its_own_keys_and_evicts_if_it_is_told_to()
     {
         using var master = await StartAsync("slave-read-only no");
