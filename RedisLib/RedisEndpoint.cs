@@ -18,6 +18,9 @@ public readonly record struct RedisEndpoint(string Host, int Port)
             ? path
             : null;
 
+    /// <summary>An address that a server names. It is never a Unix socket: a server must not lead a client to local programs.</summary>
+    internal static RedisEndpoint Announced(string host, int port) => new(host.TrimStart('!'), port);
+
     /// <summary>Reads <c>host:port</c>; an IPv6 address stands in brackets, <c>[::1]:6379</c>.</summary>
     /// <exception cref="FormatException">The text is not of that form, the host is empty, or the port is not 1 to 65,535.</exception>
     public static RedisEndpoint Parse(string text) => TryParse(text, out var endpoint)

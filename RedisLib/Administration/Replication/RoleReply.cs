@@ -54,7 +54,7 @@ internal sealed record RoleReply(
                     [.. fields[2].AsArray().Select(Follower)]),
             "slave" => new RoleReply(
                 NodeRole.Replica,
-                new RedisEndpoint(fields[1].AsString(), (int)fields[2].AsInt64()),
+                RedisEndpoint.Announced(fields[1].AsString(), (int)fields[2].AsInt64()),
                 fields[3].AsString() == "connected",
                 fields[3].AsString() == "sync",
                 fields[4].AsInt64(),
@@ -83,7 +83,7 @@ internal sealed record RoleReply(
                 [.. fields.Values.Select(OnlineFollower).OfType<RedisEndpoint>()]),
             "slave" => new RoleReply(
                 NodeRole.Replica,
-                new RedisEndpoint(fields.GetValueOrDefault("master_host", ""), (int)fields.Number("master_port")),
+                RedisEndpoint.Announced(fields.GetValueOrDefault("master_host", ""), (int)fields.Number("master_port")),
                 fields.GetValueOrDefault("master_link_status") == "up",
                 fields.Number("master_sync_in_progress") == 1,
                 fields.Number("slave_repl_offset"),
@@ -118,10 +118,10 @@ internal sealed record RoleReply(
             .ToLookup(pair => pair[0], pair => pair[1], StringComparer.Ordinal);
         return fields["state"].Contains("online")
             && int.TryParse(fields["port"].FirstOrDefault(), NumberStyles.None, CultureInfo.InvariantCulture, out var port)
-            ? new RedisEndpoint(fields["ip"].First(), port)
+            ? RedisEndpoint.Announced(fields["ip"].First(), port)
             : null;
     }
 
     private static RedisEndpoint Follower(RespValue follower) =>
-        new(follower.AsArray()[0].AsString(), (int)follower.AsArray()[1].AsInt64());
+        RedisEndpoint.Announced(follower.AsArray()[0].AsString(), (int)follower.AsArray()[1].AsInt64());
 }

@@ -31,7 +31,7 @@ internal sealed record SentinelInstance(RedisEndpoint Endpoint, IReadOnlyList<st
     {
         var fields = reply.AsMap().ToDictionary(field => field.Key, field => field.Value.AsString(), StringComparer.Ordinal);
         var port = int.Parse(fields["port"], CultureInfo.InvariantCulture);
-        return new SentinelInstance(new RedisEndpoint(fields["ip"], port), fields["flags"].Split(','), fields);
+        return new SentinelInstance(RedisEndpoint.Announced(fields["ip"], port), fields["flags"].Split(','), fields);
     }
 
     public static IReadOnlyList<SentinelInstance> ParseList(RespValue reply) => [.. reply.AsArray().Select(Parse)];

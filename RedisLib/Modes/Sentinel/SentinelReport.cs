@@ -64,7 +64,7 @@ internal sealed record SentinelReport(
         return new SentinelReport(
             endpoint,
             SentinelInstance.Parse(answer.Replies[0]),
-            address.Count == 2 ? new RedisEndpoint(address[0].AsString(), (int)address[1].AsInt64()) : null,
+            address.Count == 2 ? RedisEndpoint.Announced(address[0].AsString(), (int)address[1].AsInt64()) : null,
             SentinelInstance.ParseList(answer.Replies[2]),
             SentinelInstance.ParseList(answer.Replies[3]),
             null);

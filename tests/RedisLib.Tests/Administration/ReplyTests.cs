@@ -37,6 +37,16 @@ public sealed class ReplyTests
     }
 
     [Fact]
+    public void A_server_cannot_name_a_Unix_socket_as_its_master_or_replica()
+    {
+        var replica = RoleReply.ParseInfo("role:slave\r\nmaster_host:!/some/socket\r\nmaster_port:0\r\n")!;
+        var master = RoleReply.ParseInfo("role:master\r\nslave0:ip=!/some/socket,port=0,state=online\r\n")!;
+
+        Assert.Null(replica.Master!.Value.SocketPath);
+        Assert.Null(Assert.Single(master.Followers).SocketPath);
+    }
+
+    [Fact]
     public void Fields_of_cluster_info_keep_their_order() => Assert.Equal(
         ["cluster_state", "cluster_slots_assigned"], InfoReply.Parse("cluster_state:ok\r\ncluster_slots_assigned:16384\r\n").Keys);
 
