@@ -8,8 +8,8 @@ internal sealed class LuaString(byte[] bytes) : IEquatable<LuaString>
     /// <summary>Limits the bytes of a long string that go into its hash.</summary>
     private const int HashedBytesShift = 5;
 
+    /// <summary>0 until it is computed. Servers in one process share constants, and could see a separate flag before the hash.</summary>
     private uint _hash;
-    private bool _hasHash;
 
     public static LuaString Empty { get; } = new([]);
 
@@ -20,19 +20,7 @@ internal sealed class LuaString(byte[] bytes) : IEquatable<LuaString>
     public ReadOnlyMemory<byte> Memory => bytes;
 
     /// <summary>The hash that Lua 5.1 takes: it decides in which order <c>pairs</c> goes through a table.</summary>
-    public uint Hash
-    {
-        get
-        {
-            if (!_hasHash)
-            {
-                _hash = ComputeHash();
-                _hasHash = true;
-            }
-
-            return _hash;
-        }
-    }
+    public uint Hash => _hash != 0 ? _hash : _hash = ComputeHash();
 
     public static LuaString Of(ReadOnlySpan<byte> text) => text.IsEmpty ? Empty : new LuaString(text.ToArray());
 
