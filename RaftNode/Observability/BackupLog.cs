@@ -20,4 +20,7 @@ internal static partial class BackupLog
 
     [LoggerMessage(903, LogLevel.Information, "The backup has the snapshot up to entry {Index}, of {Bytes} bytes")]
     public static partial void SnapshotBackedUp(this ILogger log, long index, long bytes);
+
+    [LoggerMessage(904, LogLevel.Warning, "The server ends, and the backup may lack its last writes until a leader copies them: {Problem}")]
+    public static partial void BackupLeftBehind(this ILogger log, string problem);
 }

@@ -20,7 +20,9 @@ internal static class Restorer
     public static void Run(IEnumerable<string> arguments, TextWriter output)
     {
         var options = RestoreOptions.Read(arguments);
-        var setup = ServerSetup.Read(CommandLine.Read([.. options.Settings, "--raft.enabled", "yes"]));
+
+        // With save rules, a replayed FLUSHALL would write an RDB file.
+        var setup = ServerSetup.Read(CommandLine.Read([.. options.Settings, "--raft.enabled", "yes", "--save", ""]));
 
         // A server ignores most unknown settings. Here a misspelt --until would restore the very mistake that it is to undo.
         if (setup.LeftOut.FirstOrDefault(line => line.Origin.StartsWith("option", StringComparison.Ordinal)) is { Origin: { } unknown })

@@ -25,6 +25,8 @@ internal sealed class BackupTerm : IDisposable
 
     public LeaderTerm Lead => _context.Lead;
 
+    public GroupNode Node => _context.Node;
+
     public Catalog? Catalog => _log.Catalog;
 
     /// <summary>The latest moment that can be restored; null if none is known.</summary>
@@ -55,7 +57,7 @@ internal sealed class BackupTerm : IDisposable
     public void Step(long now)
     {
         var copied = Catalog?.LastRun?.Time ?? 0;
-        if (copied <= _wanted && !_log.IsBusy)
+        if (copied <= _wanted && now > _wanted && !_log.IsBusy)
         {
             _log.Hasten();
         }
@@ -65,6 +67,9 @@ internal sealed class BackupTerm : IDisposable
         _retention.Step(now);
         _isLate = now - Math.Max(_start, copied) - Tolerance > _context.Settings.Interval;
     }
+
+    /// <inheritdoc cref="LogCopier.TryCopyRest"/>
+    public bool TryCopyRest(long now, Func<TimeSpan> timeLeft) => _log.TryCopyRest(now, timeLeft);
 
     public void Dispose() => _snapshots.Dispose();
 }

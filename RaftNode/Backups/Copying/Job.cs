@@ -40,6 +40,9 @@ internal sealed class Job(Action failed)
         return !IsRunning && !IsPausing;
     }
 
+    /// <summary>Blocks until the work has finished, and returns false if the time runs out first.</summary>
+    public bool Wait(TimeSpan time) => time > TimeSpan.Zero && (_running is null || Task.WaitAny([_running], time) == 0);
+
     public void Fail(string problem, long now)
     {
         (Problem, _retriesAt) = (problem, now + RetryDelay);

@@ -60,6 +60,34 @@ internal sealed class LogCopier(CopyContext context)
         }
     }
 
+    /// <summary>Blocks while it copies all committed entries, and returns whether they can be restored. It needs no majority.</summary>
+    public bool TryCopyRest(long now, Func<TimeSpan> timeLeft)
+    {
+        Job.RetryAtOnce();
+        while (Job.Wait(timeLeft()) && Job.TryFinish(now))
+        {
+            if (Catalog is not { } catalog || _isListing)
+            {
+                Job.Begin(() => ListAsync(now));
+            }
+            else if (catalog.LastIndex >= _core.Commit)
+            {
+                return catalog.Base is not null;
+            }
+            else if (catalog.LastIndex < Math.Max(1, _core.LogStart.Index))
+            {
+                // Entries after a gap are useless without a snapshot, which takes too long.
+                return false;
+            }
+            else
+            {
+                Copy(catalog, now);
+            }
+        }
+
+        return false;
+    }
+
     private async Task<Action> ListAsync(long now)
     {
         var catalog = Catalog.Of(await context.Archive.ListAsync(context.Group));

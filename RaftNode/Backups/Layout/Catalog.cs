@@ -90,6 +90,24 @@ internal sealed class Catalog
         }
     }
 
+    /// <summary>Returns the time that lies a duration before the log's end. A step between two objects counts up to a limit.</summary>
+    public long TimeBeforeEnd(long duration, long longestStep)
+    {
+        var time = LastRun?.Time ?? 0;
+        foreach (var earlier in _logs.Select(range => range.Time).Where(one => one > 0).OrderDescending())
+        {
+            var step = Math.Clamp(time - earlier, 0, longestStep);
+            if (step >= duration)
+            {
+                break;
+            }
+
+            (time, duration) = (earlier, duration - step);
+        }
+
+        return time - duration;
+    }
+
     /// <summary>Returns the objects that no moment from a time on needs. Deleted in this order, they never leave a gap.</summary>
     public IReadOnlyList<BackupObject> NeedlessFrom(long time)
     {

@@ -50,6 +50,18 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
+    public async Task A_replayed_FLUSHALL_leaves_no_RDB_file()
+    {
+        using var old = await StartAsync();
+        old.Do("SET key 1", BackUp, "FLUSHALL", BackUp);
+        var folder = NewFolder();
+
+        Restorer.Run(["--restore", Store, "--dir", folder], TextWriter.Null);
+
+        Assert.Empty(Directory.GetFiles(folder));
+    }
+
+    [Fact]
     public async Task A_quiet_group_s_last_write_arrives_without_a_command()
     {
         using var old = await StartAsync("raft.backup-interval 50ms");

@@ -48,6 +48,12 @@ public sealed class LayoutTests
     }
 
     [Theory]
+    [InlineData(450, 200)]
+    [InlineData(1_000_000, 250)]
+    public void A_jump_of_the_clock_ages_a_backup_by_one_step_at_most(long end, long oldest) =>
+        Assert.Equal(oldest, new Catalog([.. Logs, new LogRange(41, 41, end)]).TimeBeforeEnd(duration: 250, longestStep: 100));
+
+    [Theory]
     [InlineData("2026-12-21T10:00:00Z")]
     [InlineData("2026-12-21t10:00z")]
     [InlineData("2026-12-21 11:00:00 +0100")]

@@ -68,6 +68,29 @@ public sealed class RandomMomentsTests(ITestOutputHelper output)
         await Eventually.Is(async () => (await AskTextAsync(second, "SET", "key", "old")).Contains("CLUSTERDOWN"), Patience);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task A_shutdown_backs_up_the_last_acknowledged_write_and_no_uncommitted_one(int members)
+    {
+        using var store = new TemporaryDirectory();
+        using var folder = new TemporaryDirectory();
+        await using var group = await FormAsync(members, "--raft.backup", store.Path, "--raft.backup-interval", "1h");
+        await BackUpAsync(group);
+        var leader = group.Servers[0];
+        await Eventually.Is(async () => !(await AskAsync(leader = await group.LeaderAsync(), "SET", "key", "last")).IsError, Patience);
+        if (group.Servers.FirstOrDefault(server => server != leader) is { } follower)
+        {
+            await follower.StopAsync();
+            await Eventually.Is(async () => (await AskTextAsync(leader, "SET", "key", "uncommitted")).Contains("CLUSTERDOWN"), Patience);
+        }
+
+        await leader.StopAsync();
+
+        using var restored = await SoleMember.RestoreAsync(folder.Path, store.Path, until: null);
+        Assert.Equal("last", restored.Do("GET key"));
+    }
+
     private static async Task<string> BackUpAsync(RaftGroupServers group)
     {
         var reply = "";

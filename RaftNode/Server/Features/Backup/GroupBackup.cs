@@ -16,6 +16,15 @@ internal sealed class GroupBackup(ServerContext server, BackupSettings settings)
     /// <summary>A lasting problem is logged again after this many milliseconds.</summary>
     private const long LogInterval = 60_000;
 
+    /// <summary>A successor has taken over the backup after leading for this many milliseconds.</summary>
+    private const long TakeoverTime = 60_000;
+
+    /// <summary>The longest wait of a shutdown for the store: half of the ten seconds after which orchestrators kill a process.</summary>
+    private static readonly TimeSpan ShutdownPatience = TimeSpan.FromSeconds(5);
+
+    /// <summary>The latest term, until a successor has taken over. In a group that shuts down, the leader steps down without one.</summary>
+    private BackupTerm? _responsible;
+    private long _withoutSuccessorAt;
     private Archive? _archive;
     private long _failures;
     private long? _warnedAt;
@@ -47,6 +56,9 @@ internal sealed class GroupBackup(ServerContext server, BackupSettings settings)
                 ? null
                 : new BackupTerm(new CopyContext(settings, _archive!, group.Cluster, node!, lead, server.Log, () => _failures++), Now);
         }
+
+        _withoutSuccessorAt = Term is not null || node?.Core.Leader == 0 ? Now : _withoutSuccessorAt;
+        _responsible = Term ?? (_responsible?.Node == node && Now - _withoutSuccessorAt < TakeoverTime ? _responsible : null);
     }
 
     public void Step()
@@ -78,8 +90,23 @@ internal sealed class GroupBackup(ServerContext server, BackupSettings settings)
 
     public void Dispose()
     {
+        if (server.IsOver)
+        {
+            CopyRest();
+        }
+
         Term?.Dispose();
         _archive?.Dispose();
+    }
+
+    private void CopyRest()
+    {
+        FollowLead();
+        var start = server.Time.GetTimestamp();
+        if (_responsible is { } term && !term.TryCopyRest(Now, () => ShutdownPatience - server.Time.GetElapsedTime(start)))
+        {
+            server.Log.BackupLeftBehind(term.Problem ?? "The store is slow, or the backup needs a snapshot first");
+        }
     }
 
     private void Log(string? problem)
