@@ -10,7 +10,8 @@ internal sealed class ServerState(RedisEndpoint endpoint, string info)
 
     public RedisEndpoint Endpoint => endpoint;
 
-    public bool IsMaster => Text("role") == "master";
+    /// <summary>A new leader counts only once it knows whether its group follows a master.</summary>
+    public bool IsMaster => Text("role") == "master" && Import != "unknown";
 
     public bool IsInGroup => Import is not null;
 

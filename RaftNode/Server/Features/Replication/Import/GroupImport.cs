@@ -62,14 +62,17 @@ internal sealed class GroupImport : IDisposable
         _ => "connecting",
     };
 
+    /// <summary>A new leader serves before it knows which entries are committed. A retired group must not seem writable then.</summary>
+    private bool IsMasterUnknown => Group.Node?.Lead is not null && !_window.IsCurrent && _window.Committed.Master != _record.State.Master;
+
     public void Dispose()
     {
         _link.Dispose();
         _target.Dispose();
     }
 
-    private IEnumerable<(string Name, object Value)> Describe() => _window.Committed is { Master: var (host, port) } state
-        ?
+    private IEnumerable<(string Name, object Value)> Describe() => IsMasterUnknown ? [("import_state", "unknown")]
+        : _window.Committed is { Master: var (host, port) } state ?
         [
             ("import_state", Stage),
             ("import_master_host", host),
@@ -100,9 +103,11 @@ internal sealed class GroupImport : IDisposable
         else
         {
             // The position stays: the new master may be a promoted replica of the former one.
+            // A stopped link needs a snapshot, since it would stop at the same command again.
+            var position = _link.Phase == LinkPhase.Stopped ? null : _record.State.Position;
             Unlink();
             Group.Node!.Peers.RequireVersion(HandshakeSelf.UserVersion);
-            _record.Set(_record.State with { Group = Group.Identity.ClusterId, Master = address });
+            _record.Set(_record.State with { Group = Group.Identity.ClusterId, Master = address, Position = position });
             context.Reply.WriteOk();
         }
     }

@@ -13,6 +13,9 @@ internal sealed class ImportWindow
 
     public ImportState Committed { get; private set; } = ImportState.None;
 
+    /// <summary>Whether a commit of this leader has set <see cref="Committed"/>. Before that, the group may be further.</summary>
+    public bool IsCurrent { get; private set; }
+
     public bool HasRoom => _takenBytes - _committedBytes < MaxBytes;
 
     public void Take(long bytes) => _takenBytes += bytes;
@@ -32,6 +35,7 @@ internal sealed class ImportWindow
         while (_proposed.TryPeek(out var next) && next.Index <= index)
         {
             (_, Committed, _committedBytes) = _proposed.Dequeue();
+            IsCurrent = true;
         }
     }
 
@@ -39,6 +43,7 @@ internal sealed class ImportWindow
     public void Reset(ImportState committed)
     {
         _proposed.Clear();
+        IsCurrent = false;
         (Committed, _last, _committedBytes) = (committed, default, _takenBytes);
     }
 }

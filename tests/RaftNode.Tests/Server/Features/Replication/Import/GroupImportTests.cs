@@ -1,8 +1,10 @@
 using System.Text;
 using RaftNode.Tests.Commands;
 using RaftNode.Tests.Server.Exchange;
+using RaftNode.Tests.Server.Features.Replication.Master;
 using RaftNode.Tests.Server.Features.Users;
 using TestServers;
+using ScriptedMaster = RaftNode.Tests.Server.Features.Replication.Replica.ScriptedMaster;
 
 namespace RaftNode.Tests.Server.Features.Replication.Import;
 
@@ -131,11 +133,75 @@ public sealed class GroupImportTests(ImportServers servers) : IClassFixture<Impo
         await ExpectStopAsync();
         Assert.Equal("0", Ask("GET near"));
 
+        _master.Do("DEL far", "SELECT 0");
+        await servers.FollowAsync();
+        Assert.Equal("1", Ask("GET near"));
+
         async Task ExpectStopAsync()
         {
             await servers.ReachesAsync("stopped");
             Assert.Contains("databases", await servers.InfoAsync("import_last_error"), StringComparison.Ordinal);
         }
+    }
+
+    [Fact]
+    public async Task A_command_that_fails_within_a_transaction_leaves_no_offset_to_resume_at()
+    {
+        using var master = await ScriptedMaster.StartAsync();
+        master.Replica.Do("REPLICAOF NO ONE");
+        Ask(master.Follow);
+        await master.AcceptAsync();
+
+        master.Send(ScriptedMaster.FullSync(ScriptedMaster.OldKey) + ScriptedMaster.Encode("MULTI", "INCR old", "LPUSH old x", "EXEC"));
+
+        await servers.ReachesAsync("stopped");
+        Assert.Equal("2", Ask("GET old"));
+        Assert.Equal("-1", await servers.InfoAsync("import_offset"));
+    }
+
+    [Fact]
+    public async Task A_snapshot_disconnects_the_replicas_of_the_group_before_they_lose_their_data()
+    {
+        using var replica = new StreamClient(_member.Endpoint.Port);
+        replica.Synchronize();
+
+        await servers.FollowAsync();
+
+        Assert.DoesNotMatch("FLUSHALL|RAFT", replica.Rest());
+    }
+
+    [Fact]
+    public void A_refused_script_runs_under_the_same_number_when_the_group_takes_writes_again()
+    {
+        const string Once = "RAFT.ONCE 2 1 0 EVAL \"return redis.call('incr', 'n')\" 0";
+        Ask("REPLICAOF 127.0.0.1 0");
+
+        Assert.StartsWith("READONLY", Ask(Once));
+        Assert.Equal(["OK", "1", "1"], [Ask("REPLICAOF NO ONE"), Ask(Once), Ask(Once)]);
+    }
+
+    [Fact]
+    public async Task A_long_write_that_is_being_sent_ahead_is_refused_when_the_group_becomes_read_only()
+    {
+        using var cache = servers.OpenCache();
+        using var stalling = Connect();
+        using var writer = Connect();
+        using var administrator = Connect();
+        Ask("CONFIG RESETSTAT");
+        var before = await LastIndexAsync();
+        stalling.Send(CommandRunner.Words("SET cached 1"));
+        cache.Receive();
+        writer.Send(CommandRunner.Words($"SET long {new string('x', 6_000_000)}"));
+        await Eventually.Is(async () => await LastIndexAsync() > before + 1);
+
+        administrator.Send(CommandRunner.Words("REPLICAOF 127.0.0.1 0"));
+        await Eventually.Is(() => Ask("INFO commandstats").Contains("cmdstat_replicaof", StringComparison.Ordinal));
+        cache.Do("RAFT.CACHE CLOSE");
+
+        Assert.StartsWith("READONLY", writer.Receive().ToString());
+        Assert.Equal("0", Ask("EXISTS long"));
+
+        async Task<long> LastIndexAsync() => long.Parse((await RaftGroupServers.InfoAsync(_member, "raft_persisted_index"))!);
     }
 
     [Fact]

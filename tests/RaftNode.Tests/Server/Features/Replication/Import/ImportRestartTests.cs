@@ -1,4 +1,5 @@
 using RaftNode.Tests.Backups;
+using RaftNode.Tests.Commands;
 using RaftNode.Tests.Server.Features.Users;
 using TestServers;
 
@@ -25,7 +26,7 @@ public sealed class ImportRestartTests : IAsyncLifetime
         using var folder = new TemporaryDirectory();
         await RestartAsync("--masterauth", "wrong", "--raft.backup", backup.Path);
 
-        await Eventually.Is(async () => (await _servers.InfoAsync("import_last_error"))!.Contains("masterauth", StringComparison.Ordinal));
+        await Eventually.Is(async () => (await _servers.AskAsync("INFO replication")).Contains("masterauth", StringComparison.Ordinal));
         Assert.StartsWith("LOADING", await _servers.AskAsync("GET key:1"));
         var moment = await _servers.AskAsync("RAFT.BACKUP");
         var refusal = await Assert.ThrowsAnyAsync<IOException>(() => SoleMember.RestoreAsync(folder.Path, backup.Path, moment));
@@ -65,6 +66,25 @@ public sealed class ImportRestartTests : IAsyncLifetime
         using var restored = await SoleMember.RestoreAsync(folder.Path, backup.Path, await _servers.AskAsync("RAFT.BACKUP"));
 
         Assert.Equal(["2", "none", "1"], [restored.Do("INCR n"), restored.Info("import_state"), _servers.MasterInfo("connected_slaves")!]);
+    }
+
+    [Fact]
+    public async Task A_retired_group_does_not_seem_writable_before_its_new_leader_has_committed()
+    {
+        using var cache = _servers.OpenCache();
+        using var client = new TestConnection(_servers.Member.Endpoint.Port);
+        client.Send(CommandRunner.Words("SET cached 1"));
+        cache.Receive();
+        client.Send(CommandRunner.Words("REPLICAOF 127.0.0.1 0"));
+        await _servers.ReachesAsync("unknown");
+        cache.Do("RAFT.CACHE CLOSE");
+        await _servers.ReachesAsync("connecting");
+
+        await RestartAsync();
+
+        var info = "";
+        await Eventually.Is(() => (info = ImportServers.Ask(_servers.Member, "INFO")).Contains("role:master", StringComparison.Ordinal));
+        Assert.DoesNotContain("import_state:none", info, StringComparison.Ordinal);
     }
 
     /// <summary>A member that starts waits for the end of its former leases, so they must not be endless any more.</summary>
