@@ -78,6 +78,14 @@ internal sealed class HostedMigration(IResourceWithConnectionString source, Redi
     private async Task<SwitchResult> MoveAsync(RedisMigration migration, IResource from, IResource to, CancellationToken cancellationToken)
     {
         var phase = await migration.ReadPhaseAsync(cancellationToken).ConfigureAwait(false);
+        if (phase is MigrationPhase.Apart or MigrationPhase.TargetRetired && to == source && !File.Exists(RecordPath))
+        {
+            // A target without a data directory starts empty, and the source then has the only copy.
+            throw new RedisAdministrationException(
+                $"There is nothing to migrate back: the present data of {from.Name} did not come from {to.Name} by migrate-in. "
+                + $"If {to.Name} is read-only, REPLICAOF NO ONE makes it writable with the data that it has.");
+        }
+
         if (phase is MigrationPhase.Apart or MigrationPhase.TargetRetired)
         {
             await migration.PointAsync(overwrite: phase == MigrationPhase.TargetRetired, cancellationToken).ConfigureAwait(false);

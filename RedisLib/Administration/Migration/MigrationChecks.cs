@@ -56,6 +56,35 @@ internal static class MigrationChecks
             + "Empty it with FLUSHALL and FUNCTION FLUSH, or ask RedisMigration to overwrite it.");
     }
 
+    /// <summary>Refuses a target that would answer writes with OOM. A replica ignores its limit until it is promoted.</summary>
+    public static async Task CheckRoomAsync(MigrationSide target, ServerState head, CancellationToken cancellationToken)
+    {
+        var reply = await target.RunAsync(head.Endpoint, RedisCommand.Create("INFO", "memory"), cancellationToken).ConfigureAwait(false);
+        var info = InfoReply.Parse(reply.AsString());
+        var (used, limit) = (info.Number("used_memory") - info.Number("mem_not_counted_for_evict"), info.Number("maxmemory"));
+        Require(
+            limit == 0 || used <= limit || info.GetValueOrDefault("maxmemory_policy") != "noeviction",
+            target,
+            $"the copy takes {used} bytes and its maxmemory is {limit}, so it would refuse writes. Raise maxmemory.");
+    }
+
+    /// <summary>Any master beside a retired source looks like the target of a finished switch, even a new and empty one.</summary>
+    public static async Task CheckMovedAsync(MigrationSide source, MigrationSide target, CancellationToken cancellationToken)
+    {
+        Require(
+            await HasKeysAsync(target).ConfigureAwait(false) || !await HasKeysAsync(source).ConfigureAwait(false),
+            target,
+            $"it is empty, and {source.Options.Name} is retired already and has keys. "
+            + $"If no other server has newer data, run REPLICAOF NO ONE on {source.Options.Name} and migrate again.");
+
+        async Task<bool> HasKeysAsync(MigrationSide side)
+        {
+            var head = await side.HeadAsync(cancellationToken).ConfigureAwait(false);
+            var reply = await side.RunAsync(head.Endpoint, KeyCounts.Command, cancellationToken).ConfigureAwait(false);
+            return KeyCounts.Parse(reply.AsString()) > 0;
+        }
+    }
+
     /// <summary>Checks one side, and returns the run id of its head.</summary>
     private static async Task<string?> CheckKindAsync(MigrationSide side, CancellationToken cancellationToken)
     {

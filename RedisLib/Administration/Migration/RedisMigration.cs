@@ -155,9 +155,14 @@ public sealed class RedisMigration : IAsyncDisposable
     {
         var (from, to, phase) = await LookAsync(cancellationToken).ConfigureAwait(false);
         var pause = TimeSpan.Zero;
-        if (phase != MigrationPhase.Switched)
+        if (phase == MigrationPhase.Switched)
+        {
+            await MigrationChecks.CheckMovedAsync(_source, _target, cancellationToken).ConfigureAwait(false);
+        }
+        else
         {
             Require(phase is MigrationPhase.Following or MigrationPhase.Interrupted, phase, "Point the target and let it catch up first.");
+            await MigrationChecks.CheckRoomAsync(_target, to, cancellationToken).ConfigureAwait(false);
             var start = Stopwatch.GetTimestamp();
             to = await new Switchover(_source, _target, _options.MaxPause).RunAsync(from, cancellationToken).ConfigureAwait(false);
             pause = Stopwatch.GetElapsedTime(start);

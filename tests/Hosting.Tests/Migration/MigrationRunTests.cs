@@ -1,4 +1,5 @@
 using RedisLib;
+using RedisLib.Connections;
 using RedisTopologies.Hosting.Dashboard;
 using TestServers;
 
@@ -42,6 +43,11 @@ public sealed class MigrationRunTests
             builder.AddExecutable("program", "sh", folder.Path, "-c", "env > part && mv part seen").WithReference(old).WithReference(group);
             return group;
         });
+        await using var direct = new NodeConnection(new() { Endpoint = server.Endpoint });
+        await direct.WaitUntilConnectedAsync();
+        await direct.SendAsync(RedisCommand.Create("REPLICAOF", "127.0.0.1", 0));
+        Assert.Contains("did not come", (await application.TryExecuteAsync("group", "migrate-back")).Message, StringComparison.Ordinal);
+        await direct.SendAsync(RedisCommand.Create("REPLICAOF", "NO", "ONE"));
         await application.RunAsync("group-1", "SET", "own", 1);
 
         Assert.Contains("holds data", (await application.TryExecuteAsync("group", "migrate-in")).Message, StringComparison.Ordinal);

@@ -178,6 +178,28 @@ public sealed class SwitchTests : IAsyncLifetime
         await AssertRefusedAsync("the source itself", circle.RunAsync(overwrite: true));
     }
 
+    [Fact]
+    public async Task An_empty_target_beside_a_retired_source_is_not_reported_as_switched()
+    {
+        await RedisMigration.RetireAsync(_source.Options());
+
+        await AssertRefusedAsync("it is empty", _migration.RunAsync());
+
+        await _source.AskAsync("REPLICAOF", "NO", "ONE");
+        await _migration.RunAsync();
+        Assert.Equal(TimeSpan.Zero, (await _migration.RunAsync()).Pause);
+    }
+
+    [Fact]
+    public async Task A_target_whose_copy_exceeds_its_maxmemory_is_not_switched_to()
+    {
+        await _target.AskAsync("CONFIG", "SET", "maxmemory", "4mb");
+        await _source.AskAsync("SET", "long", new string('x', 5_000_000));
+
+        await AssertRefusedAsync("Raise maxmemory", _migration.RunAsync());
+        await AssertOnlyWritableAsync(_source);
+    }
+
     private RedisMigration Hasty() => new(_source.Options().To(_target.Options()) with { MaxPause = TimeSpan.FromMilliseconds(20) });
 
     private async Task CatchUpAsync()
