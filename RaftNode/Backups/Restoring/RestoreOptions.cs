@@ -22,7 +22,8 @@ internal sealed record RestoreOptions(StoreLocation Location, string? Group, lon
         long? until = Take(rest, UntilOption) is not { } time ? null : Moment.Parse(time) ?? throw new BackupException(
             $"{UntilOption} takes a time with its zone, such as 2026-12-21T10:00:00Z or 2026-12-21T11:00:00.250+01:00");
         var (lists, text) = (rest.RemoveAll(word => word.Equals(ListOption, StringComparison.OrdinalIgnoreCase)) > 0, location.ToString());
-        return Path.GetFileName(text) is var group && BackupObject.IsGroup(group) && StoreLocation.Parse(text[..^group.Length]) is { } above
+        var group = Path.GetFileName(text).ToLowerInvariant();
+        return BackupObject.IsGroup(group) && StoreLocation.Parse(text[..^group.Length]) is { } above
             ? new RestoreOptions(above, group, until, lists, rest)
             : new RestoreOptions(location, Group: null, until, lists, rest);
     }

@@ -35,6 +35,6 @@ internal static class BackupSettingRows
         word => Array.FindLast(Units, unit => word.EndsWith(unit.Name, StringComparison.Ordinal)) is { Name: { } suffix } unit
             && int.TryParse(word.AsSpan(..^suffix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count > 0
                 ? count * unit.Milliseconds
-                : throw new SettingException("argument must be a positive whole number with a unit: 500ms, 10s, 5m, 6h or 7d"),
+                : throw new SettingException("argument must be a positive whole number with a lower-case unit: 500ms, 10s, 5m, 6h or 7d"),
         write);
 }
