@@ -61,8 +61,8 @@ internal sealed class HostedMigration(IResourceWithConnectionString source, Redi
             var warning = result.IsSaved || from is RedisTopologyResource or ContainerResource
                 ? string.Empty
                 : $" {from.Name} could not save its role: add 'replicaof 127.0.0.1 0' to its configuration before it restarts.";
-            var message =
-                $"{to.Name} takes the writes, after a pause of {result.Pause.TotalMilliseconds:F0} ms. {from.Name} is read-only.{warning}";
+            var when = result.Pause == TimeSpan.Zero ? " already" : $", after a pause of {result.Pause.TotalMilliseconds:F0} ms";
+            var message = $"{to.Name} takes the writes{when}. {from.Name} is read-only.{warning}";
             return CommandResults.Success(message, message, CommandResultFormat.Markdown, displayImmediately: true);
         }
         catch (RedisException refusal)

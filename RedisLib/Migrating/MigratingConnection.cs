@@ -101,8 +101,9 @@ internal sealed class MigratingConnection : IRedisConnection
             // Reads wait too, since the data of a retired side stands still.
             _gate.Close($"{_present.Options} is retired by a migration, and {_other.Options} does not answer as a master");
         }
-        else
+        else if (present is not null || _present.IsRefused)
         {
+            // One unanswered look must not let reads through to a retired side.
             _gate.Open();
         }
 
