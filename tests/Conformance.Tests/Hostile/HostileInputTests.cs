@@ -15,7 +15,8 @@ public sealed class HostileInputTests(ServersUnderTest servers) : IClassFixture<
     /// <summary>The commands that need no arguments, and whose effect or answer is not for a comparison.</summary>
     private static readonly string[] WithoutArguments =
     [
-        "bgrewriteaof", "bgsave", "command", "dbsize", "hello", "info", "lastsave", "lolwut", "monitor", "quit", "randomkey", "reset", "role", "save", "shutdown", "time",
+        "bgrewriteaof", "bgsave", "command", "dbsize", "hello", "info", "lastsave", "lolwut", "monitor", "quit", "randomkey", "reset",
+        "role", "save", "shutdown", "sync", "time",
     ];
 
     public static TheoryData<string> Malformed { get; } = new(

@@ -62,7 +62,7 @@ internal static class MasterSide
         context =>
         {
             server.Log.ReplicationIdChanged();
-            history.Reset(ReplicationHistory.NewId(), history.Offset);
+            history.ChangeId();
             context.Reply.WriteOk();
         });
 }

@@ -50,6 +50,9 @@ internal sealed class ReplicationHistory
     /// <summary>Begins to record a stream that has nothing in common with the last one, as after a full synchronisation.</summary>
     public void Reset(string id, long offset) => Replace(id, new Backlog(offset));
 
+    /// <summary>Takes a new id, so that no replica can continue. It neither begins nor ends the recording.</summary>
+    public void ChangeId() => Replace(NewId(), IsKept ? new Backlog(Offset) : null);
+
     /// <summary>Ends the recording, so that no replica can continue. Data that changes outside the stream needs that.</summary>
     public void Discard()
     {
