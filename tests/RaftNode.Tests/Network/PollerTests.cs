@@ -4,6 +4,7 @@ using System.Runtime.Versioning;
 using RaftNode.Network;
 using RaftNode.Network.Linux;
 using RaftNode.Network.Portable;
+using TestServers;
 
 namespace RaftNode.Tests.Network;
 
@@ -242,17 +243,18 @@ public sealed class PollerTests
     }
 
     /// <summary>The system draws the port of a connection, and may draw that of a member which starts later.</summary>
+    /// <remarks>A connection of another program may share the drawn port and forbid that. The test then draws again.</remarks>
     [Theory]
     [MemberData(nameof(Networks))]
-    public void A_server_may_listen_on_the_port_that_a_connection_goes_out_from(string name)
+    public Task A_server_may_listen_on_the_port_that_a_connection_goes_out_from(string name) => Eventually.Is(() =>
     {
         using var other = ListeningSocket.OfTcp(new IPEndPoint(IPAddress.Loopback, 0), backlog: 1);
         using var near = NetworkOf(name).Connecting((IPEndPoint)other.LocalEndPoint!);
 
         using var listener = ListeningSocket.OfTcp(IPEndPoint.Parse(near.LocalAddress), backlog: 1);
 
-        Assert.Equal(near.LocalAddress, listener.LocalEndPoint!.ToString());
-    }
+        return near.LocalAddress == listener.LocalEndPoint!.ToString();
+    });
 
     private static INetwork NetworkOf(string name) => name == nameof(LinuxNetwork) ? new LinuxNetwork() : new PortableNetwork();
 

@@ -268,7 +268,8 @@ public sealed class FollowerProxyTests
     [Fact]
     public async Task A_leader_has_so_long_to_answer_and_as_long_as_it_takes_where_it_is_to_wait()
     {
-        await using var group = await InProcess.FormGroupAsync(3, "--raft.follower-proxy", "yes", "--raft.election-timeout", "4000", "--raft.proxy-response-timeout", "1000");
+        await using var group = await InProcess.FormGroupAsync(
+            3, "--raft.follower-proxy", "yes", "--raft.election-timeout", "4000", "--raft.proxy-response-timeout", "1000");
         var leader = await group.LeaderAsync();
         using var waiting = new TestConnection(FollowerOf(group, leader).Endpoint.Port);
         using var asking = new TestConnection(FollowerOf(group, leader).Endpoint.Port);

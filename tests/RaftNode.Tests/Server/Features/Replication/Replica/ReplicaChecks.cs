@@ -6,7 +6,8 @@ namespace RaftNode.Tests.Server.Features.Replication.Replica;
 internal static class ReplicaChecks
 {
     /// <summary>The text of a reply, be it a string, a number or an error; null for nil.</summary>
-    public static string? Say(this TestConnection server, string line) => server.Ask(line) is { IsNull: false } text ? text.AsString() : null;
+    public static string? Say(this TestConnection server, string line) =>
+        server.Ask(line) is { IsNull: false } text ? text.AsString() : null;
 
     public static void Do(this TestConnection server, params string[] lines) =>
         Assert.All(lines, line => Assert.False(server.Ask(line).IsError));
