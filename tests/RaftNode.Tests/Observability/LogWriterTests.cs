@@ -7,7 +7,8 @@ namespace RaftNode.Tests.Observability;
 
 public sealed class LogWriterTests
 {
-    private const int MoreThanAreKept = 10_000;
+    /// <summary>The queue keeps 4,096 lines, and the batch of a writer that keeps pace 13,108 more.</summary>
+    private const int MoreThanAreKept = 20_000;
 
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
 
