@@ -216,14 +216,14 @@ internal static class ClusterPlan
         : ClusterStep.Of(node, "MEET", other.Endpoint.Host, $"{other.Endpoint.Port}", $"{other.BusPort}");
 
     /// <summary>
-    /// Points replicas at their master again after its IP address has changed. A replica of Redis 7.0 that learns the new address from a
-    /// third node goes on connecting to the old one.
+    /// Points replicas at their master again after its address has changed, as its port does when TLS comes on. A replica of Redis 7.0
+    /// that learns the new address from a third node goes on connecting to the old one.
     /// </summary>
     private static IEnumerable<ClusterStep> MovedMasters(IReadOnlyList<ClusterNodeReport> reports) =>
         from replica in reports
         from master in reports
         where master.Myself is { MasterId: null } myself && myself.Id == replica.Myself!.MasterId && IPAddress.IsValid(master.Endpoint.Host)
-        where replica.Role is { IsCutOff: true, Master: { } dialled } && dialled.Host != master.Endpoint.Host
+        where replica.Role is { IsCutOff: true, Master: { } dialled } && dialled != master.Endpoint
         select ClusterStep.Of(replica.Endpoint, "REPLICATE", master.Myself!.Id);
 
     private static bool Knows(ClusterNodeReport report, ClusterNodeReport other) => ReferenceEquals(report, other)

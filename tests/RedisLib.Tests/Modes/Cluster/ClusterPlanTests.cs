@@ -53,14 +53,15 @@ public sealed class ClusterPlanTests
     }
 
     [Theory]
-    [InlineData("127.0.0.2", "h:1: CLUSTER REPLICATE id3")]
-    [InlineData("127.0.0.3", null)]
-    public void A_replica_that_connects_to_a_former_address_of_its_master_is_pointed_at_it_again(string dialled, string? step)
+    [InlineData("127.0.0.2", 3, "h:1: CLUSTER REPLICATE id3")]
+    [InlineData("127.0.0.3", 4, "h:1: CLUSTER REPLICATE id3")]
+    [InlineData("127.0.0.3", 3, null)]
+    public void A_replica_that_connects_to_a_former_address_of_its_master_is_pointed_at_it_again(string host, int port, string? step)
     {
         var moved = new RedisEndpoint("127.0.0.3", 3);
         var master = Line(3, slots: new SlotRange(0, 8191)) with { Endpoint = moved };
         ClusterNode[] all = [Line(1, masterId: "id3"), Line(2, slots: new SlotRange(8192, 16383)), master];
-        var role = new RoleReply(NodeRole.Replica, new RedisEndpoint(dialled, 3), IsLinkUp: false, IsCopying: false, 0, []);
+        var role = new RoleReply(NodeRole.Replica, new RedisEndpoint(host, port), IsLinkUp: false, IsCopying: false, 0, []);
         ClusterNodeReport[] reports = [Report(1, all) with { Role = role }, Report(2, all), Report(3, all) with { Endpoint = moved }];
 
         Assert.Equal(step, ClusterPlan.Next(Specification, reports).SingleOrDefault()?.ToString());
