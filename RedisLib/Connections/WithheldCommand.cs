@@ -12,7 +12,8 @@ internal static class WithheldCommand
     /// Whether a reply says so: <c>ERR unknown command 'ROLE', ...</c> or <c>NOPERM User app has no permissions to run the 'role'
     /// command</c>.
     /// </summary>
-    public static bool Is(RespValue reply) =>
-        reply.IsError
-            && (reply.ErrorCode == "NOPERM" || reply.AsString().StartsWith("ERR unknown command", StringComparison.OrdinalIgnoreCase));
+    public static bool Is(RespValue reply) => IsUnknown(reply) || reply is { IsError: true, ErrorCode: "NOPERM" };
+
+    public static bool IsUnknown(RespValue reply) =>
+        reply.IsError && reply.AsString().StartsWith("ERR unknown command", StringComparison.OrdinalIgnoreCase);
 }

@@ -20,6 +20,8 @@ internal sealed class CacheEntry(CacheLease lease, string key, string[] fields)
 
     public string Key { get; } = key;
 
+    public ReadOnlySpan<string> Fields => fields;
+
     public RespValue Value { get; set; }
 
     public TimeSpan ExpiresAt { get; set; } = TimeSpan.MaxValue;

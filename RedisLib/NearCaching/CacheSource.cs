@@ -24,9 +24,6 @@ internal sealed class CacheSource : IAsyncDisposable
     /// <summary>The wait for the server to take a lease back. By then a lease of the default length has ended anyway.</summary>
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>The longest time to live that is taken as it is. Redis allows times that no <see cref="TimeSpan"/> holds.</summary>
-    private static readonly TimeSpan LongestLife = TimeSpan.FromDays(365);
-
     private readonly NearCache _cache;
     private readonly CacheLease _lease;
     private readonly NodeConnection _link;
@@ -35,6 +32,9 @@ internal sealed class CacheSource : IAsyncDisposable
     private readonly TaskCompletionSource<TimeSpan> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile FillRoute? _route;
     private volatile bool _isIdle = true;
+
+    /// <summary>Whether the server does not know HPTTL. The fields of its hashes then never expire.</summary>
+    private volatile bool _lacksFieldTimes;
     private TimeSpan _renewalPause = MinRenewalPause;
     private long _invalidations;
     private int _wantedRenewals;
@@ -83,12 +83,19 @@ internal sealed class CacheSource : IAsyncDisposable
         try
         {
             var askedAt = _cache.Now;
-            var replies = await node.SendBatchAsync([.. prelude, read, RedisCommand.Create("PTTL", fill.Key)], cancellationToken)
-                .ConfigureAwait(false);
-            var value = replies[^2];
+            var questions = EntryLife.Questions(fill.Key, _lacksFieldTimes ? [] : fill.Fields);
+            RespValue[] replies = [.. await node.SendBatchAsync([.. prelude, read, .. questions], cancellationToken).ConfigureAwait(false)];
+            var value = replies[prelude.Length];
+            if (questions.Length > 1 && WithheldCommand.IsUnknown(replies[^1]))
+            {
+                _lacksFieldTimes = true;
+                replies = replies[..^1];
+            }
+
             if (replies.FirstOrDefault(reply => reply.IsError) is not { IsError: true } error)
             {
-                _cache.Table.Complete(fill, value, (askedAt + LifeOf(value, replies[^1].AsInt64())) ?? TimeSpan.MaxValue);
+                var life = EntryLife.Of(value, replies.AsSpan(prelude.Length + 1), _cache.Protocol.LifeOfAbsence);
+                _cache.Table.Complete(fill, value, (askedAt + life) ?? TimeSpan.MaxValue);
             }
             else if (!value.IsError && WithheldCommand.Is(error))
             {
@@ -127,18 +134,6 @@ internal sealed class CacheSource : IAsyncDisposable
         End();
         return new(Closed);
     }
-
-    private static bool IsAbsence(RespValue value) => value.IsNull || (value.IsAggregate && value.AsArray().All(item => item.IsNull));
-
-    /// <summary>Reads the reply to PTTL. A server invalidates an expired key only when it notices the expiry, which can be late.</summary>
-    private TimeSpan? LifeOf(RespValue value, long milliseconds) => milliseconds switch
-    {
-        // The key has ended between the read and PTTL.
-        -2 when !IsAbsence(value) => TimeSpan.Zero,
-        -2 => _cache.Protocol.LifeOfAbsence,
-        < 0 => null,
-        _ => TimeSpan.FromMilliseconds(Math.Min(milliseconds, LongestLife.TotalMilliseconds)),
-    };
 
     private async Task RunAsync(NodeConnection master, TimeProvider time)
     {

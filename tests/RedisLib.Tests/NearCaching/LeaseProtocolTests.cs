@@ -14,6 +14,7 @@ public sealed class LeaseProtocolTests
     private const string Tracking = "OPTIN\r\n";
     private const string Acknowledgement = "LEASE\r\n$1\r\n1\r\n";
     private const string Close = "CLOSE\r\n";
+    private const string FieldTimes = "FIELDS\r\n$1\r\n1\r\n$5\r\nfield\r\n";
 
     /// <summary>The replies, by the ends of their requests.</summary>
     private readonly Dictionary<string, string> _replies = new()
@@ -33,6 +34,7 @@ public sealed class LeaseProtocolTests
     };
 
     private readonly ConcurrentDictionary<string, ScriptedPeer.Session> _asked = new();
+    private readonly ManualClock _clock = new();
 
     [Fact]
     public async Task An_invalidation_is_acknowledged_at_once_and_the_lease_is_given_back_at_the_end()
@@ -71,7 +73,8 @@ public sealed class LeaseProtocolTests
         string[] fields = ["field"];
         _replies["$3\r\nGET\r\n$4\r\ngone\r\n"] = "$5\r\nvalue\r\n";
         _replies["gone\r\n$5\r\nfield\r\n"] = "*1\r\n$5\r\nvalue\r\n";
-        _replies["PTTL\r\n$4\r\ngone\r\n"] = ":-2\r\n";
+        _replies["$4\r\nPTTL\r\n$4\r\ngone\r\n"] = ":-2\r\n";
+        _replies[FieldTimes] = "*1\r\n:-1\r\n";
         await using var leader = new ScriptedPeer(AnswerAsync);
         await using var connection = Connect(leader);
         await Eventually.Is(async () => (await connection.ReadAsync("key")).IsLocal);
@@ -82,8 +85,28 @@ public sealed class LeaseProtocolTests
         Assert.False((await connection.ReadFieldsAsync("gone", fields)).IsLocal);
     }
 
-    private static IRedisConnection Connect(ScriptedPeer leader) => RedisConnection.Create(
-        new RedisOptions { Mode = RedisMode.Raft, Endpoints = [leader.Endpoint], NearCache = new(), TimeProvider = new ManualClock() });
+    [Theory]
+    [InlineData("*1\r\n:10\r\n", false)]
+    [InlineData("*1\r\n:11\r\n", true)]
+    [InlineData("*1\r\n:-1\r\n", true)]
+    [InlineData("-ERR unknown command 'HPTTL', with args beginning with: 'hash'\r\n", true)]
+    public async Task A_field_of_a_hash_leaves_memory_at_its_expiry_without_an_invalidation(string timeToLive, bool stays)
+    {
+        string[] fields = ["field"];
+        _replies["hash\r\n$5\r\nfield\r\n"] = "*1\r\n$5\r\nvalue\r\n";
+        _replies["$4\r\nPTTL\r\n$4\r\nhash\r\n"] = ":-1\r\n";
+        _replies[FieldTimes] = timeToLive;
+        await using var leader = new ScriptedPeer(AnswerAsync);
+        await using var connection = Connect(leader);
+        await Eventually.Is(async () => (await connection.ReadFieldsAsync("hash", fields)).IsLocal);
+
+        _clock.Advance(TimeSpan.FromMilliseconds(10));
+
+        Assert.Equal(stays, (await connection.ReadFieldsAsync("hash", fields)).IsLocal);
+    }
+
+    private IRedisConnection Connect(ScriptedPeer leader) => RedisConnection.Create(
+        new RedisOptions { Mode = RedisMode.Raft, Endpoints = [leader.Endpoint], NearCache = new(), TimeProvider = _clock });
 
     private async Task AnswerAsync(ScriptedPeer.Session session)
     {
