@@ -15,12 +15,6 @@ namespace RedisLib.Caching;
 /// <param name="clock">Turns absolute times into expiries.</param>
 internal sealed class RedisDistributedCache(IRedisConnection connection, string instanceName, TimeProvider clock) : IBufferDistributedCache
 {
-    /// <summary>
-    /// The most renewals of sliding times that run in the background: twice the commands that a node has in flight. Reads go on during a
-    /// failover, and each would leave a waiting call behind.
-    /// </summary>
-    internal const int MaxBackgroundRenewals = 16 * 1024;
-
     private const string AbsoluteField = "absexp";
     private const string SlidingField = "sldexp";
     private const string DataField = "data";
@@ -34,10 +28,10 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
     private static readonly TimeSpan LateProlonging = TimeSpan.FromMilliseconds(100);
 
     private readonly bool _hasNearCache = connection.NearCacheStatistics is not null;
+    private readonly BackgroundRenewals _renewals = new();
 
     /// <summary>Whether the servers are older than Redis 7, and have no <c>PEXPIRE ... GT</c>.</summary>
     private volatile bool _lacksExpiryOptions;
-    private int _backgroundRenewals;
 
     public byte[]? Get(string key) => GetAsync(key).GetAwaiter().GetResult();
 
@@ -128,30 +122,14 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
         var redisKey = RedisKey(key);
         var fields = (await connection.ReadFieldsAsync(redisKey, Fields, token).ConfigureAwait(false)).Values;
         var expiration = CacheExpiration.Read(fields[0], fields[1]);
-        if (expiration.Sliding is not null && Volatile.Read(ref _backgroundRenewals) < MaxBackgroundRenewals)
+        if (expiration.Sliding is not null)
         {
-            // The read does not wait for the renewal, and must not fail for lack of a master.
-            _ = ProlongIfPossibleAsync(redisKey, expiration);
+            _renewals.Start(
+                (Cache: this, Key: redisKey, Expiration: expiration),
+                static read => read.Cache.ProlongAsync(read.Key, read.Expiration, CancellationToken.None));
         }
 
         return fields[2];
-    }
-
-    private async Task ProlongIfPossibleAsync(string redisKey, CacheExpiration expiration)
-    {
-        Interlocked.Increment(ref _backgroundRenewals);
-        try
-        {
-            await ProlongAsync(redisKey, expiration, CancellationToken.None).ConfigureAwait(false);
-        }
-        catch (Exception exception) when (exception is RedisException or ObjectDisposedException)
-        {
-            // The entry ends earlier than it might have.
-        }
-        finally
-        {
-            Interlocked.Decrement(ref _backgroundRenewals);
-        }
     }
 
     /// <summary>Gives an entry its sliding time anew. The clock of a reader may be ahead, so it never shortens the entry's life.</summary>

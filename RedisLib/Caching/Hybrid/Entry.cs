@@ -1,3 +1,4 @@
+using System.Globalization;
 using RedisLib.Resp;
 
 namespace RedisLib.Caching.Hybrid;
@@ -7,10 +8,11 @@ namespace RedisLib.Caching.Hybrid;
 /// <param name="kind">The kind, with the version of its format. An unknown kind counts as a missing value.</param>
 /// <param name="tags">The versions that the value's tags had before it was computed.</param>
 /// <param name="data">The serialized value.</param>
-internal sealed class Entry(string id, string kind, TagVersion[] tags, byte[] data)
+/// <param name="sliding">The time for which the entry outlives a read; zero if reads do not prolong it.</param>
+internal sealed class Entry(string id, string kind, TagVersion[] tags, byte[] data, TimeSpan sliding = default)
 {
     /// <summary>The fields of the hash that stores an entry.</summary>
-    public static readonly string[] Fields = ["id", "kind", "tags", "data"];
+    public static readonly string[] Fields = ["id", "kind", "tags", "data", "sliding"];
 
     private const string ClaimKind = "claim";
     private const string ValueKind = "value1";
@@ -24,6 +26,8 @@ internal sealed class Entry(string id, string kind, TagVersion[] tags, byte[] da
 
     public byte[] Data => data;
 
+    public TimeSpan Sliding => sliding;
+
     public bool IsClaim => kind == ClaimKind;
 
     public bool HasValue => kind is ValueKind or NullKind;
@@ -36,6 +40,9 @@ internal sealed class Entry(string id, string kind, TagVersion[] tags, byte[] da
     /// <summary>The timestamp at which a server last answered with this entry.</summary>
     public long ReadAt { get; set; }
 
+    /// <summary>The timestamp from which a read has to renew the sliding time.</summary>
+    public long RenewAt { get; set; }
+
     public static string NewId() => Guid.NewGuid().ToString("N");
 
     public static Entry NewClaim() => new(NewId(), ClaimKind, [], []);
@@ -45,8 +52,9 @@ internal sealed class Entry(string id, string kind, TagVersion[] tags, byte[] da
     /// <summary>Reads the values of <see cref="Fields"/>.</summary>
     public static Entry Read(IReadOnlyList<RespValue> fields) =>
         !fields.Any(value => value.IsNull) && TagVersion.Parse(fields[2].AsString()) is { } tags
-            ? new(fields[0].AsString(), fields[1].AsString(), tags, fields[3].AsBytes())
+        && TimeSpan.TryParse(fields[4].AsString(), CultureInfo.InvariantCulture, out var sliding)
+            ? new(fields[0].AsString(), fields[1].AsString(), tags, fields[3].AsBytes(), sliding)
             : new(fields[0].IsNull ? "" : fields[0].AsString(), "", [], []);
 
-    public Entry With(TagVersion[] versions) => new(id, kind, versions, data);
+    public Entry With(TagVersion[] versions, TimeSpan slidingTime) => new(id, kind, versions, data, slidingTime);
 }

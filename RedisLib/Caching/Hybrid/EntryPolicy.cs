@@ -4,7 +4,8 @@ using static Microsoft.Extensions.Caching.Hybrid.HybridCacheEntryFlags;
 namespace RedisLib.Caching.Hybrid;
 
 /// <summary>The times and flags of one call, completed from the defaults as the framework does.</summary>
-internal readonly record struct EntryPolicy(TimeSpan Expiration, TimeSpan LocalExpiration, HybridCacheEntryFlags Flags)
+/// <remarks>A sliding time of zero stands for none.</remarks>
+internal readonly record struct EntryPolicy(TimeSpan Expiration, TimeSpan LocalExpiration, TimeSpan Sliding, HybridCacheEntryFlags Flags)
 {
     /// <summary>The framework's default.</summary>
     private static readonly TimeSpan DefaultExpiration = TimeSpan.FromMinutes(5);
@@ -33,7 +34,8 @@ internal readonly record struct EntryPolicy(TimeSpan Expiration, TimeSpan LocalE
     {
         var expiration = Clamp(options?.Expiration ?? defaults?.Expiration ?? DefaultExpiration, MaxExpiration);
         var local = options?.LocalCacheExpiration ?? options?.Expiration ?? defaults?.LocalCacheExpiration ?? expiration;
-        return new(expiration, Clamp(local, expiration), options?.Flags ?? defaults?.Flags ?? None);
+        var sliding = options.SlidingExpiration() ?? defaults.SlidingExpiration() ?? TimeSpan.Zero;
+        return new(expiration, Clamp(local, expiration), Clamp(sliding, expiration), options?.Flags ?? defaults?.Flags ?? None);
     }
 
     /// <summary>The policy of a call that has to do without the cache.</summary>

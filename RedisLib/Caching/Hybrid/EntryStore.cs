@@ -13,10 +13,30 @@ internal sealed class EntryStore(IRedisConnection connection, string instanceNam
     private const string ReplaceScript = $"""
         local id = redis.call('HGET', KEYS[1], 'id') or ''
         if ARGV[1] ~= '{AnyId}' and id ~= ARGV[1] and id ~= ARGV[2] then return 0 end
-        redis.call('HSET', KEYS[1], 'id', ARGV[2], 'kind', ARGV[3], 'tags', ARGV[4], 'data', ARGV[5])
-        redis.call('PEXPIRE', KEYS[1], ARGV[6])
+        redis.call('HSET', KEYS[1], 'id', ARGV[2], 'kind', ARGV[3], 'tags', ARGV[4], 'data', ARGV[5], 'sliding', ARGV[6], 'spare', ARGV[7])
+        redis.call('PEXPIRE', KEYS[1], ARGV[8])
         return 1
         """;
+
+    /// <summary>
+    /// Raises the time to live. The field <c>spare</c> has the rest of the entry's whole life, so no clock has to be compared. An entry
+    /// without a rest slides no more.
+    /// </summary>
+    private const string RenewScript = """
+        local entry = redis.call('HMGET', KEYS[1], 'id', 'spare')
+        if entry[1] ~= ARGV[1] then return end
+        local left, spare = redis.call('PTTL', KEYS[1]), tonumber(entry[2])
+        local more = math.min(spare, ARGV[2] - left)
+        if more == spare then redis.call('HSET', KEYS[1], 'sliding', 0) end
+        if more <= 0 then return end
+        redis.call('HSET', KEYS[1], 'spare', spare - more)
+        redis.call('PEXPIRE', KEYS[1], left + more)
+        """;
+
+    /// <summary>An entry gets more than its sliding time. Reads in the extra time need no renewal, which drops all copies.</summary>
+    private const double SlidingMargin = 1.25;
+
+    private readonly BackgroundRenewals _renewals = new();
 
     /// <summary>The near cache returns the same list until the key changes, so a parsed entry lives as long as its copy there.</summary>
     private readonly ConditionalWeakTable<IReadOnlyList<RespValue>, Entry> _parsed = [];
@@ -45,15 +65,49 @@ internal sealed class EntryStore(IRedisConnection connection, string instanceNam
     /// <summary>Stores an entry if the key still has the expected one, and returns whether it had. A life of zero removes it.</summary>
     public async Task<bool> ReplaceAsync(string key, string expectedId, Entry entry, TimeSpan life, CancellationToken token)
     {
-        var milliseconds = (long)Math.Ceiling(life.TotalMilliseconds);
-        var tags = TagVersion.Format(entry.Tags);
+        var whole = Milliseconds(life);
+        var first = entry.Sliding > TimeSpan.Zero ? Math.Min(whole, Milliseconds(entry.Sliding * SlidingMargin)) : whole;
+        var (tags, sliding) = (TagVersion.Format(entry.Tags), (first < whole ? entry.Sliding : TimeSpan.Zero).ToString());
         var replace = RedisCommand.Create(
-            "EVAL", ReplaceScript, 1, KeyOf(key), expectedId, entry.Id, entry.Kind, tags, entry.Data, milliseconds);
+            "EVAL", ReplaceScript, 1, KeyOf(key), expectedId, entry.Id, entry.Kind, tags, entry.Data, sliding, whole - first, first);
         return (await connection.ExecuteRepeatableAsync(replace, token).ConfigureAwait(false)).AsBoolean();
     }
 
     public Task RemoveAsync(string key, CancellationToken token) =>
         connection.ExecuteRepeatableAsync(RedisCommand.Create("UNLINK", KeyOf(key)), token);
 
+    /// <summary>Has an entry outlive this read by its sliding time, in the background.</summary>
+    public void Slide(string key, Entry entry)
+    {
+        if (entry.Sliding > TimeSpan.Zero && clock.GetTimestamp() >= entry.RenewAt)
+        {
+            _renewals.Start((Store: this, Key: KeyOf(key), Entry: entry), static read => read.Store.RenewAsync(read.Key, read.Entry));
+        }
+    }
+
+    private static long Milliseconds(TimeSpan time) => (long)Math.Ceiling(time.TotalMilliseconds);
+
     private string KeyOf(string key) => string.Concat(instanceName, "hybrid:", key);
+
+    private async Task RenewAsync(string storedKey, Entry entry)
+    {
+        var askedAt = clock.GetTimestamp();
+        var extra = 0L;
+        entry.RenewAt = long.MaxValue;
+        try
+        {
+            // A script drops this connection's copy even if it changes nothing, so a read comes first.
+            var left = (await connection.QueryAsync(RedisCommand.Create("PTTL", storedKey)).ConfigureAwait(false)).AsInt64();
+            extra = Math.Max(left - Milliseconds(entry.Sliding), 0);
+            if (extra == 0)
+            {
+                var renew = RedisCommand.Create("EVAL", RenewScript, 1, storedKey, entry.Id, Milliseconds(entry.Sliding * SlidingMargin));
+                await connection.ExecuteRepeatableAsync(renew, CancellationToken.None).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            entry.RenewAt = askedAt + (long)(extra / 1000.0 * clock.TimestampFrequency);
+        }
+    }
 }

@@ -32,6 +32,7 @@ internal sealed class PrivateEntries(IMemoryCache memory)
             if (life > TimeSpan.Zero)
             {
                 var options = new MemoryCacheEntryOptions { AbsoluteExpirationRelativeToNow = life, Size = entry.Data.Length };
+                options.SlidingExpiration = entry.Sliding > TimeSpan.Zero ? entry.Sliding : null;
                 memory.Set((this, key), entry, options);
             }
             else

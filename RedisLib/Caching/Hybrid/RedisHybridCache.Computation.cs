@@ -65,14 +65,14 @@ internal sealed partial class RedisHybridCache
 
         if (privateTags is not null)
         {
-            _private.Replace(key, own, entry.With(privateTags), policy.LocalExpiration);
+            _private.Replace(key, own, entry.With(privateTags, policy.Sliding), policy.LocalExpiration);
         }
 
         try
         {
             if (sharedTags is not null)
             {
-                await claim.FulfilAsync(entry.With(sharedTags), policy.Expiration).ConfigureAwait(false);
+                await claim.FulfilAsync(entry.With(sharedTags, policy.Sliding), policy.Expiration).ConfigureAwait(false);
             }
         }
         catch (RedisException failure)

@@ -86,14 +86,14 @@ internal sealed partial class RedisHybridCache : HybridCache
             var versions = await _tags.KeepAsync(tagKeys, policy.TagLife, cancellationToken).ConfigureAwait(false);
             await Task.WhenAll(
                 RemovePrivateAsync(key, cancellationToken),
-                _entries.ReplaceAsync(key, EntryStore.AnyId, entry.With(versions), policy.Expiration, cancellationToken))
+                _entries.ReplaceAsync(key, EntryStore.AnyId, entry.With(versions, policy.Sliding), policy.Expiration, cancellationToken))
                 .ConfigureAwait(false);
         }
 
         if (policy.WritesPrivate)
         {
             var versions = await KeepPrivateTagsAsync(key, tagKeys, policy, cancellationToken).ConfigureAwait(false);
-            _private.Set(key, entry.With(versions), policy.LocalExpiration);
+            _private.Set(key, entry.With(versions, policy.Sliding), policy.LocalExpiration);
         }
     }
 
@@ -126,10 +126,12 @@ internal sealed partial class RedisHybridCache : HybridCache
         var copy = policy.ReadsNear ? await _entries.ReadNearAsync(key, token).ConfigureAwait(false) : null;
         if (copy is not null && _clock.GetElapsedTime(copy.ReadAt) < policy.LocalExpiration)
         {
+            _entries.Slide(key, copy);
             return await ValueAsync<T>(copy, mayBeLocal: true, token).ConfigureAwait(false);
         }
 
         var entry = await _entries.ReadAsync(key, token).ConfigureAwait(false);
+        _entries.Slide(key, entry);
         var lookup = await ValueAsync<T>(entry, mayBeLocal: false, token).ConfigureAwait(false);
         if (lookup.IsFound && copy?.Id == entry.Id)
         {

@@ -53,14 +53,14 @@ public sealed class ProlongingTests
             Answer = command => command.Name == "HMGET" ? entry : RespValue.Integer(++renewals),
         };
         var cache = new RedisDistributedCache(server, "", _clock);
-        for (var i = 0; i <= RedisDistributedCache.MaxBackgroundRenewals; i++)
+        for (var i = 0; i <= BackgroundRenewals.MaxCount; i++)
         {
             Assert.NotNull(await cache.GetAsync("key"));
         }
 
-        Assert.Equal(RedisDistributedCache.MaxBackgroundRenewals, renewals);
+        Assert.Equal(BackgroundRenewals.MaxCount, renewals);
         master.SetResult();
-        await Eventually.Is(async () => await cache.GetAsync("key") is not null && renewals > RedisDistributedCache.MaxBackgroundRenewals);
+        await Eventually.Is(async () => await cache.GetAsync("key") is not null && renewals > BackgroundRenewals.MaxCount);
     }
 
     private async Task RefreshAsync(int times, Action atFirstExpiry)

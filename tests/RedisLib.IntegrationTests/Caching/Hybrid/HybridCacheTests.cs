@@ -110,6 +110,44 @@ public abstract class HybridCacheTests(Instances instances)
         await Eventually.Is(async () => await Second.PeekAsync(Key) is null);
     }
 
+    [Fact]
+    public async Task Reads_of_another_instance_prolong_a_sliding_entry_up_to_its_absolute_time()
+    {
+        const long Minute = 60_000;
+        var options = new HybridCacheEntryOptions { Expiration = TimeSpan.FromMinutes(130) };
+        await First.SetAsync(Key, "value", options.WithSlidingExpiration(TimeSpan.FromMinutes(40)));
+        await Second.WarmAsync(Key, "value");
+        Assert.InRange(await instances.ExecuteAsync("PTTL", StoredKey), 49 * Minute, 50 * Minute);
+
+        await AgeAndReadAsync(left: 10 * Minute, renewed: 50 * Minute);
+        await AgeAndReadAsync(left: 5 * Minute, renewed: 45 * Minute);
+        await AgeAndReadAsync(left: 3 * Minute, renewed: 3 * Minute);
+
+        async Task AgeAndReadAsync(long left, long renewed)
+        {
+            await instances.ExecuteAsync("PEXPIRE", StoredKey, left);
+            await Eventually.Is(async () =>
+                await Second.PeekAsync(Key) == "value" && await instances.ExecuteAsync("PTTL", StoredKey) > renewed - Minute);
+            await Second.WarmAsync(Key, "value");
+            Assert.InRange(await instances.ExecuteAsync("PTTL", StoredKey), renewed - Minute, renewed);
+        }
+    }
+
+    [Theory]
+    [InlineData(None)]
+    [InlineData(DisableDistributedCache)]
+    public async Task A_computed_entry_that_is_not_read_ends_after_its_sliding_time(HybridCacheEntryFlags flags)
+    {
+        var sliding = TimeSpan.FromMilliseconds(40);
+        var options = new HybridCacheEntryOptions { Flags = flags }.WithSlidingExpiration(sliding);
+        await First.GetOrCreateAsync(Key, _ => ValueTask.FromResult("value"), options);
+        var storedAt = TimeProvider.System.GetTimestamp();
+
+        await Eventually.Is(() => TimeProvider.System.GetElapsedTime(storedAt) > 2 * sliding);
+
+        Assert.Null(await First.PeekAsync(Key));
+    }
+
     /// <summary>Waits until the first instance has heard of a removal of the wildcard, the only tag that it may have in memory.</summary>
     private async Task CatchUpAsync()
     {

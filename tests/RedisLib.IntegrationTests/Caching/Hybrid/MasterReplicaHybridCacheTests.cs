@@ -134,7 +134,7 @@ public sealed class MasterReplicaHybridCacheTests(MasterReplicaInstances instanc
     public async Task The_stored_format_is_read_and_any_other_is_replaced(string kind, string tags, string data, int expected)
     {
         await Instances.ExecuteAsync("HSET", "shop:hybrid-tag:stored", "version", "v");
-        await Instances.ExecuteAsync("HSET", StoredKey, "id", "i", "kind", kind, "tags", tags, "data", data);
+        await Instances.ExecuteAsync("HSET", StoredKey, "id", "i", "kind", kind, "tags", tags, "data", data, "sliding", 0);
 
         Assert.Equal(expected, await First.GetAsync(Key, 2));
         Assert.Equal(expected, await Second.GetAsync(Key, 3));
