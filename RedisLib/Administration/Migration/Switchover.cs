@@ -19,18 +19,10 @@ internal sealed class Switchover(MigrationSide source, MigrationSide target, Tim
         var mayBeRetired = false;
         try
         {
-            try
-            {
-                await source.PauseAsync(from, maxPause, cancellationToken).ConfigureAwait(false);
-                await WaitUntilEqualAsync(mustBeRetired: false, cancellationToken).ConfigureAwait(false);
-                mayBeRetired = true;
-                await source.RunAsync(from.Endpoint, MigrationSide.Follow(ServerState.Nowhere), default).ConfigureAwait(false);
-            }
-            finally
-            {
-                await source.UnpauseAsync(from).ConfigureAwait(false);
-            }
-
+            await source.PauseAsync(from, maxPause, cancellationToken).ConfigureAwait(false);
+            await WaitUntilEqualAsync(mustBeRetired: false, cancellationToken).ConfigureAwait(false);
+            mayBeRetired = true;
+            await source.RunAsync(from.Endpoint, MigrationSide.Follow(ServerState.Nowhere), default).ConfigureAwait(false);
             var to = await WaitUntilEqualAsync(mustBeRetired: true, cancellationToken).ConfigureAwait(false);
             if (!to.IsWritable && await TryPromoteAsync(to).ConfigureAwait(false))
             {
@@ -53,6 +45,11 @@ internal sealed class Switchover(MigrationSide source, MigrationSide target, Tim
             cancellationToken.ThrowIfCancellationRequested();
             throw new RedisAdministrationException(
                 $"The switch was given up. {source.Options.Name} keeps the writes, and nothing is lost. {failure.Message}", failure);
+        }
+        finally
+        {
+            // The pause ends last. A source that gets the writes back would otherwise refuse one of a pipeline and take the next.
+            await source.UnpauseAsync(from).ConfigureAwait(false);
         }
 
         return await SettlePromotionAsync(from).ConfigureAwait(false);
