@@ -4,7 +4,10 @@ using Xunit.Abstractions;
 
 namespace RaftNode.Tests;
 
-/// <summary>Begins with the tests that start groups of servers. They take longest, and begun last they would run when nothing else is left to do meanwhile.</summary>
+/// <summary>
+/// Begins with the tests that start groups of servers. They take longest, and begun last they would run when nothing else is left to do.
+/// The names decide the rest, so that every checkout has the same order.
+/// </summary>
 public sealed class GroupsFirst : ITestCollectionOrderer
 {
     /// <summary>The parts of the names of those, the longest first.</summary>
@@ -12,5 +15,7 @@ public sealed class GroupsFirst : ITestCollectionOrderer
 
     /// <inheritdoc/>
     public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>
-        testCollections.OrderBy(collection => (uint)Array.FindIndex(Groups, part => collection.DisplayName.Contains(part, StringComparison.Ordinal)));
+        testCollections
+            .OrderBy(collection => (uint)Array.FindIndex(Groups, part => collection.DisplayName.Contains(part, StringComparison.Ordinal)))
+            .ThenBy(collection => collection.DisplayName, StringComparer.Ordinal);
 }

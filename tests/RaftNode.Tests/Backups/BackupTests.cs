@@ -189,8 +189,20 @@ public sealed class BackupTests : IDisposable
         using var restored = await RestoreAsync(old.Do(BackUp));
 
         Assert.Equal("fe6677352d5025c712dc7f379fd1c4e478a7a3c1", restored.Do("DEBUG DIGEST"));
-        Assert.DoesNotContain(
-            AppDomain.CurrentDomain.GetAssemblies(), assembly => assembly.GetName().Name!.Split('.')[0] is "AWSSDK" or "Azure");
+    }
+
+    /// <summary>The server is a process, since other tests load these packages into this one.</summary>
+    [Fact]
+    public async Task A_backup_to_a_folder_loads_no_client_of_a_cloud()
+    {
+        await using var group = await RaftGroupServers.FormAsync(1, "--raft.backup", Store);
+        await RaftGroupServers.AskAsync(group.Servers[0], "SET", "key", "value");
+
+        await Eventually.Is(async () => !(await RaftGroupServers.AskAsync(group.Servers[0], BackUp)).IsError);
+
+        var mapped = await File.ReadAllTextAsync($"/proc/{group.Servers[0].ProcessId}/maps");
+        Assert.Contains("/RedisLib.dll", mapped, StringComparison.Ordinal);
+        Assert.DoesNotMatch(@"/(AWSSDK|Azure)\.", mapped);
     }
 
     private string NewFolder() => Directory.CreateDirectory(Path.Combine(_root.Path, $"{Guid.NewGuid():n}")).FullName;
