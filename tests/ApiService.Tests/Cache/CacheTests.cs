@@ -223,12 +223,9 @@ public abstract class CacheTests(Support.Topologies topologies, string client)
     /// <summary>A replica has what the master acknowledged a moment later; until then the key is not there.</summary>
     private async Task<JsonElement> ReadAsync(string path)
     {
-        await Eventually.Is(async () =>
-        {
-            using var response = await _api.Client.GetAsync(new Uri(path, UriKind.Relative));
-            return response.StatusCode == HttpStatusCode.OK;
-        });
-        return await _api.GetAsync(path);
+        JsonElement answer = default;
+        await Eventually.Is(async () => (answer = await _api.GetAsync(path)).ValueKind == JsonValueKind.Object);
+        return answer;
     }
 
     private void AssertAnswer(JsonElement answer, string mode, string key, string value)

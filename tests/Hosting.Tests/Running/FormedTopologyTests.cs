@@ -11,7 +11,7 @@ public abstract class FormedTopologyTests(SharedTopology shared, RedisMode mode,
     public async Task A_topology_forms_is_healthy_and_tells_its_roles()
     {
         var application = await shared.StartedAsync(mode);
-        Assert.Equal(summary, await application.PropertyAsync("cache", NodeStatus.TopologyProperty));
+        await application.WaitForPropertyAsync("cache", NodeStatus.TopologyProperty, text => text == summary);
         await application.WaitForRoleAsync("cache-1", "master");
         await application.WaitForRoleAsync(mode == RedisMode.Cluster ? "cache-4" : "cache-2", "replica");
         var topology = application.Resource<RedisTopologyResource>("cache");

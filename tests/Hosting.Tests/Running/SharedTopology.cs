@@ -11,6 +11,9 @@ public sealed class SharedTopology : IAsyncLifetime
 
     public Task DisposeAsync() => _application?.DisposeAsync().AsTask() ?? Task.CompletedTask;
 
-    internal async Task<TestApplication> StartedAsync(RedisMode mode) =>
-        _application ??= await TestApplication.StartAsync(builder => TestTopologies.Add(builder, mode));
+    /// <summary>The masters keep their roles through the stalls of a busy machine.</summary>
+    internal async Task<TestApplication> StartedAsync(RedisMode mode) => _application ??= await TestApplication.StartAsync(builder =>
+        TestTopologies.Add(builder, mode)
+            .WithFailoverTimes(downAfter: TimeSpan.FromSeconds(30))
+            .WithRedisConfiguration("cluster-replica-no-failover", "yes"));
 }

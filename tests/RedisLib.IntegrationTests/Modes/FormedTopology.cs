@@ -47,12 +47,15 @@ internal sealed class FormedTopology : IAsyncDisposable
     }
 
     /// <summary>Forms the usual servers of a mode and connects to them.</summary>
-    public static async Task<FormedTopology> CreateAsync(RedisMode mode) => await CreateAsync(mode switch
-    {
-        RedisMode.Sentinel => (ServerGroup)await SentinelServers.StartAsync(),
-        RedisMode.Cluster => await ClusterServers.StartAsync(),
-        _ => await MasterReplicaServers.StartAsync(),
-    });
+    public static async Task<FormedTopology> CreateAsync(RedisMode mode, Func<RedisOptions, RedisOptions>? change = null) =>
+        await CreateAsync(
+            mode switch
+            {
+                RedisMode.Sentinel => (ServerGroup)await SentinelServers.StartAsync(),
+                RedisMode.Cluster => await ClusterServers.StartAsync(),
+                _ => await MasterReplicaServers.StartAsync(),
+            },
+            change);
 
     public static RedisOptions OptionsFor(ServerGroup servers) => new()
     {

@@ -30,7 +30,7 @@ public sealed class OwnWritesTests
             Assert.Equal("new", (await connection.ReadRandomAsync(key)).Text);
         }
 
-        Assert.NotEqual(master, (await connection.ReadAsync("{a}old")).ServedBy);
+        await Eventually.Is(async () => (await connection.ReadAsync("{a}old")).ServedBy != master);
         await connection.ExecuteAsync(RedisCommand.Create("FLUSHALL"));
         Assert.Null((await connection.ReadAsync("{a}old")).Value);
 

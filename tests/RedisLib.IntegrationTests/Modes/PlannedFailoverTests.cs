@@ -26,14 +26,12 @@ public sealed class PlannedFailoverTests
 
         await ending.CancelAsync();
         var acknowledged = (await Task.WhenAll(writing)).SelectMany(keys => keys).ToList();
+        await using var checker = RedisConnection.Create(FormedTopology.OptionsFor(topology.Servers).Patiently());
         var lost = new List<string>();
-        foreach (var key in acknowledged)
+        foreach (var keys in acknowledged.Chunk(1000))
         {
-            var value = await topology.Connection.ExecuteAsync(RedisCommand.Create("GET", key));
-            if (value.IsNull)
-            {
-                lost.Add(key);
-            }
+            var values = await Task.WhenAll(keys.Select(key => checker.ExecuteAsync(RedisCommand.Create("GET", key)).AsTask()));
+            lost.AddRange(keys.Where((_, index) => values[index].IsNull));
         }
 
         Assert.NotEmpty(acknowledged);

@@ -13,7 +13,7 @@ public sealed class ScriptErrorTests
     [InlineData(RedisMode.Cluster)]
     public async Task A_script_that_fails_with_an_error_like_a_servers_runs_once(RedisMode mode)
     {
-        await using var topology = await FormedTopology.CreateAsync(mode);
+        await using var topology = await FormedTopology.CreateAsync(mode, PatientOptions.Patiently);
         string[] errors =
         [
             "BUSY the lock is held", "LOADING the truck", "READONLY account", "MASTERDOWN by night", "CLUSTERDOWN for repairs", "TRYAGAIN later", "NOREPLICAS wanted",
@@ -32,7 +32,7 @@ public sealed class ScriptErrorTests
     [Fact]
     public async Task A_function_that_fails_with_an_error_like_a_servers_runs_once()
     {
-        await using var topology = await FormedTopology.CreateAsync(RedisMode.MasterReplica);
+        await using var topology = await FormedTopology.CreateAsync(RedisMode.MasterReplica, PatientOptions.Patiently);
         const string Library = "#!lua name=counting\nredis.register_function('count', function(keys) redis.call('INCR', keys[1]) return redis.error_reply('BUSY counting') end)";
         await topology.Connection.ExecuteAsync(RedisCommand.Create("FUNCTION", "LOAD", Library));
 

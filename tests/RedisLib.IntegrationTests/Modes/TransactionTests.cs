@@ -52,7 +52,7 @@ public sealed class TransactionTests
     [Fact]
     public async Task They_follow_a_slot_that_is_being_moved()
     {
-        await using var topology = await FormedTopology.CreateAsync(RedisMode.Cluster);
+        await using var topology = await FormedTopology.CreateAsync(RedisMode.Cluster, PatientOptions.Patiently);
         var (_, target) = await ((ClusterServers)topology.Servers).OpenSlotAsync(HashSlot.Of("cart"));
 
         var replies = await topology.Connection.ExecuteTransactionAsync([Count, Count]);
@@ -64,7 +64,7 @@ public sealed class TransactionTests
     [Fact]
     public async Task Keys_of_several_slots_are_refused_before_anything_is_sent()
     {
-        await using var topology = await FormedTopology.CreateAsync(RedisMode.Cluster);
+        await using var topology = await FormedTopology.CreateAsync(RedisMode.Cluster, PatientOptions.Patiently);
 
         await Assert.ThrowsAsync<ArgumentException>(async () => await topology.Connection.ExecuteTransactionAsync([Count, RedisCommand.Create("INCR", "elsewhere")]));
     }

@@ -13,7 +13,7 @@ public sealed class RaftRunTests
     [Fact]
     public async Task A_group_forms_is_healthy_and_tells_roles_terms_and_how_far_each_node_is()
     {
-        await using var application = await StartAsync();
+        await using var application = await StartSteadyAsync();
         var leader = await LeaderAsync(application);
         Assert.StartsWith(
             $"3 of 3 up, leader {leader}, term ",
@@ -38,7 +38,7 @@ public sealed class RaftRunTests
     [Fact]
     public async Task The_transfer_command_is_done_when_the_roles_have_moved_and_all_writes_are_there()
     {
-        await using var application = await StartAsync();
+        await using var application = await StartSteadyAsync();
         var before = await LeaderAsync(application);
         await application.RunAsync(before, "SET", "key", "value");
 
@@ -54,7 +54,7 @@ public sealed class RaftRunTests
     [Fact]
     public async Task A_follower_that_is_told_to_take_over_does_and_the_leader_refuses()
     {
-        await using var application = await StartAsync();
+        await using var application = await StartSteadyAsync();
         var follower = (await FollowersAsync(application))[^1];
         await application.ExecuteAsync(follower, "transfer-leader-to-this");
         Assert.Equal(follower, await LeaderAsync(application));
@@ -129,7 +129,7 @@ public sealed class RaftRunTests
     [Fact]
     public async Task Every_node_takes_a_snapshot_and_the_group_can_be_looked_at()
     {
-        await using var application = await StartAsync();
+        await using var application = await StartSteadyAsync();
         await application.RunAsync(await LeaderAsync(application), "SET", "key", "value");
 
         var taken = await application.ExecuteAsync("cache", RaftCommands.TakeSnapshot);

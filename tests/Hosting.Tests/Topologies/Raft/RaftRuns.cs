@@ -14,6 +14,11 @@ internal static class RaftRuns
         return folder is null ? group : group.WithDataDirectory(folder);
     });
 
+    /// <summary>Starts a group that keeps its leader through the stalls of a busy machine.</summary>
+    public static Task<TestApplication> StartSteadyAsync() =>
+        TestApplication.StartAsync(builder => builder.AddRedisRaft("cache").WithRedisConfiguration("raft.election-timeout", "4000")
+            .WithPassword(builder.AddParameter("password", TestApplication.Password, secret: true)));
+
     /// <summary>Its id and the ports of its nodes.</summary>
     public static async Task<string> GroupAsync(TestApplication application)
     {

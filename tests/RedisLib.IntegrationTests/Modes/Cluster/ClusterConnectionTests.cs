@@ -10,7 +10,7 @@ public sealed class ClusterConnectionTests
     [Fact]
     public async Task Our_hash_slots_are_the_servers()
     {
-        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync());
+        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), PatientOptions.Patiently);
         string[] keys = ["", "key", "{user1000}.following", "foo{}{bar}", "foo{{bar}}zap", "foo{bar}{zap}", "ключ", "{}", "a{b", "}{"];
         foreach (var key in keys)
         {
@@ -22,7 +22,8 @@ public sealed class ClusterConnectionTests
     [Fact]
     public async Task Keys_are_written_to_the_masters_of_their_slots_and_read_from_their_replicas()
     {
-        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(password: "secret"));
+        await using var topology = await FormedTopology.CreateAsync(
+            await ClusterServers.StartAsync(password: "secret"), PatientOptions.Patiently);
         var masters = new HashSet<RedisEndpoint>();
         var readers = new HashSet<RedisEndpoint>();
         for (var i = 0; i < 50; i++)
@@ -46,7 +47,7 @@ public sealed class ClusterConnectionTests
     [Fact]
     public async Task A_fill_counts_what_each_master_took()
     {
-        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync());
+        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), PatientOptions.Patiently);
 
         var result = await topology.Cluster.FillAsync(3000);
 
@@ -60,7 +61,7 @@ public sealed class ClusterConnectionTests
     {
         await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync());
         var before = (await topology.WriteAsync("after", "1")).ServedBy;
-        await Eventually.Is(async () => (await topology.Connection.ReadAsync("after")).Text == "1");
+        await Eventually.Is(async () => await topology.Connection.ReadAsync("after") is { Text: "1" } read && read.ServedBy != before);
 
         await topology.Server(before).KillAsync();
         Assert.Equal("1", (await topology.Connection.ReadAsync("after")).Text);
@@ -151,7 +152,7 @@ public sealed class ClusterConnectionTests
     [Fact]
     public async Task Keys_of_several_slots_are_refused_in_redis_own_words()
     {
-        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync());
+        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), PatientOptions.Patiently);
 
         var exception = await Assert.ThrowsAsync<RedisServerException>(
             async () => await topology.Connection.ExecuteAsync(RedisCommand.Create("MSETNX", "a", "1", "b", "2")));
@@ -163,7 +164,7 @@ public sealed class ClusterConnectionTests
     [Fact]
     public async Task Every_answer_is_right_while_slots_move_under_a_running_client()
     {
-        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync());
+        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), PatientOptions.Patiently);
         const string tag = "{moving}";
         const int keys = 40;
         for (var i = 0; i < keys; i++)
@@ -210,7 +211,7 @@ public sealed class ClusterConnectionTests
     [Fact]
     public async Task Five_hundred_redirections_at_once_ask_for_the_map_only_a_few_times()
     {
-        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync());
+        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), PatientOptions.Patiently);
         const string tag = "{storm}";
         await MoveSlotAsync(topology, HashSlot.Of(tag));
         var before = await CountMapQuestionsAsync(topology);

@@ -13,7 +13,7 @@ public sealed class OpenSlotTests
     public async Task A_key_of_an_open_slot_is_found_wherever_it_is()
     {
         var servers = await ClusterServers.StartAsync();
-        await using var topology = await FormedTopology.CreateAsync(servers);
+        await using var topology = await FormedTopology.CreateAsync(servers, PatientOptions.Patiently);
         await topology.WriteAsync($"{Tag}before", "stays");
         var (source, target) = await servers.OpenSlotAsync(HashSlot.Of(Tag));
 
@@ -36,7 +36,7 @@ public sealed class OpenSlotTests
     public async Task An_open_slot_is_named_for_as_long_as_it_is_open()
     {
         var servers = await ClusterServers.StartAsync();
-        await using var topology = await FormedTopology.CreateAsync(servers);
+        await using var topology = await FormedTopology.CreateAsync(servers, PatientOptions.Patiently);
         var slot = HashSlot.Of(Tag);
         await Eventually.Is(async () => (await topology.Connection.DescribeAsync()).Health == TopologyHealth.Healthy);
         var (source, target) = await servers.OpenSlotAsync(slot);

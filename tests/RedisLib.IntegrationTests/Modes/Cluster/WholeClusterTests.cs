@@ -62,7 +62,7 @@ public sealed class WholeClusterTests
     [Fact]
     public async Task Keys_are_counted_listed_and_deleted_on_all_shards()
     {
-        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync());
+        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), PatientOptions.Patiently);
         await ExecuteAsync(topology, "FLUSHALL");
         for (var i = 0; i < Keys; i++)
         {

@@ -9,7 +9,8 @@ public sealed class MasterReplicaConnectionTests
     [Fact]
     public async Task Writes_go_to_the_master_and_reads_to_all_replicas()
     {
-        await using var topology = await FormedTopology.CreateAsync(await MasterReplicaServers.StartAsync(password: "secret"));
+        await using var topology = await FormedTopology.CreateAsync(
+            await MasterReplicaServers.StartAsync(password: "secret"), PatientOptions.Patiently);
 
         var write = await topology.WriteAsync("key", "value");
         foreach (var replica in topology.Servers.DataNodes.Skip(1))
@@ -73,7 +74,12 @@ public sealed class MasterReplicaConnectionTests
     public async Task Reads_between_writes_are_spread_over_all_replicas()
     {
         const int reads = 200;
-        await using var topology = await FormedTopology.CreateAsync(await MasterReplicaServers.StartAsync());
+        await using var topology = await FormedTopology.CreateAsync(await MasterReplicaServers.StartAsync(), PatientOptions.Patiently);
+        foreach (var replica in topology.Servers.DataNodes.Skip(1))
+        {
+            await Eventually.Is(async () => (await topology.Connection.ReadAsync("key")).ServedBy == replica.Endpoint);
+        }
+
         var counts = new Dictionary<RedisEndpoint, int>();
         for (var i = 0; i < reads; i++)
         {
@@ -189,7 +195,7 @@ public sealed class MasterReplicaConnectionTests
     [Fact]
     public async Task An_error_of_the_server_is_handed_over_as_it_is()
     {
-        await using var topology = await FormedTopology.CreateAsync(await MasterReplicaServers.StartAsync());
+        await using var topology = await FormedTopology.CreateAsync(await MasterReplicaServers.StartAsync(), PatientOptions.Patiently);
         await topology.Connection.ExecuteAsync(RedisCommand.Create("LPUSH", "list", "item"));
 
         var exception = await Assert.ThrowsAsync<RedisServerException>(

@@ -8,7 +8,7 @@ public sealed class RaftConnectionTests
     [Fact]
     public async Task Writes_and_reads_go_to_the_leader()
     {
-        await using var group = await RaftGroup.CreateAsync();
+        await using var group = await RaftGroup.CreateSteadyAsync();
         var leader = await group.Servers.LeaderAsync();
 
         var written = await group.WriteAsync("key", "value");
@@ -24,7 +24,7 @@ public sealed class RaftConnectionTests
     [Fact]
     public async Task Pipelined_writes_of_a_key_keep_their_order_through_the_death_of_the_leader()
     {
-        await using var group = await RaftGroup.CreateAsync();
+        await using var group = await RaftGroup.CreateAsync(PatientOptions.Patiently);
         await group.WriteAsync("key", "");
         var leader = await group.Servers.LeaderAsync();
         var numbers = Enumerable.Range(0, 400).ToList();
@@ -42,7 +42,7 @@ public sealed class RaftConnectionTests
     [Fact]
     public async Task One_member_is_enough_to_find_the_others()
     {
-        await using var group = await RaftGroup.CreateAsync();
+        await using var group = await RaftGroup.CreateSteadyAsync();
         var follower = group.Servers.Servers.First(server => server.Endpoint != group.Connection.MasterEndpoint);
         await using var connection = RedisConnection.Create(RaftGroup.OptionsFor(group.Servers) with { Endpoints = [follower.Endpoint] });
 
@@ -56,7 +56,7 @@ public sealed class RaftConnectionTests
     [Fact]
     public async Task Reads_from_replicas_are_answered_by_followers_and_see_every_write_that_was_acknowledged()
     {
-        await using var group = await RaftGroup.CreateAsync(options => options with { ReadFrom = ReadPreference.Replica });
+        await using var group = await RaftGroup.CreateSteadyAsync(ReadPreference.Replica);
         var readers = new HashSet<RedisEndpoint>();
         var readsOfFollowers = 0;
         for (var i = 0; i < 200; i++)
@@ -76,7 +76,7 @@ public sealed class RaftConnectionTests
     [Fact]
     public async Task Random_reads_are_answered_by_all_members()
     {
-        await using var group = await RaftGroup.CreateAsync();
+        await using var group = await RaftGroup.CreateSteadyAsync();
         await group.WriteAsync("key", "value");
         var readers = new HashSet<RedisEndpoint>();
 
@@ -92,7 +92,7 @@ public sealed class RaftConnectionTests
     [Fact]
     public async Task Reads_from_replicas_fall_back_to_the_leader_when_no_follower_answers()
     {
-        await using var group = await RaftGroup.CreateAsync(options => options with { ReadFrom = ReadPreference.Replica });
+        await using var group = await RaftGroup.CreateSteadyAsync(ReadPreference.Replica);
         var leader = await group.Servers.LeaderAsync();
         await group.WriteAsync("key", "value");
         var followers = group.Servers.Servers.Where(server => server != leader).ToArray();
@@ -109,7 +109,7 @@ public sealed class RaftConnectionTests
     [Fact]
     public async Task Commands_on_the_server_itself_are_executed_though_they_cannot_be_numbered()
     {
-        await using var group = await RaftGroup.CreateAsync();
+        await using var group = await RaftGroup.CreateSteadyAsync();
 
         Assert.Contains("raft_role:leader", (await group.RunAsync("RAFT.INFO")).AsString(), StringComparison.Ordinal);
         Assert.Contains("raft_role:leader", (await group.RunAsync("RAFT.INFO")).AsString(), StringComparison.Ordinal);

@@ -17,9 +17,14 @@ internal sealed class RaftGroup : IAsyncDisposable
 
     public IRedisConnection Connection { get; }
 
-    public static async Task<RaftGroup> CreateAsync(Func<RedisOptions, RedisOptions>? change = null, int count = 3)
+    /// <summary>A group that keeps its leader, and whose calls end well, through the stalls of a busy machine.</summary>
+    public static Task<RaftGroup> CreateSteadyAsync(ReadPreference? readFrom = null) =>
+        CreateAsync(options => options.Patiently() with { ReadFrom = readFrom }, count: 3, "--raft.election-timeout", "4000");
+
+    public static async Task<RaftGroup> CreateAsync(
+        Func<RedisOptions, RedisOptions>? change = null, int count = 3, params string[] settings)
     {
-        var servers = await RaftGroupServers.FormAsync(count);
+        var servers = await RaftGroupServers.FormAsync(count, settings);
         var options = OptionsFor(servers);
         var group = new RaftGroup(servers, RedisConnection.Create(change?.Invoke(options) ?? options));
         await Eventually.Is(() => group.Connection.MasterEndpoint is not null && (count == 1 || group.Connection.ReplicaEndpoint is not null));

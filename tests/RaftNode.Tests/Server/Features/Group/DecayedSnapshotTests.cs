@@ -10,10 +10,10 @@ public sealed class DecayedSnapshotTests
     [Fact]
     public async Task A_newcomer_gets_a_new_snapshot_in_place_of_the_damaged_one()
     {
-        await using var group = await FormAsync(1, "--rdbchecksum", "no");
+        await using var group = await FormAsync(1, ["--rdbchecksum", "no", .. InProcess.Steady]);
         var leader = group.Servers[0];
         await DecayAsync(leader);
-        var newcomer = await group.AddServerAsync();
+        var newcomer = await group.AddServerAsync(InProcess.Steady);
 
         Assert.Equal("OK", await AskTextAsync(newcomer, "RAFT.CLUSTER", "JOIN", $"{leader.Endpoint}"));
 
@@ -24,7 +24,7 @@ public sealed class DecayedSnapshotTests
     [Fact]
     public async Task The_snapshot_is_replaced_though_nothing_was_written_after_it()
     {
-        await using var group = await FormAsync(3, "--rdbchecksum", "no");
+        await using var group = await FormAsync(3, ["--rdbchecksum", "no", .. InProcess.Steady]);
         var leader = await group.LeaderAsync();
         var away = group.Servers.First(server => server != leader);
         await away.KillAsync();

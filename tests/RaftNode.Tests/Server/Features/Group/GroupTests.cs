@@ -346,10 +346,14 @@ public sealed class GroupTests
         Assert.Contains($"role:slave\r\nmaster_host:{leader.Endpoint.Host}\r\nmaster_port:{leader.Endpoint.Port}\r\nmaster_link_status:up\r\n", await AskTextAsync(group.Servers[0], "INFO", "replication"), StringComparison.Ordinal);
         using var client = new HttpClient();
         var metrics = "";
-        await Eventually.Is(async () => (metrics = await client.GetStringAsync(new Uri($"http://127.0.0.1:{port}/metrics"))).Contains("raftnode_raft_peer_lag{member=\"3\"} 0\n", StringComparison.Ordinal));
+        await Eventually.Is(async () =>
+        {
+            metrics = await client.GetStringAsync(new Uri($"http://127.0.0.1:{port}/metrics"));
+            return metrics.Contains("raftnode_raft_peer_lag{member=\"3\"} 0\n", StringComparison.Ordinal)
+                && metrics.Contains("raftnode_raft_peer_round_trip_seconds{member=\"2\"} 0.0", StringComparison.Ordinal);
+        });
         Assert.Contains("raftnode_raft_is_leader 1\n", metrics, StringComparison.Ordinal);
         Assert.Contains("raftnode_raft_peer_connected{member=\"2\"} 1\n", metrics, StringComparison.Ordinal);
-        Assert.Matches("raftnode_raft_peer_round_trip_seconds{member=\"2\"} 0\\.0", metrics);
         Assert.Matches("raftnode_raft_agreement_duration_seconds_count [1-9]", metrics);
         Assert.Contains("raftnode_raft_proposals_failed_total 0\n", metrics, StringComparison.Ordinal);
     }
@@ -414,7 +418,9 @@ public sealed class GroupTests
         Assert.StartsWith("ERR this server cannot be a member", await AskTextAsync(server, "RAFT.CLUSTER", "INIT"), StringComparison.Ordinal);
         Assert.Equal(NoGroup, await AskTextAsync(server, "GET", "a"));
         taken.Stop();
-        Assert.StartsWith("OK", await AskTextAsync(server, "RAFT.CLUSTER", "INIT"), StringComparison.Ordinal);
+
+        // A process that another test is just starting has a copy of the socket.
+        await Eventually.Is(async () => (await AskTextAsync(server, "RAFT.CLUSTER", "INIT")).StartsWith("OK", StringComparison.Ordinal));
     }
 
     [Theory]

@@ -121,19 +121,26 @@ public sealed class TlsGroupTests : IAsyncLifetime
         await clear.EndAsync();
         await EachAsync(encrypted, async member => Assert.Equal("OK", await AskAsync(member, "CONFIG SET port 0")));
 
-        File.Copy(both, _certificates.AuthorityFile, overwrite: true);
+        ReplaceAuthority(both);
         await SetAllAsync($"tls-ca-cert-file {_certificates.AuthorityFile}");
         var renewed = next.Issue("renewed", "127.0.0.1");
         File.Move(renewed.File, _certificates.ServerFile, overwrite: true);
         File.Move(renewed.KeyFile, _certificates.ServerKeyFile, overwrite: true);
         await EachAsync(encrypted, member => LogsAsync(member, "CN=renewed"));
-        File.Copy(next.AuthorityFile, _certificates.AuthorityFile, overwrite: true);
+        ReplaceAuthority(next.AuthorityFile);
         await SetAllAsync($"tls-ca-cert-file {_certificates.AuthorityFile}");
 
         // Only new connections show that the members trust each other's new certificates.
         await RestartAsync(0, "yes");
         await EachAsync(encrypted, async member => Assert.Equal("CN=renewed", await TlsClient.ProbeAsync(_ports[member], own)));
         await encrypted.EndAsync();
+    }
+
+    /// <summary>The servers read the file now and then, and a copy onto it would meet their lock.</summary>
+    private void ReplaceAuthority(string source)
+    {
+        File.Copy(source, $"{_certificates.AuthorityFile}.new");
+        File.Move($"{_certificates.AuthorityFile}.new", _certificates.AuthorityFile, overwrite: true);
     }
 
     /// <summary>Forms a group whose first member has OpenSSL, and whose second has the portable engine.</summary>
