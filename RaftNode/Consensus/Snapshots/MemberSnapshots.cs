@@ -168,7 +168,7 @@ internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGro
     private void TryBegin(TimeSpan now)
     {
         var position = execution.Position;
-        if (_taking is not null || context.Data.IsTakingSnapshot || execution.IsLoading || _installing is not null)
+        if (IsTaking || context.Data.IsTakingSnapshot || execution.IsLoading || _installing is not null || NeedsNewEntry)
         {
             return;
         }

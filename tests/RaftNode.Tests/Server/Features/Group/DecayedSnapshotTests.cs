@@ -24,7 +24,7 @@ public sealed class DecayedSnapshotTests
     [Fact]
     public async Task The_snapshot_is_replaced_though_nothing_was_written_after_it()
     {
-        await using var group = await FormAsync(3, ["--rdbchecksum", "no", .. InProcess.Steady]);
+        await using var group = await FormAsync(3, ["--rdbchecksum", "no", "--logfile", "log", .. InProcess.Steady]);
         var leader = await group.LeaderAsync();
         var away = group.Servers.First(server => server != leader);
         await away.KillAsync();
@@ -33,6 +33,11 @@ public sealed class DecayedSnapshotTests
         await group.RestartAsync(away);
 
         await Eventually.Is(async () => await AskTextAsync(away, "GET", "a") == "precious");
+
+        // Each further line would be an attempt that came to nothing.
+        string[] Attempts() => [.. File.ReadLines(Path.Combine(leader.Folder, "log")).Where(line => line.Contains("is damaged"))];
+        await Eventually.Is(() => Attempts().Length > 0);
+        Assert.Single(Attempts());
     }
 
     /// <summary>Takes two snapshots, which shortens the log, and changes a byte of the value in the second.</summary>
