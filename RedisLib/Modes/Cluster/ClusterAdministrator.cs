@@ -16,7 +16,7 @@ internal sealed class ClusterAdministrator(TopologySpecification specification, 
     public async Task FormAsync(CancellationToken cancellationToken)
     {
         await nodes.WaitUntilAnsweringAsync(nodes.DataNodes, cancellationToken).ConfigureAwait(false);
-        var pointed = new HashSet<(RedisEndpoint Replica, string MasterId)>();
+        var pointed = new HashSet<(string ReplicaId, string MasterId)>();
         await AdministeredNodes.UntilAsync(
             token => FormationProblemAsync(pointed, token), AdministeredNodes.StepTimeout, "forming the cluster", cancellationToken)
             .ConfigureAwait(false);
@@ -74,7 +74,7 @@ internal sealed class ClusterAdministrator(TopologySpecification specification, 
         isForced ? RedisCommand.Create("CLUSTER", "FAILOVER", "FORCE") : RedisCommand.Create("CLUSTER", "FAILOVER");
 
     /// <summary>Checks the progress of the nodes, and sends them their next steps.</summary>
-    private async Task<string?> FormationProblemAsync(HashSet<(RedisEndpoint, string)> pointed, CancellationToken cancellationToken)
+    private async Task<string?> FormationProblemAsync(HashSet<(string, string)> pointed, CancellationToken cancellationToken)
     {
         var reports = await ReadAsync(cancellationToken).ConfigureAwait(false);
         if (Array.Find(reports, report => report.Problem is not null) is { } silent)
@@ -87,7 +87,8 @@ internal sealed class ClusterAdministrator(TopologySpecification specification, 
         foreach (var step in ClusterPlan.Next(specification, reports))
         {
             // REPLICATE begins the copy anew. A replica that dials a TLS port beside the administered one seems misled until it is done.
-            if (step.Arguments is not ["REPLICATE", var masterId] || pointed.Add((step.Node, masterId)))
+            var myself = reports.First(report => report.Endpoint == step.Node).Myself!;
+            if (step.Arguments is not ["REPLICATE", var masterId] || pointed.Add((myself.Id, masterId)) || myself.MasterId != masterId)
             {
                 await TakeAsync(step, cancellationToken).ConfigureAwait(false);
             }

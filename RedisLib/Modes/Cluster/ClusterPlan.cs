@@ -223,7 +223,7 @@ internal static class ClusterPlan
         from replica in reports
         from master in reports
         where master.Myself is { MasterId: null } myself && myself.Id == replica.Myself!.MasterId && IPAddress.IsValid(master.Endpoint.Host)
-        where replica.Role is { IsCutOff: true, Master: { } dialled } && dialled != master.Endpoint
+        where replica.Role is { IsCutOff: true, IsCopying: false, Master: { } dialled } && dialled != master.Endpoint
         select ClusterStep.Of(replica.Endpoint, "REPLICATE", master.Myself!.Id);
 
     private static bool Knows(ClusterNodeReport report, ClusterNodeReport other) => ReferenceEquals(report, other)
