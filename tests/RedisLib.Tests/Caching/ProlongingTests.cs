@@ -1,5 +1,6 @@
 using System.Text;
 using RedisLib.Caching;
+using RedisLib.Caching.Hybrid;
 using RedisLib.Resp;
 using RedisLib.Tests.Connections;
 using TestServers;
@@ -61,6 +62,30 @@ public sealed class ProlongingTests
         Assert.Equal(BackgroundRenewals.MaxCount, renewals);
         master.SetResult();
         await Eventually.Is(async () => await cache.GetAsync("key") is not null && renewals > BackgroundRenewals.MaxCount);
+    }
+
+    [Fact]
+    public async Task Reads_of_a_hybrid_entry_in_memory_renew_it_once_its_extra_time_is_over()
+    {
+        var sent = new List<string>();
+        await using var server = new ScriptedTopology { Answer = Answer };
+        var entries = new EntryStore(server, "", _clock);
+        var copy = Entry.NewValue([7]).With([], _sliding);
+
+        entries.Slide("key", copy);
+        _clock.Advance(TimeSpan.FromSeconds(14));
+        entries.Slide("key", copy);
+        Assert.Equal(["PTTL"], sent);
+
+        _clock.Advance(TimeSpan.FromSeconds(1));
+        entries.Slide("key", copy);
+        Assert.Equal(["PTTL", "PTTL", "EVAL"], sent);
+
+        RespValue Answer(RedisCommand command)
+        {
+            sent.Add(command.Name);
+            return RespValue.Integer(75_000 - (long)_clock.GetElapsedTime(0).TotalMilliseconds);
+        }
     }
 
     private async Task RefreshAsync(int times, Action atFirstExpiry)
