@@ -48,7 +48,7 @@ internal sealed class Switchover(MigrationSide source, MigrationSide target, Tim
         }
         finally
         {
-            // The pause ends last. A source that gets the writes back would otherwise refuse one of a pipeline and take the next.
+            // The pause ends last, so that the writes that it holds never meet the READONLY of a switch that is given up.
             await source.UnpauseAsync(from).ConfigureAwait(false);
         }
 

@@ -78,12 +78,14 @@ public sealed class SwitchTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_switch_that_fails_at_its_last_step_gives_the_writes_back_and_no_call_fails()
+    public async Task A_switch_that_fails_at_its_last_step_gives_the_writes_back_and_no_waiting_call_fails()
     {
         await using var application = RedisConnection.Create(Following);
         await using var writer = new NumberedWriter(application, perSecond: 500);
         await CatchUpAsync();
         await _target.AskAsync("ACL", "SETUSER", "default", "-replicaof");
+        await _source.AskAsync("CLIENT", "PAUSE", 600_000, "WRITE");
+        await Eventually.Is(async () => (await _source.AskAsync("INFO", "clients")).Contains("blocked_clients:1"));
 
         await AssertRefusedAsync("keeps the writes", _migration.SwitchAsync());
 
