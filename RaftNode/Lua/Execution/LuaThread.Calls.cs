@@ -97,7 +97,7 @@ internal sealed partial class LuaThread
     private void Run(LuaBuiltin builtin, int slot, int count, int wanted)
     {
         Reserve(slot + 1 + count + FreeSlots);
-        Add(new Frame { Function = slot, Base = slot + 1, Wanted = wanted });
+        Add(new CallFrame { Function = slot, Base = slot + 1, Wanted = wanted });
         _top = slot + 1 + count;
         var results = builtin.Body(new LuaCall(this, slot + 1, count));
         _depth--;
@@ -140,7 +140,7 @@ internal sealed partial class LuaThread
             _stack[first + parameters] = prototype.HasArg ? ArgOf(slot + 1 + parameters, varargs) : default(LuaValue);
         }
 
-        Add(new Frame { Closure = closure, Function = slot, Base = first, Wanted = wanted, Varargs = varargs, TailCalls = tailCalls });
+        Add(new CallFrame { Closure = closure, Function = slot, Base = first, Wanted = wanted, Varargs = varargs, TailCalls = tailCalls });
     }
 
     private LuaTable ArgOf(int first, int count)
@@ -155,7 +155,7 @@ internal sealed partial class LuaThread
         return table;
     }
 
-    private void Add(in Frame frame)
+    private void Add(in CallFrame frame)
     {
         if (_depth == _frames.Length)
         {

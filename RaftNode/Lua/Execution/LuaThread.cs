@@ -24,7 +24,7 @@ internal sealed partial class LuaThread(LuaState state)
     private const int KeptSlots = 256;
 
     private LuaValue[] _stack = new LuaValue[KeptSlots];
-    private Frame[] _frames = new Frame[FreeSlots];
+    private CallFrame[] _frames = new CallFrame[FreeSlots];
     private int _depth;
 
     /// <summary>The first slot behind the values that a function of a library has, or behind all results of the last call.</summary>
@@ -111,7 +111,7 @@ internal sealed partial class LuaThread(LuaState state)
         if (_stack.Length > KeptSlots)
         {
             _stack = new LuaValue[KeptSlots];
-            _frames = new Frame[KeptSlots];
+            _frames = new CallFrame[KeptSlots];
         }
         else
         {
@@ -156,6 +156,6 @@ internal sealed partial class LuaThread(LuaState state)
             : $"attempt to {action} a {value.TypeName} value");
     }
 
-    private static ValueName? NameOf(in Frame frame, int operand) =>
+    private static ValueName? NameOf(in CallFrame frame, int operand) =>
         frame.Closure is { } closure && closure.Prototype.Names.TryGetValue((frame.Next - 1, operand), out var name) ? name : null;
 }

@@ -30,7 +30,7 @@ internal sealed class SnapshotTaker(
     private bool _isAborted;
     private long _sliceEnd;
 
-    public SnapshotProgress Progress { get; } = new();
+    public SavingProgress Progress { get; } = new();
 
     /// <summary>Whether one is being taken.</summary>
     public bool IsRunning => _writer is not null;

@@ -6,7 +6,7 @@ using RaftNode.Server.Metrics;
 namespace RaftNode.Server.Features.Persistence;
 
 /// <summary>INFO persistence. The copy-on-write figures are 0, since this server does not fork.</summary>
-internal sealed class PersistenceSection(Saver saver, SnapshotProgress progress, AppendOnlyLog log, Func<bool> isLoading)
+internal sealed class PersistenceSection(Saver saver, SavingProgress progress, AppendOnlyLog log, Func<bool> isLoading)
 {
     public InfoSection Section => new("Persistence", () => [.. Saving(saver.Status), .. Logging(log.Status)]);
 

@@ -16,7 +16,7 @@ internal sealed class ServerShutdown(ServerContext server, Saver saver, AppendOn
     public static ReadOnlySpan<byte> Failed => "ERR Errors trying to SHUTDOWN. Check logs."u8;
 
     /// <summary>Whether the server hands over the lead or its clients first, and ends by itself once that is done.</summary>
-    public bool TryHandOver() => server.Replication.TryBeginEnding();
+    public bool TryHandOver() => server.Group.TryBeginEnding();
 
     /// <summary>Puts <see cref="TryEnd"/> off until the replicas have all writes. Returns false if there is no need.</summary>
     public bool TryAwaitReplicas(bool? saves = null, bool isForced = false)

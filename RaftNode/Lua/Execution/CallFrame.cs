@@ -1,7 +1,7 @@
 namespace RaftNode.Lua.Execution;
 
 /// <summary>A function that was called and has not returned.</summary>
-internal struct Frame
+internal struct CallFrame
 {
     /// <summary>The function; null for one of a library.</summary>
     public LuaClosure? Closure;
