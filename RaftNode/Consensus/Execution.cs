@@ -15,7 +15,7 @@ internal sealed class Execution(RaftMember core, IGroupData data, SnapshotStore 
     /// <summary>The longest time for which clients and other members may wait for the execution without a break.</summary>
     private static readonly TimeSpan MaxSlice = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>Entries that are read from the log at a time, in bytes.</summary>
+    /// <summary>The bytes of entries that are read from the log at a time.</summary>
     private const long ReadBytes = 1 << 20;
 
     private ISnapshotLoad? _load;
@@ -50,7 +50,7 @@ internal sealed class Execution(RaftMember core, IGroupData data, SnapshotStore 
     private long Limit => core.Role == RaftRole.Leader ? core.Last.Index : core.Commit;
 
     /// <summary>Notes an entry that the leader has executed before proposing it.</summary>
-    public void Proposed(LogPosition position, ReadOnlyMemory<byte> payload)
+    public void NoteProposed(LogPosition position, ReadOnlyMemory<byte> payload)
     {
         Invariant.Holds(position.Index == Position.Index + 1, "a leader proposes what follows the last that it has executed");
         Position = position;
@@ -96,13 +96,10 @@ internal sealed class Execution(RaftMember core, IGroupData data, SnapshotStore 
     }
 
     /// <summary>Begins to replace the data with a snapshot.</summary>
-    /// <exception cref="IOException">It cannot be read.</exception>
+    /// <exception cref="IOException">The snapshot cannot be read.</exception>
     public void BeginLoad(LogPosition snapshot)
     {
-        Dispose();
-        LoadProblem = null;
-        Position = LogPosition.Origin;
-        IsWithinChunks = false;
+        Rewind();
         _loading = snapshot;
         _load = data.BeginLoad(store.OpenRead(snapshot) ?? throw new IOException($"The snapshot up to {snapshot} is gone"));
     }
@@ -111,17 +108,14 @@ internal sealed class Execution(RaftMember core, IGroupData data, SnapshotStore 
     /// <exception cref="IOException">The latest snapshot cannot be read.</exception>
     public void Rebuild()
     {
-        if (core.Snapshot.Position is var snapshot && snapshot != LogPosition.Origin)
+        if (core.Snapshot.Position != LogPosition.Origin)
         {
-            BeginLoad(snapshot);
+            BeginLoad(core.Snapshot.Position);
             return;
         }
 
-        Dispose();
-        LoadProblem = null;
+        Rewind();
         data.Clear();
-        Position = LogPosition.Origin;
-        IsWithinChunks = false;
         BytesSinceSnapshot = 0;
     }
 
@@ -129,6 +123,12 @@ internal sealed class Execution(RaftMember core, IGroupData data, SnapshotStore 
     {
         _load?.Dispose();
         _load = null;
+    }
+
+    private void Rewind()
+    {
+        Dispose();
+        (LoadProblem, Position, IsWithinChunks) = (null, LogPosition.Origin, false);
     }
 
     private void Load(ISnapshotLoad load)

@@ -19,7 +19,8 @@ internal sealed class GroupLifecycle(GroupContext context, Func<MemberEndpoints>
     /// <summary>The interval at which a full disk is tried again.</summary>
     private static readonly TimeSpan DiskRetry = TimeSpan.FromSeconds(1);
 
-    private readonly BackgroundRequests _requests = new(context.Environment);
+    private readonly BackgroundWork _requests = new(context.Environment);
+    private readonly CancellationTokenSource _ending = new();
     private HostAndPort _peerAddress;
     private TimeSpan? _reopensAt;
     private bool _wasRemoved;
@@ -31,6 +32,9 @@ internal sealed class GroupLifecycle(GroupContext context, Func<MemberEndpoints>
     public LogIdentity Identity { get; private set; }
 
     public IDisk? Disk { get; private set; }
+
+    /// <summary>Cancels the requests to other members when the server ends.</summary>
+    public CancellationToken Ending => _ending.Token;
 
     public GroupJoining Joining => field ??= new GroupJoining(this, _requests, context);
 
@@ -109,7 +113,8 @@ internal sealed class GroupLifecycle(GroupContext context, Func<MemberEndpoints>
 
     public void Dispose()
     {
-        _requests.Dispose();
+        _ending.Cancel();
+        _ending.Dispose();
         CloseNode();
         (Disk as IDisposable)?.Dispose();
         if (_wasRemoved)

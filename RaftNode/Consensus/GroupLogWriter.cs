@@ -53,20 +53,7 @@ internal sealed class GroupLogWriter : IGroupLog
             _ => wake());
     }
 
-    /// <summary>Reading it ends the spans of finished writes.</summary>
-    public long Durable
-    {
-        get
-        {
-            var durable = Volatile.Read(ref _durable);
-            while (_traced.TryPeek(out var oldest) && oldest.Write <= durable)
-            {
-                EntrySpans.End(_traced.Dequeue().Spans);
-            }
-
-            return durable;
-        }
-    }
+    public long Durable => Volatile.Read(ref _durable);
 
     public DiskException? Problem => _writer.Problem;
 
@@ -90,19 +77,15 @@ internal sealed class GroupLogWriter : IGroupLog
     public void Flush(DiskNeed need)
     {
         MarkWhenDue();
-        if (_posted.Count == 0)
+        if (_posted.Count > 0)
         {
-            return;
+            Write(need);
         }
 
-        if (_postedBytes > MaxBytesAtOnce || IsSlow || !TryWriteAtOnce(need))
+        while (_traced.TryPeek(out var oldest) && oldest.Write <= Durable)
         {
-            _posted.ForEach(_writer.Post);
+            EntrySpans.End(_traced.Dequeue().Spans);
         }
-
-        _posted.Clear();
-        _postedBytes = 0;
-        _unmarkedSince ??= _time.GetTimestamp();
     }
 
     public void PostCompact(long index) => _writer.PostCompact(index);
@@ -122,6 +105,18 @@ internal sealed class GroupLogWriter : IGroupLog
         {
             _unmarkedSince = null;
         }
+    }
+
+    private void Write(DiskNeed need)
+    {
+        if (_postedBytes > MaxBytesAtOnce || IsSlow || !TryWriteAtOnce(need))
+        {
+            _posted.ForEach(_writer.Post);
+        }
+
+        _posted.Clear();
+        _postedBytes = 0;
+        _unmarkedSince ??= _time.GetTimestamp();
     }
 
     private bool TryWriteAtOnce(DiskNeed need)

@@ -24,7 +24,7 @@ internal sealed class GroupNode : IDisposable
     {
         (Core, Log, Peers, Inbox, _context) = (core, log, peers, inbox, context);
         Execution = new Execution(core, context.Data, store, context.Time);
-        Snapshots = new MemberSnapshots(core, Execution, log, store, context);
+        Snapshots = new MemberSnapshots(core, Execution, log, store, new BackgroundWork(context.Environment), context);
         UpdatePeers();
     }
 

@@ -3,7 +3,7 @@ namespace RaftNode.Consensus;
 /// <summary>The phases of a server's membership in a group.</summary>
 internal enum GroupPhase
 {
-    /// <summary>The server is a member of nothing yet.</summary>
+    /// <summary>The server has no group yet.</summary>
     None,
 
     /// <summary>The server has asked to become a member.</summary>

@@ -20,7 +20,7 @@ internal interface IGroupData
     bool CopySome(ReadOnlyMemory<byte> payload);
 
     /// <summary>Executes an entry. Subscribers get its messages only if <paramref name="isNews"/>.</summary>
-    /// <exception cref="EntryException">It cannot be executed, and the data is not the group's any more.</exception>
+    /// <exception cref="EntryException">The entry cannot be executed, and the data differs from the group's.</exception>
     void Execute(ReadOnlyMemory<byte> payload, bool isNews);
 
     /// <summary>Begins to write the present data. The result is reported on the thread of the event loop.</summary>
@@ -40,7 +40,7 @@ internal interface ISnapshotLoad : IDisposable
 {
     /// <summary>Loads some more.</summary>
     /// <returns>False when all is loaded.</returns>
-    /// <exception cref="RdbException">It is damaged; the data is empty.</exception>
-    /// <exception cref="IOException">It cannot be read; the data is empty.</exception>
+    /// <exception cref="RdbException">The snapshot is damaged; the data is empty.</exception>
+    /// <exception cref="IOException">The snapshot cannot be read; the data is empty.</exception>
     bool Step();
 }

@@ -82,7 +82,7 @@ internal sealed class LeaderTerm(RaftMember core, Execution execution, IGroupLog
     {
         var proposal = core.Propose(payload);
         Invariant.Holds(proposal.IsAccepted, "a leader can propose what it has executed");
-        execution.Proposed(proposal.Position, payload);
+        execution.NoteProposed(proposal.Position, payload);
         _inFlightBytes += payload.Length;
     }
 

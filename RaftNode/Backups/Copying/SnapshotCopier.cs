@@ -44,7 +44,7 @@ internal sealed class SnapshotCopier(CopyContext context, LogCopier log) : IDisp
         if (index <= Math.Max(latest?.Index ?? 0, _damagedIndex) || index + 1 < run.First)
         {
             _isTaking = true;
-            context.Node.Snapshots.Want(problem =>
+            context.Node.Snapshots.Request(problem =>
             {
                 _isTaking = false;
                 if (problem is not null)

@@ -18,7 +18,7 @@ internal sealed class ChunkBuffer
     private int _count;
 
     /// <summary>Takes a chunk.</summary>
-    /// <exception cref="EntryException">It does not follow the one before it.</exception>
+    /// <exception cref="EntryException">The chunk does not follow the one before it.</exception>
     public void Take(ReadOnlySpan<byte> payload)
     {
         var chunk = payload[EntryChunk.HeaderBytes..];
@@ -42,8 +42,8 @@ internal sealed class ChunkBuffer
         }
     }
 
-    /// <summary>A part with what an entry has before and behind it, in one piece until <see cref="Uncover"/>.</summary>
-    /// <exception cref="EntryException">It was not sent.</exception>
+    /// <summary>Returns a part between an entry's own words. The result is valid until <see cref="Uncover"/>.</summary>
+    /// <exception cref="EntryException">The part was not sent.</exception>
     public ArraySegment<byte> Join(ReadOnlySpan<byte> before, SentPart part, ReadOnlySpan<byte> behind)
     {
         if (part.Start < 0 || part.Length < 0 || part.Start > _count - part.Length)

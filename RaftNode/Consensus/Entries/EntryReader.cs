@@ -38,7 +38,7 @@ internal sealed class EntryReader
     }
 
     /// <summary>Begins a payload.</summary>
-    /// <exception cref="EntryException">It is of another version, or none at all.</exception>
+    /// <exception cref="EntryException">The payload has an unknown version, or is cut off.</exception>
     public void Begin(ReadOnlyMemory<byte> payload)
     {
         if (payload.Length < EntryWriter.HeaderBytes)
@@ -65,7 +65,7 @@ internal sealed class EntryReader
 
     /// <summary>Reads a request, which is valid until the next one is read.</summary>
     /// <returns>False at the end of the payload.</returns>
-    /// <exception cref="EntryException">There is something else than requests.</exception>
+    /// <exception cref="EntryException">The payload has other bytes than requests.</exception>
     public bool TryRead(out RespRequest request)
     {
         if (_run.Count == 0 && !TryBeginRun())

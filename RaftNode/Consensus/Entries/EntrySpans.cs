@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Diagnostics;
 using RaftNode.Observability;
 using RaftNode.Raft.Log;
@@ -15,7 +14,7 @@ internal static class EntrySpans
     public static IReadOnlyList<Activity> Begin(string name, LogEntry entry, TimeProvider time)
     {
         if (!Spans.AreWanted || entry.Kind != EntryKind.Data || !EntryTraces.AreIn(entry.Payload.Span)
-            || AgeOf(entry, time) > MaxAge.TotalMilliseconds)
+            || time.GetUtcNow().ToUnixTimeMilliseconds() - EntryReader.TimeOf(entry) > MaxAge.TotalMilliseconds)
         {
             return [];
         }
@@ -41,8 +40,4 @@ internal static class EntrySpans
             spans[i].Stop();
         }
     }
-
-    /// <summary>The age in milliseconds. The time in an entry may be any number.</summary>
-    private static long AgeOf(LogEntry entry, TimeProvider time) =>
-        time.GetUtcNow().ToUnixTimeMilliseconds() - BinaryPrimitives.ReadInt64LittleEndian(entry.Payload.Span[1..]);
 }

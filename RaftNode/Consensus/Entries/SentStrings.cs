@@ -6,7 +6,7 @@ using RedisLib.Resp;
 namespace RaftNode.Consensus.Entries;
 
 /// <summary>Finds what a command changes among the requests that were sent ahead as a <see cref="RequestStream"/>.</summary>
-/// <param name="requests">The requests, which are executed in their order; strings are told by where they lie.</param>
+/// <param name="requests">The requests, in the order of execution. Their strings are recognised by their place in memory.</param>
 internal sealed class SentStrings(IReadOnlyList<RespRequest> requests) : ISentAhead
 {
     /// <summary>The position of each request's longest string. A request can refer to only one part.</summary>
@@ -94,7 +94,7 @@ internal sealed class SentStrings(IReadOnlyList<RespRequest> requests) : ISentAh
     private static bool AreSame(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other) =>
         one.Length == other.Length && Unsafe.AreSame(ref MemoryMarshal.GetReference(one), ref MemoryMarshal.GetReference(other));
 
-    /// <summary>None before this one is executed any more.</summary>
+    /// <summary>Skips to a request. Earlier ones have been executed.</summary>
     private void MoveTo(int request)
     {
         for (; _next < request; _next++)

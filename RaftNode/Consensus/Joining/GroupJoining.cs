@@ -5,7 +5,7 @@ using RedisLib;
 namespace RaftNode.Consensus.Joining;
 
 /// <summary>Brings a server into a group, given client addresses of its members. Each attempt calls back with null or an error.</summary>
-internal sealed class GroupJoining(GroupLifecycle lifecycle, BackgroundRequests requests, GroupContext context)
+internal sealed class GroupJoining(GroupLifecycle lifecycle, BackgroundWork requests, GroupContext context)
 {
     private const string Replaced = "ERR a later RAFT.CLUSTER JOIN has taken the place of this one. "
         + "Should it name another group, RAFT.NODE REMOVE takes this server off the list of the first";
@@ -23,8 +23,8 @@ internal sealed class GroupJoining(GroupLifecycle lifecycle, BackgroundRequests 
         var command = RedisCommand.Create("RAFT.NODE", "ADD", context.Settings.Id, own.Peer.ToString(), own.Client.ToString());
         var request = new GroupRequest<Joined>(own.Credentials, command, Joined.Read) { RequiresSamePassword = true, Tls = own.RequestTls };
         _attempt?.Cancel();
-        var attempt = _attempt = CancellationTokenSource.CreateLinkedTokenSource(requests.Ending);
-        requests.Begin(() => request.AskAsync(addresses, Limit, context.Logger.JoinFailed, attempt.Token), outcome =>
+        var attempt = _attempt = CancellationTokenSource.CreateLinkedTokenSource(lifecycle.Ending);
+        requests.BeginRequest(() => request.AskAsync(addresses, Limit, context.Logger.JoinFailed, attempt.Token), outcome =>
         {
             attempt.Dispose();
             if (attempt != _attempt)

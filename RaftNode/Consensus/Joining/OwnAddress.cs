@@ -9,7 +9,7 @@ namespace RaftNode.Consensus.Joining;
 /// Keeps this member's address in the log up to date. RAFT.CLUSTER CREATE may have named another address than the settings do, so only a
 /// change of the settings is announced.
 /// </summary>
-internal sealed class OwnAddress(GroupLifecycle lifecycle, BackgroundRequests requests, GroupContext context)
+internal sealed class OwnAddress(GroupLifecycle lifecycle, BackgroundWork requests, GroupContext context)
 {
     /// <summary>The interval between checks: a member that has moved is missed for about as long as an election takes.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
@@ -96,10 +96,10 @@ internal sealed class OwnAddress(GroupLifecycle lifecycle, BackgroundRequests re
     public void Announce(IReadOnlyList<HostAndPort> addresses, MemberEndpoints own, TimeSpan limit, Action<GroupAnswer<string>> done)
     {
         _isAnnouncing = true;
-        var (id, cluster, ending) = ((long)lifecycle.Identity.MemberId, $"{lifecycle.Identity.ClusterId:x32}", requests.Ending);
+        var (id, cluster, ending) = ((long)lifecycle.Identity.MemberId, $"{lifecycle.Identity.ClusterId:x32}", lifecycle.Ending);
         var command = RedisCommand.Create("RAFT.NODE", "MOVE", id, own.Peer.ToString(), own.Client.ToString(), cluster);
         var request = new GroupRequest<string>(own.Credentials, command, static reply => reply.AsString()) { Tls = own.RequestTls };
-        requests.Begin(() => request.AskAsync(addresses, limit, LogOnce, ending), outcome =>
+        requests.BeginRequest(() => request.AskAsync(addresses, limit, LogOnce, ending), outcome =>
         {
             _isAnnouncing = false;
             done(outcome);

@@ -4,7 +4,7 @@ namespace RaftNode.Consensus.Retries;
 internal sealed class RetrySession(ulong id, long acknowledged = 0, long time = 0)
 {
     /// <summary>The memory that a reply takes beside its own bytes, in bytes: so that many short replies count too.</summary>
-    private const int AnswerBytes = 100;
+    private const int OverheadBytes = 100;
 
     private readonly SortedDictionary<long, byte[]> _replies = [];
 
@@ -13,7 +13,7 @@ internal sealed class RetrySession(ulong id, long acknowledged = 0, long time = 
     /// <summary>The number up to which the client has acknowledged its replies.</summary>
     public long Acknowledged { get; private set; } = acknowledged;
 
-    /// <summary>The time at which the client was heard of last, in milliseconds of the log's time.</summary>
+    /// <summary>The time of the last request, in milliseconds of the log's time.</summary>
     public long Time { get; private set; } = time;
 
     /// <summary>The replies that are not acknowledged, by the numbers of their requests.</summary>
@@ -24,9 +24,9 @@ internal sealed class RetrySession(ulong id, long acknowledged = 0, long time = 
 
     /// <summary>Returns the memory of the replies to requests above a number, in bytes.</summary>
     public long BytesAbove(long sequence) =>
-        _replies.Where(reply => reply.Key > sequence).Sum(reply => (long)reply.Value.Length + AnswerBytes);
+        _replies.Where(reply => reply.Key > sequence).Sum(reply => (long)reply.Value.Length + OverheadBytes);
 
-    /// <summary>Remembers an answer, and forgets those that the client has.</summary>
+    /// <summary>Keeps a reply, and drops the acknowledged ones.</summary>
     public void Record(long sequence, long acknowledged, long time, byte[] reply)
     {
         Time = time;
@@ -46,14 +46,14 @@ internal sealed class RetrySession(ulong id, long acknowledged = 0, long time = 
     public void Add(long sequence, byte[] reply)
     {
         _replies.Add(sequence, reply);
-        Bytes += reply.Length + AnswerBytes;
+        Bytes += reply.Length + OverheadBytes;
     }
 
     private void Remove(long sequence)
     {
         if (_replies.Remove(sequence, out var reply))
         {
-            Bytes -= reply.Length + AnswerBytes;
+            Bytes -= reply.Length + OverheadBytes;
         }
     }
 }

@@ -5,9 +5,8 @@ namespace RaftNode.Consensus.Retries;
 /// request sends it again, and the request still has its effect only once (Raft thesis 6.3).
 /// </summary>
 /// <remarks>
-/// It is part of the data that members have in common: what is recorded, when, and what is forgotten follow from the log alone. Writes that
-/// found nothing to change are recorded, too: one that was held up on its way may come when its client has been answered, and there is
-/// something by then.
+/// The table is part of the replicated data, so its content follows from the log alone. Writes that changed nothing are recorded too:
+/// a delayed copy may arrive after the reply, and find something to change by then.
 /// </remarks>
 internal sealed class RetryTable
 {
@@ -28,13 +27,13 @@ internal sealed class RetryTable
 
     private readonly Dictionary<ulong, LinkedListNode<RetrySession>> _sessions = [];
 
-    /// <summary>The clients in the order in which they were heard of, the latest at the end.</summary>
+    /// <summary>The sessions, least recently used first.</summary>
     private readonly LinkedList<RetrySession> _byUse = new();
     private long _bytes;
 
     public int Count => _sessions.Count;
 
-    /// <summary>The sessions, least recently used first.</summary>
+    /// <inheritdoc cref="_byUse"/>
     public IEnumerable<RetrySession> Sessions => _byUse;
 
     /// <summary>Finds the outcome of a request, and its reply if it was executed.</summary>
@@ -68,7 +67,7 @@ internal sealed class RetryTable
         Forget(time);
     }
 
-    /// <summary>Puts back what a snapshot has of a client; to be called in the order of <see cref="Sessions"/>.</summary>
+    /// <summary>Adds a session of a snapshot. They come in the order of <see cref="Sessions"/>.</summary>
     public void Restore(RetrySession session)
     {
         _sessions.Add(session.Id, _byUse.AddLast(session));
@@ -84,7 +83,7 @@ internal sealed class RetryTable
 
     private void Forget(long time)
     {
-        // The last one was heard of just now.
+        // The last session is the one that has just been used.
         while (_sessions.Count > 1 && _byUse.First is { } oldest
             && (_sessions.Count > MaxSessions || _bytes > MaxBytes || oldest.Value.Time + ForgottenAfter < time))
         {
@@ -98,15 +97,15 @@ internal sealed class RetryTable
 /// <summary>The outcome of a numbered request, as far as it is known.</summary>
 internal enum RetryOutcome
 {
-    /// <summary>The request has had no effect that is known of: it may be executed.</summary>
+    /// <summary>The request is unknown, and may be executed.</summary>
     New,
 
     /// <summary>The request was executed and answered.</summary>
     Executed,
 
-    /// <summary>Its client said that it has the answer, and asks again.</summary>
+    /// <summary>The client has acknowledged the reply, and still asks again.</summary>
     Acknowledged,
 
-    /// <summary>Too much of what its client was answered is not acknowledged.</summary>
+    /// <summary>Too many bytes of the client's replies are not acknowledged.</summary>
     TooMuch,
 }

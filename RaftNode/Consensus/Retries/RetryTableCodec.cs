@@ -33,7 +33,7 @@ internal static class RetryTableCodec
     }
 
     /// <summary>Reads what <see cref="Encode"/> has written into a table that is empty.</summary>
-    /// <exception cref="FormatException">It is something else.</exception>
+    /// <exception cref="FormatException">The text is no such table.</exception>
     public static void Decode(string text, RetryTable table)
     {
         using var reader = new BinaryReader(new MemoryStream(Convert.FromBase64String(text)));

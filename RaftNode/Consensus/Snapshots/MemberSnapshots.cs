@@ -9,17 +9,17 @@ using RaftNode.Raft.Log;
 namespace RaftNode.Consensus.Snapshots;
 
 /// <summary>Takes snapshots when the log gets long, sends them to members that lag, and installs those of the leader.</summary>
-internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGroupLog log, SnapshotStore store, GroupContext context)
-    : IDisposable
+internal sealed class MemberSnapshots(
+    RaftMember core, Execution execution, IGroupLog log, SnapshotStore store, BackgroundWork background, GroupContext context) : IDisposable
 {
     /// <summary>The error of RAFT.SNAPSHOT while the disk fails.</summary>
     public const string Away = "ERR no snapshot can be taken: the disk of this member takes nothing";
 
-    /// <summary>A snapshot that could not be written is tried again so much later: a disk that is full is no emptier at once.</summary>
+    /// <summary>The pause after a failed snapshot. A full disk is no emptier at once.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 
-    private readonly SnapshotParts _parts = new(store, context.Environment);
-    private readonly SnapshotReception _reception = new(store, context.Environment);
+    private readonly SnapshotParts _parts = new(store, background);
+    private readonly SnapshotReception _reception = new(store, background);
     private readonly LogBacklog _backlog = new(context.Settings.KeptLogBytes);
     private Action<string?>? _waiting;
     private SnapshotFile? _taking;
@@ -47,25 +47,24 @@ internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGro
     public long Received { get; private set; }
 
     /// <summary>Requests a snapshot. The callback gets null or the error.</summary>
-    public void Want(Action<string?> done) => _waiting += done;
+    public void Request(Action<string?> done) => _waiting += done;
 
     /// <summary>Reads the parts that the core wants to send, and stores those that it has received.</summary>
     public void CarryOut(RaftEffects effects)
     {
         foreach (var wanted in effects.SnapshotPartsWanted)
         {
-            _parts.Read(wanted);
+            _parts.Read(wanted, part => Send(wanted, part));
         }
 
-        SendParts();
         foreach (var part in effects.SnapshotPartsReceived)
         {
-            Take(part);
+            _reception.Take(part, problem => Install(part.Content.Position, problem));
         }
 
         if (effects.IsSnapshotWanted && _waiting is null)
         {
-            Want(static _ => { });
+            Request(static _ => { });
         }
     }
 
@@ -76,17 +75,16 @@ internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGro
 
     public void Step(TimeSpan now)
     {
-        SendParts();
         Decide();
-        InstallReceived();
+        background.Complete();
         if (_installing is { } installed && !execution.IsLoading)
         {
-            Installed(installed);
+            EndInstalling(installed);
         }
 
         if (IsDue(now))
         {
-            TryBegin(now);
+            BeginTaking(now);
         }
 
         IsAwaited = !IsTaking && now >= _triesAt && IsWanted;
@@ -113,7 +111,7 @@ internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGro
     /// <summary>Cancels the running snapshot, since the data is about to be replaced.</summary>
     public void GiveUp()
     {
-        _taking?.Decide(counts: false);
+        _taking?.Decide(isCommitted: false);
         context.Data.StopSnapshot();
     }
 
@@ -127,24 +125,21 @@ internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGro
 
     private bool IsWanted => _waiting is not null || execution.BytesSinceSnapshot > Math.Max(context.Settings.SnapshotLogBytes, _lastBytes);
 
-    private void SendParts()
+    private void Send(SnapshotPartWanted wanted, SnapshotPart? read)
     {
-        while (_parts.Results.TryDequeue(out var result))
+        // A damaged snapshot is not sent again while its replacement is being written.
+        if (read is { } part && !(IsTaking && part.Position == _damaged))
         {
-            // A damaged snapshot is not sent again while its replacement is being written.
-            if (result.Part is { } part && !(IsTaking && part.Position == _damaged))
-            {
-                core.SendSnapshotPart(part);
-                continue;
-            }
+            core.SendSnapshotPart(part);
+            return;
+        }
 
-            core.SnapshotUnavailable(result.Wanted.To);
-            if (result.Wanted.Position == core.Snapshot.Position && !IsTaking && _waiting is null)
-            {
-                _damaged = core.Snapshot.Position;
-                context.Logger.SnapshotUnusable(core.Snapshot.Position.Index, "its file is damaged or unreadable, so a new one is taken");
-                Want(static _ => { });
-            }
+        core.SnapshotUnavailable(wanted.To);
+        if (wanted.Position == core.Snapshot.Position && !IsTaking && _waiting is null)
+        {
+            _damaged = wanted.Position;
+            context.Logger.SnapshotUnusable(wanted.Position.Index, "its file is damaged or unreadable, so a new one is taken");
+            Request(static _ => { });
         }
     }
 
@@ -161,11 +156,11 @@ internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGro
         }
         else if (core.Commit >= file.Position.Index)
         {
-            file.Decide(counts: true);
+            file.Decide(isCommitted: true);
         }
     }
 
-    private void TryBegin(TimeSpan now)
+    private void BeginTaking(TimeSpan now)
     {
         var position = execution.Position;
         if (IsTaking || context.Data.IsTakingSnapshot || execution.IsLoading || _installing is not null || NeedsNewEntry)
@@ -185,10 +180,10 @@ internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGro
         var bytes = execution.BytesSinceSnapshot;
         var answered = _waiting;
         _waiting = null;
-        context.Data.BeginSnapshot(file, result => Ended(file, result, bytes, answered));
+        context.Data.BeginSnapshot(file, result => EndTaking(file, result, bytes, answered));
     }
 
-    private void Ended(SnapshotFile file, SnapshotResult result, long bytes, Action<string?>? answered)
+    private void EndTaking(SnapshotFile file, SnapshotResult result, long bytes, Action<string?>? answered)
     {
         _taking = null;
         if (result.IsWhole)
@@ -229,28 +224,8 @@ internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGro
         }
     }
 
-    private void Take(SnapshotPartReceived part)
+    private void Install(LogPosition position, IOException? problem)
     {
-        try
-        {
-            _reception.Take(part);
-        }
-        catch (IOException problem)
-        {
-            context.Logger.SnapshotUnusable(part.Content.Position.Index, problem.Message);
-            _reception.Dispose();
-            core.SnapshotFailed(part.Content.Position);
-        }
-    }
-
-    private void InstallReceived()
-    {
-        if (!_reception.TryEnd(out var problem))
-        {
-            return;
-        }
-
-        var position = _reception.Position;
         if (problem is not null)
         {
             context.Logger.SnapshotUnusable(position.Index, problem.Message);
@@ -263,7 +238,7 @@ internal sealed class MemberSnapshots(RaftMember core, Execution execution, IGro
         execution.BeginLoad(position);
     }
 
-    private void Installed(LogPosition position)
+    private void EndInstalling(LogPosition position)
     {
         _installing = null;
         Received++;

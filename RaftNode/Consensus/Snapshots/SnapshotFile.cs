@@ -13,7 +13,7 @@ internal sealed class SnapshotFile(SnapshotStore store, SnapshotContent content)
 {
     private readonly Lazy<SnapshotDraft> _draft = new(() => store.Begin(content, isReceived: false));
     private readonly ManualResetEventSlim _decided = new();
-    private volatile bool _counts;
+    private volatile bool _isCommitted;
 
     public LogPosition Position => content.Position;
 
@@ -22,22 +22,22 @@ internal sealed class SnapshotFile(SnapshotStore store, SnapshotContent content)
     public Stream Stream => _draft.Value.Stream;
 
     /// <summary>Reports once, from the event loop, whether the snapshot's entries were committed or replaced.</summary>
-    public void Decide(bool counts)
+    public void Decide(bool isCommitted)
     {
         if (!_decided.IsSet)
         {
-            _counts = counts;
+            _isCommitted = isCommitted;
             _decided.Set();
         }
     }
 
-    /// <summary>Returns when it is on the disk, and is to count.</summary>
+    /// <summary>Returns once the file is on the disk and its entries are committed.</summary>
     /// <exception cref="IOException">The write has failed, or the entries were replaced.</exception>
     public void Complete()
     {
         _draft.Value.Complete();
         _decided.Wait();
-        if (!_counts)
+        if (!_isCommitted)
         {
             throw new IOException("The snapshot has entries that were never agreed upon");
         }

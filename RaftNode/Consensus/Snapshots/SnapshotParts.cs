@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using RaftNode.Persistence.ConsensusLog.Snapshots;
 using RaftNode.Raft;
 using RaftNode.Raft.Log;
@@ -6,24 +5,22 @@ using RaftNode.Raft.Log;
 namespace RaftNode.Consensus.Snapshots;
 
 /// <summary>Reads parts of snapshots for other members. A file stays open while it is being sent.</summary>
-internal sealed class SnapshotParts(SnapshotStore store, IGroupEnvironment environment) : IDisposable
+internal sealed class SnapshotParts(SnapshotStore store, BackgroundWork background) : IDisposable
 {
     private readonly Dictionary<LogPosition, Stream> _files = [];
 
-    /// <summary>The parts that are ready to be sent. A part is null if its file is gone, unreadable or damaged.</summary>
-    public ConcurrentQueue<(SnapshotPartWanted Wanted, SnapshotPart? Part)> Results { get; } = new();
-
-    public void Read(SnapshotPartWanted wanted)
+    /// <summary>Reads a part. The callback gets null if the file is gone, unreadable or damaged.</summary>
+    public void Read(SnapshotPartWanted wanted, Action<SnapshotPart?> done)
     {
         var part = ReadFile(wanted);
         if (part is { } read && read.Offset + read.Data.Length == read.Total)
         {
             // The receiver replaces its data when the last part arrives, so that part waits for the file's checksum.
-            environment.RunInBackground(() => Results.Enqueue((wanted, store.IsIntact(wanted.Position) ? part : null)));
+            background.Begin(() => store.IsIntact(wanted.Position) ? part : null, done);
         }
         else
         {
-            Results.Enqueue((wanted, part));
+            done(part);
         }
     }
 

@@ -1,48 +1,39 @@
-using System.Collections.Concurrent;
 using RaftNode.Persistence.ConsensusLog.Snapshots;
 using RaftNode.Raft;
-using RaftNode.Raft.Log;
 
 namespace RaftNode.Consensus.Snapshots;
 
-/// <summary>A snapshot that arrives from the leader. It counts once all of it is on the disk.</summary>
-internal sealed class SnapshotReception(SnapshotStore store, IGroupEnvironment environment) : IDisposable
+/// <summary>Stores the snapshot that arrives from the leader. The core hands out no other one until the outcome is reported.</summary>
+internal sealed class SnapshotReception(SnapshotStore store, BackgroundWork background) : IDisposable
 {
     private SnapshotDraft? _draft;
-    private ConcurrentQueue<IOException?> _outcome = new();
 
-    public LogPosition Position { get; private set; }
-
-    /// <summary>Takes a part.</summary>
-    /// <exception cref="IOException">It cannot be written.</exception>
-    public void Take(SnapshotPartReceived part)
+    /// <summary>Takes a part. The callback gets the failure, or null once the whole snapshot is on the disk.</summary>
+    public void Take(SnapshotPartReceived part, Action<IOException?> ended)
     {
-        if (part.Offset == 0)
+        try
+        {
+            if (part.Offset == 0)
+            {
+                Dispose();
+                _draft = store.Begin(part.Content, isReceived: true);
+            }
+
+            // Parts that follow a failure have no draft.
+            _draft?.Stream.Write(part.Data.Span);
+        }
+        catch (IOException problem)
         {
             Dispose();
-            Position = part.Content.Position;
-            _draft = store.Begin(part.Content, isReceived: true);
+            ended(problem);
         }
 
-        if (_draft is not { } draft)
-        {
-            // A part before it could not be kept, and its sender was told so.
-            return;
-        }
-
-        draft.Stream.Write(part.Data.Span);
-        if (part.IsLast)
+        if (part.IsLast && _draft is { } draft)
         {
             _draft = null;
-
-            // Each snapshot has its own queue, so the late outcome of an earlier one is not taken for this one's.
-            var outcome = _outcome = new();
-            environment.RunInBackground(() => outcome.Enqueue(Commit(draft)));
+            background.Begin(() => Commit(draft), ended);
         }
     }
-
-    /// <summary>Takes the result of storing the snapshot; false until there is one.</summary>
-    public bool TryEnd(out IOException? problem) => _outcome.TryDequeue(out problem);
 
     /// <summary>Drops an incomplete snapshot.</summary>
     public void Dispose()

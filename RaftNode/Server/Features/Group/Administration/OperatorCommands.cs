@@ -35,7 +35,7 @@ internal sealed class OperatorCommands(
     {
         if (group.Node is { Snapshots: var snapshots })
         {
-            waits.Await(context, snapshots.Want, static _ => "OK");
+            waits.Await(context, snapshots.Request, static _ => "OK");
         }
         else
         {
