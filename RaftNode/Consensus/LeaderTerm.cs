@@ -41,13 +41,13 @@ internal sealed class LeaderTerm(RaftMember core, Execution execution, IGroupLog
     /// <summary>The last entry that may have changed data. Replies need not wait for later ones, such as chunks.</summary>
     public long ChangedIndex { get; private set; } = execution.Position.Index;
 
-    /// <summary>How far the group has agreed to this term's rounds. Entries that another leader has replaced do not count.</summary>
+    /// <summary>The progress of the group's agreement in this term. Entries that another leader has replaced do not count.</summary>
     public Agreement Reached => new(IsCurrent ? core.Commit : _committedAtEnd, _confirmedRead, Leases.Settled);
 
     /// <summary>Takes the changes of a command, which are proposed at the end of the round.</summary>
-    public void Add(Effects effects)
+    public void Add(Effects effects, long now)
     {
-        _entries.Add(effects, context.Data.Now);
+        _entries.Add(effects, now);
         _isAwaitedEverywhere |= effects.AreAwaited;
     }
 

@@ -44,7 +44,7 @@ internal sealed class RedisServer : IDisposable
     public MetricsCache Metrics { get; }
 
     /// <summary>The server's part in a group.</summary>
-    public GroupLifecycle Group => _server.Replication.Lifecycle;
+    public GroupLifecycle Group => _server.Group.Lifecycle;
 
     /// <summary>The time for which there is nothing to do but what comes from outside, in milliseconds.</summary>
     public int MillisecondsToWait => _loop.MillisecondsToWait();
@@ -153,7 +153,7 @@ internal sealed class RedisServer : IDisposable
             feature.Close?.Invoke();
         }
 
-        _server.Replication.Dispose();
+        _server.Group.Dispose();
         _server.Storage.Dispose();
         _server.Poller.Dispose();
     }

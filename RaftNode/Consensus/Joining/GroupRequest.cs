@@ -14,7 +14,7 @@ namespace RaftNode.Consensus.Joining;
 /// <param name="Members">The members, itself included.</param>
 internal sealed record Joined(ulong Id, UInt128 ClusterId, MemberSet Members)
 {
-    /// <summary>Reads the answer to <c>RAFT.NODE ADD</c>; null when it is none.</summary>
+    /// <summary>Reads the reply to <c>RAFT.NODE ADD</c>; null for any other reply.</summary>
     public static Joined? Read(RespValue reply) => reply.Type == RespType.Array && reply.AsArray() is [var id, var cluster, var members]
         ? new Joined(
             (ulong)id.AsInt64(),
@@ -37,7 +37,7 @@ internal sealed class GroupRequest<T>(Credentials credentials, RedisCommand comm
     /// <summary>The wait for one member. It is at most half the request's limit, so that the final error has a reason.</summary>
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>More redirections than servers of a group can have reason to give.</summary>
+    /// <summary>A longer chain of redirections is a circle.</summary>
     private const int MaxRedirections = 16;
 
     /// <summary>
@@ -147,8 +147,5 @@ internal sealed class GroupRequest<T>(Credentials credentials, RedisCommand comm
 
     /// <summary>Returns the address to which an error redirects its reader: <c>MOVED slot host:port</c>.</summary>
     private static HostAndPort? ElsewhereOf(string error) =>
-        error.Split(' ') is ["MOVED", _, var address] && address.LastIndexOf(':') is > 0 and var colon
-            && int.TryParse(address.AsSpan(colon + 1), CultureInfo.InvariantCulture, out var port)
-            ? new HostAndPort(address[..colon], port)
-            : null;
+        error.Split(' ') is ["MOVED", _, var address] ? HostAndPort.Parse(address) : null;
 }

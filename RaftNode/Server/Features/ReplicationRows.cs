@@ -1,4 +1,6 @@
 using RaftNode.Commands;
+using RaftNode.Raft.Membership;
+using RedisLib.Resp;
 
 namespace RaftNode.Server.Features;
 
@@ -17,10 +19,18 @@ internal static class ReplicationRows
         Difference = "in a Raft group, members count that have the write on their disks.",
     };
 
-    public static Command Role(CommandMethod method) =>
-        new("role", 1, CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale | CommandFlags.Fast, KeySpecification.None, method)
-        {
-            Summary = "Return the role of the instance in the context of replication", Since = "2.8.12", Complexity = "O(1)",
-            Categories = AclCategories.Admin | AclCategories.Dangerous,
-        };
+    /// <summary>ROLE, with the reply of <see cref="MasterRole"/> or <see cref="ReplicaRole"/>.</summary>
+    public static Command Role(Func<RespValue> role) => new(
+        "role", 1, CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale | CommandFlags.Fast, KeySpecification.None,
+        context => context.Reply.Write(role()))
+    {
+        Summary = "Return the role of the instance in the context of replication", Since = "2.8.12", Complexity = "O(1)",
+        Categories = AclCategories.Admin | AclCategories.Dangerous,
+    };
+
+    public static RespValue MasterRole(long offset, IEnumerable<(string Host, long Port, long Offset)> replicas) =>
+        NestedReply.List("master", offset, replicas.Select(one => NestedReply.List(one.Host, $"{one.Port}", $"{one.Offset}")));
+
+    public static RespValue ReplicaRole(HostAndPort master, string link, long offset) =>
+        NestedReply.List("slave", master.Host, master.Port, link, offset);
 }

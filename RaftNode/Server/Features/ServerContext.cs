@@ -24,8 +24,8 @@ internal sealed class ServerContext(ServerConfiguration configuration, SettingsT
     /// <summary>Keeps the data in files.</summary>
     public IStorage Storage { get; set; } = null!;
 
-    /// <summary>Agrees with others on the data.</summary>
-    public IReplication Replication { get; set; } = null!;
+    /// <summary>The server's part in a Raft group. A single server has one too, which does nothing.</summary>
+    public IGroup Group { get; set; } = null!;
 
     /// <summary>Lets replicas catch up before a shutdown; null in a group, whose other members keep its writes.</summary>
     public IReplicaDrain? ReplicaDrain { get; set; }
@@ -67,8 +67,8 @@ internal sealed class ServerContext(ServerConfiguration configuration, SettingsT
         EndRound = (Action?)Delegate.Combine([.. features.Select(feature => feature.EndRound)]);
         var guards = new Guards(features.Select(feature => feature.Guard).OfType<Guard>());
         Permissions = new Permissions(Commands, Denials);
-        Dispatcher = new Dispatcher(this, Commands, Permissions, guards, Replication.Gate, Storage);
-        Inputs = new Inputs(this, Dispatcher, Replication.Gate);
+        Dispatcher = new Dispatcher(this, Commands, Permissions, guards, Group.Gate, Storage);
+        Inputs = new Inputs(this, Dispatcher, Group.Gate);
         Sockets = new ClientSockets(this, Forget);
     }
 

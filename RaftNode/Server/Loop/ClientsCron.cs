@@ -50,5 +50,5 @@ internal sealed class ClientsCron(ServerContext server)
     /// <summary>Whether the next step is the client's: it neither waits for a reply nor listens.</summary>
     private bool MayAsk(Session session) =>
         session is { SubscriptionCount: 0, IsMonitor: false, IsReplica: false, IsMaster: false, IsWaiting: false, IsPending: false }
-        && server.Replication.Gate?.OwesReplies(session) != true;
+        && server.Group.Gate?.OwesReplies(session) != true;
 }

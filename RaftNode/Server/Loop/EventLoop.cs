@@ -22,7 +22,7 @@ internal sealed class EventLoop(ServerContext server, Acceptor acceptor, Timeout
 
     private readonly StoreState _state = server.State;
     private readonly TimeProvider _time = server.Time;
-    private readonly IReplication _group = server.Replication;
+    private readonly IGroup _group = server.Group;
     private readonly SocketWait _wait = new(server.Poller, server.Settings, server.Time);
     private readonly ReplySender _replySender = new(server);
     private readonly SocketService _sockets = new(server, acceptor);

@@ -30,10 +30,10 @@ internal sealed class ReplySender(ServerContext server)
             server.Inputs.ServeReleased();
             server.Tracking.Flush();
             WriteLog();
-            server.Replication.EndRound();
+            server.Group.EndRound();
             server.EndRound?.Invoke();
             server.Sockets.SendPending();
-            HasMore = server.Holds.HasReleased || server.Outputs.HasPending || server.Replication.WriteLast() || server.Tracking.HasMore;
+            HasMore = server.Holds.HasReleased || server.Outputs.HasPending || server.Group.WriteLast() || server.Tracking.HasMore;
         }
         while (HasMore && ++turns < MaxTurns);
         server.Sessions.Forget();

@@ -27,7 +27,7 @@ internal sealed class ServerMetricsCollector(ServerContext server)
         Errors = [.. server.Errors.ByCode.Select(error => (Encoding.UTF8.GetString(error.Key), error.Value))],
         Rounds = DurationMetrics.Of(rounds),
         Backup = server.BackupMetrics?.Invoke(),
-        Group = server.Replication.Metrics,
+        Group = server.Group.Metrics,
     };
 
     private ClientMetrics Clients()

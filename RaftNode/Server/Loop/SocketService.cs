@@ -20,8 +20,9 @@ internal sealed class SocketService(ServerContext server, Acceptor acceptor)
             return;
         }
 
-        if (server.Replication.TryServe(token, readiness))
+        if (token >= IGroup.FirstToken)
         {
+            server.Group.Serve(token, readiness);
             return;
         }
 

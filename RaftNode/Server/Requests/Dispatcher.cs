@@ -41,8 +41,6 @@ internal sealed class Dispatcher(
     private readonly IGroupGate? _group = group;
     private Decision _decision;
 
-    private static ReadOnlySpan<byte> TransactionFailed => "EXECABORT Transaction discarded because of previous errors."u8;
-
     /// <summary>Gets each executed command; null without a listener.</summary>
     public ExecutedCommand? Executed { get; set; }
 
@@ -138,7 +136,7 @@ internal sealed class Dispatcher(
     {
         if (transaction.HasFailed)
         {
-            _context.Fail(TransactionFailed);
+            _context.Fail(Transaction.Failed);
             return;
         }
 

@@ -24,6 +24,9 @@ internal sealed class Transaction
     private readonly List<RespRequest> _requests = [];
     private CommandFlags _lacking;
 
+    /// <summary>The error of EXEC after <see cref="HasFailed"/>.</summary>
+    public static ReadOnlySpan<byte> Failed => "EXECABORT Transaction discarded because of previous errors."u8;
+
     /// <summary>Whether a command was refused when it was queued, so that EXEC is to refuse all of them.</summary>
     public bool HasFailed { get; set; }
 

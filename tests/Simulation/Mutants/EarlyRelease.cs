@@ -17,7 +17,7 @@ internal static class EarlyRelease
 {
     /// <summary>Returns the member of a server if it leads and waits for a cache, else null.</summary>
     private static GroupNode? WaitingLeader(ServerContext? server) =>
-        server?.Replication.Lifecycle.Node is { Lead.Leases.Deadline: not null, Core.IsEstablishedLeader: true } node ? node : null;
+        server?.Group.Lifecycle.Node is { Lead.Leases.Deadline: not null, Core.IsEstablishedLeader: true } node ? node : null;
 
     /// <summary>Returns the index that a leader would have committed without caches.</summary>
     private static long Agreed(RaftMember core) => !core.AreMembersCommitted ? core.Commit

@@ -36,7 +36,7 @@ internal sealed class BackupCommand(ServerContext server, GroupBackup backup)
             return;
         }
 
-        var (session, lifecycle) = ((Session)context.Client, server.Replication.Lifecycle);
+        var (session, lifecycle) = ((Session)context.Client, server.Group.Lifecycle);
         backup.FollowLead();
         if (backup.Term is { } term)
         {

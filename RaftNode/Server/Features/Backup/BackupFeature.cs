@@ -28,7 +28,7 @@ internal sealed class BackupFeature : Feature
         {
             Commands = CommandGroup.Cluster.Of([command.Row]),
             Info = [new InfoSection("Backup", backup.Lines) { IsUsual = backup.IsOn }],
-            Open = () => RestoredFolder.RequireNoDraft(server.Replication.Lifecycle.Folder),
+            Open = () => RestoredFolder.RequireNoDraft(server.Group.Lifecycle.Folder),
         };
         if (!backup.IsOn)
         {

@@ -239,7 +239,7 @@ internal sealed class ConnectionCommands(ServerContext server)
         reply.WriteBulkString("mode"u8);
         reply.WriteBulkString("standalone"u8);
         reply.WriteBulkString("role"u8);
-        var isReplica = server.Configuration.Group.IsOn ? server.Replication.IsReplica : server.State.FollowsMaster;
+        var isReplica = server.Configuration.Group.IsOn ? server.Group.IsReplica : server.State.FollowsMaster;
         reply.WriteBulkString(isReplica ? "replica"u8 : "master"u8);
         reply.WriteBulkString("modules"u8);
         reply.WriteArrayHeader(1);

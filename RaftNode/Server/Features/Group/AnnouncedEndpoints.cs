@@ -17,13 +17,10 @@ internal static class AnnouncedEndpoints
     {
         var (main, ports) = (server.MainPort, PortsOf(server));
         var port = group.Port != 0 ? group.Port : main + (main + PortOffset > IPEndPoint.MaxPort ? -PortOffset : PortOffset);
-        var host = HostOf(group, server);
-        var peer = GroupAddress.TryParse(group.Address, out var announced)
-            ? announced
-            : new HostAndPort(host ?? IPAddress.Loopback.ToString(), port);
-        var client = GroupAddress.TryParse(group.ClientAddress, out var announcedClient)
-            ? announcedClient
-            : new HostAndPort(peer.Host, server.PrefersTls ? ports.Tls : ports.Clear);
+        var announcedClient = HostAndPort.Parse(group.ClientAddress);
+        var host = announcedClient?.Host ?? BoundHostOf(server);
+        var peer = HostAndPort.Parse(group.Address) ?? new HostAndPort(host ?? IPAddress.Loopback.ToString(), port);
+        var client = announcedClient ?? new HostAndPort(peer.Host, server.PrefersTls ? ports.Tls : ports.Clear);
         return new MemberEndpoints(peer, client, [.. EndpointsOf(server, port)], server.MemberCredentials)
         {
             IsAnnounced = group.Address.Length > 0 || group.ClientAddress.Length > 0,
@@ -38,18 +35,9 @@ internal static class AnnouncedEndpoints
         server.AnnouncedPort != 0 ? server.AnnouncedPort : server.Port,
         server.AnnouncedTlsPort != 0 ? server.AnnouncedTlsPort : server.Tls.Port);
 
-    /// <summary>The host that the settings name for lack of <c>raft.addr</c>, or null.</summary>
-    private static string? HostOf(GroupSettings group, ServerSettings server)
-    {
-        if (GroupAddress.TryParse(group.ClientAddress, out var client))
-        {
-            return client.Host;
-        }
-
-        var first = server.Bind.Select(bind => bind.Address)
-            .FirstOrDefault(address => !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any));
-        return first?.ToString();
-    }
+    /// <summary>The first bound address that is no wildcard, or null.</summary>
+    private static string? BoundHostOf(ServerSettings server) => server.Bind.Select(bind => bind.Address)
+        .FirstOrDefault(address => !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any))?.ToString();
 
     /// <summary>Leaves out optional addresses on a machine without IPv6.</summary>
     private static IEnumerable<IPEndPoint> EndpointsOf(ServerSettings server, int port) =>

@@ -20,15 +20,15 @@ namespace RaftNode.Server.Features.Group;
 internal sealed class GroupData(ServerContext server, RetryTable retries, GroupUsers users) : IGroupData
 {
     /// <summary>The field of a snapshot with the time of the latest entry in it, in milliseconds of Unix time.</summary>
-    private const string TimeFact = "raft-time";
+    private const string TimeField = "raft-time";
 
-    /// <summary>The field with what was answered to clients that number their requests.</summary>
-    private const string RetriesFact = "raft-retries";
+    /// <summary>The field with the replies to numbered requests.</summary>
+    private const string RetriesField = "raft-retries";
 
     /// <summary>The field with the users that the group has changed. Snapshots of older versions lack it.</summary>
-    private const string UsersFact = "raft-users";
+    private const string UsersField = "raft-users";
 
-    /// <summary>Copied in less than a millisecond.</summary>
+    /// <summary>So many bytes are copied in less than a millisecond.</summary>
     private const int BytesAtOnce = 1 << 20;
 
     private readonly StoreState _state = server.State;
@@ -92,9 +92,9 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
         () => target,
         [
             .. RdbAuxiliaryFields.Of(_state, isAofBase: false),
-            (TimeFact, Time.ToString(CultureInfo.InvariantCulture)),
-            (RetriesFact, RetryTableCodec.Encode(retries)),
-            (UsersFact, users.Executed.Text),
+            (TimeField, Time.ToString(CultureInfo.InvariantCulture)),
+            (RetriesField, RetryTableCodec.Encode(retries)),
+            (UsersField, users.Executed.Text),
             .. server.GroupFields.Where(field => field.Text.Length > 0).Select(field => (field.Name, field.Text)),
         ],
         done);
@@ -166,9 +166,9 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
             try
             {
                 var state = server.State;
-                state.LeastNow = Math.Max(state.LeastNow, long.Parse(loader.Auxiliary[TimeFact], CultureInfo.InvariantCulture));
-                RetryTableCodec.Decode(loader.Auxiliary[RetriesFact], retries);
-                users.Advance(UserChanges.Parse(loader.Auxiliary.GetValueOrDefault(UsersFact, "")));
+                state.LeastNow = Math.Max(state.LeastNow, long.Parse(loader.Auxiliary[TimeField], CultureInfo.InvariantCulture));
+                RetryTableCodec.Decode(loader.Auxiliary[RetriesField], retries);
+                users.Advance(UserChanges.Parse(loader.Auxiliary.GetValueOrDefault(UsersField, "")));
                 server.GroupFields.ForEach(field => field.Text = loader.Auxiliary.GetValueOrDefault(field.Name, ""));
                 return false;
             }

@@ -25,21 +25,21 @@ internal sealed class GroupFeature : Feature
         var lifecycle = CreateLifecycle(server, new GroupData(server, retries, users));
         var group = new GroupView(lifecycle, settings, server.Context);
         var handover = new Handover(group, settings, state);
-        var proxies = new ProxyConnections(
-            server.Machine.Network, server.Poller, server.Sessions, server.Outputs, settings, state, server.Holds);
+        var proxies = new ProxyConnections(server);
         var longRequests = new LongRequests(group, settings, server.Propagation, state, server.Holds);
         var events = new SentinelEvents(group, server);
         var notifications = new MaintenanceNotifications(server, group);
         var maintenance = new MaintenanceWindow(server, group, handover, notifications, new RoleSeekers(server, events.PromptSearch));
-        var gate = new GroupGate(server, group, handover, longRequests, proxies, maintenance);
+        var gate = new GroupGate(server, group, handover, longRequests, new FollowerProxy(proxies, group, server), maintenance);
         var waits = new GroupBlockedClients(server.Blocked);
         var caches = new LeasedCaches(server.Tracking, server.Outputs);
         var cutOff = new CutOffCaches(server, group);
         var section = new RaftSection(group, server.Held, proxies, caches);
-        server.Replication = new GroupReplication(
+        server.Group = new GroupRounds(
             server, lifecycle, group, users, gate, proxies, longRequests, waits, handover, maintenance, caches, events.Step);
         var userCommands = new GroupUserCommands(server, group, users);
         server.Users.CommitToGroup = group.IsOn ? userCommands.Commit : null;
+        var roles = new RoleReport(group, server.Identity);
         var always = new FeatureParts
         {
             Commands = CommandGroup.Cluster.Of(new ClusterCommands(group, server.Databases).Rows),
@@ -56,8 +56,8 @@ internal sealed class GroupFeature : Feature
                 new OnceCommands(retries, server).Rows,
                 new SessionCommands(group).Rows))
                 .Concat(CommandGroup.Generic.Of(new WaitCommand(group, waits).Rows))
-                .Concat(CommandGroup.Server.Of(new RoleCommand(group).Rows)),
-            Info = always.Info.Append(new ReplicationSection(group, server.Identity).Section),
+                .Concat(CommandGroup.Server.Of([roles.Row])),
+            Info = always.Info.Append(roles.Section),
             Open = () =>
             {
                 // A member begins as a follower, whose keys expire by the log.

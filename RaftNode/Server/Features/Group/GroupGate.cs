@@ -15,8 +15,8 @@ namespace RaftNode.Server.Features.Group;
 
 /// <summary>Decides once for each attempt of a command whether it runs here, waits, goes to the leader or is refused.</summary>
 internal sealed class GroupGate(
-    ServerContext server, GroupView group, Handover handover, LongRequests longRequests, ProxyConnections proxies,
-    MaintenanceWindow maintenance) : IGroupGate
+    ServerContext server, GroupView group, Handover handover, LongRequests longRequests, FollowerProxy proxy, MaintenanceWindow maintenance)
+    : IGroupGate
 {
     private const string Moved = "MOVED";
     private const int PayloadOfRestore = 3;
@@ -27,15 +27,23 @@ internal sealed class GroupGate(
     private static readonly HashSet<string> DebugPastTheLog =
         new(StringComparer.OrdinalIgnoreCase) { "RELOAD", "LOADAOF", "POPULATE", "CHANGE-REPL-ID" };
 
-    private readonly FollowerProxy _proxy = new(proxies, group, server);
     private readonly ReadIndexWaits _reads = new(server.Configuration.Group, server.Holds);
     private readonly List<Session> _waitingForGroup = [];
     private readonly List<KeyPosition> _keys = [];
 
+    /// <summary>The transport is asked for this once a round, and not for each command.</summary>
+    private bool _leadsOlderMember;
+
+    /// <summary>The term in which this server serves data, or null. It changes only between rounds.</summary>
+    public LeaderTerm? Lead { get; set; }
+
+    public bool TakesWrites => Lead is { MayWrite: true } && !handover.HoldsCommands;
+
     public Decision Decide(Session session, Command command, in RespRequest request)
     {
         // A request that was sent ahead stays a write, even if it calls a function that has become read-only since.
-        var isSentAhead = longRequests.IsSent(session);
+        var lead = Lead;
+        var isSentAhead = lead is not null && longRequests.IsSent(session);
         var flags = isSentAhead ? CommandFlags.Write : Transaction.FlagsOf(session, command);
         var isOfData = (flags & CommandUse.OfData) != CommandFlags.None;
         if (!isSentAhead && UnsupportedError(session, command, request, isOfData) is { } error)
@@ -43,7 +51,6 @@ internal sealed class GroupGate(
             return new Decision(Route.Refused, error);
         }
 
-        var lead = group.Node?.Lead;
         if (lead is null)
         {
             if (maintenance.Delays(session, command, request))
@@ -52,7 +59,7 @@ internal sealed class GroupGate(
             }
 
             var needsLeader = isOfData && !MayReadHere(session, flags);
-            var mayForward = _proxy.Serves(session, command);
+            var mayForward = proxy.Serves(session, command);
             if (needsLeader && !mayForward)
             {
                 return new Decision(Route.Refused, NotLeaderError(session, command, request));
@@ -78,8 +85,8 @@ internal sealed class GroupGate(
     public Route Carry(in Decision decision, Session session, Command command, in RespRequest request, RespWriter reply)
     {
         var client = GroupSession.Of(session);
-        var route = decision.Route == Route.Leader && _proxy.AwaitsLeader ? Route.WaitForGroup : decision.Route;
-        if (decision.IsOfData && group.IsServing)
+        var route = decision.Route == Route.Leader && proxy.AwaitsLeader ? Route.WaitForGroup : decision.Route;
+        if (decision.IsOfData && Lead is not null)
         {
             client.RedirectedAt = 0;
         }
@@ -92,7 +99,7 @@ internal sealed class GroupGate(
                 Admit(decision, session, client, command, request);
                 break;
             case Route.Leader:
-                return _proxy.TryForward(session, command, request, reply) ? Route.Leader : Route.WaitForLeader;
+                return proxy.TryForward(session, command, request, reply) ? Route.Leader : Route.WaitForLeader;
             case Route.WaitForLeader:
                 AwaitReplies(session);
                 break;
@@ -117,7 +124,7 @@ internal sealed class GroupGate(
     public void NoteRefused(in Decision decision, Session session)
     {
         GroupSession.Of(session).IsReadRefused = false;
-        _proxy.DropFailedConnection(session);
+        proxy.DropFailedConnection(session);
         if (decision.Error!.StartsWith(Moved, StringComparison.Ordinal))
         {
             NoteRedirected(session);
@@ -134,15 +141,16 @@ internal sealed class GroupGate(
     {
         if (GroupSession.Of(session).Proxy is { IsQuiet: false } connection)
         {
-            proxies.End(connection, "the client has sent a malformed request");
+            connection.End("the client has sent a malformed request");
         }
     }
 
     /// <summary>Resumes the clients whose wait is over, at the end of a round.</summary>
     public void Step()
     {
+        _leadsOlderMember = Lead is not null && group.HasOlderMember;
         maintenance.Step();
-        _proxy.Step();
+        proxy.Step();
         if (group.Node is { Lead: null } follower)
         {
             _reads.Step(follower);
@@ -152,7 +160,7 @@ internal sealed class GroupGate(
             _reads.Cancel();
         }
 
-        if (_waitingForGroup.Count > 0 && (group.Node?.Lead is { } lead ? lead.MayWrite && !handover.HoldsCommands : !_proxy.AwaitsLeader))
+        if (_waitingForGroup.Count > 0 && (Lead is null ? !proxy.AwaitsLeader : TakesWrites))
         {
             _waitingForGroup.ForEach(session => server.Holds.Release(session, Hold.Group));
             _waitingForGroup.Clear();
@@ -169,10 +177,7 @@ internal sealed class GroupGate(
         LeasedCaches.Forget(session);
         maintenance.Forget(session);
         longRequests.Forget(session);
-        if (GroupSession.Of(session).Proxy is { } connection)
-        {
-            proxies.Close(connection);
-        }
+        GroupSession.Of(session).Proxy?.Close();
     }
 
     /// <summary>Whether a command writes the files of a single server, or changes data without the log.</summary>
@@ -200,7 +205,7 @@ internal sealed class GroupGate(
             ? "ERR after RAFT.CACHE OPEN a connection carries only leases: use another connection for data"
         : isOfData && session.Transaction is { Bytes: > LongRequests.MaxBytes }
             ? $"ERR a Raft group agrees on {LongRequests.MaxBytes} bytes at most at a time: make this several transactions"
-        : group is { IsServing: true, HasOlderMember: true } && IsNewToOlderMembers(command, request)
+        : _leadsOlderMember && IsNewToOlderMembers(command, request)
             ? $"ERR a member of the group runs a version that does not know this {command.Name}: update all members first"
         : null;
 
@@ -210,7 +215,7 @@ internal sealed class GroupGate(
         GroupPhase.Removed => GroupView.RemovedError,
         GroupPhase.Loading => "LOADING Raft log and snapshot are being loaded",
         _ when group.Master is { } master =>
-            $"{Moved} {SlotOf(command, request)} {GroupAddress.Text(group.AddressOf(master, session.Socket.IsEncrypted))}",
+            $"{Moved} {SlotOf(command, request)} {group.AddressOf(master, session.Socket.IsEncrypted).Unbracketed}",
         _ => group.NoLeaderError,
     };
 
@@ -237,7 +242,7 @@ internal sealed class GroupGate(
         client.IsReadRefused = false;
         if (client.Proxy is { } connection)
         {
-            _proxy.CloseIfUnneeded(connection, command);
+            proxy.CloseIfUnneeded(connection, command);
         }
 
         if (decision.IsSentAhead)

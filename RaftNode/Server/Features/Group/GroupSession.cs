@@ -27,7 +27,7 @@ internal sealed class GroupSession
     /// <summary>The near cache whose leases this connection carries, or null.</summary>
     public LeasedCache? Cache { get; set; }
 
-    /// <summary>Whether it ever had one. The client id names the cache, so a second one could be taken for the first.</summary>
+    /// <summary>Whether it ever had a cache. The client id names the cache, so a second one could be taken for the first.</summary>
     public bool HasOpenedCache { get; set; }
 
     /// <summary>Whether the client has asked for INFO replication, by which StackExchange.Redis finds the master.</summary>

@@ -1,4 +1,5 @@
 using RaftNode.Consensus;
+using RaftNode.Raft.Membership;
 using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Features.Group;
@@ -11,54 +12,37 @@ internal static class GroupSettingRows
 
     public static IEnumerable<Setting> Of(GroupSettings settings) =>
     [
-        Setting.Text("raft.addr", () => settings.Address, value => settings.Address = Address(value)) with { IsFixed = true },
-        Setting.Number(
-            "raft.cache-lease",
-            () => settings.CacheLeaseMilliseconds,
-            value => settings.CacheLeaseMilliseconds = (int)value,
-            0,
-            MostMilliseconds),
-        Setting.Text(
-            "raft.client-addr", () => settings.ClientAddress, value => settings.ClientAddress = Address(value)) with { IsFixed = true },
-        Setting.Number(
-            "raft.election-timeout",
-            () => settings.ElectionMilliseconds,
-            value => settings.ElectionMilliseconds = (int)value,
-            GroupSettings.LeastElectionMilliseconds,
-            MostMilliseconds) with { IsFixed = true },
-        Setting.Flag("raft.enabled", () => settings.IsOn, value => settings.IsOn = value) with { IsFixed = true },
+        .. FixedOf(settings).Select(setting => setting with { IsFixed = true }),
+        Milliseconds("raft.cache-lease", () => settings.CacheLeaseMilliseconds, value => settings.CacheLeaseMilliseconds = value, least: 0),
         Setting.Flag("raft.follower-proxy", () => settings.IsProxy, value => settings.IsProxy = value),
-        Setting.Text("raft.folder", () => settings.FolderName, value => settings.FolderName = Name(value)) with { IsFixed = true },
-        Setting.Number("raft.id", () => settings.Id, value => settings.Id = value, 0, long.MaxValue) with { IsFixed = true },
-        Setting.Number(
-            "raft.join-timeout", () => settings.JoinMilliseconds, value => settings.JoinMilliseconds = (int)value, 1, MostMilliseconds),
-        Setting.Memory(
-            "raft.log-max-cache-size",
-            () => settings.CachedLogBytes,
-            value => settings.CachedLogBytes = value,
-            Megabyte) with { IsFixed = true },
+        Milliseconds("raft.join-timeout", () => settings.JoinMilliseconds, value => settings.JoinMilliseconds = value),
         Setting.Memory("raft.log-max-file-size", () => settings.SnapshotLogBytes, value => settings.SnapshotLogBytes = value, Megabyte),
-        Setting.Number(
-            "raft.moving-timeout", () => settings.MovingMilliseconds, value => settings.MovingMilliseconds = (int)value, 0,
-            MostMilliseconds),
-        Setting.Number("raft.port", () => settings.Port, value => settings.Port = (int)value, 0, ushort.MaxValue) with { IsFixed = true },
-        Setting.Number(
-            "raft.proxy-response-timeout",
-            () => settings.ProxyMilliseconds,
-            value => settings.ProxyMilliseconds = (int)value,
-            1,
-            MostMilliseconds),
+        Milliseconds("raft.moving-timeout", () => settings.MovingMilliseconds, value => settings.MovingMilliseconds = value, least: 0),
+        Milliseconds("raft.proxy-response-timeout", () => settings.ProxyMilliseconds, value => settings.ProxyMilliseconds = value),
         Setting.Flag("raft.quorum-reads", () => settings.HasQuorumReads, value => settings.HasQuorumReads = value),
-        Setting.Number(
-            "raft.request-timeout",
-            () => settings.HeartbeatMilliseconds,
-            value => settings.HeartbeatMilliseconds = (int)value,
-            1,
-            MostMilliseconds) with { IsFixed = true },
-        Setting.Text("raft.secret", () => settings.Secret, value => settings.Secret = value) with { IsFixed = true, IsSecret = true },
     ];
 
-    private static string Address(string value) => value.Length == 0 || GroupAddress.TryParse(value, out _)
+    /// <summary>The settings that only the start can set.</summary>
+    private static IEnumerable<Setting> FixedOf(GroupSettings settings) =>
+    [
+        Setting.Text("raft.addr", () => settings.Address, value => settings.Address = Address(value)),
+        Setting.Text("raft.client-addr", () => settings.ClientAddress, value => settings.ClientAddress = Address(value)),
+        Milliseconds(
+            "raft.election-timeout", () => settings.ElectionMilliseconds, value => settings.ElectionMilliseconds = value,
+            GroupSettings.LeastElectionMilliseconds),
+        Setting.Flag("raft.enabled", () => settings.IsOn, value => settings.IsOn = value),
+        Setting.Text("raft.folder", () => settings.FolderName, value => settings.FolderName = Name(value)),
+        Setting.Number("raft.id", () => settings.Id, value => settings.Id = value, 0, long.MaxValue),
+        Setting.Memory("raft.log-max-cache-size", () => settings.CachedLogBytes, value => settings.CachedLogBytes = value, Megabyte),
+        Setting.Number("raft.port", () => settings.Port, value => settings.Port = (int)value, 0, ushort.MaxValue),
+        Milliseconds("raft.request-timeout", () => settings.HeartbeatMilliseconds, value => settings.HeartbeatMilliseconds = value),
+        Setting.Text("raft.secret", () => settings.Secret, value => settings.Secret = value) with { IsSecret = true },
+    ];
+
+    private static Setting Milliseconds(string name, Func<long> read, Action<int> write, int least = 1) =>
+        Setting.Number(name, read, value => write((int)value), least, MostMilliseconds);
+
+    private static string Address(string value) => value.Length == 0 || HostAndPort.Parse(value) is not null
         ? value
         : throw new SettingException("argument must be host:port");
 

@@ -19,7 +19,7 @@ internal sealed class LongRequests(GroupView group, GroupSettings settings, Prop
 
     private readonly List<Session> _waiting = [];
 
-    /// <summary>The request that is being sent: it is read anew for each round.</summary>
+    /// <summary>The request that is being sent, which is read anew in each round.</summary>
     private readonly RespRequest[] _request = new RespRequest[1];
     private RequestStream _stream = new();
     private int _total;
@@ -44,7 +44,7 @@ internal sealed class LongRequests(GroupView group, GroupSettings settings, Prop
     }
 
     /// <summary>Whether the members have a client's next request. It must then run, or the next one would be taken for it.</summary>
-    public bool IsSent(Session session) => session == _session && group.IsServing;
+    public bool IsSent(Session session) => session == _session;
 
     /// <summary>Chunks have the request as it came, so those of ACL SETUSER would put passwords into the log.</summary>
     public bool NeedsChunks(Session session, Command command, in RespRequest request) =>

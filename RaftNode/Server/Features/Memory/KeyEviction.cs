@@ -44,7 +44,7 @@ internal sealed class KeyEviction
         && _server.Memory.Bytes - _server.Reclaimer.PendingBytes - _server.State.LeavingBytes - _server.State.StringAhead.Bytes > most;
 
     /// <summary>Whether keys may go now. While clients are paused or the lead is handed over the data stays as it is.</summary>
-    private bool MayRemove => _server.State is { MayChange: true, AwaitsReplicas: false } && _server.Replication.MayRemove;
+    private bool MayRemove => _server.State is { MayChange: true, AwaitsReplicas: false } && _server.Group.MayRemove;
 
     /// <summary>Removes keys where there is need.</summary>
     /// <returns>Whether there is room for more, or soon will be.</returns>

@@ -61,7 +61,7 @@ internal sealed class MemoryFeature : Feature
     /// </summary>
     private static long? PassingBytes(ServerContext server) => server.Snapshots.IsRunning
         ? null
-        : server.Storage.Log.PendingBytes + server.Replication.LogBytes + server.Memory.BacklogBytes + server.Memory.ReplicaBytes
+        : server.Storage.Log.PendingBytes + server.Group.LogBytes + server.Memory.BacklogBytes + server.Memory.ReplicaBytes
             + server.Sessions.All.Where(static session => session.IsHeld).Sum(static session => session.OutputBytes);
 
     private void Limit(ServerSettings server, long bytes)

@@ -65,10 +65,7 @@ internal sealed class MembershipCommand(GroupView group)
         if (isAwaited || TryChange(context, new AddMember(new Member(id, peer, client, MemberRole.Learner))))
         {
             ((Session)context.Client).TellsOfData = true;
-            context.Reply.WriteArrayHeader(3);
-            context.Reply.WriteInteger((long)id);
-            context.Reply.WriteBulkString($"{group.ClusterId:x32}");
-            context.Reply.WriteBulkString(MemberSetCodec.Encode(group.Members));
+            context.Reply.Write(NestedReply.List((long)id, $"{group.ClusterId:x32}", MemberSetCodec.Encode(group.Members)));
         }
     }
 
@@ -77,8 +74,7 @@ internal sealed class MembershipCommand(GroupView group)
     {
         if (group.IsConnected(former.Id))
         {
-            context.Fail(
-                $"ERR member {former.Id} is at {GroupAddress.Text(former.Peer)} and answers: another server needs another raft.port");
+            context.Fail($"ERR member {former.Id} is at {former.Peer.Unbracketed} and answers: another server needs another raft.port");
         }
         else if (TryChange(context, new RemoveMember(former.Id)))
         {
@@ -149,7 +145,7 @@ internal sealed class MembershipCommand(GroupView group)
     {
         if (!group.IsServing)
         {
-            context.Fail(group.MasterAddress is { } master && group.Phase == GroupPhase.Up ? $"MOVED 0 {GroupAddress.Text(master)}"
+            context.Fail(group.MasterAddress is { } master && group.Phase == GroupPhase.Up ? $"MOVED 0 {master.Unbracketed}"
                 : group.Phase is GroupPhase.None or GroupPhase.Joining ? group.NoGroupError
                 : group.NoLeaderError);
         }

@@ -1,5 +1,7 @@
-using System.Globalization;
 using RaftNode.Consensus;
+using RaftNode.Persistence.ConsensusLog;
+using RaftNode.Raft;
+using RaftNode.Raft.Membership;
 using RaftNode.Server.Features.Group.Caches;
 using RaftNode.Server.Features.Group.Proxying;
 using RaftNode.Server.Sessions;
@@ -12,10 +14,10 @@ internal sealed class RaftSection(GroupView group, HeldReplies held, ProxyConnec
     public InfoSection Section => new("Raft", Lines) { IsUsual = false };
 
     public IEnumerable<(string Name, object Value)> Lines() => group.Node is { } node
-        ? [.. General(node), .. Problem(), .. Members(node), .. Log(node), .. Snapshots(node), .. Clients(node)]
-        : [("raft_version", ServerVersion.Own), ("raft_state", StateOf(group.Phase)), ("raft_role", "(none)"), ("raft_node_id", 0)];
+        ? LinesOf(node, node.Core, node.Log.Statistics)
+        : [("raft_version", ServerVersion.Own), ("raft_state", State), ("raft_role", "(none)"), ("raft_node_id", 0)];
 
-    private static string StateOf(GroupPhase phase) => phase switch
+    private string State => group.Phase switch
     {
         GroupPhase.None or GroupPhase.Removed => "uninitialized",
         GroupPhase.Joining => "joining",
@@ -25,77 +27,38 @@ internal sealed class RaftSection(GroupView group, HeldReplies held, ProxyConnec
 
     private static string YesNo(bool value) => value ? "yes" : "no";
 
-    private IEnumerable<(string Name, object Value)> General(GroupNode node)
-    {
-        var core = node.Core;
-        return
-        [
-            ("raft_version", ServerVersion.Own),
-            ("raft_dbid", group.ClusterId.ToString("x32", CultureInfo.InvariantCulture)),
-            ("raft_node_id", group.Id),
-            ("raft_state", StateOf(group.Phase)),
-            ("raft_role", core.Role == Raft.RaftRole.PreCandidate ? "pre-candidate" : core.Role.ToString().ToLowerInvariant()),
-            ("raft_is_voting", YesNo(core.Members.IsVoter(core.Id))),
-            ("raft_leader_id", core.Leader == 0 ? -1 : (long)core.Leader),
-            ("raft_current_term", core.Term),
-            ("raft_num_nodes", core.Members.Members.Length),
-            ("raft_num_voting_nodes", core.Members.VoterCount),
-        ];
-    }
-
-    private IEnumerable<(string Name, object Value)> Problem() =>
-        group.LastingProblem is { } problem ? [("raft_problem", problem)] : [];
-
-    private IEnumerable<(string Name, object Value)> Members(GroupNode node)
-    {
-        var peers = node.Peers.Statistics.ToDictionary(peer => peer.Id);
-        var number = 0;
-        foreach (var member in node.Core.Members.Members.Where(member => member.Id != group.Id))
-        {
-            var peer = peers.GetValueOrDefault(member.Id);
-            var state = peer?.State is { } known ? known.ToString().ToLowerInvariant() : "disconnected";
-            yield return ($"raft_node{++number}", string.Create(
-                CultureInfo.InvariantCulture,
-                $"id={member.Id},state={state},voting={YesNo(member.Role == Raft.Membership.MemberRole.Voter)},"
-                + $"addr={member.Peer.Host},port={member.Peer.Port},client={group.AddressOf(member)},conn_errors={peer?.Errors ?? 0},"
-                + $"conn_oks={peer?.Connects ?? 0},match={group.MatchOf(member.Id)},waiting_bytes={peer?.WaitingBytes ?? 0}"));
-        }
-    }
-
-    private static IEnumerable<(string Name, object Value)> Log(GroupNode node)
-    {
-        var core = node.Core;
-        var statistics = node.Log.Statistics;
-        return
-        [
-            ("raft_log_entries", core.Last.Index - core.LogStart.Index),
-            ("raft_current_index", core.Last.Index),
-            ("raft_commit_index", core.Commit),
-            ("raft_last_applied_index", Math.Min(node.Execution.Position.Index, core.Commit)),
-            ("raft_persisted_index", core.PersistedIndex),
-            ("raft_file_size", statistics.Bytes),
-            ("raft_files", statistics.Segments),
-            ("raft_fsync_count", statistics.Syncs),
-            ("raft_fsync_max_microseconds", (long)statistics.LongestSync.TotalMicroseconds),
-            ("raft_fsync_avg_microseconds", (long)statistics.AverageSync.TotalMicroseconds),
-        ];
-    }
-
-    private static IEnumerable<(string Name, object Value)> Snapshots(GroupNode node)
-    {
-        var position = node.Core.Snapshot.Position;
-        return
-        [
-            ("raft_snapshot_last_idx", position.Index),
-            ("raft_snapshot_last_term", position.Term),
-            ("raft_snapshots_created", node.Snapshots.Taken),
-            ("raft_snapshots_received", node.Snapshots.Received),
-            ("raft_snapshot_in_progress", YesNo(node.Snapshots.IsTaking)),
-        ];
-    }
-
-    private IEnumerable<(string Name, object Value)> Clients(GroupNode node) =>
+    private IEnumerable<(string Name, object Value)> LinesOf(GroupNode node, RaftMember core, LogStatistics log) =>
     [
+        ("raft_version", ServerVersion.Own),
+        ("raft_dbid", $"{group.ClusterId:x32}"),
+        ("raft_node_id", group.Id),
+        ("raft_state", State),
+        ("raft_role", core.Role == RaftRole.PreCandidate ? "pre-candidate" : core.Role.ToString().ToLowerInvariant()),
+        ("raft_is_voting", YesNo(core.Members.IsVoter(core.Id))),
+        ("raft_leader_id", core.Leader == 0 ? -1 : (long)core.Leader),
+        ("raft_current_term", core.Term),
+        ("raft_num_nodes", core.Members.Members.Length),
+        ("raft_num_voting_nodes", core.Members.VoterCount),
+        .. group.LastingProblem is { } problem ? [("raft_problem", problem)] : Array.Empty<(string, object)>(),
+        .. core.Members.Members.Where(one => one.Id != group.Id).Select((one, i) => ($"raft_node{i + 1}", (object)Describe(one, node))),
+
+        ("raft_log_entries", core.Last.Index - core.LogStart.Index),
+        ("raft_current_index", core.Last.Index),
+        ("raft_commit_index", core.Commit),
+        ("raft_last_applied_index", Math.Min(node.Execution.Position.Index, core.Commit)),
+        ("raft_persisted_index", core.PersistedIndex),
+        ("raft_file_size", log.Bytes),
+        ("raft_files", log.Segments),
+        ("raft_fsync_count", log.Syncs),
+        ("raft_fsync_max_microseconds", (long)log.LongestSync.TotalMicroseconds),
+        ("raft_fsync_avg_microseconds", (long)log.AverageSync.TotalMicroseconds),
+
+        ("raft_snapshot_last_idx", core.Snapshot.Position.Index),
+        ("raft_snapshot_last_term", core.Snapshot.Position.Term),
+        ("raft_snapshots_created", node.Snapshots.Taken),
+        ("raft_snapshots_received", node.Snapshots.Received),
+        ("raft_snapshot_in_progress", YesNo(node.Snapshots.IsTaking)),
+
         ("raft_held_rounds", held.Count),
         ("raft_read_rounds", node.ReadRounds),
         ("raft_elections_won", node.ElectionsWon),
@@ -109,4 +72,13 @@ internal sealed class RaftSection(GroupView group, HeldReplies held, ProxyConnec
         ("raft_cache_wait_usec", (long)node.LeaseStatistics.WaitTime.TotalMicroseconds),
         ("raft_cache_timeouts", node.LeaseStatistics.Timeouts),
     ];
+
+    private string Describe(Member member, GroupNode node)
+    {
+        var peer = node.Peers.Statistics.FirstOrDefault(one => one.Id == member.Id);
+        return $"id={member.Id},state={peer?.State.ToString().ToLowerInvariant() ?? "disconnected"},"
+            + $"voting={YesNo(member.Role == MemberRole.Voter)},addr={member.Peer.Host},port={member.Peer.Port},"
+            + $"client={group.AddressOf(member)},conn_errors={peer?.Errors ?? 0},conn_oks={peer?.Connects ?? 0},"
+            + $"match={group.MatchOf(member.Id)},waiting_bytes={peer?.WaitingBytes ?? 0}";
+    }
 }

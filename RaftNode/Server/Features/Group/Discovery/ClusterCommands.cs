@@ -6,6 +6,7 @@ using RaftNode.Store.Keys;
 using RaftNode.Store.Tables;
 using RedisLib.Resp;
 using RedisLib.Slots;
+using static RaftNode.Commands.NestedReply;
 
 namespace RaftNode.Server.Features.Group.Discovery;
 
@@ -16,7 +17,6 @@ namespace RaftNode.Server.Features.Group.Discovery;
 internal sealed class ClusterCommands(GroupView group, IReadOnlyList<Keyspace> databases)
 {
     private const CommandFlags Flags = CommandFlags.Loading | CommandFlags.Stale;
-    private const string Complexity = "O(N) of the members";
     private const int LastSlot = HashSlot.Count - 1;
 
     private static readonly string[] HelpText =
@@ -45,8 +45,6 @@ internal sealed class ClusterCommands(GroupView group, IReadOnlyList<Keyspace> d
         "HELP",
         "    Prints this help.",
     ];
-
-    private static ReadOnlySpan<byte> Off => "ERR This instance has cluster support disabled"u8;
 
     public IEnumerable<Command> Rows =>
     [
@@ -110,7 +108,7 @@ internal sealed class ClusterCommands(GroupView group, IReadOnlyList<Keyspace> d
     private Command Row(string name, int arity, CommandMethod method) =>
         new($"cluster|{name}", arity, CommandFlags.Stale, KeySpecification.None, context => Run(context, method))
         {
-            Summary = "", Since = "3.0.0", Complexity = Complexity,
+            Summary = "", Since = "3.0.0", Complexity = "O(N) of the members",
         };
 
     private void Run(CommandContext context, CommandMethod method)
@@ -121,7 +119,7 @@ internal sealed class ClusterCommands(GroupView group, IReadOnlyList<Keyspace> d
         }
         else
         {
-            context.Fail(Off);
+            context.Fail("ERR This instance has cluster support disabled"u8);
         }
     }
 
@@ -167,8 +165,7 @@ internal sealed class ClusterCommands(GroupView group, IReadOnlyList<Keyspace> d
                 keys.Add(key.ToArray());
             }
         });
-        context.Reply.WriteArrayHeader(keys.Count);
-        keys.ForEach(key => context.Reply.WriteBulkString(key));
+        context.Reply.Write(List([.. keys]));
     }
 
     private void Info(CommandContext context)
@@ -210,9 +207,7 @@ internal sealed class ClusterCommands(GroupView group, IReadOnlyList<Keyspace> d
         }
         else
         {
-            var replicas = group.Replicas.ToArray();
-            context.Reply.WriteArrayHeader(replicas.Length);
-            Array.ForEach(replicas, replica => context.Reply.WriteBulkString(LineOf(replica)));
+            context.Reply.Write(List([.. group.Replicas.Select(LineOf)]));
         }
     }
 
@@ -222,75 +217,30 @@ internal sealed class ClusterCommands(GroupView group, IReadOnlyList<Keyspace> d
         var masterId = !isMaster && group.Master is { } master ? group.NodeIdOf(master.Id) : "-";
         var flags = (member.Id == group.Id ? "myself," : "") + (isMaster ? "master" : "slave");
         var link = group.IsConnected(member.Id) ? "connected" : "disconnected";
-        var address = GroupAddress.Text(group.AddressOf(member));
-        return $"{group.NodeIdOf(member.Id)} {address}@{member.Peer.Port} {flags} {masterId} 0 0 {group.Term} "
+        return $"{group.NodeIdOf(member.Id)} {group.AddressOf(member).Unbracketed}@{member.Peer.Port} {flags} {masterId} 0 0 {group.Term} "
             + (isMaster ? $"{link} 0-{LastSlot}" : link);
     }
 
-    private void Slots(CommandContext context)
-    {
-        var reply = context.Reply;
-        if (group.Master is not { } master)
-        {
-            reply.WriteArrayHeader(0);
-            return;
-        }
+    private void Slots(CommandContext context) => context.Reply.Write(
+        group.Master is { } master ? List(List([0, LastSlot, SlotsNodeOf(master), .. group.Replicas.Select(SlotsNodeOf)])) : List());
 
-        Member[] members = [master, .. group.Replicas];
-        reply.WriteArrayHeader(1);
-        reply.WriteArrayHeader(2 + members.Length);
-        reply.WriteInteger(0);
-        reply.WriteInteger(LastSlot);
-        foreach (var member in members)
-        {
-            reply.WriteArrayHeader(4);
-            reply.WriteBulkString(member.Client.Host);
-            reply.WriteInteger(group.AddressOf(member).Port);
-            reply.WriteBulkString(group.NodeIdOf(member.Id));
-            reply.WriteArrayHeader(0);
-        }
-    }
+    private RespValue SlotsNodeOf(Member member) =>
+        List(member.Client.Host, group.AddressOf(member).Port, group.NodeIdOf(member.Id), List());
 
-    private void Shards(CommandContext context)
-    {
-        var reply = context.Reply;
-        reply.WriteArrayHeader(1);
-        reply.WriteMapHeader(2);
-        reply.WriteBulkString("slots");
-        reply.WriteArrayHeader(2);
-        reply.WriteInteger(0);
-        reply.WriteInteger(LastSlot);
-        reply.WriteBulkString("nodes");
-        reply.WriteArrayHeader(group.Members.Members.Length);
-        foreach (var member in group.Members.Members)
-        {
-            WriteShardNode(reply, member);
-        }
-    }
+    private void Shards(CommandContext context) =>
+        context.Reply.Write(List(Map(("slots", List(0, LastSlot)), ("nodes", group.Members.Members.Select(ShardsNodeOf)))));
 
-    private void WriteShardNode(RespWriter reply, Member member)
-    {
-        reply.WriteMapHeader(group.IsCallerEncrypted ? 8 : 7);
-        reply.WriteBulkString("id");
-        reply.WriteBulkString(group.NodeIdOf(member.Id));
-        reply.WriteBulkString("port");
-        reply.WriteInteger(group.AddressOf(member).Port);
-        if (group.IsCallerEncrypted)
-        {
-            // Clients with TLS differ in which of the two fields they read.
-            reply.WriteBulkString("tls-port");
-            reply.WriteInteger(group.AddressOf(member).Port);
-        }
+    private RespValue ShardsNodeOf(Member member) => Map(
+    [
+        ("id", group.NodeIdOf(member.Id)),
+        ("port", group.AddressOf(member).Port),
 
-        reply.WriteBulkString("ip");
-        reply.WriteBulkString(member.Client.Host);
-        reply.WriteBulkString("endpoint");
-        reply.WriteBulkString(member.Client.Host);
-        reply.WriteBulkString("role");
-        reply.WriteBulkString(member.Id == group.Master?.Id ? "master" : "replica");
-        reply.WriteBulkString("replication-offset");
-        reply.WriteInteger(member.Id == group.Id ? group.CommitIndex : group.MatchOf(member.Id));
-        reply.WriteBulkString("health");
-        reply.WriteBulkString(group.IsConnected(member.Id) ? "online" : "fail");
-    }
+        // Clients with TLS differ in which of the two fields they read.
+        .. group.IsCallerEncrypted ? [("tls-port", group.AddressOf(member).Port)] : Array.Empty<(string, object)>(),
+        ("ip", member.Client.Host),
+        ("endpoint", member.Client.Host),
+        ("role", member.Id == group.Master?.Id ? "master" : "replica"),
+        ("replication-offset", member.Id == group.Id ? group.CommitIndex : group.MatchOf(member.Id)),
+        ("health", group.IsConnected(member.Id) ? "online" : "fail"),
+    ]);
 }

@@ -1,7 +1,7 @@
-using System.Globalization;
 using RaftNode.Commands;
 using RaftNode.Raft.Membership;
 using RedisLib.Resp;
+using static RaftNode.Commands.NestedReply;
 
 namespace RaftNode.Server.Features.Group.Discovery;
 
@@ -40,23 +40,15 @@ internal sealed class SentinelCommands(GroupView group, SentinelEvents events)
 
     private void Address(CommandContext context)
     {
-        events.Know(context[2]);
-        if (group.Master is not { } master)
-        {
-            context.Reply.WriteNullArray();
-            return;
-        }
-
-        context.Reply.WriteArrayHeader(2);
-        context.Reply.WriteBulkString(master.Client.Host);
-        context.Reply.WriteBulkInteger(group.AddressOf(master).Port);
+        events.RememberName(context[2]);
+        context.Reply.Write(group.MasterAddress is var (host, port) ? List(host, $"{port}") : RespValue.NullArray);
     }
 
     private void Master(CommandContext context)
     {
         if (group.Master is { } master)
         {
-            WriteMaster(context.Reply, master, events.Know(context[2]));
+            context.Reply.Write(MasterOf(master, events.RememberName(context[2])));
         }
         else
         {
@@ -64,67 +56,37 @@ internal sealed class SentinelCommands(GroupView group, SentinelEvents events)
         }
     }
 
-    private void Masters(CommandContext context)
-    {
-        context.Reply.WriteArrayHeader(group.Master is null ? 0 : 1);
-        if (group.Master is { } master)
-        {
-            WriteMaster(context.Reply, master, SentinelEvents.UsualName);
-        }
-    }
+    private void Masters(CommandContext context) =>
+        context.Reply.Write(group.Master is { } master ? List(MasterOf(master, SentinelEvents.UsualName)) : List());
 
-    private void Replicas(CommandContext context)
-    {
-        var replicas = group.Replicas.ToArray();
-        context.Reply.WriteArrayHeader(replicas.Length);
-        foreach (var replica in replicas)
-        {
-            WriteFields(context.Reply, replica, GroupAddress.Text(group.AddressOf(replica)), "slave", [
-                ("master-link-status", group.IsConnected(replica.Id) ? "ok" : "err"),
-                ("master-host", group.MasterAddress?.Host ?? "?"),
-                ("master-port", Number(group.MasterAddress?.Port ?? 0)),
-                ("slave-priority", "100"),
-                ("slave-repl-offset", Number(group.MatchOf(replica.Id))),
-            ]);
-        }
-    }
+    private void Replicas(CommandContext context) => context.Reply.Write(Of(group.Replicas.Select(ReplicaOf)));
 
-    private void Sentinels(CommandContext context)
-    {
-        var others = group.Members.Members.Where(member => member.Id != group.Id).ToArray();
-        context.Reply.WriteArrayHeader(others.Length);
-        foreach (var other in others)
-        {
-            WriteFields(context.Reply, other, group.NodeIdOf(other.Id), "sentinel", []);
-        }
-    }
+    private void Sentinels(CommandContext context) => context.Reply.Write(
+        Of(group.Members.Members.Where(one => one.Id != group.Id).Select(other => FieldsOf(other, group.NodeIdOf(other.Id), "sentinel"))));
 
-    private void WriteMaster(RespWriter reply, Member master, string name) => WriteFields(reply, master, name, "master", [
-        ("config-epoch", Number(group.Term)),
-        ("num-slaves", Number(group.Members.Members.Length - 1)),
-        ("num-other-sentinels", Number(group.Members.Members.Length - 1)),
-        ("quorum", Number(group.Members.Quorum)),
+    private RespValue MasterOf(Member master, string name) => FieldsOf(
+        master, name, "master",
+        ("config-epoch", $"{group.Term}"),
+        ("num-slaves", $"{group.Members.Members.Length - 1}"),
+        ("num-other-sentinels", $"{group.Members.Members.Length - 1}"),
+        ("quorum", $"{group.Members.Quorum}"));
+
+    private RespValue ReplicaOf(Member replica) => FieldsOf(
+        replica, group.AddressOf(replica).Unbracketed, "slave",
+        ("master-link-status", group.IsConnected(replica.Id) ? "ok" : "err"),
+        ("master-host", group.MasterAddress?.Host ?? "?"),
+        ("master-port", $"{group.MasterAddress?.Port ?? 0}"),
+        ("slave-priority", "100"),
+        ("slave-repl-offset", $"{group.MatchOf(replica.Id)}"));
+
+    /// <summary>A sentinel sends numbers as text too.</summary>
+    private RespValue FieldsOf(Member member, string name, string kind, params (string Name, object Value)[] more) => Map(
+    [
+        ("name", name),
+        ("ip", member.Client.Host),
+        ("port", $"{group.AddressOf(member).Port}"),
+        ("runid", group.NodeIdOf(member.Id)),
+        ("flags", group.IsConnected(member.Id) ? kind : $"{kind},disconnected"),
+        .. more,
     ]);
-
-    private void WriteFields(RespWriter reply, Member member, string name, string kind, IReadOnlyList<(string Name, string Value)> more)
-    {
-        var isConnected = group.IsConnected(member.Id);
-        (string Name, string Value)[] fields =
-        [
-            ("name", name),
-            ("ip", member.Client.Host),
-            ("port", Number(group.AddressOf(member).Port)),
-            ("runid", group.NodeIdOf(member.Id)),
-            ("flags", isConnected ? kind : $"{kind},disconnected"),
-            .. more,
-        ];
-        reply.WriteMapHeader(fields.Length);
-        foreach (var (field, value) in fields)
-        {
-            reply.WriteBulkString(field);
-            reply.WriteBulkString(value);
-        }
-    }
-
-    private static string Number(long number) => number.ToString(CultureInfo.InvariantCulture);
 }

@@ -10,7 +10,7 @@ namespace RaftNode.Server.Features.Group.Discovery;
 /// </summary>
 internal sealed class SentinelEvents(GroupView group, ServerContext server)
 {
-    /// <summary>The name that clients use unless they are told otherwise.</summary>
+    /// <summary>The default name in clients and in sentinel.conf.</summary>
     public const string UsualName = "mymaster";
 
     /// <summary>
@@ -27,8 +27,8 @@ internal sealed class SentinelEvents(GroupView group, ServerContext server)
     private readonly HashSet<string> _names = new(StringComparer.Ordinal) { UsualName };
     private Member? _master;
 
-    /// <summary>Remembers what a client calls the group: it takes no notice of events about another name.</summary>
-    public string Know(ReadOnlySpan<byte> name)
+    /// <summary>Remembers and returns a client's name for the group. The client ignores events with another name.</summary>
+    public string RememberName(ReadOnlySpan<byte> name)
     {
         var text = Encoding.UTF8.GetString(name);
         if (_names.Count < MaxNames && name.Length <= MaxNameBytes)
@@ -58,7 +58,7 @@ internal sealed class SentinelEvents(GroupView group, ServerContext server)
         }
     }
 
-    /// <summary>Tells the subscribers with TLS, or those without, the ports of their kind.</summary>
+    /// <summary>Publishes to the subscribers with TLS, or to those without, with the ports of their kind.</summary>
     private void PublishSwitch(string name, Member former, Member master, bool isEncrypted)
     {
         string Words(Member member) => $"{member.Client.Host} {group.AddressOf(member, isEncrypted).Port}";
@@ -66,7 +66,7 @@ internal sealed class SentinelEvents(GroupView group, ServerContext server)
         Publish("+switch-master", $"{name} {Words(former)} {Words(master)}", IsMeant);
         foreach (var replica in group.Replicas)
         {
-            var address = GroupAddress.Text(group.AddressOf(replica, isEncrypted));
+            var address = group.AddressOf(replica, isEncrypted).Unbracketed;
             Publish("+slave", $"slave {address} {Words(replica)} @ {name} {Words(master)}", IsMeant);
         }
     }

@@ -45,9 +45,9 @@ internal sealed class MaintenanceNotifications(ServerContext server, GroupView g
 
     public void Forget(Session session) => _listeners.Remove(session);
 
-    public void SendFailingOver(long milliseconds) => Send(Reachable, "FAILING_OVER", NextNumber(), milliseconds, _ => Shards);
+    public void SendFailingOver(long milliseconds) => Send(NestedReply.Push("FAILING_OVER", NextNumber(), SecondsOf(milliseconds), Shards));
 
-    public void SendFailedOver() => Send(Reachable, "FAILED_OVER", NextNumber(), milliseconds: null, _ => Shards);
+    public void SendFailedOver() => Send(NestedReply.Push("FAILED_OVER", NextNumber(), Shards));
 
     /// <summary>Begins a new move. All its pushes have one number, so that a pool acts on it once.</summary>
     public void BeginMove()
@@ -65,36 +65,25 @@ internal sealed class MaintenanceNotifications(ServerContext server, GroupView g
         // Without an address a client connects anew as it is configured, which may lead here. Some parsers fail on an IPv6 address.
         // A role seeker has a connection to the leader already.
         var moving = Reachable.Where(listener => !listener.IsMoving && !GroupSession.Of(listener.Session).SeeksRole
-            && (listener.WantsAddress ? !leader.Client.Host.Contains(':') : isEnding)).ToList();
-        moving.ForEach(listener => listener.IsMoving = true);
-        Send(moving, "MOVING", _numberOfMove, milliseconds, listener =>
-            listener.WantsAddress ? GroupAddress.Text(group.AddressOf(leader, listener.Session.Socket.IsEncrypted)) : null);
+            && (listener.WantsAddress ? !leader.Client.Host.Contains(':') : isEnding));
+        foreach (var listener in moving)
+        {
+            listener.IsMoving = true;
+            var address = listener.WantsAddress ? group.AddressOf(leader, listener.Session.Socket.IsEncrypted).Unbracketed : null;
+            server.Outputs.WriterOf(listener.Session).Write(NestedReply.Push("MOVING", _numberOfMove, SecondsOf(milliseconds), address));
+        }
     }
+
+    private static long SecondsOf(long milliseconds) => (long)Math.Ceiling(TimeSpan.FromMilliseconds(milliseconds).TotalSeconds);
 
     /// <summary>Clients drop a number that they have seen. The clock keeps the numbers rising across members and restarts.</summary>
     private long NextNumber() => _number = Math.Max(_number + 1, server.State.RealNow);
 
-    private void Send(IEnumerable<Listener> listeners, string kind, long number, long? milliseconds, Func<Listener, string?> detailOf)
+    private void Send(RespValue push)
     {
-        foreach (var listener in listeners)
+        foreach (var listener in Reachable)
         {
-            var writer = server.Outputs.WriterOf(listener.Session);
-            writer.WritePushHeader(milliseconds is null ? 3 : 4);
-            writer.WriteBulkString(kind);
-            writer.WriteInteger(number);
-            if (milliseconds is { } time)
-            {
-                writer.WriteInteger((long)Math.Ceiling(TimeSpan.FromMilliseconds(time).TotalSeconds));
-            }
-
-            if (detailOf(listener) is { } detail)
-            {
-                writer.WriteBulkString(detail);
-            }
-            else
-            {
-                writer.WriteNull();
-            }
+            server.Outputs.WriterOf(listener.Session).Write(push);
         }
     }
 

@@ -21,7 +21,7 @@ internal sealed class RoleSeekers(ServerContext server, Action prompt)
     private long _answeredAt;
     private long _promptedAt;
 
-    /// <summary>Whether all have learnt this server's role, and have had time to act on it.</summary>
+    /// <summary>Whether all clients have learnt this server's role, and have had time to act on it.</summary>
     public bool HaveMoved => _unaware.Count == 0 && _asking.Count == 0 && server.State.RealNow - _answeredAt >= ReactionTime;
 
     public static bool IsRoleQuestion(Command command, in RespRequest request) =>
@@ -56,9 +56,7 @@ internal sealed class RoleSeekers(ServerContext server, Action prompt)
             return false;
         }
 
-        reply.WriteMapHeader(1);
-        reply.WriteBulkString(request[2]);
-        reply.WriteBulkString("no"u8);
+        reply.Write(NestedReply.Map((Encoding.ASCII.GetString(request[2]), "no")));
         return true;
     }
 

@@ -1,6 +1,5 @@
 using RaftNode.Commands;
 using RaftNode.Consensus;
-using RaftNode.Raft.Membership;
 using RaftNode.Server.Sessions;
 using RaftNode.Store.Keys;
 using RedisLib.Resp;
@@ -16,9 +15,6 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
     private readonly GroupSettings _settings = server.Configuration.Group;
     private readonly Outputs _outputs = server.Outputs;
     private readonly StoreState _state = server.State;
-
-    private static ReadOnlySpan<byte> TransactionFailed => "EXECABORT Transaction discarded because of previous errors."u8;
-
     private long _leaderSeenAt;
 
     /// <summary>Whether another server leads.</summary>
@@ -46,7 +42,7 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
         if (GroupSession.Of(session).Proxy is { Problem: not null } connection)
         {
             connections.Statistics.FailedRequests++;
-            connections.Close(connection);
+            connection.Close();
         }
     }
 
@@ -63,7 +59,7 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
     {
         if (group.IsServing || connection.Problem is not null || (connection.Watches && command.Name is "discard" or "unwatch" or "reset"))
         {
-            connections.Close(connection);
+            connection.Close();
         }
     }
 
@@ -71,68 +67,38 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
     /// <returns>False if the client is held until its connection can take the request.</returns>
     public bool TryForward(Session session, Command command, in RespRequest request, RespWriter reply)
     {
-        if (Connect(session, group.Leader!) is { } owed)
-        {
-            GroupSession.Of(session).Proxy!.HoldClient(owed);
-            return false;
-        }
-
-        Forward(session, command, request, reply);
-        return true;
-    }
-
-    /// <summary>Takes the next step towards a connection with the client's protocol and database.</summary>
-    /// <returns>Null if the connection is ready or has failed; else the number of owed replies at which to try again.</returns>
-    private int? Connect(Session session, Member leader)
-    {
+        var (client, leader) = (GroupSession.Of(session), group.Leader!);
         var tls = server.Settings.PrefersTls ? server.Settings.TlsContext : null;
-        if (GroupSession.Of(session).Proxy is { } earlier
-            && ((!earlier.LeadsTo(leader) || (earlier.Tls is null && tls is not null)) || earlier.User != session.User.Name))
+        if (client.Proxy is { } earlier && !earlier.Suits(leader, needsTls: tls is not null))
         {
             if (!earlier.IsQuiet)
             {
-                return 0;
+                earlier.HoldClient(untilOwed: 0);
+                return false;
             }
 
-            connections.Close(earlier);
+            earlier.Close();
         }
 
-        var connection = GroupSession.Of(session).Proxy ?? connections.Open(session, leader, group.AddressOf(leader, tls is not null), tls);
-        if (connection.Problem is not null || !connection.IsConnected)
+        var connection = client.Proxy ??= connections.Open(session, leader, group.AddressOf(leader, tls is not null), tls);
+        connections.Schedule(connection);
+        if (!connection.TryPrepare())
         {
-            return connection.Problem is null ? 0 : null;
+            return false;
         }
-
-        if (!connection.Exchange.IsPreparedFor(session.Version, session.Database))
-        {
-            connection.Exchange.Prepare(session.Version, session.Database, server.Settings.MemberCredentials, connection.User);
-            connections.SendLater(connection);
-            return 0;
-        }
-
-        return ProxyConnections.IsFull(connection) ? ProxyConnections.MaxOwed / 2 : null;
-    }
-
-    private void Forward(Session session, Command command, in RespRequest request, RespWriter reply)
-    {
-        GroupSession.Of(session).IsReadRefused = false;
 
         // Later reads at this follower have to see this write.
-        GroupSession.Of(session).ConfirmedReads = default;
+        (client.IsReadRefused, client.ConfirmedReads) = (false, default);
         if (session.Transaction is { } transaction)
         {
-            Forward(session, transaction, reply);
+            Forward(session, connection, transaction, reply);
         }
-        else if (!TryRefuse(session, reply))
+        else if (!TryRefuse(session, connection, reply))
         {
-            var connection = GroupSession.Of(session).Proxy!;
-            var mayTakeLong = command.Flags.Has(CommandFlags.Blocking) || command.Name == WaitCommand.Name
-                || request.Bytes >= _settings.LongRequestBytes;
-            var answered = server.Tracking.IsOn ? server.Tracking.NoteForwarded(session, server.Commands, [request]) : null;
-            connection.Exchange.Ask(request, UseOfReply(session), mayTakeLong, session.Span?.Id, SubscribersOf(command, request), answered);
-            connection.Watches |= command.Name == "watch";
-            Sent(connection);
+            Forward(session, connection, command, request);
         }
+
+        return true;
     }
 
     /// <summary>
@@ -141,31 +107,36 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
     /// </summary>
     private static bool ForwardsWithoutProxy(Session session, Command command) =>
         GroupSession.Of(session) is { Proxy: null or { Problem: null } } client
-            && (client.IsEscorted || command.Flags.Has(CommandFlags.ChangesRole)
-            || (command.Flags.Has(CommandFlags.MayReplicate | CommandFlags.PubSub) && session.Transaction is null));
+            && (client.IsEscorted || command.Flags.Has(CommandFlags.ChangesRole) || (Publishes(command) && session.Transaction is null));
 
-    /// <summary>Counts this server's subscribers, which are added to the leader's: clients publish where they subscribe.</summary>
-    private Func<int>? SubscribersOf(Command command, in RespRequest request)
-    {
-        if (!command.Flags.Has(CommandFlags.MayReplicate | CommandFlags.PubSub))
-        {
-            return null;
-        }
-
-        var (channel, isOfShard) = (request[1].ToArray(), command.Name == "spublish");
-        return () => server.Publisher.CountSubscribers(channel, isOfShard);
-    }
+    private static bool Publishes(Command command) => command.Flags.Has(CommandFlags.MayReplicate | CommandFlags.PubSub);
 
     private static ReplyUse UseOfReply(Session session) => session.Replies == ReplyMode.On ? ReplyUse.Client : ReplyUse.None;
 
-    private void Forward(Session session, Transaction transaction, RespWriter reply)
+    /// <summary>Whether a command is about this server or connection, so that the leader cannot answer it.</summary>
+    private static bool IsLocal(Command command) => !command.UsesData && command.Name is not ("echo" or "ping" or "time");
+
+    /// <summary>Counts this server's subscribers, which are added to the leader's: clients publish where they subscribe.</summary>
+    private Func<int> SubscribersOf(byte[] channel, bool isOfShard) => () => server.Publisher.CountSubscribers(channel, isOfShard);
+
+    private void Forward(Session session, ProxyConnection connection, Command command, in RespRequest request)
+    {
+        var mayTakeLong = command.Flags.Has(CommandFlags.Blocking) || command.Name == WaitCommand.Name
+            || request.Bytes >= _settings.LongRequestBytes;
+        var subscribers = Publishes(command) ? SubscribersOf(request[1].ToArray(), isOfShard: command.Name == "spublish") : null;
+        var answered = server.Tracking.IsOn ? server.Tracking.NoteForwarded(session, server.Commands, [request]) : null;
+        connection.Exchange.Ask(request, UseOfReply(session), mayTakeLong, session.Span?.Id, subscribers, answered);
+        NoteAsked(connection, watches: connection.Watches || command.Name == "watch");
+    }
+
+    private void Forward(Session session, ProxyConnection connection, Transaction transaction, RespWriter reply)
     {
         // Keys that were watched while this server led may have changed elsewhere.
         var hasChanged = session.Kept<KeyWatch>().IsBroken || session.Kept<KeyWatch>().IsOn;
         session.EndTransaction();
         if (transaction.HasFailed)
         {
-            _outputs.Fail(reply, TransactionFailed);
+            _outputs.Fail(reply, Transaction.Failed);
         }
         else if (transaction.Requests.Select(request => server.Commands.Find(request)!).FirstOrDefault(IsLocal) is { } own)
         {
@@ -177,45 +148,40 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
         {
             reply.WriteNullArray();
         }
-        else if (!TryRefuse(session, reply))
+        else if (!TryRefuse(session, connection, reply))
         {
-            var connection = GroupSession.Of(session).Proxy!;
             connection.Exchange.Ask(
                 transaction.Requests, UseOfReply(session), transaction.Bytes >= _settings.LongRequestBytes, session.Span?.Id,
                 server.Tracking.NoteForwarded(session, server.Commands, transaction.Requests));
-            connection.Watches = false;
-            Sent(connection);
-            return;
+            NoteAsked(connection, watches: false);
         }
 
-        if (GroupSession.Of(session).Proxy is { Watches: true } watching)
+        // The leader would go on watching keys for a transaction that has ended here.
+        if (GroupSession.Of(session).Proxy is { Watches: true })
         {
-            connections.Close(watching);
+            connection.Close();
             session.Kept<KeyWatch>().IsBroken = false;
         }
     }
 
-    /// <summary>Whether a command is about this server or connection, so that the leader cannot answer it.</summary>
-    private static bool IsLocal(Command command) => !command.UsesData && command.Name is not ("echo" or "ping" or "time");
-
-    private void Sent(ProxyConnection connection)
+    private void NoteAsked(ProxyConnection connection, bool watches)
     {
         connections.Statistics.Requests++;
-        connections.SendLater(connection);
+        connection.Watches = watches;
+        connection.NoteAsked();
     }
 
-    /// <summary>Tells a client that the leader cannot be asked, if it cannot; the next request tries again.</summary>
-    private bool TryRefuse(Session session, RespWriter reply)
+    /// <summary>Answers with the problem of a failed connection. The next request tries the leader again.</summary>
+    private bool TryRefuse(Session session, ProxyConnection connection, RespWriter reply)
     {
-        if (GroupSession.Of(session).Proxy is not { Problem: { } problem } connection)
+        if (connection.Problem is not { } problem)
         {
             return false;
         }
 
         DropFailedConnection(session);
         _outputs.Fail(
-            reply,
-            Errors.BytesOf($"NOTLEADER Failed to proxy command: the leader at {connection.Address} cannot be asked: {problem}"));
+            reply, Errors.BytesOf($"NOTLEADER Failed to proxy command: the leader at {connection.Address} cannot be asked: {problem}"));
         return true;
     }
 }

@@ -3,7 +3,7 @@ namespace RaftNode.Server.Features.Group.Proxying;
 /// <summary>The treatment of a connection's requests where another server leads.</summary>
 internal enum Forwarding
 {
-    /// <summary>The requests are forwarded, if <c>raft.follower-proxy</c> has it.</summary>
+    /// <summary>The requests are forwarded, if <c>raft.follower-proxy</c> is on.</summary>
     Yes,
 
     /// <summary>The requests come from a follower. They are forwarded one more time at most.</summary>

@@ -17,10 +17,10 @@ internal readonly record struct OwedReply(ReplyUse Use, int HiddenBefore, bool M
 /// <summary>The use of a reply from the leader.</summary>
 internal enum ReplyUse
 {
-    /// <summary>The client gets it.</summary>
+    /// <summary>The client gets the reply.</summary>
     Client,
 
-    /// <summary>The client does not want it, after CLIENT REPLY.</summary>
+    /// <summary>The client wants no reply, after CLIENT REPLY.</summary>
     None,
 
     /// <summary>The reply answers this server's own set-up of the connection. An error ends the connection.</summary>

@@ -36,12 +36,12 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
     /// <summary>Whether the replies to <see cref="Prepare"/> are still owed.</summary>
     public bool IsPreparing => _owed.TryPeek(out var next) && next.Use == ReplyUse.Own;
 
-    /// <summary>Whether the next reply may take as long as it takes.</summary>
+    /// <summary>Whether the next reply has no deadline, as that of BLPOP.</summary>
     public bool MayTakeLong => _owed.TryPeek(out var next) && next.MayTakeLong;
 
     public bool OwesWhatMayTakeLong => _owed.Any(static owed => owed.MayTakeLong);
 
-    /// <summary>Why the leader does not serve this server, or null.</summary>
+    /// <summary>The leader's error for the set-up of the connection, or null.</summary>
     public string? Refusal { get; private set; }
 
     public ReadOnlySpan<byte> Unsent => _requests.Written.Span[_sent..];
@@ -72,25 +72,25 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
     {
         if (_version is null)
         {
-            AskForSelf(["HELLO", NumberOf(version), "AUTH", member.User, member.Password]);
+            AskForSelf("HELLO", NumberOf(version), "AUTH", member.User, member.Password);
 
             // A former leader knows the next one. Two members that take each other for the leader must not forward for ever.
-            AskForSelf(["RAFT.PROXY", isLast ? "NO" : "ONCE"]);
+            AskForSelf("RAFT.PROXY", isLast ? "NO" : "ONCE");
         }
         else if (_version != version)
         {
-            AskForSelf(["HELLO", NumberOf(version)]);
+            AskForSelf("HELLO", NumberOf(version));
         }
 
         if (_database != database)
         {
-            AskForSelf(["SELECT", $"{database}"]);
+            AskForSelf("SELECT", $"{database}");
         }
 
         // The leader judges the calls of scripts, so it needs the client's user.
         if (_version is null && ByteText.Decode(AclText.Encode(user)) is var name && name != member.User)
         {
-            AskForSelf(["RAFT.AS", name]);
+            AskForSelf("RAFT.AS", name);
         }
 
         (_version, _database) = (version, database);
@@ -119,8 +119,8 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
         Owe(use, hidden, mayTakeLong, answered: answered);
     }
 
-    /// <summary>Takes in what has come from the leader.</summary>
-    /// <exception cref="RespProtocolException">These are no replies.</exception>
+    /// <summary>Takes in the leader's bytes.</summary>
+    /// <exception cref="RespProtocolException">The bytes are no replies.</exception>
     public void Feed(ReadOnlySpan<byte> bytes)
     {
         while (!bytes.IsEmpty)
@@ -222,9 +222,9 @@ internal sealed class ProxyExchange(Func<RespWriter> client, Action<RespWriter, 
         return 1;
     }
 
-    private void AskForSelf(params IReadOnlyList<string> words)
+    private void AskForSelf(params ReadOnlySpan<string> words)
     {
-        Write([.. words]);
+        Write(words);
         Owe(ReplyUse.Own, hiddenBefore: 0, mayTakeLong: false);
     }
 

@@ -5,7 +5,7 @@ internal sealed class ProxyStatistics
 {
     public long Requests { get; set; }
 
-    /// <summary>The requests that the leader could not be asked, and that were not executed.</summary>
+    /// <summary>The requests that did not reach the leader, and were not executed.</summary>
     public long FailedRequests { get; set; }
 
     /// <summary>The requests to which no reply came; they may have been executed.</summary>

@@ -14,7 +14,7 @@ internal static class MemberAccess
         Setting.Text("raft.password", () => server.MemberPassword, value => server.MemberPassword = value) with { IsSecret = true },
     ];
 
-    /// <summary>Returns the reason why members could not do so if the group had these users, or null.</summary>
+    /// <summary>Returns the reason why members could not sign in if the group had these users, or null.</summary>
     public static string? ProblemWith(ServerContext server, UserChanges changes)
     {
         var (name, password) = server.Settings.MemberCredentials;

@@ -50,7 +50,7 @@ internal sealed class GroupImport : IDisposable
         Close = Dispose,
     };
 
-    private GroupLifecycle Group => _server.Replication.Lifecycle;
+    private GroupLifecycle Group => _server.Group.Lifecycle;
 
     private string Stage => _link.Phase switch
     {

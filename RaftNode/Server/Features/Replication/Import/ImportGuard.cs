@@ -23,7 +23,7 @@ internal sealed class ImportGuard(ServerContext server, ImportRecord record, Fun
         }
 
         var flags = Transaction.FlagsOf(session, command);
-        return flags.Has(CommandFlags.Write) && server.Replication.Lifecycle.Node?.Lead is not null ? ReadOnly
+        return flags.Has(CommandFlags.Write) && server.Group.Lifecycle.Node?.Lead is not null ? ReadOnly
             : flags.Has(CommandFlags.ReadOnly) && record.State.IsLoading ? Loading
             : command.Name is "sync" or "psync" && !MayServeReplicas ? NoLink
             : null;

@@ -1,6 +1,5 @@
 using RaftNode.Commands;
 using RaftNode.Server.Features.Replication.Shared;
-using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
@@ -10,7 +9,8 @@ internal sealed class MasterReport(
 {
     public InfoSection Section => new("Replication", upstream is null ? OfMember : OfServer);
 
-    public Command Role => ReplicationRows.Role(context => WriteRole(context.Reply));
+    public Command Role => ReplicationRows.Role(() => history.IsRelaying ? upstream!.Role : ReplicationRows.MasterRole(
+        history.Offset, feed.Replicas.Where(one => one.IsOnline).Select(one => (one.Host, one.Options.Port, one.Acknowledged ?? 0))));
 
     private AttachedReplica[] Replicas => Array.FindAll(feed.Replicas, static replica => !replica.IsEnded);
 
@@ -37,28 +37,6 @@ internal sealed class MasterReport(
         ("external_replid", history.Id),
         ("external_repl_offset", history.Offset),
     ];
-
-    private void WriteRole(RespWriter reply)
-    {
-        if (history.IsRelaying)
-        {
-            upstream!.WriteRole(reply);
-            return;
-        }
-
-        reply.WriteArrayHeader(3);
-        reply.WriteBulkString("master");
-        reply.WriteInteger(history.Offset);
-        var online = Array.FindAll(feed.Replicas, static replica => replica.IsOnline);
-        reply.WriteArrayHeader(online.Length);
-        foreach (var replica in online)
-        {
-            reply.WriteArrayHeader(3);
-            reply.WriteBulkString(replica.Host);
-            reply.WriteBulkInteger(replica.Options.Port);
-            reply.WriteBulkInteger(replica.Acknowledged ?? 0);
-        }
-    }
 
     private static string Describe(AttachedReplica replica) => $"ip={replica.Host},port={replica.Options.Port},state={replica.State},"
         + $"offset={replica.Acknowledged ?? 0},lag={(replica.IsOnline ? (long)replica.Silence.TotalSeconds : 0)}";

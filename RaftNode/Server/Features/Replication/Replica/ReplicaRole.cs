@@ -54,22 +54,16 @@ internal sealed class ReplicaRole : IUpstream, IDisposable
         ("replica_announced", _settings.IsAnnounced ? 1 : 0),
     ];
 
-    public void WriteRole(RespWriter reply)
+    public RespValue Role => ReplicationRows.ReplicaRole(Master!.Value, LinkState, IsLinkUp ? _target.AcknowledgedOffset : -1);
+
+    private string LinkState => _link.Phase switch
     {
-        reply.WriteArrayHeader(5);
-        reply.WriteBulkString("slave");
-        reply.WriteBulkString(Master!.Value.Host);
-        reply.WriteInteger(Master.Value.Port);
-        reply.WriteBulkString(_link.Phase switch
-        {
-            LinkPhase.Connecting => "connecting",
-            LinkPhase.Handshake => "handshake",
-            LinkPhase.Transfer or LinkPhase.Loading => "sync",
-            LinkPhase.Streaming => "connected",
-            _ => "connect",
-        });
-        reply.WriteInteger(IsLinkUp ? _target.AcknowledgedOffset : -1);
-    }
+        LinkPhase.Connecting => "connecting",
+        LinkPhase.Handshake => "handshake",
+        LinkPhase.Transfer or LinkPhase.Loading => "sync",
+        LinkPhase.Streaming => "connected",
+        _ => "connect",
+    };
 
     public void Follow(HostAndPort master, Action<string?>? failover = null)
     {

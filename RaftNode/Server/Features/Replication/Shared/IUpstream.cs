@@ -18,8 +18,8 @@ internal interface IUpstream
     /// <summary>A replica's lines of INFO, from <c>role</c> to the one before <c>connected_slaves</c>.</summary>
     IEnumerable<(string Name, object Value)> Info { get; }
 
-    /// <summary>Writes a replica's reply to ROLE.</summary>
-    void WriteRole(RespWriter reply);
+    /// <summary>A replica's reply to ROLE.</summary>
+    RespValue Role { get; }
 
     /// <summary>Makes this server a replica.</summary>
     /// <param name="master">The master.</param>

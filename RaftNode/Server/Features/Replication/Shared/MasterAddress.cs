@@ -6,9 +6,6 @@ namespace RaftNode.Server.Features.Replication.Shared;
 /// <summary>The two words of <c>replicaof</c>, as a setting and as a command.</summary>
 internal static class MasterAddress
 {
-    /// <summary>The longest name that DNS has.</summary>
-    private const int MaxHostLength = 255;
-
     /// <summary>Reads a master, which is null for NO ONE. Returns the problem, or null.</summary>
     public static string? Parse(string host, string port, out HostAndPort? master)
     {
@@ -24,7 +21,8 @@ internal static class MasterAddress
         }
 
         // The host is written to INFO and redis.conf as it is.
-        if (host.Length is 0 or > MaxHostLength || !host.All(letter => char.IsLetterOrDigit(letter) || ".-_:%[]".Contains(letter)))
+        if (host.Length is 0 or > HostAndPort.MaxHostLength
+            || !host.All(letter => char.IsLetterOrDigit(letter) || ".-_:%[]".Contains(letter)))
         {
             return "Invalid master host: give a host name or an IP address";
         }

@@ -6,8 +6,11 @@ using RaftNode.Server.Requests;
 namespace RaftNode.Server.Features;
 
 /// <summary>The Raft group's part in each round of the event loop.</summary>
-internal interface IReplication : IDisposable
+internal interface IGroup : IDisposable
 {
+    /// <summary>The first poller token of the group's sockets, which lie between those of clients and those of listeners.</summary>
+    const int FirstToken = 1 << 28;
+
     /// <summary>The door for requests; null on a server without <c>raft.enabled</c>.</summary>
     IGroupGate? Gate { get; }
 
@@ -39,8 +42,8 @@ internal interface IReplication : IDisposable
     /// <summary>Begins to hand over the lead and the clients, until <see cref="MayEnd"/>. Returns false if there is no need.</summary>
     bool TryBeginEnding();
 
-    /// <summary>Serves a socket that is ready, if the token is one of the group's.</summary>
-    bool TryServe(int token, Readiness readiness);
+    /// <summary>Serves a ready socket of the group: one between members, or one on which a follower forwards.</summary>
+    void Serve(int token, Readiness readiness);
 
     /// <summary>Ends a round: after the commands have run, and before replies are sent.</summary>
     void EndRound();

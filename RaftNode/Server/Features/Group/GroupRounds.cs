@@ -15,10 +15,10 @@ using RaftNode.Transport;
 namespace RaftNode.Server.Features.Group;
 
 /// <summary>Proposes the changes of each round of the event loop, and holds its replies until the group has agreed.</summary>
-internal sealed class GroupReplication(
+internal sealed class GroupRounds(
     ServerContext server, GroupLifecycle lifecycle, GroupView group, GroupUsers users, GroupGate gate, ProxyConnections proxies,
     LongRequests longRequests, GroupBlockedClients waits, Handover handover, MaintenanceWindow maintenance,
-    LeasedCaches caches, Action announceLeader) : IReplication, IEffectFollower
+    LeasedCaches caches, Action announceLeader) : IGroup, IEffectFollower
 {
     /// <summary>
     /// The rounds that wait for agreement at a time. Requests that arrive meanwhile form the next one, so batches grow under load and a
@@ -35,8 +35,6 @@ internal sealed class GroupReplication(
     private readonly HeldReplies _held = server.Held;
     private readonly StoreState _state = server.State;
 
-    /// <summary>The term to which the held replies belong; null while this server does not serve.</summary>
-    private LeaderTerm? _lead;
     private bool _isEnding;
     private long? _endsAt;
 
@@ -50,7 +48,7 @@ internal sealed class GroupReplication(
 
     public GroupMetrics? Metrics => GroupMetricsCollector.Collect(group, _held);
 
-    public bool MayRemove => !group.IsOn || (_lead is { MayWrite: true } && !handover.HoldsCommands);
+    public bool MayRemove => !group.IsOn || gate.TakesWrites;
 
     public long LogBytes => lifecycle.Node?.Core.CachedBytes ?? 0;
 
@@ -62,15 +60,16 @@ internal sealed class GroupReplication(
         && (proxies.Owed == 0 || _endsAt + LongestDrain <= _state.RealNow)
         && (maintenance.IsDrained || _endsAt + server.Configuration.Group.MovingMilliseconds <= _state.RealNow);
 
-    public bool TryServe(int token, Readiness readiness)
+    public void Serve(int token, Readiness readiness)
     {
-        if (!PeerTransport.Owns(token))
+        if (PeerTransport.Owns(token))
         {
-            return proxies.TryServe(token, readiness);
+            lifecycle.Node?.Peers.Ready(token, readiness, lifecycle.Node.Now);
         }
-
-        lifecycle.Node?.Peers.Ready(token, readiness, lifecycle.Node.Now);
-        return true;
+        else
+        {
+            proxies.Serve(token, readiness);
+        }
     }
 
     public void Take(Effects effects)
@@ -86,7 +85,7 @@ internal sealed class GroupReplication(
             throw new IOException("A command or transaction has changed more than 2 GB, which the log of the group cannot take");
         }
 
-        _lead!.Add(effects);
+        gate.Lead!.Add(effects, _state.Now);
     }
 
     public void EndRound()
@@ -105,7 +104,7 @@ internal sealed class GroupReplication(
 
         // A term that has just ended still answers the rounds that it has committed.
         ReleaseAgreed();
-        if (lifecycle.Node?.Lead != _lead)
+        if (lifecycle.Node?.Lead != gate.Lead)
         {
             Switch(lifecycle.Node?.Lead);
         }
@@ -121,7 +120,7 @@ internal sealed class GroupReplication(
 
         if (handover.IsOn)
         {
-            handover.Step(isQuiet: _lead is { HasUnproposed: false } && _held is { Count: 0, HasCurrent: false });
+            handover.Step(isQuiet: gate.Lead is { HasUnproposed: false } && _held is { Count: 0, HasCurrent: false });
         }
 
         gate.Step();
@@ -137,7 +136,7 @@ internal sealed class GroupReplication(
         }
 
         maintenance.BeginEnding();
-        if (!handover.IsOn && (_lead is null || group.Members.VoterCount < 2 || !group.ReachesMajority))
+        if (!handover.IsOn && (gate.Lead is null || group.Members.VoterCount < 2 || !group.ReachesMajority))
         {
             _isEnding = !maintenance.IsDrained;
             _endsAt = _isEnding ? _state.RealNow : null;
@@ -158,7 +157,8 @@ internal sealed class GroupReplication(
     /// <summary>Proposes the changes of the round, and gives its replies the list of what they wait for.</summary>
     private bool TryPropose()
     {
-        if (_lead is not { } lead || (_held.Count >= MaxOpenRounds && !lead.HasMemberChange) || !(_held.HasCurrent || lead.HasUnproposed))
+        if (gate.Lead is not { } lead || (_held.Count >= MaxOpenRounds && !lead.HasMemberChange)
+            || !(_held.HasCurrent || lead.HasUnproposed))
         {
             return false;
         }
@@ -182,16 +182,16 @@ internal sealed class GroupReplication(
 
     private void ReleaseAgreed()
     {
-        if (_lead is { } lead)
+        if (gate.Lead is { } lead)
         {
             _held.Release(lead.Reached);
         }
     }
 
-    /// <summary>Begins or ends to serve.</summary>
+    /// <summary>Begins or ends the service of a term.</summary>
     private void Switch(LeaderTerm? lead)
     {
-        _lead = lead;
+        gate.Lead = lead;
         _held.IsOn = lead is not null;
 
         // A follower's keys expire by the log, not by its clock.
