@@ -56,16 +56,12 @@ public sealed class ClusterPlanTests
     [InlineData("127.0.0.2", 3, "h:1: CLUSTER REPLICATE id3")]
     [InlineData("127.0.0.3", 4, "h:1: CLUSTER REPLICATE id3")]
     [InlineData("127.0.0.3", 3, null)]
-    public void A_replica_that_connects_to_a_former_address_of_its_master_is_pointed_at_it_again(string host, int port, string? step)
-    {
-        var moved = new RedisEndpoint("127.0.0.3", 3);
-        var master = Line(3, slots: new SlotRange(0, 8191)) with { Endpoint = moved };
-        ClusterNode[] all = [Line(1, masterId: "id3"), Line(2, slots: new SlotRange(8192, 16383)), master];
-        var role = new RoleReply(NodeRole.Replica, new RedisEndpoint(host, port), IsLinkUp: false, IsCopying: false, 0, []);
-        ClusterNodeReport[] reports = [Report(1, all) with { Role = role }, Report(2, all), Report(3, all) with { Endpoint = moved }];
+    public void A_replica_that_connects_to_a_former_address_of_its_master_is_pointed_at_it_again(string host, int port, string? step) =>
+        Assert.Equal(step, ClusterPlan.Next(Specification, CutOff(new(host, port), isCopying: false)).SingleOrDefault()?.ToString());
 
-        Assert.Equal(step, ClusterPlan.Next(Specification, reports).SingleOrDefault()?.ToString());
-    }
+    [Fact]
+    public void A_replica_that_is_copying_from_another_port_of_its_master_is_left_alone() =>
+        Assert.Empty(ClusterPlan.Next(Specification, CutOff(new("127.0.0.3", 4), isCopying: true)));
 
     [Fact]
     public void Slots_that_nobody_serves_after_an_interrupted_formation_are_given_out()
@@ -164,6 +160,16 @@ public sealed class ClusterPlanTests
         ClusterNode gone = Line(1, slots: new SlotRange(0, 8191)) with { Id = "gone" };
         ClusterNode[] all = [Line(1), Line(2, slots: new SlotRange(8192, 16383)), Line(3, masterId: "gone"), Line(4, masterId: "gone"), gone];
         return [Report(1, all), Report(2, all), Report(3, all) with { Copy = copy3 }, Report(4, all) with { Copy = copy4 }];
+    }
+
+    /// <summary>Node 1 is a replica without a link to its master, node 3, which is administered at 127.0.0.3:3.</summary>
+    private static ClusterNodeReport[] CutOff(RedisEndpoint dialled, bool isCopying)
+    {
+        var moved = new RedisEndpoint("127.0.0.3", 3);
+        var master = Line(3, slots: new SlotRange(0, 8191)) with { Endpoint = moved };
+        ClusterNode[] all = [Line(1, masterId: "id3"), Line(2, slots: new SlotRange(8192, 16383)), master];
+        var role = new RoleReply(NodeRole.Replica, dialled, IsLinkUp: false, isCopying, 0, []);
+        return [Report(1, all) with { Role = role }, Report(2, all), Report(3, all) with { Endpoint = moved }];
     }
 
     private static TopologyNode Node(int port, int busPort = 0) => new(new RedisEndpoint("h", port), busPort);
