@@ -91,6 +91,9 @@ public sealed class SwitchTests : IAsyncLifetime
 
         await writer.WaitForAsync(20);
         Assert.Equal(new WriteCounts(), await writer.CountAsync());
+
+        // The client repeats a refused write, which mostly succeeds. Only the server's count shows each refusal.
+        Assert.DoesNotContain("READONLY", await _source.AskAsync("INFO", "errorstats"), StringComparison.Ordinal);
         await AssertOnlyWritableAsync(_source);
     }
 
