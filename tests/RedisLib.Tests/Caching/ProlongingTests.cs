@@ -88,6 +88,26 @@ public sealed class ProlongingTests
         }
     }
 
+    [Fact]
+    public async Task A_hybrid_entry_whose_renewal_has_failed_is_renewed_by_the_next_read()
+    {
+        var sent = new List<string>();
+        await using var server = new ScriptedTopology { Answer = Answer };
+        var entries = new EntryStore(server, "", _clock);
+        var copy = Entry.NewValue([7]).With([], _sliding);
+
+        entries.Slide("key", copy);
+        entries.Slide("key", copy);
+
+        Assert.Equal(["PTTL", "PTTL", "EVAL"], sent);
+
+        RespValue Answer(RedisCommand command)
+        {
+            sent.Add(command.Name);
+            return sent.Count > 1 ? RespValue.Integer(1) : throw new RedisServerException("LOADING", "LOADING the data", default);
+        }
+    }
+
     private async Task RefreshAsync(int times, Action atFirstExpiry)
     {
         await using var server = new ScriptedTopology { Answer = Answer };

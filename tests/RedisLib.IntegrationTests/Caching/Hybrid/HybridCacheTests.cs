@@ -133,19 +133,14 @@ public abstract class HybridCacheTests(Instances instances)
         }
     }
 
-    [Theory]
-    [InlineData(None)]
-    [InlineData(DisableDistributedCache)]
-    public async Task A_computed_entry_that_is_not_read_ends_after_its_sliding_time(HybridCacheEntryFlags flags)
+    [Fact]
+    public async Task A_computed_entry_is_stored_for_its_sliding_time_and_a_quarter()
     {
-        var sliding = TimeSpan.FromMilliseconds(40);
-        var options = new HybridCacheEntryOptions { Flags = flags }.WithSlidingExpiration(sliding);
+        var options = new HybridCacheEntryOptions { Expiration = TimeSpan.FromDays(1) }.WithSlidingExpiration(TimeSpan.FromMinutes(40));
+
         await First.GetOrCreateAsync(Key, _ => ValueTask.FromResult("value"), options);
-        var storedAt = TimeProvider.System.GetTimestamp();
 
-        await Eventually.Is(() => TimeProvider.System.GetElapsedTime(storedAt) > 2 * sliding);
-
-        Assert.Null(await First.PeekAsync(Key));
+        Assert.InRange(await instances.ExecuteAsync("TTL", StoredKey), 49 * 60, 50 * 60);
     }
 
     /// <summary>Waits until the first instance has heard of a removal of the wildcard, the only tag that it may have in memory.</summary>
