@@ -18,7 +18,7 @@ internal sealed class CacheSource : IAsyncDisposable
     /// <summary>The pause before the next link after a lost one: short beside a failover.</summary>
     private static readonly TimeSpan PauseAfterLoss = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The pause before the next link after a refusal, which lasts until the server gets other rights or a new version.</summary>
+    /// <summary>The pause before the next try after a refusal, which lasts until the server gets other rights or a new version.</summary>
     private static readonly TimeSpan PauseAfterRefusal = TimeSpan.FromSeconds(10);
 
     /// <summary>The wait for the server to take a lease back. By then a lease of the default length has ended anyway.</summary>
@@ -35,6 +35,9 @@ internal sealed class CacheSource : IAsyncDisposable
 
     /// <summary>Whether the server does not know HPTTL. The fields of its hashes then never expire.</summary>
     private volatile bool _lacksFieldTimes;
+
+    /// <summary>The time, in ticks, until which hashes are not stored: the user may not ask when their fields expire.</summary>
+    private long _hashesRefusedUntil = long.MinValue;
     private TimeSpan _renewalPause = MinRenewalPause;
     private long _invalidations;
     private int _wantedRenewals;
@@ -61,6 +64,11 @@ internal sealed class CacheSource : IAsyncDisposable
     /// <returns>The entry for <see cref="FillAsync"/>, or null for a plain read.</returns>
     public CacheEntry? BeginFill(string key, ReadOnlySpan<string> fields)
     {
+        if (!fields.IsEmpty && _cache.Now.Ticks < Volatile.Read(ref _hashesRefusedUntil))
+        {
+            return null;
+        }
+
         _lease.WasUsed = true;
         if (_route is null || _ended.Task.IsCompleted)
         {
@@ -92,14 +100,16 @@ internal sealed class CacheSource : IAsyncDisposable
                 replies = replies[..^1];
             }
 
-            if (replies.FirstOrDefault(reply => reply.IsError) is not { IsError: true } error)
+            var firstError = Array.FindIndex(replies, reply => reply.IsError);
+            if (firstError < 0)
             {
                 var life = EntryLife.Of(value, replies.AsSpan(prelude.Length + 1), _cache.Protocol.LifeOfAbsence);
                 _cache.Table.Complete(fill, value, (askedAt + life) ?? TimeSpan.MaxValue);
             }
-            else if (!value.IsError && WithheldCommand.Is(error))
+            else if (!value.IsError && WithheldCommand.Is(replies[firstError]))
             {
-                End(refusal: error.AsString());
+                // HPTTL follows the read and PTTL.
+                TakeRefusal(replies[firstError].AsString(), isOfFieldTimes: firstError == prelude.Length + 2);
             }
 
             return value;
@@ -229,6 +239,20 @@ internal sealed class CacheSource : IAsyncDisposable
         RedisException => null,
         _ => failure.Message,
     });
+
+    /// <summary>Only hashes need the times of fields. Any other refusal of a fill concerns all keys.</summary>
+    private void TakeRefusal(string reason, bool isOfFieldTimes)
+    {
+        if (isOfFieldTimes)
+        {
+            Volatile.Write(ref _hashesRefusedUntil, (_cache.Now + PauseAfterRefusal).Ticks);
+            _cache.TellRefusalOfHashes(_link.Endpoint, reason);
+        }
+        else
+        {
+            End(reason);
+        }
+    }
 
     private void TakeState(NodeConnection link, NodeConnectionState state)
     {

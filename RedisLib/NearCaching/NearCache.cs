@@ -90,6 +90,15 @@ internal sealed partial class NearCache : IAsyncDisposable
         }
     }
 
+    /// <summary>Logs a refusal of HPTTL, unless it repeats the last refusal.</summary>
+    public void TellRefusalOfHashes(RedisEndpoint node, string reason)
+    {
+        if (Interlocked.Exchange(ref _lastRefusal, reason) != reason)
+        {
+            HashesRefused(_logger, Name, node, reason);
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         Task closed;
@@ -109,4 +118,10 @@ internal sealed partial class NearCache : IAsyncDisposable
         "{Topology}: reads are not cached, because {Node} refuses the near cache: {Reason}. "
         + "Update the server, give the user this right, or set Redis:NearCache to off")]
     private static partial void Refused(ILogger logger, string topology, RedisEndpoint node, string reason);
+
+    [LoggerMessage(
+        5002,
+        LogLevel.Warning,
+        "{Topology}: hashes are not cached, because {Node} does not tell when their fields expire: {Reason}. Give the user +hpttl")]
+    private static partial void HashesRefused(ILogger logger, string topology, RedisEndpoint node, string reason);
 }

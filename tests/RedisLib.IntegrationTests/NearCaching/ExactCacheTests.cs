@@ -36,4 +36,46 @@ public sealed class ExactCacheTests
             Assert.Equal(value, (await reading).Text);
         }
     }
+
+    [Fact]
+    public async Task A_user_without_HPTTL_reads_only_hashes_from_the_server_until_the_right_is_given()
+    {
+        string[] fields = ["field"];
+        await using var group = await RaftGroup.CreateAsync(options => options.Patiently(), count: 1);
+        await SetUserAsync("on", ">p", "~*", "+@all", "-hpttl");
+        await group.WriteAsync("key", "value");
+        using var logs = new RecordedLogs();
+        var clock = new LeapingClock();
+        var options = RaftGroup.OptionsFor(group.Servers) with { User = "app", Password = "p", TimeProvider = clock };
+        await using var reader = options.ConnectCaching(logs);
+        await reader.CachesAsync("key", "value");
+
+        foreach (var value in new[] { "old", "new" })
+        {
+            await group.RunAsync("HSET", "hash", "field", value);
+            var read = await reader.ReadFieldsAsync("hash", fields);
+            Assert.Equal((value, false, 1), (read.Values[0].AsString(), read.IsLocal, reader.NearCacheStatistics!.Entries));
+        }
+
+        await group.WriteAsync("key", "changed");
+        await reader.CachesAsync("key", "changed");
+        Assert.Single(logs.Entries, line => line.Text.Contains("hashes are not cached", StringComparison.Ordinal));
+
+        await SetUserAsync("+hpttl");
+        clock.Leap(TimeSpan.FromSeconds(10));
+        await Eventually.Is(async () => (await reader.ReadFieldsAsync("hash", fields)).IsLocal);
+
+        async Task SetUserAsync(params string[] rules) =>
+            Assert.Equal("OK", (await RaftGroupServers.AskAsync(group.Servers.Servers[0], ["ACL", "SETUSER", "app", .. rules])).AsString());
+    }
+
+    /// <summary>The machine's clock, which can skip a pause.</summary>
+    private sealed class LeapingClock : TimeProvider
+    {
+        private long _lead;
+
+        public override long GetTimestamp() => System.GetTimestamp() + Volatile.Read(ref _lead);
+
+        public void Leap(TimeSpan time) => Interlocked.Add(ref _lead, (long)(time.TotalSeconds * TimestampFrequency));
+    }
 }

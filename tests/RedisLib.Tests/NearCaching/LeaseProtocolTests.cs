@@ -105,6 +105,25 @@ public sealed class LeaseProtocolTests
         Assert.Equal(stays, (await connection.ReadFieldsAsync("hash", fields)).IsLocal);
     }
 
+    [Fact]
+    public async Task A_leader_that_has_refused_HPTTL_is_not_asked_at_each_read_of_a_hash()
+    {
+        string[] fields = ["field"];
+        _replies["hash\r\n$5\r\nfield\r\n"] = "*1\r\n$5\r\nvalue\r\n";
+        _replies["$4\r\nPTTL\r\n$4\r\nhash\r\n"] = ":-1\r\n";
+        _replies[FieldTimes] = "-NOPERM this user has no permissions to run the 'hpttl' command\r\n";
+        await using var leader = new ScriptedPeer(AnswerAsync);
+        await using var connection = Connect(leader);
+        await Eventually.Is(async () => (await connection.ReadAsync("key")).IsLocal);
+        await connection.ReadFieldsAsync("hash", fields);
+        Assert.True(_asked.TryRemove(FieldTimes, out _));
+
+        Assert.False((await connection.ReadFieldsAsync("hash", fields)).IsLocal);
+
+        Assert.False(_asked.ContainsKey(FieldTimes));
+        Assert.True((await connection.ReadAsync("key")).IsLocal);
+    }
+
     private IRedisConnection Connect(ScriptedPeer leader) => RedisConnection.Create(
         new RedisOptions { Mode = RedisMode.Raft, Endpoints = [leader.Endpoint], NearCache = new(), TimeProvider = _clock });
 
