@@ -87,7 +87,7 @@ public sealed class RaftNodeServer : IAsyncDisposable
     }
 
     /// <summary>Waits until at least so many clients wait in commands such as BLPOP, whose timeouts count from their arrival.</summary>
-    /// <exception cref="TimeoutException">They do not within 30 s.</exception>
+    /// <exception cref="TimeoutException">Too few clients are blocked after 30 s.</exception>
     public Task WaitUntilBlockedAsync(int clients = 1, CancellationToken cancellationToken = default) => Patience.UntilAsync(
         async () =>
         {
@@ -99,7 +99,7 @@ public sealed class RaftNodeServer : IAsyncDisposable
         cancellationToken);
 
     /// <summary>Ends the server in order: a leader hands over, and a server with <c>save</c> rules writes its snapshot.</summary>
-    /// <exception cref="TimeoutException">It does not end within 30 s.</exception>
+    /// <exception cref="TimeoutException">The server does not end within 30 s.</exception>
     /// <exception cref="InvalidOperationException">The server has failed.</exception>
     public Task StopAsync()
     {

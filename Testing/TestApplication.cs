@@ -54,9 +54,9 @@ public sealed class TestApplication : IAsyncDisposable
     /// Takes the <see cref="Report"/> at the end, such as <c>output.WriteLine</c> of xunit's <c>ITestOutputHelper</c>, which shows it when
     /// the test fails.
     /// </param>
-    /// <exception cref="DistributedApplicationException">Something did not start; the message has the <see cref="Report"/>.</exception>
+    /// <exception cref="DistributedApplicationException">A resource did not start; the message has the <see cref="Report"/>.</exception>
     /// <exception cref="TimeoutException">
-    /// Something is not healthy within three minutes; the message has the <see cref="Report"/>.
+    /// A resource is not healthy within three minutes; the message has the <see cref="Report"/>.
     /// </exception>
     [SuppressMessage(
         "ApiDesign",
@@ -178,7 +178,7 @@ public sealed class TestApplication : IAsyncDisposable
         resource.Annotations.OfType<ResourceCommandAnnotation>().Any(one => one.Name == command);
 
     /// <summary>Runs a command of a resource, as the dashboard does.</summary>
-    /// <exception cref="InvalidOperationException">It was refused or failed; the message has the <see cref="Report"/>.</exception>
+    /// <exception cref="InvalidOperationException">The command was refused or failed; the message has the <see cref="Report"/>.</exception>
     internal async Task ExecuteAsync(IResource resource, string command)
     {
         var result = await Application.ResourceCommands.ExecuteCommandAsync(resource, command).ConfigureAwait(false);

@@ -105,7 +105,9 @@ public sealed class TestTopology
     /// <param name="condition">The condition, which is looked at whenever something changes.</param>
     /// <param name="within">The time in which it has to hold; a minute unless set.</param>
     /// <param name="text">The compiler's copy of the condition, for the message.</param>
-    /// <exception cref="TimeoutException">It did not hold in time; the message has the <see cref="TestApplication.Report"/>.</exception>
+    /// <exception cref="TimeoutException">
+    /// The condition did not hold in time; the message has the <see cref="TestApplication.Report"/>.
+    /// </exception>
     public Task WaitUntilAsync(
         Func<TestTopology, bool> condition, TimeSpan? within = null, [CallerArgumentExpression(nameof(condition))] string text = "")
     {

@@ -6,7 +6,7 @@ namespace ApiService.Cache;
 /// <summary>The answer to reads and writes; <see cref="CacheResult"/> writes it.</summary>
 /// <param name="Mode">The mode that served it, such as <c>sentinel</c>.</param>
 /// <param name="Key">The key.</param>
-/// <param name="Value">Its value.</param>
+/// <param name="Value">The key's value.</param>
 /// <param name="ServedBy">The node that answered.</param>
 /// <param name="Master">The master of the key.</param>
 /// <param name="Replica">A replica that may serve the key, or null.</param>

@@ -45,7 +45,7 @@ internal sealed class StackExchangeCalls : IAsyncDisposable
 
     /// <summary>Makes a call.</summary>
     /// <param name="command">The name of its command.</param>
-    /// <param name="isWrite">Whether it changes data.</param>
+    /// <param name="isWrite">Whether the command changes data.</param>
     /// <param name="call">The call.</param>
     /// <param name="cancellationToken">Ends the wait; a command that was sent may still run.</param>
     /// <exception cref="RedisLib.RedisException">The server refused it, or no server answered in time.</exception>

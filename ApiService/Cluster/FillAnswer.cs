@@ -20,5 +20,5 @@ internal sealed record FillAnswer(int Count, IReadOnlyList<MasterFillAnswer> Mas
 /// <summary>One master's share of a fill.</summary>
 /// <param name="Master">The master.</param>
 /// <param name="Slots">The slots that it serves, such as <c>0-5460</c>.</param>
-/// <param name="Count">Keys that it acknowledged.</param>
+/// <param name="Count">The number of keys that the master acknowledged.</param>
 internal sealed record MasterFillAnswer(RedisEndpoint Master, IReadOnlyList<string> Slots, int Count);

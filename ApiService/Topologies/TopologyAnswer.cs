@@ -7,7 +7,7 @@ namespace ApiService.Topologies;
 
 /// <summary>A configured topology at this moment.</summary>
 /// <param name="Name">The name that it is registered under.</param>
-/// <param name="Mode">Its mode, such as <c>sentinel</c>.</param>
+/// <param name="Mode">The topology's mode, such as <c>sentinel</c>.</param>
 /// <param name="IsDefault">Whether routes without a mode use it.</param>
 /// <param name="Health"><c>Healthy</c>, <c>Degraded</c> or <c>Unhealthy</c>.</param>
 /// <param name="Problems">The reasons for bad health, a sentence each.</param>

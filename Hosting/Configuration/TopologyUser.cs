@@ -2,7 +2,7 @@ namespace RedisTopologies.Hosting.Configuration;
 
 /// <summary>An ACL user of all nodes of a topology.</summary>
 /// <param name="Name">The name with which clients sign in.</param>
-/// <param name="Rules">Its rights as words of a line of redis.conf.</param>
+/// <param name="Rules">The user's rights, as words of a line of redis.conf.</param>
 /// <param name="Password">The parameter that holds its password.</param>
 internal sealed record TopologyUser(string Name, string Rules, ParameterResource Password);
 

@@ -7,7 +7,7 @@ namespace RedisTopologies.Hosting.Files;
 
 /// <summary>The state that a topology with kept data needs when it starts again.</summary>
 /// <param name="Topology">The name of the topology whose data it is.</param>
-/// <param name="Mode">Its mode: the servers of one can not read the data of another.</param>
+/// <param name="Mode">The topology's mode. The servers of one mode can not read the data of another.</param>
 /// <param name="Runtime">The runtime of its nodes; the data of containers may be in volumes and then nowhere else.</param>
 /// <param name="Ports">The ports by node. Nodes know each other by address, so they keep theirs.</param>
 /// <param name="Master">

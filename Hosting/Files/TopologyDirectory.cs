@@ -116,8 +116,8 @@ internal sealed class TopologyDirectory(string root, string topology, bool isKep
     /// <summary>
     /// Keeps the state for the next run, where it is new; in one step, so that a crash leaves the old state or the new one.
     /// </summary>
-    /// <exception cref="IOException">It can not be written.</exception>
-    /// <exception cref="UnauthorizedAccessException">It must not be written.</exception>
+    /// <exception cref="IOException">The state file can not be written.</exception>
+    /// <exception cref="UnauthorizedAccessException">Permission to write the state file is denied.</exception>
     public void WriteState(KeptState state)
     {
         var text = state.ToJson();

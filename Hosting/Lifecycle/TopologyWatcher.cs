@@ -40,7 +40,7 @@ internal sealed class TopologyWatcher(
     /// <summary>The topology as it was seen last, or null before the first look.</summary>
     public TopologyDescription? Description => Volatile.Read(ref _description);
 
-    /// <summary>Watches until it is cancelled.</summary>
+    /// <summary>Watches the topology until the token is cancelled.</summary>
     /// <remarks>
     /// The watch goes on during a failover or a repair, since a new master has to be saved at once. After a run that ends just then, the
     /// next one starts from the master in the file, and drops the writes of the others.

@@ -12,7 +12,7 @@ public static class RedisTopologyUserExtensions
     /// <summary>Adds an ACL user to every node. It may also run the commands with which clients connect and find the nodes.</summary>
     /// <param name="builder">The topology.</param>
     /// <param name="name">The user's name: letters and digits, with single hyphens or underscores between them.</param>
-    /// <param name="rules">Its rights as for <c>ACL SETUSER</c>, such as <c>~orders:* +@read +@write -@dangerous</c>.</param>
+    /// <param name="rules">The user's rights as for <c>ACL SETUSER</c>, such as <c>~orders:* +@read +@write -@dangerous</c>.</param>
     /// <param name="password">The parameter that holds its password; null for a generated <c>{topology}-{name}-user-password</c>.</param>
     /// <exception cref="DistributedApplicationException">The name is taken or not such a name, or a rule is about passwords.</exception>
     public static IResourceBuilder<T> WithUser<T>(

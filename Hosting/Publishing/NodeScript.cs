@@ -25,7 +25,7 @@ internal sealed record NodeScript(params string[] Parts)
 
     private const string Common = "node.sh";
 
-    /// <summary>These lines work with either line end, so they come before all others, also before the first empty one.</summary>
+    /// <summary>The repair of line ends works with LF and CR LF, so it comes before all other lines, even empty ones.</summary>
     private const string LineEndRepair = """
         # Editors and Git on Windows end lines with CR LF. The variable then holds a CR, and the script runs itself without them.
         line_end=

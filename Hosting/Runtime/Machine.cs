@@ -98,5 +98,5 @@ internal sealed record ContainerRuntime(string Command, string? Problem);
 /// <summary>A Redis server that is installed on this machine.</summary>
 /// <param name="Command">Such as <c>redis-server</c>.</param>
 /// <param name="Problem">Why it can not be used, or null.</param>
-/// <param name="Release">Its release, or null when it is neither Redis nor Valkey.</param>
+/// <param name="Release">The server's release, or null when the program is neither Redis nor Valkey.</param>
 internal sealed record ServerProgram(string Command, string? Problem, ServerRelease? Release);

@@ -6,6 +6,6 @@ public sealed class RedisTopologyToolResource(string name) : ContainerResource(n
 {
     internal const string EndpointName = "http";
 
-    /// <summary>The topologies whose servers it knows.</summary>
+    /// <summary>The topologies whose servers the tool knows.</summary>
     internal List<RedisTopologyResource> Topologies { get; } = [];
 }

@@ -3,7 +3,7 @@ using RaftNode.Commands;
 namespace RaftNode.Acl;
 
 /// <summary>A rule such as <c>+get</c>, <c>-config|set</c>, <c>+select|0</c> or <c>-@admin</c>.</summary>
-/// <param name="Allows">Its sign.</param>
+/// <param name="Allows">Whether the rule's sign is <c>+</c>.</param>
 /// <param name="Subject">The text after the sign, in lower case.</param>
 /// <param name="Category">The category that it names, if any.</param>
 internal sealed record CommandRule(bool Allows, string Subject, AclCategories Category = AclCategories.None)

@@ -14,7 +14,7 @@ internal delegate bool ReadOnlyCheck(in RespRequest request, bool isQueued);
 /// <param name="Arity">The number of strings in a request, the name included; at least so many when negative.</param>
 /// <param name="Flags">The flags: what the command does and where it may run.</param>
 /// <param name="Keys">The positions of its keys in a request.</param>
-/// <param name="Method">Does it.</param>
+/// <param name="Method">Executes the command.</param>
 internal sealed record Command(string Name, int Arity, CommandFlags Flags, KeySpecification Keys, CommandMethod Method)
 {
     /// <summary>A short description of the command.</summary>
@@ -26,7 +26,7 @@ internal sealed record Command(string Name, int Arity, CommandFlags Flags, KeySp
     /// <summary>The time complexity of the command.</summary>
     public required string Complexity { get; init; }
 
-    /// <summary>Its arguments in the notation of <see cref="ArgumentSyntax"/>; empty for none.</summary>
+    /// <summary>The command's arguments in the notation of <see cref="ArgumentSyntax"/>; empty for none.</summary>
     public string Arguments { get; init; } = "";
 
     /// <summary>The tips for proxies and clients of a cluster, as COMMAND answers them.</summary>
@@ -59,7 +59,7 @@ internal sealed record Command(string Name, int Arity, CommandFlags Flags, KeySp
     /// <summary>Whether it reads or changes data, or has effects beyond this server as PUBLISH has.</summary>
     public bool UsesData => (Flags & (CommandFlags.ReadOnly | CommandFlags.Write | CommandFlags.MayReplicate)) != CommandFlags.None;
 
-    /// <summary>Whether it changes data.</summary>
+    /// <summary>Whether the command changes data.</summary>
     public bool IsWrite => Flags.Has(CommandFlags.Write);
 
     /// <summary>All categories that ACL rules find it in.</summary>

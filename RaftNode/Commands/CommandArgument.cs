@@ -30,7 +30,7 @@ internal sealed record CommandArgument(string Name, ArgumentType Type)
 
     public bool IsOptional { get; init; }
 
-    /// <summary>Whether it may come several times.</summary>
+    /// <summary>Whether the argument may be repeated.</summary>
     public bool IsMultiple { get; init; }
 
     /// <summary>Whether the word comes again each time.</summary>

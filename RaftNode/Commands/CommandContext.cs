@@ -331,7 +331,7 @@ internal sealed class CommandContext(
     /// <summary>Finds a key. Answers the error, and false, when it holds another type; the entry may be none.</summary>
     /// <param name="key">The key.</param>
     /// <param name="type">The type.</param>
-    /// <param name="entry">Its entry.</param>
+    /// <param name="entry">The key's entry.</param>
     /// <param name="isRead">Whether a command that changes data only reads this key.</param>
     public bool TryFind(ReadOnlySpan<byte> key, DataType type, out Entry entry, bool isRead = false)
     {

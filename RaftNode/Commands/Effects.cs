@@ -61,7 +61,7 @@ internal sealed class Effects
     }
 
     /// <summary>Names the strings of a request in place of writing them, where they were sent ahead.</summary>
-    /// <returns>Whether they were.</returns>
+    /// <returns>Whether the strings were sent ahead and are named.</returns>
     public bool TryName(in RespRequest request) => SentAhead is { } sent && sent.TryFind(request, out var part) && Name(part);
 
     /// <summary>The same of one string. A request names one part of what was sent, so a second long string is written.</summary>

@@ -10,7 +10,7 @@ internal interface ICommandHost
     /// <summary>A key was changed or removed: transactions that watch it are not to run.</summary>
     void KeyChanged(Keyspace keyspace, ReadOnlySpan<byte> key, IClient changer);
 
-    /// <summary>Something happened to a key that subscribers of keyspace notifications may want to know.</summary>
+    /// <summary>Reports an event of a key to the subscribers of keyspace notifications.</summary>
     void Notify(KeyEvents kind, ReadOnlySpan<byte> name, Keyspace keyspace, ReadOnlySpan<byte> key);
 
     /// <summary>Everything in a database is about to go, or to become what another one has.</summary>

@@ -20,7 +20,7 @@ internal sealed class LatencyHistogram
 
     public long Count { get; private set; }
 
-    /// <summary>All of them together.</summary>
+    /// <summary>The sum of all recorded durations.</summary>
     public long SumNanoseconds { get; private set; }
 
     public void Add(long nanoseconds)

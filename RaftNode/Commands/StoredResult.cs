@@ -15,7 +15,7 @@ internal static class StoredResult
     /// <param name="kind">The class of the event.</param>
     /// <param name="name">The name of the event.</param>
     /// <param name="changes">The number of changes that it counts for to store them.</param>
-    /// <param name="store">Stores them.</param>
+    /// <param name="store">Stores the elements.</param>
     public static void Answer(
         CommandContext context, ReadOnlySpan<byte> key, int count, KeyEvents kind, ReadOnlySpan<byte> name, int changes, Placing store)
     {

@@ -41,7 +41,7 @@ internal sealed class EmbeddedServer
     /// <summary>Completes when the server has given everything back. The result is the failure that ended it, or null.</summary>
     public Task<Exception?> Ended => _ended.Task;
 
-    /// <summary>The metrics, while it runs.</summary>
+    /// <summary>The metrics, while the server runs.</summary>
     public MetricsCache? Metrics => _server?.Metrics;
 
     /// <summary>The native memory that was still counted at the end, in bytes. Anything but 0 is a defect.</summary>

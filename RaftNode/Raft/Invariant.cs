@@ -8,10 +8,10 @@ namespace RaftNode.Raft;
 /// </summary>
 internal static class Invariant
 {
-    /// <summary>Ends the member unless it holds.</summary>
+    /// <summary>Ends the member unless the condition holds.</summary>
     /// <param name="holds">The condition.</param>
     /// <param name="which">The invariant, as a sentence.</param>
-    /// <exception cref="InvariantException">It does not.</exception>
+    /// <exception cref="InvariantException">The condition does not hold.</exception>
     public static void Holds([DoesNotReturnIf(false)] bool holds, string which)
     {
         if (!holds)

@@ -77,7 +77,7 @@ internal sealed record RaftSettings
     public TimeSpan LeaseDuration => LoyaltyTime - LeaseDriftMargin;
 
     /// <summary>Checks that the settings make sense together.</summary>
-    /// <exception cref="ArgumentException">They do not; the message says which.</exception>
+    /// <exception cref="ArgumentException">A setting is invalid or contradicts another; the message says which.</exception>
     public void Validate()
     {
         Require(HeartbeatInterval > TimeSpan.Zero, "heartbeats have no interval");

@@ -34,13 +34,13 @@ internal sealed class RedisServer : IDisposable
         _loop = new EventLoop(server, _acceptor, timeouts, ticks, Metrics);
     }
 
-    /// <summary>Its parts, which the simulation inspects and breaks.</summary>
+    /// <summary>The server's parts, which the simulation inspects and breaks.</summary>
     public ServerContext Context => _server;
 
-    /// <summary>All commands that it knows.</summary>
+    /// <summary>All commands that the server knows.</summary>
     public CommandTable Commands => _server.Commands;
 
-    /// <summary>Its metrics, for other threads.</summary>
+    /// <summary>The server's metrics, for other threads.</summary>
     public MetricsCache Metrics { get; }
 
     /// <summary>The server's part in a group.</summary>
@@ -100,7 +100,7 @@ internal sealed class RedisServer : IDisposable
     }
 
     /// <summary>Serves until <see cref="Stop"/>.</summary>
-    /// <exception cref="AofException">It cannot keep what it has promised to.</exception>
+    /// <exception cref="AofException">The append-only file cannot be written as its policy promises.</exception>
     public void Run()
     {
         try

@@ -51,8 +51,8 @@ internal sealed record PublishedService(string Name, string Image, bool IsBuilt)
 }
 
 /// <summary>A volume in the container of a program.</summary>
-/// <param name="Name">Its name, or null for one that ends with the container.</param>
-/// <param name="Path">Its directory in the container.</param>
+/// <param name="Name">The volume's name, or null for a volume that ends with the container.</param>
+/// <param name="Path">The volume's directory in the container.</param>
 /// <param name="IsReadOnly">Whether the program only reads it.</param>
 internal sealed record PublishedVolume(string? Name, string Path, bool IsReadOnly);
 

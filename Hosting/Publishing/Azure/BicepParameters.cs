@@ -18,7 +18,7 @@ internal sealed class BicepParameters
         return name;
     }
 
-    /// <summary>Their declarations.</summary>
+    /// <summary>Returns the Bicep declarations of the parameters.</summary>
     public override string ToString()
     {
         var text = new StringBuilder("param location string = resourceGroup().location\n");

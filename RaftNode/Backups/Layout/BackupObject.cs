@@ -17,7 +17,7 @@ internal abstract record BackupObject
     public static bool IsGroup(string name) => name.Length == 32 && name.All(char.IsAsciiHexDigitLower);
 
     /// <summary>Returns null for a name that is not part of a backup.</summary>
-    /// <exception cref="BackupException">It belongs to another version of the layout.</exception>
+    /// <exception cref="BackupException">The name belongs to another version of the layout.</exception>
     public static BackupObject? Parse(string name) => name.Split('/') switch
     {
         [_, Version, var file] => ParseFile(file.Split('-')) is { } found && found.FileName == file ? found : null,

@@ -24,7 +24,7 @@ internal static class ObjectCodec
     }
 
     /// <summary>Returns the content of an object.</summary>
-    /// <exception cref="BackupException">It is damaged.</exception>
+    /// <exception cref="BackupException">The object is damaged or was renamed.</exception>
     public static ReadOnlyMemory<byte> Open(string name, byte[] bytes) => bytes.Length - sizeof(uint) is > 0 and var length
         && BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(length)) == Checksum(name, bytes.AsSpan(0, length))
             ? bytes.AsMemory(0, length)

@@ -40,8 +40,8 @@ internal static class BitCombination
     private const int PartBytes = 4096;
 
     /// <summary>Combines strings.</summary>
-    /// <param name="operation">How.</param>
-    /// <param name="sources">Their entries, none for an empty string.</param>
+    /// <param name="operation">The bitwise operation.</param>
+    /// <param name="sources">The entries of the source strings; an entry that is none counts as an empty string.</param>
     /// <param name="target">Room for the result, which is as long as the longest string.</param>
     public static void Execute(this BitOperation operation, ReadOnlySpan<Entry> sources, Span<byte> target)
     {

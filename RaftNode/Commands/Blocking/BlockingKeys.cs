@@ -11,7 +11,7 @@ internal static class BlockingKeys
     /// <param name="count">The number of keys.</param>
     /// <param name="type">The type of value that the key has to hold.</param>
     /// <param name="index">The position of the key that was found.</param>
-    /// <param name="entry">Its value, or none.</param>
+    /// <param name="entry">The entry of the key that was found, or none.</param>
     public static bool TryFindFirst(CommandContext context, int first, int count, DataType type, out int index, out Entry entry)
     {
         entry = Entry.None;

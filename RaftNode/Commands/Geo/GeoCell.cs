@@ -42,7 +42,7 @@ internal readonly record struct GeoCell(ulong Bits, int Steps)
             Math.Clamp((south + north) / 2, -GeoPoint.MaxLatitude, GeoPoint.MaxLatitude));
     }
 
-    /// <summary>Its borders, in degrees.</summary>
+    /// <summary>The cell's borders, in degrees.</summary>
     public (double West, double South, double East, double North) Borders()
     {
         var (latitude, longitude) = (Gather(Bits), Gather(Bits >> 1));

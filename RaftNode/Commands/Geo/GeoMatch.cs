@@ -4,9 +4,9 @@ using RaftNode.Store.Values;
 namespace RaftNode.Commands.Geo;
 
 /// <summary>A member that was found.</summary>
-/// <param name="Member">Its name.</param>
-/// <param name="Score">Its score, which is its place.</param>
-/// <param name="Point">Its place.</param>
+/// <param name="Member">The member's name.</param>
+/// <param name="Score">The member's score, which encodes its position.</param>
+/// <param name="Point">The member's position.</param>
 /// <param name="Distance">The distance from the center, in metres.</param>
 internal readonly record struct GeoMatch(byte[] Member, double Score, GeoPoint Point, double Distance)
 {

@@ -9,6 +9,6 @@ internal enum GeoSearchForm
     /// <summary>GEORADIUSBYMEMBER: a member and a radius come first.</summary>
     Member,
 
-    /// <summary>GEOSEARCH: all has words before it.</summary>
+    /// <summary>GEOSEARCH: a keyword introduces the center and the shape.</summary>
     Words,
 }

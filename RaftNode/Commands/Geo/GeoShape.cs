@@ -4,7 +4,7 @@ namespace RaftNode.Commands.Geo;
 /// <param name="Center">The place.</param>
 /// <param name="Width">From west to east, in metres; the radius of a circle.</param>
 /// <param name="Height">From south to north, in metres; the radius of a circle.</param>
-/// <param name="IsBox">Whether it is a box.</param>
+/// <param name="IsBox">Whether the shape is a box.</param>
 internal readonly record struct GeoShape(GeoPoint Center, double Width, double Height, bool IsBox)
 {
     /// <summary>Half the way around the earth on the map, in metres.</summary>
@@ -99,7 +99,7 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
         return Math.Clamp(steps, 1, GeoCell.MaxSteps);
     }
 
-    /// <summary>Its borders in degrees, where it is widest.</summary>
+    /// <summary>The shape's borders in degrees, measured where the shape is widest.</summary>
     private (double West, double South, double East, double North) Borders()
     {
         var height = GeoPoint.ToDegrees(HalfHeight / GeoPoint.EarthRadius);

@@ -8,7 +8,7 @@ internal static class CardinalityEstimate
     /// <summary>1 / (2 ln 2).</summary>
     private const double Alpha = 0.721347520444481703680;
 
-    /// <summary>Estimates it.</summary>
+    /// <summary>Estimates the number of distinct elements.</summary>
     /// <param name="registers">A byte for each register.</param>
     public static long Of(ReadOnlySpan<byte> registers)
     {

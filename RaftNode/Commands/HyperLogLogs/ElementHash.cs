@@ -4,7 +4,7 @@ using System.Numerics;
 namespace RaftNode.Commands.HyperLogLogs;
 
 /// <summary>The trace of an element in a HyperLogLog: it names a register, and the least that this has from then on.</summary>
-/// <param name="Register">Its number.</param>
+/// <param name="Register">The register's number.</param>
 /// <param name="Value">Which bit of the rest of the hash is the first one that is set, from 1.</param>
 internal readonly record struct ElementHash(int Register, int Value)
 {

@@ -24,7 +24,7 @@ internal sealed class SortOptions
     /// <summary>The position of the argument that names the list for the result; 0 for none.</summary>
     public int StoreIndex { get; private set; }
 
-    /// <summary>Reads them, or answers the error.</summary>
+    /// <summary>Reads the options, or answers the error.</summary>
     public static bool TryRead(CommandContext context, bool mayStore, out SortOptions options)
     {
         options = new SortOptions();

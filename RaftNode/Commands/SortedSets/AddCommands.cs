@@ -56,7 +56,7 @@ internal static class AddCommands
 
     /// <summary>Adds members, or gives them other scores, and answers how many.</summary>
     /// <param name="context">The request.</param>
-    /// <param name="options">Its words.</param>
+    /// <param name="options">The options of the request.</param>
     /// <param name="found">The sorted set, or null where there is none.</param>
     /// <param name="scores">The scores.</param>
     /// <param name="wordsOfMember">The number of words that the request has for each member, which is the last of them.</param>

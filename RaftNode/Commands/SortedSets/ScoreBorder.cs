@@ -5,7 +5,7 @@ namespace RaftNode.Commands.SortedSets;
 
 /// <summary>The first or the last border of a range of scores: <c>1.5</c>, or <c>(1.5</c> to leave that score out.</summary>
 /// <param name="Score">The score.</param>
-/// <param name="IsOpen">Whether it is left out.</param>
+/// <param name="IsOpen">Whether the score itself is left out.</param>
 internal readonly record struct ScoreBorder(double Score, bool IsOpen)
 {
     public static bool TryParse(ReadOnlySpan<byte> text, out ScoreBorder border)

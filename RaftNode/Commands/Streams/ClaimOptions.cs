@@ -33,7 +33,7 @@ internal struct ClaimOptions
     /// <summary>The entry that the group was given last, if that is a later one.</summary>
     public StreamId LastId { get; private set; }
 
-    /// <summary>Reads them, or answers the error.</summary>
+    /// <summary>Reads the options, or answers the error.</summary>
     public static bool TryRead(CommandContext context, out ClaimOptions options)
     {
         options = default;

@@ -20,7 +20,7 @@ internal readonly struct PendingRange
     /// <summary>The position of the name of the entries' consumer in the request; 0 for the entries of all consumers.</summary>
     public int ConsumerIndex { get; private init; }
 
-    /// <summary>Reads it, or answers the error.</summary>
+    /// <summary>Reads the range, or answers the error.</summary>
     public static bool TryRead(CommandContext context, out PendingRange range)
     {
         range = default;

@@ -27,7 +27,7 @@ internal struct ReadOptions
 
     public int KeyCount { get; private set; }
 
-    /// <summary>Reads them, or answers the error.</summary>
+    /// <summary>Reads the options, or answers the error.</summary>
     public static bool TryRead(CommandContext context, bool isOfGroup, out ReadOptions options)
     {
         options = default;

@@ -30,7 +30,7 @@ internal struct TrimOptions
 
     public bool HasSequence { get; private set; }
 
-    /// <summary>Reads them, or answers the error.</summary>
+    /// <summary>Reads the options, or answers the error.</summary>
     public static bool TryRead(CommandContext context, bool isAdd, out TrimOptions options)
     {
         options = new TrimOptions { MayCreate = true };

@@ -15,8 +15,8 @@ internal sealed partial class FunctionCompiler
 
     /// <summary>Compiles a script.</summary>
     /// <param name="script">The script.</param>
-    /// <param name="name">Its name: <c>@name</c>, or its own text.</param>
-    /// <exception cref="LuaSyntaxException">It is not Lua.</exception>
+    /// <param name="name">The script's name: <c>@name</c>, or the script's own text.</param>
+    /// <exception cref="LuaSyntaxException">The script is not valid Lua.</exception>
     public static FunctionPrototype Compile(ReadOnlyMemory<byte> script, string name)
     {
         var function = Parser.Parse(script, name);

@@ -18,7 +18,7 @@ internal sealed class FunctionPrototype
 
     public required LuaValue[] Constants { get; init; }
 
-    /// <summary>The functions within it.</summary>
+    /// <summary>The functions that are nested in this function.</summary>
     public required FunctionPrototype[] Functions { get; init; }
 
     /// <summary>The places of the outer variables that the function takes when it is made.</summary>
@@ -44,5 +44,5 @@ internal readonly record struct Capture(bool IsLocal, int Index);
 
 /// <summary>The name of a value in a script.</summary>
 /// <param name="Kind"><c>global</c>, <c>local</c>, <c>upvalue</c>, <c>field</c> or <c>method</c>.</param>
-/// <param name="Name">Its name.</param>
+/// <param name="Name">The name of the variable, field or method.</param>
 internal readonly record struct ValueName(string Kind, LuaString Name);

@@ -9,7 +9,7 @@ internal struct CallFrame
     /// <summary>The slot of the function on the stack. Its results come there.</summary>
     public int Function;
 
-    /// <summary>Its first register.</summary>
+    /// <summary>The stack slot of the function's first register.</summary>
     public int Base;
 
     /// <summary>The next instruction.</summary>

@@ -4,7 +4,7 @@ using RaftNode.Lua.Values;
 namespace RaftNode.Lua.Execution;
 
 /// <summary>A function of a script with the variables around it.</summary>
-/// <param name="prototype">Its code.</param>
+/// <param name="prototype">The function's compiled code.</param>
 /// <param name="boxes">The variables of outer functions that it uses.</param>
 /// <param name="globals">The global variables that it sees.</param>
 internal sealed class LuaClosure(FunctionPrototype prototype, Box[] boxes, LuaTable globals) : LuaFunction

@@ -35,7 +35,7 @@ internal sealed class LuaState
     public LuaFunction? Next { get; set; }
 
     /// <summary>Compiles a script.</summary>
-    /// <exception cref="LuaSyntaxException">It is not Lua.</exception>
+    /// <exception cref="LuaSyntaxException">The script is not valid Lua.</exception>
     public LuaClosure Load(ReadOnlyMemory<byte> script, string name) => Load(FunctionCompiler.Compile(script, name));
 
     /// <summary>Makes a function of this instance from code that any number of them share.</summary>

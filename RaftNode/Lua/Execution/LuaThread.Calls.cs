@@ -62,7 +62,7 @@ internal sealed partial class LuaThread
     }
 
     /// <summary>Calls a function on the stack. One of a library has returned then; one of a script is to be executed.</summary>
-    /// <returns>Whether it is one of a script.</returns>
+    /// <returns>Whether the function belongs to a script.</returns>
     private bool Begin(int slot, int count, int wanted)
     {
         state.Step();

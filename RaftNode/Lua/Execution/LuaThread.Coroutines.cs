@@ -33,7 +33,7 @@ internal sealed partial class LuaThread
     public static LuaThread Create(LuaState state, LuaFunction body) => new(state) { _body = body, Status = CoroutineStatus.Suspended };
 
     /// <summary>Runs a coroutine until it yields or ends.</summary>
-    /// <exception cref="LuaException">It fails, and is dead.</exception>
+    /// <exception cref="LuaException">The coroutine is not suspended, or it fails and is dead afterwards.</exception>
     public LuaValue[] Resume(ReadOnlySpan<LuaValue> values)
     {
         if (Status != CoroutineStatus.Suspended)

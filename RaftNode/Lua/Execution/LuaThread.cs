@@ -33,8 +33,8 @@ internal sealed partial class LuaThread(LuaState state)
     public LuaState State => state;
 
     /// <summary>Calls a function from outside any script.</summary>
-    /// <returns>Its results.</returns>
-    /// <exception cref="LuaException">It fails.</exception>
+    /// <returns>The function's results.</returns>
+    /// <exception cref="LuaException">The function fails.</exception>
     public LuaValue[] Call(LuaFunction function, params ReadOnlySpan<LuaValue> arguments)
     {
         var slot = ScratchSlot;
@@ -81,7 +81,7 @@ internal sealed partial class LuaThread(LuaState state)
     /// <summary>Calls a function from outside any script, and catches its error.</summary>
     /// <param name="function">The function.</param>
     /// <param name="failed">Turns an error into the value that the caller sees.</param>
-    /// <param name="result">Its first result, or the error.</param>
+    /// <param name="result">The function's first result, or the error.</param>
     /// <param name="arguments">The arguments of the function.</param>
     /// <returns>Whether the call succeeded.</returns>
     public bool TryCall(LuaFunction function, Func<LuaValue, LuaValue> failed, out LuaValue result, params ReadOnlySpan<LuaValue> arguments)

@@ -61,7 +61,7 @@ internal static class BaseLibrary
         CoroutineLibrary.AddTo(state);
     }
 
-    /// <summary>A value as <c>tostring</c> has it.</summary>
+    /// <summary>Converts a value as <c>tostring</c> does.</summary>
     public static LuaValue ToText(LuaThread thread, in LuaValue value)
     {
         var handler = thread.State.MetamethodOf(value, Metamethods.Text);

@@ -333,7 +333,7 @@ internal ref struct JsonDecoder(LuaCall call, JsonSettings settings, LuaString t
     /// <summary>A word of the text.</summary>
     /// <param name="Kind">The kind of the word.</param>
     /// <param name="Start">The position of its first byte in the text.</param>
-    /// <param name="Value">Its value, if it has one.</param>
+    /// <param name="Value">The word's value, if it has one.</param>
     private readonly record struct Token(Kind Kind, int Start, LuaValue Value = default)
     {
         /// <summary>The error in the token, or null.</summary>

@@ -7,9 +7,9 @@ namespace RaftNode.Lua.Libraries;
 /// </summary>
 internal static class StandardLibraries
 {
-    /// <summary>Adds them.</summary>
+    /// <summary>Adds the standard libraries to an instance of Lua.</summary>
     /// <param name="state">The instance.</param>
-    /// <param name="random">Its random numbers.</param>
+    /// <param name="random">The source of the instance's random numbers.</param>
     public static void AddTo(LuaState state, ScriptRandom random)
     {
         BaseLibrary.AddTo(state);

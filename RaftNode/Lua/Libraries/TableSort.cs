@@ -7,7 +7,7 @@ namespace RaftNode.Lua.Libraries;
 /// Sorts the elements of a table. Elements that are equal to a comparing function may still differ, so their order is that of Lua 5.1:
 /// quicksort with the middle one of three.
 /// </summary>
-/// <param name="thread">Compares them.</param>
+/// <param name="thread">The thread that compares the elements.</param>
 /// <param name="table">The table.</param>
 /// <param name="comparer">Says whether one comes before another; null for the operator <c>&lt;</c>.</param>
 internal sealed class TableSort(LuaThread thread, LuaTable table, LuaFunction? comparer)

@@ -80,8 +80,8 @@ internal sealed class TableExpression(IReadOnlyList<TableItem> items, int line) 
 }
 
 /// <summary>An item of a table.</summary>
-/// <param name="Key">Its key, or null for the next number.</param>
-/// <param name="Value">Its value.</param>
+/// <param name="Key">The item's key, or null for the next array index.</param>
+/// <param name="Value">The item's value.</param>
 internal sealed record TableItem(Expression? Key, Expression Value);
 
 internal sealed class UnaryExpression(UnaryOperator operation, Expression operand, int line) : Expression(line)

@@ -15,9 +15,9 @@ internal sealed class LocalVariable(LuaString name)
 }
 
 /// <summary>A variable of the functions around a function, and the place where it is found when that function is made.</summary>
-/// <param name="Name">Its name.</param>
+/// <param name="Name">The variable's name.</param>
 /// <param name="Local">The variable, where it is one of the function just around; null where that has it from outside too.</param>
-/// <param name="Index">Its place among those that the function just around has from outside.</param>
+/// <param name="Index">The variable's index among the outer variables of the function just around.</param>
 internal readonly record struct OuterVariable(LuaString Name, LocalVariable? Local, int Index);
 
 /// <summary>A function as it was read, with the names in it resolved.</summary>

@@ -6,7 +6,7 @@ namespace RaftNode.Lua.Syntax;
 
 /// <summary>Reads the words of a script, one after the other.</summary>
 /// <param name="script">The script.</param>
-/// <param name="name">Its name in messages.</param>
+/// <param name="name">The script's name in messages.</param>
 internal sealed class Lexer(ReadOnlyMemory<byte> script, string name)
 {
     private const byte End = 0;

@@ -30,8 +30,8 @@ internal sealed partial class Parser
 
     /// <summary>Reads a script, which is a function that takes any number of arguments.</summary>
     /// <param name="script">The script.</param>
-    /// <param name="name">Its name in messages.</param>
-    /// <exception cref="LuaSyntaxException">It is not Lua.</exception>
+    /// <param name="name">The script's name in messages.</param>
+    /// <exception cref="LuaSyntaxException">The script is not valid Lua.</exception>
     public static FunctionSyntax Parse(ReadOnlyMemory<byte> script, string name)
     {
         var parser = new Parser(script, name);

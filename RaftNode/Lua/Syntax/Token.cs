@@ -42,7 +42,7 @@ internal enum TokenKind
 }
 
 /// <summary>A word of a script.</summary>
-/// <param name="Kind">Its kind.</param>
+/// <param name="Kind">The kind of the word.</param>
 /// <param name="Character">The character, where it is just one.</param>
 /// <param name="Value">The value of a number or a string, and the text of a name.</param>
 internal readonly record struct Token(TokenKind Kind, byte Character = 0, LuaValue Value = default)

@@ -32,7 +32,7 @@ internal sealed class LuaTable
 
     public LuaTable? Metatable { get; set; }
 
-    /// <summary>Whether scripts may not change it.</summary>
+    /// <summary>Whether scripts may not change the table.</summary>
     public bool IsReadOnly { get; set; }
 
     /// <summary>A border: an index with a value and nil after it, or 0.</summary>
@@ -130,7 +130,7 @@ internal sealed class LuaTable
 
     /// <summary>Goes on to the next key.</summary>
     /// <param name="key">The last one, or nil; becomes the next.</param>
-    /// <param name="value">Its value.</param>
+    /// <param name="value">The value of the next key.</param>
     /// <returns>False at the end; null when there is no such key.</returns>
     public bool? Next(ref LuaValue key, out LuaValue value)
     {

@@ -4,6 +4,6 @@ namespace RaftNode.Observability.Logs;
 internal interface ILogTarget
 {
     /// <summary>Writes whole lines.</summary>
-    /// <exception cref="IOException">It does not take them.</exception>
+    /// <exception cref="IOException">The target does not accept the lines.</exception>
     void Write(ReadOnlySpan<byte> lines);
 }

@@ -21,7 +21,7 @@ internal sealed class LogFile(string path, LogSettings settings) : ILogTarget
     }
 
     /// <summary>Makes the file, where there is none.</summary>
-    /// <exception cref="IOException">It cannot be written.</exception>
+    /// <exception cref="IOException">The log file cannot be written.</exception>
     public void Check() => Write([]);
 
     private void Append(ReadOnlySpan<byte> lines)

@@ -54,7 +54,7 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
     private volatile SyncProblem? _syncProblem;
     private volatile bool _isSyncing;
 
-    /// <summary>Whether it appends to a file.</summary>
+    /// <summary>Whether a file is open for appending.</summary>
     public bool IsOpen => _file is not null;
 
     /// <summary>The length of the increment, in bytes.</summary>
@@ -148,14 +148,14 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         }
     }
 
-    /// <summary>Appends one of them, in RESP.</summary>
+    /// <summary>Appends one request of those that belong together, in RESP.</summary>
     public void Append(int database, ReadOnlySpan<byte> request)
     {
         Select(database);
         _pending.WriteRaw(request);
     }
 
-    /// <summary>Ends them.</summary>
+    /// <summary>Ends the requests that belong together.</summary>
     public void End()
     {
         if (_isTransaction)

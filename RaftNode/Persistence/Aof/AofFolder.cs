@@ -85,7 +85,7 @@ internal sealed class AofFolder(string dataFolder, AofSettings settings, ILogger
     }
 
     /// <summary>Notes that a snapshot is newer than the log as it is.</summary>
-    /// <exception cref="IOException">It is not noted.</exception>
+    /// <exception cref="IOException">The note cannot be written or synced.</exception>
     public void NoteOutdated()
     {
         using var file = new AtomicFile(OutdatedPath, TemporaryPrefix + Path.GetFileName(OutdatedPath));
@@ -95,7 +95,7 @@ internal sealed class AofFolder(string dataFolder, AofSettings settings, ILogger
     }
 
     /// <summary>Gives the log another name, so that it is not taken for the data any more. Nothing of it is removed.</summary>
-    /// <exception cref="IOException">It is where it was.</exception>
+    /// <exception cref="IOException">A file or folder of the log cannot be renamed.</exception>
     public void SetAside()
     {
         foreach (var path in new[] { _folder, OldPath }.Where(Path.Exists))
@@ -129,7 +129,7 @@ internal sealed class AofFolder(string dataFolder, AofSettings settings, ILogger
     }
 
     /// <summary>Begins a base, which appears when it is complete.</summary>
-    /// <exception cref="IOException">It cannot be written.</exception>
+    /// <exception cref="IOException">The base file cannot be written.</exception>
     public AtomicFile CreateBase(AofFile file)
     {
         Create();
@@ -138,7 +138,7 @@ internal sealed class AofFolder(string dataFolder, AofSettings settings, ILogger
     }
 
     /// <summary>Makes another increment the last one.</summary>
-    /// <exception cref="IOException">It cannot be written, and the log is as it was.</exception>
+    /// <exception cref="IOException">The increment or the manifest cannot be written. The log is unchanged.</exception>
     public AppendFile AddIncrement()
     {
         var manifest = Manifest.WithIncrement(settings.FileName);
@@ -160,12 +160,12 @@ internal sealed class AofFolder(string dataFolder, AofSettings settings, ILogger
     }
 
     /// <summary>The last increment, to go on with; one is added where there is none.</summary>
-    /// <exception cref="IOException">It cannot be written.</exception>
+    /// <exception cref="IOException">The increment or the manifest cannot be written.</exception>
     public AppendFile OpenLastIncrement() =>
         Manifest.Increments.Count == 0 ? AddIncrement() : new AppendFile(PathOf(Manifest.Increments[^1]));
 
     /// <summary>Begins an increment that does not count until its base is there.</summary>
-    /// <exception cref="IOException">It cannot be written.</exception>
+    /// <exception cref="IOException">The increment cannot be written.</exception>
     public AppendFile CreateTemporaryIncrement() => Create(TemporaryIncrementPath);
 
     /// <summary>Removes an increment that never counted.</summary>

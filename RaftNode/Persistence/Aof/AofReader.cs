@@ -4,7 +4,7 @@ namespace RaftNode.Persistence.Aof;
 
 /// <summary>Reads the requests of a file, one after the other, and knows where each begins.</summary>
 /// <param name="stream">The file.</param>
-/// <param name="name">Its name, for messages.</param>
+/// <param name="name">The file's name, for messages.</param>
 /// <param name="start">The position of the first request, in bytes; the stream stands there.</param>
 internal sealed class AofReader(Stream stream, string name, long start)
 {
@@ -27,7 +27,7 @@ internal sealed class AofReader(Stream stream, string name, long start)
     /// <summary>Reads a request, which is valid until the next one is read.</summary>
     /// <returns>False at the end of the file.</returns>
     /// <exception cref="AofException">There is something else than requests.</exception>
-    /// <exception cref="IOException">It cannot be read.</exception>
+    /// <exception cref="IOException">The file cannot be read.</exception>
     public bool TryRead(out RespRequest request)
     {
         try

@@ -40,7 +40,7 @@ internal sealed class RequestBase : IStoreObserver, IRequestTarget
     /// <param name="storeSettings">The settings for how values are held.</param>
     /// <param name="rdbSettings">Whether the checksum is looked at.</param>
     /// <exception cref="RdbException">The file is damaged.</exception>
-    /// <exception cref="IOException">It cannot be read, the target does not take it, or a request would be longer than 2 GB.</exception>
+    /// <exception cref="IOException">The file cannot be read, the target cannot be written, or a request would exceed 2 GB.</exception>
     public static void Write(Stream rdb, Stream target, int databases, StoreSettings storeSettings, RdbSettings rdbSettings)
     {
         var requests = new RequestBase(rdb, target, databases, storeSettings, rdbSettings);

@@ -15,10 +15,10 @@ internal static class AddressFile
     private const int MaxBytes = 1024;
 
     /// <summary>Returns the addresses that <see cref="Write"/> wrote last, or null.</summary>
-    /// <exception cref="DiskException">It cannot be read.</exception>
+    /// <exception cref="DiskException">The address file cannot be read.</exception>
     public static string? Read(IDisk disk) => NoteFile.Read(disk, Name, MaxBytes);
 
     /// <summary>Notes where a member is, and returns when that is on the disk.</summary>
-    /// <exception cref="DiskException">It cannot be written.</exception>
+    /// <exception cref="DiskException">The address file cannot be written.</exception>
     public static void Write(IDisk disk, string addresses) => NoteFile.Write(disk, Name, addresses);
 }

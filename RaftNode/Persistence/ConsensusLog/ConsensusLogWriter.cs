@@ -68,7 +68,7 @@ internal sealed class ConsensusLogWriter : IDisposable
     /// <summary>
     /// Marks the last write on the caller's thread if the writer thread is idle. Otherwise another write follows, or the caller can retry.
     /// </summary>
-    /// <returns>Whether it is marked.</returns>
+    /// <returns>Whether the last write is marked.</returns>
     public bool TryMark() => TryUse(_log.Mark);
 
     /// <summary>

@@ -31,7 +31,7 @@ internal static class IdentityFile
 
     /// <summary>Returns the identity of the member that the folder belongs to; null for the folder of a new node.</summary>
     /// <exception cref="LogException">The file is not one that this version reads, or is damaged.</exception>
-    /// <exception cref="DiskException">It cannot be read.</exception>
+    /// <exception cref="DiskException">The file cannot be read.</exception>
     public static LogIdentity? Read(IDisk disk)
     {
         if (!disk.List().Contains(Name))

@@ -31,7 +31,7 @@ internal readonly record struct LogIdentity(UInt128 ClusterId, ulong MemberId)
     /// Returns the seed for the checksums of a file. Different numbers give different seeds, up to 4 billion segments of a member, and
     /// different seeds give different CRCs of the same bytes. So data written under one number is never intact under another.
     /// </summary>
-    /// <param name="file">Its number, so that a file is not taken for another one.</param>
+    /// <param name="file">The file's number, so that one file is not taken for another.</param>
     internal uint Seed(ulong file)
     {
         Span<byte> bytes = stackalloc byte[Length + sizeof(ulong)];

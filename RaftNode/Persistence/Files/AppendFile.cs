@@ -8,7 +8,7 @@ internal sealed class AppendFile : IAppendFile
     private readonly SafeFileHandle _handle;
 
     /// <summary>Opens a file, which is made if it is not there.</summary>
-    /// <exception cref="IOException">It cannot be written.</exception>
+    /// <exception cref="IOException">The file cannot be written.</exception>
     public AppendFile(string path)
     {
         _handle = DataFiles.OpenAppend(path);

@@ -21,7 +21,7 @@ internal sealed class AtomicFile : ISnapshotTarget
     /// <summary>Begins to write.</summary>
     /// <param name="path">The path at which the file is to appear.</param>
     /// <param name="temporaryName">The name of the file until then, in the same folder.</param>
-    /// <exception cref="IOException">It cannot be written there.</exception>
+    /// <exception cref="IOException">The temporary file cannot be written in that folder.</exception>
     public AtomicFile(string path, string temporaryName)
     {
         _path = path;

@@ -33,7 +33,7 @@ internal static partial class FileSync
     }
 
     /// <summary>Returns when all of a file or a folder is on the disk.</summary>
-    /// <exception cref="IOException">It may not be on the disk.</exception>
+    /// <exception cref="IOException">The sync failed, so the data may not be on the disk.</exception>
     public static void Flush(SafeFileHandle file)
     {
         if (OperatingSystem.IsWindows())

@@ -11,7 +11,7 @@ internal static class DumpPayload
     public const int FooterBytes = sizeof(ushort) + RdbFormat.ChecksumBytes;
 
     /// <summary>The payload of an entry's value.</summary>
-    /// <exception cref="IOException">It would be longer than a payload can be.</exception>
+    /// <exception cref="IOException">The payload would exceed the maximum length.</exception>
     public static byte[] Create(Entry entry, ObjectStore objects, RdbSettings settings) =>
         Create(entry.Encoding == DataEncoding.TableWithTimes ? RdbFormat.VersionWithTimes : RdbFormat.Version, settings, writer =>
         {
@@ -23,7 +23,7 @@ internal static class DumpPayload
     /// <param name="version">The version that the content needs.</param>
     /// <param name="settings">Whether strings are compressed, and how long it can be.</param>
     /// <param name="write">Writes all before the end.</param>
-    /// <exception cref="IOException">It would be longer than a payload can be.</exception>
+    /// <exception cref="IOException">The payload would exceed the maximum length.</exception>
     public static byte[] Create(int version, RdbSettings settings, Action<RdbWriter> write)
     {
         var maxBytes = settings.MaxPayloadBytes - FooterBytes;

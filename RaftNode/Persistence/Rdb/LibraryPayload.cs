@@ -7,7 +7,7 @@ namespace RaftNode.Persistence.Rdb;
 internal static class LibraryPayload
 {
     /// <summary>The payload of some libraries.</summary>
-    /// <exception cref="IOException">It would be longer than a payload can be.</exception>
+    /// <exception cref="IOException">The payload would exceed the maximum length.</exception>
     public static byte[] Create(IEnumerable<byte[]> libraries, RdbSettings settings) =>
         DumpPayload.Create(RdbFormat.Version, settings, writer =>
         {
@@ -19,7 +19,7 @@ internal static class LibraryPayload
         });
 
     /// <summary>The libraries of a payload that is valid.</summary>
-    /// <exception cref="RdbException">It has something else.</exception>
+    /// <exception cref="RdbException">The payload holds something other than libraries.</exception>
     public static IReadOnlyList<byte[]> Read(ReadOnlySpan<byte> payload)
     {
         var content = payload[..^DumpPayload.FooterBytes].ToArray();

@@ -4,7 +4,7 @@ using RaftNode.Store.Keys;
 namespace RaftNode.Persistence.Rdb;
 
 /// <summary>Writes an RDB file from its head to its end; the entries may come in any order.</summary>
-/// <param name="writer">Takes it.</param>
+/// <param name="writer">Takes the bytes of the file.</param>
 /// <param name="state">Holds the larger values and the access figures of keys.</param>
 /// <param name="written">
 /// Called after each key and element, so that the output can be flushed: a value may be longer than any buffer.

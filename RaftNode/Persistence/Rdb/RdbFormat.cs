@@ -116,7 +116,7 @@ internal enum RdbType
     Module = 6,
     Module2 = 7,
 
-    /// <summary>No server has ever written it.</summary>
+    /// <summary>No server has ever written this type.</summary>
     Unused = 8,
 
     HashZipmap = 9,

@@ -75,9 +75,9 @@ internal sealed class RdbLoader
     /// <summary>Keys that were left out because they held nothing, which servers of old have written.</summary>
     public long EmptyKeys { get; private set; }
 
-    /// <summary>Reads all of it.</summary>
-    /// <exception cref="RdbException">It is damaged or ends too early.</exception>
-    /// <exception cref="IOException">It cannot be read.</exception>
+    /// <summary>Reads the whole file.</summary>
+    /// <exception cref="RdbException">The file is damaged or ends too early.</exception>
+    /// <exception cref="IOException">The file cannot be read.</exception>
     public void LoadAll()
     {
         while (Load(int.MaxValue))
@@ -87,8 +87,8 @@ internal sealed class RdbLoader
 
     /// <summary>Reads some more entries.</summary>
     /// <returns>False at the end of the file.</returns>
-    /// <exception cref="RdbException">It is damaged or ends too early.</exception>
-    /// <exception cref="IOException">It cannot be read.</exception>
+    /// <exception cref="RdbException">The file is damaged or ends too early.</exception>
+    /// <exception cref="IOException">The file cannot be read.</exception>
     public bool Load(int entries)
     {
         try

@@ -8,7 +8,7 @@ internal interface ISnapshotTarget : IDisposable
     Stream Stream { get; }
 
     /// <summary>Brings all that was written to the disk, which may take a while.</summary>
-    /// <exception cref="IOException">It is not there.</exception>
+    /// <exception cref="IOException">The data may not be on the disk.</exception>
     void Complete();
 
     /// <summary>Lets the snapshot count from now on, after <see cref="Complete"/>.</summary>

@@ -154,7 +154,7 @@ internal sealed class SnapshotTaker(
 
 /// <summary>The outcome of a snapshot.</summary>
 /// <param name="Problem">Why it could not be written; else null.</param>
-/// <param name="IsAborted">Whether it was given up.</param>
+/// <param name="IsAborted">Whether the snapshot was given up.</param>
 internal readonly record struct SnapshotResult(IOException? Problem, bool IsAborted)
 {
     /// <summary>Whether the snapshot was committed.</summary>

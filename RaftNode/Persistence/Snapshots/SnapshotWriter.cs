@@ -80,7 +80,7 @@ internal sealed class SnapshotWriter
         _pieces.CompleteAdding();
     }
 
-    /// <summary>Returns when it has ended.</summary>
+    /// <summary>Returns when the writing thread has ended.</summary>
     public void Join() => _join();
 
     private static Action StartOfSystem(Action run)

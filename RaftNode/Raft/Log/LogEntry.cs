@@ -3,7 +3,7 @@ namespace RaftNode.Raft.Log;
 /// <summary>An entry of the log. It is never changed, so that log, disk and messages can share it.</summary>
 /// <param name="Position">The position of the entry in the log.</param>
 /// <param name="Kind">The purpose of the entry.</param>
-/// <param name="Payload">Its bytes. The caller must not change them afterwards.</param>
+/// <param name="Payload">The entry's bytes. The caller must not change them afterwards.</param>
 internal sealed record LogEntry(LogPosition Position, EntryKind Kind, ReadOnlyMemory<byte> Payload)
 {
     /// <summary>An entry's approximate overhead in memory, in messages and on disk, so that limits count empty entries too.</summary>

@@ -87,7 +87,7 @@ internal sealed class RaftLog(ILogReader disk)
     }
 
     /// <summary>Lets entries leave memory from the oldest on while they take too much; the disk has them.</summary>
-    /// <param name="upTo">Entries above it stay.</param>
+    /// <param name="upTo">The highest index that may leave memory.</param>
     /// <param name="maxBytes">The most bytes that may stay.</param>
     public void Release(long upTo, long maxBytes)
     {

@@ -36,7 +36,7 @@ internal sealed class MemberSet : IEquatable<MemberSet>
     public int Quorum => (VoterCount / 2) + 1;
 
     /// <summary>Makes a set.</summary>
-    /// <exception cref="ArgumentException">It would be none: an id is 0, is there twice or is retired, or there are too many.</exception>
+    /// <exception cref="ArgumentException">An id is 0, occurs twice or is retired, or there are too many ids.</exception>
     public static MemberSet Of(IEnumerable<Member> members, IEnumerable<ulong>? retired = null)
     {
         ImmutableArray<Member> ordered = [.. members.OrderBy(member => member.Id)];

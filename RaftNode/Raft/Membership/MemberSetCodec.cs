@@ -44,7 +44,7 @@ internal static class MemberSetCodec
     }
 
     /// <summary>Reads the output of <see cref="Encode"/>.</summary>
-    /// <exception cref="FormatException">It is no set of members; the message says why.</exception>
+    /// <exception cref="FormatException">The bytes are not a set of members; the message says why.</exception>
     public static MemberSet Decode(ReadOnlySpan<byte> bytes)
     {
         var reader = new Reader(bytes);

@@ -66,7 +66,7 @@ internal sealed class Leadership
         _heartbeats.BeginTimed();
     }
 
-    /// <summary>The term is over for it.</summary>
+    /// <summary>Ends the leadership: refuses the waiting reads and ends any transfer.</summary>
     public void End()
     {
         _heartbeats.Reads.RefuseAll();

@@ -88,7 +88,7 @@ internal sealed class Progress(ulong id, long next, TimeSpan now, RaftSettings s
 
     /// <summary>Entries were sent.</summary>
     /// <param name="last">The index of the last one.</param>
-    /// <param name="bytes">Their size.</param>
+    /// <param name="bytes">The size of the entries.</param>
     /// <param name="time">The time.</param>
     public void Sent(long last, long bytes, TimeSpan time)
     {

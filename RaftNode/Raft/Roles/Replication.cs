@@ -143,7 +143,7 @@ internal sealed class Replication(MemberState state)
         }
     }
 
-    /// <summary>Learns how it goes with a snapshot.</summary>
+    /// <summary>Handles a member's reply about the progress of a snapshot.</summary>
     public void Receive(Progress progress, SnapshotReply reply)
     {
         var isCurrent = progress.Snapshot?.Content.Position == reply.Position;

@@ -6,7 +6,7 @@ namespace RaftNode.Server.Blocking;
 /// <summary>A key that clients wait for.</summary>
 internal sealed class WaitedKey(Keyspace keyspace, byte[] name)
 {
-    /// <summary>The database that it is in.</summary>
+    /// <summary>The database that the key is in.</summary>
     public Keyspace Keyspace { get; } = keyspace;
 
     public byte[] Name { get; } = name;

@@ -31,7 +31,7 @@ internal sealed class LatencySettings
         string.Join(' ', Percentiles.Select(percentile => percentile.ToString("0.######", CultureInfo.InvariantCulture)));
 
     /// <summary>Reads percentiles.</summary>
-    /// <exception cref="SettingException">They are no numbers from 0 to 100.</exception>
+    /// <exception cref="SettingException">A word is not a number from 0 to 100.</exception>
     public static IReadOnlyList<double> Parse(IReadOnlyList<string> words)
     {
         var percentiles = new List<double>();

@@ -14,7 +14,7 @@ internal sealed class SaveRules
     public bool IsStarting { get; set; } = true;
 
     /// <summary>Takes the words of a line: pairs of seconds and changes, or one that is empty for no rules.</summary>
-    /// <returns>False when they are none.</returns>
+    /// <returns>False when the words are not valid rules.</returns>
     public bool TryApply(IReadOnlyList<string> words)
     {
         var numbers = words is [""] ? [] : words;

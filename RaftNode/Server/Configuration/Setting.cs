@@ -2,7 +2,7 @@ namespace RaftNode.Server.Configuration;
 
 /// <summary>A setting of redis.conf: how it is read and changed, at the start and by CONFIG.</summary>
 /// <param name="Name">The name in redis.conf.</param>
-/// <param name="Read">Its value as CONFIG GET answers it.</param>
+/// <param name="Read">Returns the value as CONFIG GET answers it.</param>
 /// <param name="ParseWords">Parses the words after the name, and returns the action that sets the value. Parsing changes nothing.</param>
 internal sealed record Setting(string Name, Func<string> Read, Func<IReadOnlyList<string>, Action> ParseWords)
 {
@@ -41,9 +41,9 @@ internal sealed record Setting(string Name, Func<string> Read, Func<IReadOnlyLis
 
     /// <summary>A value of one word.</summary>
     /// <param name="name">The name in redis.conf.</param>
-    /// <param name="read">Its value as CONFIG GET answers it.</param>
+    /// <param name="read">Returns the value as CONFIG GET answers it.</param>
     /// <param name="parse">Reads the word; throws <see cref="SettingException"/> where it is no value.</param>
-    /// <param name="write">Sets it.</param>
+    /// <param name="write">Sets the value.</param>
     public static Setting Of<TValue>(string name, Func<string> read, Func<string, TValue> parse, Action<TValue> write) =>
         OfWords(name, read, words => parse(One(words)), write) with { HasManyWords = false };
 

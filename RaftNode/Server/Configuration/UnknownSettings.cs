@@ -29,11 +29,11 @@ internal static class UnknownSettings
     private static readonly string[] Off = ["", "0", "no", "off", "none", "disabled"];
 
     /// <summary>Why a line is left out.</summary>
-    /// <param name="name">Its first word.</param>
-    /// <param name="values">Its other words.</param>
+    /// <param name="name">The line's first word.</param>
+    /// <param name="values">The line's other words.</param>
     /// <param name="ownNames">The settings of this server.</param>
-    /// <param name="isOfFile">Whether it stands in a file.</param>
-    /// <exception cref="SettingException">It must not be left out.</exception>
+    /// <param name="isOfFile">Whether the line stands in a file.</param>
+    /// <exception cref="SettingException">The line must not be left out.</exception>
     public static string ReasonToIgnore(string name, IReadOnlyList<string> values, IEnumerable<string> ownNames, bool isOfFile)
     {
         // Typos come first: maxmemory-polcy would pass as one of a family of settings that are left out.

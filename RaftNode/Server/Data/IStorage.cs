@@ -15,7 +15,7 @@ internal interface IStorage : IDisposable
     AofStatus Log { get; }
 
     /// <summary>Writes the changes before any reply reveals them.</summary>
-    /// <exception cref="AofException">It cannot be written, and was promised to be.</exception>
+    /// <exception cref="AofException">The write failed, and the policy allows no failure.</exception>
     void BeforeReplies();
 
     /// <summary>Writes the files anew, since all data has been replaced. No snapshot is being taken.</summary>
@@ -26,7 +26,7 @@ internal interface IStorage : IDisposable
     bool TryEnd();
 
     /// <summary>Brings all to the disk and ends.</summary>
-    /// <exception cref="AofException">It could not.</exception>
+    /// <exception cref="AofException">The write or the sync failed.</exception>
     void Stop();
 
     /// <summary>Does what <see cref="Stop"/> does, where the server ends over something else.</summary>

@@ -6,7 +6,7 @@ internal sealed class Alarm(Action ring)
     /// <summary>The time, in milliseconds of Unix time; null for never.</summary>
     public long? At { get; set; }
 
-    /// <summary>Wakes it up if it is time.</summary>
+    /// <summary>Wakes the feature up if the time has come.</summary>
     public void Ring(long now)
     {
         if (At <= now)

@@ -8,7 +8,7 @@ namespace RaftNode.Server.Features;
 /// <param name="Least">The least number of strings in a request, DEBUG included.</param>
 /// <param name="Most">The greatest number of strings in a request.</param>
 /// <param name="Help">The lines of DEBUG HELP, its own name first.</param>
-/// <param name="Method">Does it.</param>
+/// <param name="Method">Executes the subcommand.</param>
 internal sealed record DebugSubcommand(string Name, int Least, int Most, IReadOnlyList<string> Help, CommandMethod Method)
 {
     public bool Accepts(CommandContext context) =>

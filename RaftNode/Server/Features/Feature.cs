@@ -8,7 +8,7 @@ namespace RaftNode.Server.Features;
 /// </summary>
 internal abstract class Feature
 {
-    /// <summary>Its settings. The start reads them before there is a server.</summary>
+    /// <summary>The feature's settings. The start reads them before there is a server.</summary>
     /// <param name="configuration">Holds the settings that other parts read too.</param>
     public virtual IEnumerable<Setting> Settings(ServerConfiguration configuration) => [];
 

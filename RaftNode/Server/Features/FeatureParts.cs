@@ -9,13 +9,13 @@ internal sealed record FeatureParts
 {
     public IEnumerable<Command> Commands { get; init; } = [];
 
-    /// <summary>The subcommands of DEBUG for it.</summary>
+    /// <summary>The feature's subcommands of DEBUG.</summary>
     public IEnumerable<DebugSubcommand> Debugging { get; init; } = [];
 
-    /// <summary>Its lines of INFO. Those of a section that others have lines for too follow theirs.</summary>
+    /// <summary>The feature's lines of INFO. In a shared section they follow the lines of the others.</summary>
     public IEnumerable<InfoSection> Info { get; init; } = [];
 
-    /// <summary>Refuses commands, or has them wait.</summary>
+    /// <summary>Refuses commands, or makes them wait.</summary>
     public Guard? Guard { get; init; }
 
     /// <summary>Begins, before clients come.</summary>
@@ -24,7 +24,7 @@ internal sealed record FeatureParts
     /// <summary>Closes its own sockets, threads and files when the server ends, also after a failed start.</summary>
     public Action? Close { get; init; }
 
-    /// <summary>Wakes it up at a time.</summary>
+    /// <summary>Wakes the feature up at a set time.</summary>
     public Alarm? Alarm { get; init; }
 
     /// <summary>Runs ten times a second.</summary>

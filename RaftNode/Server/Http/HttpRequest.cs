@@ -6,7 +6,7 @@ namespace RaftNode.Server.Http;
 /// <summary>The state of a request that comes in.</summary>
 internal enum HttpRequestState
 {
-    /// <summary>More of it is to come.</summary>
+    /// <summary>More bytes of the request are to come.</summary>
     Incomplete,
 
     Complete,

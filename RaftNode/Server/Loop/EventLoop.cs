@@ -37,7 +37,7 @@ internal sealed class EventLoop(ServerContext server, Acceptor acceptor, Timeout
     /// <summary>Whether the last round has left clients to be served that it could have gone on with for ever.</summary>
     public bool IsCutShort => _replySender.HasMore;
 
-    /// <summary>Serves until it is shut down.</summary>
+    /// <summary>Serves until the server is shut down.</summary>
     public void Run()
     {
         while (!server.IsOver)

@@ -12,7 +12,7 @@ namespace RaftNode.Server.Loop;
 /// </summary>
 internal sealed class ServerMetricsCollector(ServerContext server)
 {
-    /// <summary>Collects them.</summary>
+    /// <summary>Collects the server's metrics.</summary>
     /// <param name="rounds">The times that the rounds of the event loop took.</param>
     public ServerMetrics Collect(LatencyHistogram rounds) => new()
     {

@@ -11,7 +11,7 @@ internal sealed class SocketService(ServerContext server, Acceptor acceptor)
 
     /// <summary>Accepts connections, sends pending output and executes requests.</summary>
     /// <param name="token">The token of the socket or listener.</param>
-    /// <param name="readiness">Its readiness.</param>
+    /// <param name="readiness">The operations that the socket is ready for.</param>
     public void Serve(int token, Readiness readiness)
     {
         if (token >= SessionTable.FirstListenerToken)

@@ -52,7 +52,7 @@ internal sealed record GroupMetrics
 }
 
 /// <summary>Another member.</summary>
-/// <param name="Id">Its id.</param>
+/// <param name="Id">The member's id.</param>
 /// <param name="IsConnected">Whether messages can be sent to it.</param>
 /// <param name="Lag">The number of entries that it is behind, as the leader knows; null elsewhere.</param>
 /// <param name="RoundTrip">

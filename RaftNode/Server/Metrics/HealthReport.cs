@@ -11,7 +11,7 @@ internal sealed record HealthReport(string Status, string? Problem)
     public bool IsHealthy => Problem is null;
 
     /// <summary>The report on a server.</summary>
-    /// <param name="phase">Its phase.</param>
+    /// <param name="phase">The server's phase.</param>
     /// <param name="metrics">Metrics that are not old; null when there are none, since it is busy.</param>
     public static HealthReport Of(ServerPhase phase, ServerMetrics? metrics) => (phase, metrics) switch
     {

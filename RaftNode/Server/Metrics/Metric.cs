@@ -31,8 +31,8 @@ internal sealed record MetricUnit(string Suffix, string Symbol)
 /// <summary>A value that is measured, for Prometheus and for OpenTelemetry alike.</summary>
 /// <param name="Name">Words with dots: <c>clients.connected</c>.</param>
 /// <param name="Kind">The kind of the metric.</param>
-/// <param name="Unit">Its unit.</param>
-/// <param name="Help">Its description, a sentence.</param>
+/// <param name="Unit">The unit of the values.</param>
+/// <param name="Help">The metric's description, one sentence.</param>
 internal abstract record Metric(string Name, MetricKind Kind, MetricUnit Unit, string Help)
 {
     /// <summary>The label that tells the values of one metric apart, or null when it has one value.</summary>

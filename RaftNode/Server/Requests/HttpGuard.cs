@@ -19,7 +19,7 @@ internal sealed class HttpGuard(Outputs outputs, StoreState state, ILogger log)
     private long? _loggedAt;
 
     /// <summary>Closes the client of a request that no command is there for, if it is one of HTTP. Nothing behind it is executed.</summary>
-    /// <returns>Whether it was.</returns>
+    /// <returns>Whether the request was HTTP.</returns>
     public bool TryClose(Session session, in RespRequest request)
     {
         if (!Ascii.EqualsIgnoreCase(request[0], "POST"u8) && !Ascii.EqualsIgnoreCase(request[0], "Host:"u8))

@@ -13,7 +13,7 @@ internal sealed class AgreementSpans
     private readonly List<Activity> _agreements = [];
 
     /// <summary>Adds a request that was executed.</summary>
-    /// <param name="request">Its span.</param>
+    /// <param name="request">The request's span.</param>
     /// <param name="isInLog">Whether it has changed anything, which is an entry of the log then.</param>
     public void Add(Activity request, bool isInLog) => _requests.Add((request, isInLog));
 

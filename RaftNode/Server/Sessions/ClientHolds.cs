@@ -29,6 +29,6 @@ internal sealed class ClientHolds
     /// <summary>Whether a client's hold has ended in this round, and its requests are still to be executed.</summary>
     public bool IsResuming(Session session) => session.Reader.UnreadBytes > 0 && _released.Contains(session);
 
-    /// <summary>Someone whose requests are to be executed now.</summary>
+    /// <summary>Takes the next released client, whose requests are to be executed now.</summary>
     public bool TryTakeReleased([NotNullWhen(true)] out Session? session) => _released.TryDequeue(out session);
 }

@@ -209,7 +209,7 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
         Kept<KeyWatch>().End();
     }
 
-    /// <summary>Its command is over and was answered, so that it is the next one's turn not to be, after CLIENT REPLY SKIP.</summary>
+    /// <summary>Advances the reply mode after a command, so that CLIENT REPLY SKIP drops the reply of the next command only.</summary>
     public void CommandEnded() => Replies = Replies switch
     {
         ReplyMode.SkipNext => ReplyMode.Skip,

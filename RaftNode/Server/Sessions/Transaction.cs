@@ -15,7 +15,7 @@ internal sealed class Transaction
     /// <summary>The command that executes what is queued.</summary>
     public const string ExecName = "exec";
 
-    /// <summary>The command that forgets it.</summary>
+    /// <summary>The command that discards a transaction.</summary>
     public const string DiscardName = "discard";
 
     /// <summary>The flags that allow a command in some state of the server. A transaction has them only if all its commands do.</summary>

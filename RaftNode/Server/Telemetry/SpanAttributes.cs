@@ -8,7 +8,7 @@ namespace RaftNode.Server.Telemetry;
 /// </summary>
 internal static class SpanAttributes
 {
-    /// <summary>Whether it was slow by <c>slowlog-log-slower-than</c>.</summary>
+    /// <summary>Whether the command was slow by <c>slowlog-log-slower-than</c>.</summary>
     public const string IsSlow = "raftnode.slow";
 
     /// <summary>Names a span after a command, and says whose it was.</summary>

@@ -8,7 +8,7 @@ internal sealed class DetachedString(Entry entry) : IStoredObject
     /// <summary>From this length in bytes on, freeing a string takes longer than passing it to another thread.</summary>
     public const int LeastBytes = 1 << 20;
 
-    /// <summary>Its pages, as far as it matters that they are many.</summary>
+    /// <summary>The highest count, so that another thread frees the string.</summary>
     public int Pieces => int.MaxValue;
 
     public long BytesTaken(long samples) => Heap.Taken(entry.BlockBytes);

@@ -36,7 +36,7 @@ internal readonly record struct Entry(Address Block)
     /// <summary>Whether the value is an object of the <see cref="ObjectStore"/>.</summary>
     public bool IsObject => Encoding >= DataEncoding.Quicklist;
 
-    /// <summary>The last snapshot that has it.</summary>
+    /// <summary>The last snapshot that has the entry.</summary>
     public ref byte Epoch => ref Header.Epoch;
 
     /// <summary>The use of the key, as <see cref="KeyUses"/> keeps it.</summary>

@@ -25,7 +25,7 @@ internal sealed class ExpiryCycle(IReadOnlyList<Keyspace> databases)
     /// <summary>The percentage of the keys it looks at that have expired, of late.</summary>
     public double StalePercentage { get; private set; }
 
-    /// <summary>Whether it removes any.</summary>
+    /// <summary>Whether the cycle removes anything.</summary>
     public bool IsOn { get; set; } = true;
 
     /// <summary>Looks at some keys of the next database that has any that expire, and at some in each whose elements do.</summary>

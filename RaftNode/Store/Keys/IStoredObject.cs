@@ -9,7 +9,7 @@ internal interface IStoredObject
     /// <summary>The number of pieces of memory: many are given back by another thread.</summary>
     int Pieces { get; }
 
-    /// <summary>Its memory, in bytes, estimated from samples.</summary>
+    /// <summary>The object's memory in bytes, estimated from samples.</summary>
     long BytesTaken(long samples);
 
     /// <summary>Gives its memory back. It is not to be used any more; any thread may do this.</summary>

@@ -7,10 +7,10 @@ internal sealed class KeyReads(IStoreObserver observer)
 
     public long Misses { get; private set; }
 
-    /// <summary>Counts one.</summary>
+    /// <summary>Counts a read of a key as a hit or a miss.</summary>
     /// <param name="keyspace">The database in which the key was looked for.</param>
     /// <param name="key">The key.</param>
-    /// <param name="isFound">Whether it is there.</param>
+    /// <param name="isFound">Whether the key exists.</param>
     /// <param name="tellsMiss">Whether a miss raises an event.</param>
     public void Add(Keyspace keyspace, ReadOnlySpan<byte> key, bool isFound, bool tellsMiss = true)
     {

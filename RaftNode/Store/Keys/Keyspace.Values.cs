@@ -64,7 +64,7 @@ internal sealed partial class Keyspace
 
     /// <summary>Makes room for a string that changes where it is in the database.</summary>
     /// <param name="entry">The entry.</param>
-    /// <param name="length">Its new length.</param>
+    /// <param name="length">The string's new length.</param>
     /// <param name="spare">The room that is left for more bytes where the entry has to move.</param>
     /// <returns>The entry, which may have moved.</returns>
     public Entry ResizeString(Entry entry, int length, int spare = 0)

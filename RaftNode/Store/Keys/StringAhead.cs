@@ -34,7 +34,7 @@ internal sealed class StringAhead
         _block = Heap.Allocate(BlockBytes);
     }
 
-    /// <summary>Copies so much more of it.</summary>
+    /// <summary>Copies up to so many more bytes of the string.</summary>
     /// <returns>Whether something is left.</returns>
     public bool Step(int bytes)
     {

@@ -78,7 +78,7 @@ internal static unsafe partial class Heap
 
     /// <summary>Gives a block back.</summary>
     /// <param name="block">The block, which is not to be used any more.</param>
-    /// <param name="bytes">Its length.</param>
+    /// <param name="bytes">The block's length.</param>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static void Free(Address block, int bytes)
     {

@@ -39,7 +39,7 @@ internal static class DoubleText
     }
 
     /// <summary>Reads what was written here.</summary>
-    /// <exception cref="InvalidDataException">It is no number.</exception>
+    /// <exception cref="InvalidDataException">The text is not a number.</exception>
     public static double Parse(ReadOnlySpan<byte> text) =>
         TryParse(text, out var number) ? number : throw new InvalidDataException("A score is no number.");
 

@@ -35,7 +35,7 @@ internal readonly record struct ExtendedFloat(BigInteger Fraction, int Exponent)
     /// <summary>The least number that is in range.</summary>
     public static ExtendedFloat MinValue { get; } = new(-(BigInteger)ulong.MaxValue, OverflowExponent - FractionBits);
 
-    /// <summary>Whether it is out of range.</summary>
+    /// <summary>Whether the number is too large for the format.</summary>
     public bool IsInfinite => Exponent + (int)BigInteger.Abs(Fraction).GetBitLength() > OverflowExponent;
 
     private bool IsInRange => Fraction.IsZero || (!IsInfinite && !IsLost);

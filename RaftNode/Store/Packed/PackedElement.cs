@@ -21,7 +21,7 @@ internal readonly ref struct PackedElement
 
     public bool IsNumber { get; }
 
-    /// <summary>The number, where it is one.</summary>
+    /// <summary>The element's value, where the element is a number.</summary>
     public long Number { get; }
 
     /// <summary>The element as bytes, those of a number in <paramref name="scratch"/>.</summary>

@@ -21,8 +21,8 @@ internal sealed class ProgramTexts
     /// <summary>Another number after each change, so that the script engine sees that a file or a snapshot has brought others.</summary>
     public long Generation { get; private set; }
 
-    /// <summary>Adds one, unless it is there already.</summary>
-    /// <returns>Whether it was not.</returns>
+    /// <summary>Adds a text, unless it is there already.</summary>
+    /// <returns>Whether the text is new.</returns>
     public bool Add(byte[] text)
     {
         if (!_all.Add(text))

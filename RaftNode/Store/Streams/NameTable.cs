@@ -53,7 +53,7 @@ internal sealed class NameTable<T>
     }
 }
 
-/// <summary>Something that has a name.</summary>
+/// <summary>An item that a name table finds by its name.</summary>
 internal interface INamed
 {
     byte[] Name { get; }

@@ -19,7 +19,7 @@ internal readonly record struct PendingEntry(Address Block)
 
     public StreamId Id => StreamId.Read(IdBytes);
 
-    /// <summary>The id as files have it.</summary>
+    /// <summary>The id in the form that files store.</summary>
     public ReadOnlySpan<byte> IdBytes => Block.Span(StreamId.ByteCount);
 
     /// <summary>The time at which the entry was given away last, in milliseconds of Unix time.</summary>

@@ -1,7 +1,7 @@
 namespace RaftNode.Store.Streams;
 
 /// <summary>A member of a consumer group.</summary>
-/// <param name="name">Its name.</param>
+/// <param name="name">The consumer's name.</param>
 /// <param name="number">The number by which pending entries know it.</param>
 internal sealed class StreamConsumer(byte[] name, int number) : INamed
 {

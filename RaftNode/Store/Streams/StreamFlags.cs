@@ -9,6 +9,6 @@ internal enum StreamFlags
     /// <summary>The entry was removed, and stays where it is as long as its node has others.</summary>
     Deleted = 1,
 
-    /// <summary>Its fields are those of the node's master entry, and not written again.</summary>
+    /// <summary>The entry has the fields of the node's master entry, which are not written again.</summary>
     SameFields = 2,
 }

@@ -3,7 +3,7 @@ using RaftNode.Store.Keys;
 namespace RaftNode.Store.Streams;
 
 /// <summary>A consumer group: the consumers that share a stream, and their delivered but unacknowledged entries.</summary>
-/// <param name="name">Its name.</param>
+/// <param name="name">The group's name.</param>
 /// <param name="lastId">The last entry that one of them was given.</param>
 /// <param name="entriesRead">The number of entries that came up to that one; null if unknown.</param>
 internal sealed class StreamGroup(byte[] name, StreamId lastId, long? entriesRead) : INamed, IStoredObject

@@ -15,7 +15,7 @@ internal readonly record struct StreamId(ulong Milliseconds, ulong Sequence) : I
     /// <summary>The longest text, two numbers of twenty digits and what stands between them.</summary>
     public const int MaxTextBytes = 41;
 
-    /// <summary>No entry has it.</summary>
+    /// <summary>The id 0-0, which no entry has.</summary>
     public static StreamId Zero => default;
 
     public static StreamId Last => new(ulong.MaxValue, ulong.MaxValue);

@@ -31,7 +31,7 @@ internal struct StreamNode
 
     public Address Block { get; private set; }
 
-    /// <summary>Its number, from 1, among those that the last snapshot was given; 0 when it is newer.</summary>
+    /// <summary>The node's number, from 1, among the nodes that the last snapshot was given; 0 for a newer node.</summary>
     public int SharedAs { get; set; }
 
     public readonly Listpack Listpack => new(Block);
@@ -59,7 +59,7 @@ internal struct StreamNode
         }
     }
 
-    /// <summary>Its memory, in bytes.</summary>
+    /// <summary>The node's memory, in bytes.</summary>
     public readonly int BytesTaken => Heap.Taken(_capacity);
 
     /// <summary>Begins a node, which is to get its first entry next.</summary>
@@ -113,7 +113,7 @@ internal struct StreamNode
     }
 
     /// <summary>Adds an entry at the end.</summary>
-    /// <param name="id">Its id, later than all others.</param>
+    /// <param name="id">The entry's id, higher than all others.</param>
     /// <param name="fields">The fields and values of the entry.</param>
     /// <param name="bytes">The length of its fields and values together.</param>
     public void Add<TFields>(StreamId id, in TFields fields, int bytes)

@@ -44,7 +44,7 @@ internal sealed class StreamValue : IStoredValue
     }
 
     /// <summary>Adds an entry; false when it is too long for a node, which has to fit into a file.</summary>
-    /// <param name="id">Its id, higher than <see cref="LastId"/>.</param>
+    /// <param name="id">The entry's id, higher than <see cref="LastId"/>.</param>
     /// <param name="fields">The fields and values of the entry.</param>
     /// <param name="settings">The settings for the length of nodes.</param>
     public bool TryAdd<TFields>(StreamId id, in TFields fields, StoreSettings settings)

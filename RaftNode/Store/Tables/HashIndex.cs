@@ -252,7 +252,7 @@ internal sealed unsafe class HashIndex<TLayout>
     /// <summary>Adds some blocks to a list, each with the same chance: those of neighbouring buckets, which costs least.</summary>
     /// <param name="random">Answers a number from 0 to below its argument.</param>
     /// <param name="count">The least number of blocks, if there are as many.</param>
-    /// <param name="sampled">Takes them.</param>
+    /// <param name="sampled">Takes the sampled blocks.</param>
     public void Sample(Func<int, int> random, int count, List<Address> sampled)
     {
         var number = random(_buckets.Count);

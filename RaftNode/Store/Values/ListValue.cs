@@ -11,7 +11,7 @@ internal readonly struct ListValue(Entry entry, ObjectStore objects)
 
     public long Count => IsSmall ? Small.Count : Large.Count;
 
-    /// <summary>In how many listpacks they are.</summary>
+    /// <summary>The number of listpacks that hold the elements.</summary>
     public int NodeCount => IsSmall ? 1 : Large.NodeCount;
 
     /// <summary>The length of these listpacks together.</summary>

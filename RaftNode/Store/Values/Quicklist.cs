@@ -418,7 +418,7 @@ internal sealed class Quicklist : IStoredValue
     /// <summary>A listpack of the row.</summary>
     /// <param name="Block">The listpack.</param>
     /// <param name="Count">The number of its elements.</param>
-    /// <param name="SharedAs">Its number, from 1, among those that the last snapshot was given; 0 when it is newer.</param>
+    /// <param name="SharedAs">The node's number, from 1, among the nodes that the last snapshot was given; 0 for a newer node.</param>
     private readonly record struct Node(Address Block, int Count, int SharedAs = 0)
     {
         public Listpack Listpack => new(Block);

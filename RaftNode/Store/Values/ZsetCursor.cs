@@ -29,7 +29,7 @@ internal struct ZsetCursor
         _isReverse = isReverse;
     }
 
-    /// <summary>Whether it has left the range.</summary>
+    /// <summary>Whether the cursor has left the range.</summary>
     public readonly bool IsEnd => _left == 0;
 
     public readonly double Score => IsSmall ? _small.ScoreAt(_place) : _large.Score;

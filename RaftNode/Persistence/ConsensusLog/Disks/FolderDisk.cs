@@ -21,7 +21,7 @@ internal sealed class FolderDisk : IDisk, IDisposable
     private readonly FileStream _lock;
 
     /// <summary>Takes a folder, which is made if it is not there.</summary>
-    /// <exception cref="DiskException">It cannot be made, or another process has it.</exception>
+    /// <exception cref="DiskException">The folder cannot be made, or another process has locked it.</exception>
     public FolderDisk(string folder)
         : this(folder, TimeSpan.Zero, static _ => { })
     {
@@ -32,7 +32,7 @@ internal sealed class FolderDisk : IDisk, IDisposable
     /// <param name="patience">The longest time to wait.</param>
     /// <param name="tell">Called once, with the reason, when the wait begins.</param>
     /// <param name="flushFolder">Takes the place of <see cref="FolderSync.Flush"/> while the folder is made.</param>
-    /// <exception cref="DiskException">It cannot be made, or another process still has it.</exception>
+    /// <exception cref="DiskException">The folder cannot be made, or another process still has its lock.</exception>
     public FolderDisk(string folder, TimeSpan patience, Action<string> tell, Action<string>? flushFolder = null)
     {
         _folder = Path.GetFullPath(folder);

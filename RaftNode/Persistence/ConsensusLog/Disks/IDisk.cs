@@ -8,7 +8,7 @@ internal interface IDisk
     IReadOnlyList<string> List();
 
     /// <summary>Opens a file that is there.</summary>
-    /// <exception cref="DiskException">It is not, or cannot be read and written.</exception>
+    /// <exception cref="DiskException">The file does not exist, or cannot be read and written.</exception>
     IDiskFile Open(string name);
 
     /// <summary>Creates an empty file, in place of any of that name.</summary>

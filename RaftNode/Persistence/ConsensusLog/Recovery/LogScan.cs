@@ -24,9 +24,9 @@ internal sealed class LogScan : IDisposable
         _places = new EntryPlaces(limits.PlaceBytes);
     }
 
-    /// <summary>Reads them.</summary>
-    /// <exception cref="LogException">They are not this member's, or of a version that this program does not read.</exception>
-    /// <exception cref="DiskException">They cannot be read.</exception>
+    /// <summary>Reads the segments of the log.</summary>
+    /// <exception cref="LogException">A segment is not this member's, or has a version that this program does not read.</exception>
+    /// <exception cref="DiskException">A segment cannot be read.</exception>
     public static ScannedLog Run(IDisk disk, LogIdentity identity, DurableMark mark, LogLimits limits)
     {
         using var scan = new LogScan(identity, mark, limits);

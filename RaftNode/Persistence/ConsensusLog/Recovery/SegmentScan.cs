@@ -6,7 +6,7 @@ namespace RaftNode.Persistence.ConsensusLog.Recovery;
 
 /// <summary>Reads a segment from its beginning, as far as it is intact.</summary>
 /// <param name="file">The segment.</param>
-/// <param name="header">Its header.</param>
+/// <param name="header">The segment's header.</param>
 /// <param name="places">Takes the places of the entries that are found; it has those of the segments before.</param>
 internal sealed class SegmentScan(IDiskFile file, SegmentHeader header, EntryPlaces places)
 {

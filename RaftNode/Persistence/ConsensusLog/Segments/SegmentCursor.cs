@@ -32,10 +32,10 @@ internal sealed class SegmentCursor(IDiskFile file, long offset, int chunkBytes)
     }
 
     /// <summary>The next record, or header of a batch, without passing it.</summary>
-    /// <param name="seed">Of the segment.</param>
+    /// <param name="seed">The seed of the segment's checksums.</param>
     /// <param name="header">The header of the record or of the batch.</param>
-    /// <param name="payload">Its payload; valid until the cursor moves.</param>
-    /// <returns>Whether it is there and intact.</returns>
+    /// <param name="payload">The record's payload; valid until the cursor moves.</param>
+    /// <returns>Whether the record is there and intact.</returns>
     public bool TryPeekRecord(uint seed, out RecordHeader header, out ReadOnlySpan<byte> payload)
     {
         header = default;

@@ -13,7 +13,7 @@ internal static class SnapshotCheck
 
     /// <summary>Looks at a file.</summary>
     /// <returns>Null when any part of it is not there or has changed.</returns>
-    /// <exception cref="LogException">It is another member's, or of a version that this program does not read.</exception>
+    /// <exception cref="LogException">The snapshot is another member's, or has a version that this program does not read.</exception>
     public static StoredSnapshot? Run(IDiskFile file, string name, LogIdentity identity)
     {
         Span<byte> bytes = stackalloc byte[SnapshotHeader.Length];

@@ -57,7 +57,7 @@ internal sealed class SnapshotStore
     /// <summary>Begins a snapshot. Its file has another name until it counts.</summary>
     /// <param name="content">The content of the snapshot, as far as Raft has to know it.</param>
     /// <param name="isReceived">Whether it comes from the leader; else it is this member's own.</param>
-    /// <exception cref="DiskException">It cannot be written.</exception>
+    /// <exception cref="DiskException">The snapshot file cannot be written.</exception>
     public SnapshotDraft Begin(SnapshotContent content, bool isReceived)
     {
         var name = SnapshotName.OfDraft(content.Position, isReceived);
@@ -66,7 +66,7 @@ internal sealed class SnapshotStore
 
     /// <summary>Opens the data of a snapshot; it can be read to its end, even if the snapshot is removed meanwhile.</summary>
     /// <returns>Null when there is none at this position.</returns>
-    /// <exception cref="DiskException">It cannot be read.</exception>
+    /// <exception cref="DiskException">The snapshot file cannot be read.</exception>
     public Stream? OpenRead(LogPosition position)
     {
         lock (_lock)

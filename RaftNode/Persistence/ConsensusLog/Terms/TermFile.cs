@@ -27,7 +27,7 @@ internal sealed class TermFile : IDisposable
     private const int MarkPage = 2;
     private const int Pages = 4;
 
-    /// <summary>No segment has it.</summary>
+    /// <summary>The number that seeds this file's checksums. No segment has this number.</summary>
     private const ulong FileNumber = 0;
 
     private readonly IDiskFile _file;

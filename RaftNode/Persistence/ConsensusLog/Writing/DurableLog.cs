@@ -71,7 +71,7 @@ internal sealed class DurableLog : IDisposable
     /// Records that the last write is on the disk. Each write proves the previous one, so a mark is needed only when none follows. The
     /// write is reported first.
     /// </summary>
-    /// <exception cref="DiskException">It cannot be written.</exception>
+    /// <exception cref="DiskException">The mark cannot be written.</exception>
     public void Mark()
     {
         if (_unmarked is { } mark)
@@ -82,7 +82,7 @@ internal sealed class DurableLog : IDisposable
     }
 
     /// <summary>Removes segments that have nothing above an index.</summary>
-    /// <exception cref="DiskException">They may be there or not.</exception>
+    /// <exception cref="DiskException">The removal failed. The segments may still exist.</exception>
     public void Compact(long index)
     {
         var (count, position) = _segments.Below(index);

@@ -10,7 +10,7 @@ internal interface ITableDescription
     bool BeginTable(RdbWriter writer, IStoredTable table);
 
     /// <summary>Writes the block of an element.</summary>
-    /// <param name="writer">Takes it.</param>
+    /// <param name="writer">Takes the element.</param>
     /// <param name="table">The table.</param>
     /// <param name="block">The block.</param>
     /// <param name="hasTimes">The answer of <see cref="BeginTable"/>.</param>

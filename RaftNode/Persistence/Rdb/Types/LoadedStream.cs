@@ -9,8 +9,8 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
     private readonly RdbReader _reader = source.Reader;
     private readonly StreamValue _stream = new();
 
-    /// <summary>Reads all of it.</summary>
-    /// <exception cref="RdbException">It is damaged or ends too early.</exception>
+    /// <summary>Reads the whole stream value.</summary>
+    /// <exception cref="RdbException">The stream value is damaged or ends too early.</exception>
     public StreamValue Read()
     {
         try

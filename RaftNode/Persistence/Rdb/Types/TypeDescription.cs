@@ -20,7 +20,7 @@ internal abstract class TypeDescription
     /// <summary>Whether a key may hold an empty value.</summary>
     public virtual bool MayBeEmpty => false;
 
-    /// <summary>Whether SORT takes it.</summary>
+    /// <summary>Whether SORT accepts this type.</summary>
     public virtual bool CanBeSorted => false;
 
     /// <summary>The types of files that it is read from.</summary>
@@ -30,7 +30,7 @@ internal abstract class TypeDescription
     public abstract RdbType FileTypeOf(Entry entry);
 
     /// <summary>Writes the whole value of an entry.</summary>
-    /// <param name="writer">Takes it.</param>
+    /// <param name="writer">Takes the value.</param>
     /// <param name="entry">The entry.</param>
     /// <param name="objects">The larger values.</param>
     /// <param name="written">Is called after each part of a large value, and at the end.</param>

@@ -25,7 +25,7 @@ internal sealed class MemoryFeature : Feature
     private KeyEviction? _eviction;
     private MemoryLimit? _limit;
 
-    /// <summary>The policy as redis.conf has it.</summary>
+    /// <summary>The policy's name in redis.conf.</summary>
     private string Policy => Policies.First(policy => policy.Value == _settings.Policy).Word;
 
     public override IEnumerable<Setting> Settings(ServerConfiguration configuration) =>

@@ -33,7 +33,7 @@ internal sealed class FormerData(
 
     /// <summary>Refuses to be a new member of a group, which begins without data, where data of a server without one is there.</summary>
     /// <exception cref="ConfigurationException">Such data exists.</exception>
-    /// <exception cref="IOException">It cannot be read.</exception>
+    /// <exception cref="IOException">The existing data cannot be read.</exception>
     public void CheckNewMember()
     {
         if (IsOfMember || !(log.IsThere || HasSnapshot()))

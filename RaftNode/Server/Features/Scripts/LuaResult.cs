@@ -18,7 +18,7 @@ internal static class LuaResult
     /// <summary>Looks at all that there is to write, since a script can be ended only before some of it was.</summary>
     /// <param name="value">The value.</param>
     /// <param name="state">Counts the steps.</param>
-    /// <exception cref="ScriptException">It is too much, or takes too long.</exception>
+    /// <exception cref="ScriptException">The result has too many values, or the walk through it takes too long.</exception>
     public static void Look(in LuaValue value, LuaState state)
     {
         var left = MaxValues;
@@ -44,7 +44,7 @@ internal static class LuaResult
     }
 
     /// <summary>Writes a value.</summary>
-    /// <param name="reply">Takes it.</param>
+    /// <param name="reply">Takes the value.</param>
     /// <param name="value">The value.</param>
     /// <param name="hasTypes">Whether the script has chosen RESP3, which tells true and false from 1 and nothing.</param>
     public static void Write(RespWriter reply, in LuaValue value, bool hasTypes)

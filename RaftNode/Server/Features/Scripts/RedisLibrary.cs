@@ -13,7 +13,7 @@ internal static class RedisLibrary
 {
     private const int LeastArgumentsOfLog = 2;
 
-    /// <summary>Adds it.</summary>
+    /// <summary>Adds the library <c>redis</c> to an instance of Lua.</summary>
     /// <param name="state">The instance of Lua.</param>
     /// <param name="calls">Executes commands for scripts.</param>
     /// <param name="log">The log that scripts write to.</param>

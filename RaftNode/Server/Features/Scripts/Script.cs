@@ -3,7 +3,7 @@ using RaftNode.Lua.Compiler;
 namespace RaftNode.Server.Features.Scripts;
 
 /// <summary>A script that can be run.</summary>
-/// <param name="hash">Its name.</param>
+/// <param name="hash">The hash of the text, which names the script.</param>
 /// <param name="text">The text of the script.</param>
 internal sealed class Script(string hash, byte[] text)
 {
@@ -17,14 +17,14 @@ internal sealed class Script(string hash, byte[] text)
 
     public byte[] Text { get; } = text;
 
-    /// <summary>The flags in its first line.</summary>
+    /// <summary>The flags in the script's first line.</summary>
     public ScriptFlags Flags => _head.Flags;
 
-    /// <summary>Its code. One that a snapshot has brought is compiled when it is run first.</summary>
+    /// <summary>The compiled code. A script from a snapshot is compiled at its first run.</summary>
     public FunctionPrototype Prototype => _prototype ??= FunctionCompiler.Compile(Text.AsMemory(_head.Start), ChunkName);
 
-    /// <summary>Makes one of a text that may not be one.</summary>
-    /// <exception cref="Lua.Syntax.LuaSyntaxException">It is not Lua.</exception>
+    /// <summary>Compiles a text that may be invalid.</summary>
+    /// <exception cref="Lua.Syntax.LuaSyntaxException">The text is not valid Lua.</exception>
     /// <exception cref="ScriptException">The shebang is invalid.</exception>
     public static Script Compile(string hash, ReadOnlySpan<byte> text)
     {

@@ -85,7 +85,7 @@ internal sealed class ScriptCache(ProgramTexts texts)
     }
 
     /// <summary>The script of an EVAL, which is compiled when it is new.</summary>
-    /// <exception cref="Lua.Syntax.LuaSyntaxException">It is not Lua.</exception>
+    /// <exception cref="Lua.Syntax.LuaSyntaxException">The text is not valid Lua.</exception>
     /// <exception cref="ScriptException">The shebang is invalid.</exception>
     public Script Take(ReadOnlySpan<byte> text)
     {
@@ -112,10 +112,10 @@ internal sealed class ScriptCache(ProgramTexts texts)
     }
 
     /// <summary>Keeps a script until all are forgotten.</summary>
-    /// <param name="text">Its text.</param>
+    /// <param name="text">The script's text.</param>
     /// <param name="isAccepted">Whether it comes out of a log, and was accepted before: it is compiled when it is run.</param>
     /// <param name="isNew">Whether it was not loaded before.</param>
-    /// <exception cref="Lua.Syntax.LuaSyntaxException">It is not Lua.</exception>
+    /// <exception cref="Lua.Syntax.LuaSyntaxException">The text is not valid Lua.</exception>
     /// <exception cref="ScriptException">The shebang is invalid, or the script is refused.</exception>
     public Script Load(ReadOnlySpan<byte> text, bool isAccepted, out bool isNew)
     {

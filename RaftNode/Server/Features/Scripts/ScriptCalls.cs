@@ -60,7 +60,7 @@ internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
     }
 
     /// <summary>Executes a command.</summary>
-    /// <returns>Its reply, or the error.</returns>
+    /// <returns>The command's reply, or the error.</returns>
     public LuaValue Execute(in LuaCall call)
     {
         if (_session is null)

@@ -5,7 +5,7 @@ namespace RaftNode.Server.Features.Scripts;
 
 /// <summary>EVAL and what belongs to it. https://redis.io/docs/latest/develop/programmability/eval-intro/</summary>
 /// <param name="cache">The scripts.</param>
-/// <param name="engine">Runs them.</param>
+/// <param name="engine">Runs the scripts.</param>
 /// <param name="isOfGroup">Whether this is a server of a Raft group. Loads and flushes of scripts are then in the log, as data is.</param>
 internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, bool isOfGroup)
 {

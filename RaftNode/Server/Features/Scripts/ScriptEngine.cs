@@ -65,7 +65,7 @@ internal sealed class ScriptEngine
     /// <param name="script">The script.</param>
     /// <param name="firstKey">The position of the first key.</param>
     /// <param name="keyCount">The number of keys.</param>
-    /// <param name="isReadOnly">Whether it may change nothing.</param>
+    /// <param name="isReadOnly">Whether the script must not change data.</param>
     public void Run(CommandContext context, Script script, int firstKey, int keyCount, bool isReadOnly)
     {
         _state.Globals[Keys] = TableOf(context, firstKey, firstKey + keyCount);
@@ -84,7 +84,7 @@ internal sealed class ScriptEngine
     /// <summary>Runs the code of a library, outside of which nothing of it is seen.</summary>
     /// <param name="code">The code.</param>
     /// <param name="hasLimit">Whether it is ended when it takes long.</param>
-    /// <exception cref="ScriptException">It has failed, or was ended.</exception>
+    /// <exception cref="ScriptException">The code failed, or was ended.</exception>
     public void Load(LuaClosure code, bool hasLimit)
     {
         Begin();

@@ -67,7 +67,7 @@ internal static class Shebang
 
     /// <summary>Parses the shebang of a script.</summary>
     /// <returns>The flags, and where the rest of the script begins: at the end of that line, so that lines keep their numbers.</returns>
-    /// <exception cref="ScriptException">It names another engine, option or flag.</exception>
+    /// <exception cref="ScriptException">The shebang names an unknown engine, option or flag.</exception>
     public static (ScriptFlags Flags, int Start) Read(ReadOnlySpan<byte> script)
     {
         if (!script.StartsWith("#!"u8))

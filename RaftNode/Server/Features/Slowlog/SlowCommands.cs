@@ -10,8 +10,8 @@ namespace RaftNode.Server.Features.Slowlog;
 /// <param name="Seconds">The time at which it ran, in seconds of Unix time.</param>
 /// <param name="Microseconds">The time that it took.</param>
 /// <param name="Arguments">The request, shortened.</param>
-/// <param name="Address">Of the client.</param>
-/// <param name="Client">Its name, or empty.</param>
+/// <param name="Address">The client's address.</param>
+/// <param name="Client">The client's name, or empty.</param>
 internal sealed record SlowCommand(
     long Id, long Seconds, long Microseconds, IReadOnlyList<byte[]> Arguments, string Address, string Client);
 

@@ -30,7 +30,7 @@ internal sealed class AofExecution(ServerContext server, string fileName)
     public HashSet<string> Adaptations { get; } = [];
 
     /// <summary>Checks that the command of a request exists, before the request is queued.</summary>
-    /// <exception cref="AofException">It does not.</exception>
+    /// <exception cref="AofException">The command is unknown, or has the wrong number of arguments.</exception>
     public void CheckKnown(in RespRequest request, long offset)
     {
         var command = server.Commands.Whole.Find(request);
@@ -41,7 +41,7 @@ internal sealed class AofExecution(ServerContext server, string fileName)
     }
 
     /// <summary>Executes a request of this server or of a newer one.</summary>
-    /// <exception cref="AofException">It is not understood.</exception>
+    /// <exception cref="AofException">The server does not understand the request.</exception>
     public void Execute(in RespRequest request, long offset)
     {
         _reply.Clear();

@@ -113,9 +113,9 @@ internal sealed class AppendOnlyLog : IDisposable
         _folder ?? throw new InvalidOperationException("The folder of the log was not opened: this is a defect of the server.");
 
     /// <summary>Loads the log, and appends to it from now on. One that is not there yet begins with the snapshot of before.</summary>
-    /// <exception cref="AofException">It is damaged.</exception>
+    /// <exception cref="AofException">The log is damaged.</exception>
     /// <exception cref="RaftNode.Persistence.Rdb.RdbException">The snapshot is damaged.</exception>
-    /// <exception cref="IOException">It cannot be read or written.</exception>
+    /// <exception cref="IOException">The log or the snapshot cannot be read, or the log cannot be written.</exception>
     public void Start()
     {
         if (File.Exists(Path.Combine(_snapshotSettings.Folder, _snapshotSettings.FileName)) && NewFolder().IsOutdated)
@@ -151,7 +151,7 @@ internal sealed class AppendOnlyLog : IDisposable
     /// </summary>
     /// <param name="hasSnapshot">Whether one was loaded.</param>
     /// <exception cref="AofException">The log is damaged.</exception>
-    /// <exception cref="IOException">It cannot be read.</exception>
+    /// <exception cref="IOException">The log cannot be read.</exception>
     public void StartWithout(bool hasSnapshot)
     {
         if (!IsThere)
@@ -203,7 +203,7 @@ internal sealed class AppendOnlyLog : IDisposable
 
     /// <summary>Begins a log while the server runs: all data is written to a base first, as soon as that can be.</summary>
     /// <exception cref="AofException">The log that is there already is damaged.</exception>
-    /// <exception cref="IOException">Its folder cannot be read or written.</exception>
+    /// <exception cref="IOException">The log's folder cannot be read or written.</exception>
     private void TurnOn()
     {
         if (_state != State.Off)
@@ -334,10 +334,10 @@ internal sealed class AppendOnlyLog : IDisposable
     public void Dispose() => _worker.Dispose();
 
     /// <summary>Empties the databases and loads the log into them.</summary>
-    /// <param name="clear">Empties them.</param>
+    /// <param name="clear">Empties the databases.</param>
     /// <returns>False when there is no log, or none that is at rest.</returns>
-    /// <exception cref="AofException">It is damaged. There is no log any more, and not all data.</exception>
-    /// <exception cref="IOException">It cannot be read. There is no log any more, and not all data.</exception>
+    /// <exception cref="AofException">The log is damaged. Logging is off afterwards, and the data is incomplete.</exception>
+    /// <exception cref="IOException">The log cannot be read. Logging is off afterwards, and the data is incomplete.</exception>
     public bool TryReload(Action clear)
     {
         if (_state == State.Beginning || IsRewriting)

@@ -16,7 +16,7 @@ internal sealed class BaseFiles(ServerConfiguration configuration, DatabaseFile 
     public AofFile Next(AofManifest manifest) => manifest.NextBase(_settings.FileName, _settings.HasRdbBase);
 
     /// <summary>Opens the target of a snapshot that is to become a base. Any thread may call it.</summary>
-    /// <exception cref="IOException">It cannot be written.</exception>
+    /// <exception cref="IOException">The base file cannot be written.</exception>
     public ISnapshotTarget Open(AofFolder folder, AofFile file)
     {
         var target = folder.CreateBase(file);
@@ -43,7 +43,7 @@ internal sealed class BaseFiles(ServerConfiguration configuration, DatabaseFile 
     }
 
     /// <summary>Writes a base while nothing else is done.</summary>
-    /// <exception cref="IOException">It cannot be written.</exception>
+    /// <exception cref="IOException">The base file cannot be written.</exception>
     public void Write(AofFolder folder, AofFile file)
     {
         using var target = Open(folder, file);

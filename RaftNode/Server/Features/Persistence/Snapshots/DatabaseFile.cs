@@ -22,7 +22,7 @@ internal sealed class DatabaseFile(
     private int _backgroundFiles;
 
     /// <summary>Writes all data while nothing else is done.</summary>
-    /// <exception cref="IOException">It cannot be written; the file of before is still there.</exception>
+    /// <exception cref="IOException">A write or sync failed. The previous file stays, unless only the folder's sync failed.</exception>
     public void Save()
     {
         using var file = new AtomicFile(settings.Path, TemporaryFiles.Name);
@@ -31,21 +31,21 @@ internal sealed class DatabaseFile(
     }
 
     /// <summary>Writes all data to a stream while nothing else is done.</summary>
-    /// <param name="target">Takes it.</param>
-    /// <param name="isAofBase">Whether it is the base of an append-only log.</param>
-    /// <exception cref="IOException">The stream does not take it.</exception>
+    /// <param name="target">Takes the data.</param>
+    /// <param name="isAofBase">Whether the data is the base of an append-only log.</param>
+    /// <exception cref="IOException">The stream cannot be written.</exception>
     public void Write(Stream target, bool isAofBase) =>
         RdbSaver.Save(target, databases, state, rdbSettings, Facts(isAofBase));
 
     /// <summary>Opens the target of a snapshot that becomes the file when it is whole.</summary>
-    /// <exception cref="IOException">It cannot be written there.</exception>
+    /// <exception cref="IOException">The temporary file cannot be written in the snapshot's folder.</exception>
     public ISnapshotTarget OpenInBackground() =>
         new AtomicFile(settings.Path, TemporaryFiles.NameOf(Interlocked.Increment(ref _backgroundFiles)));
 
     /// <summary>Reads the file; answers null when there is none.</summary>
     /// <param name="replaces">Whether keys may be there already, and what the file has takes their place.</param>
-    /// <exception cref="RdbException">It is damaged; the databases are empty.</exception>
-    /// <exception cref="IOException">It cannot be read.</exception>
+    /// <exception cref="RdbException">The snapshot file is damaged; the databases are empty.</exception>
+    /// <exception cref="IOException">The snapshot file cannot be read.</exception>
     public RdbLoader? Load(bool replaces)
     {
         if (!File.Exists(settings.Path))

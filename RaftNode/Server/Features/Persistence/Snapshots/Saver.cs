@@ -44,8 +44,8 @@ internal sealed class Saver(SnapshotTaker taker, DatabaseFile file, SnapshotSett
 
     /// <summary>Loads the file; answers false when there is none.</summary>
     /// <param name="replaces">Whether keys may be there already, and what the file has takes their place.</param>
-    /// <exception cref="RaftNode.Persistence.Rdb.RdbException">It is damaged.</exception>
-    /// <exception cref="IOException">It cannot be read.</exception>
+    /// <exception cref="RaftNode.Persistence.Rdb.RdbException">The snapshot file is damaged.</exception>
+    /// <exception cref="IOException">The snapshot file cannot be read.</exception>
     public bool Load(bool replaces = false)
     {
         if (file.Load(replaces) is not { } loaded)

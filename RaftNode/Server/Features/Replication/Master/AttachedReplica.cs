@@ -32,13 +32,13 @@ internal sealed class AttachedReplica(ServerContext server, Session session, boo
     /// <summary>The offset that it has reported last; null before its first report.</summary>
     public long? Acknowledged { get; set; }
 
-    /// <summary>Whether it gets the stream.</summary>
+    /// <summary>Whether the replica gets the replication stream.</summary>
     public bool IsOnline => Sent is not null && Snapshot is null && !Options.WantsSnapshotOnly && !IsEnded;
 
     /// <summary>Whether its connection is closed, or is about to be.</summary>
     public bool IsEnded => session.IsClosed || session.IsKilled || session.ClosesAfterReply;
 
-    /// <summary>Its state in the words of INFO.</summary>
+    /// <summary>The replica's state in the words of INFO.</summary>
     public string State => IsOnline ? "online" : _snapshotSent is null ? "wait_bgsave" : "send_bulk";
 
     /// <summary>The time since it has sent anything, or has taken a piece of its snapshot.</summary>

@@ -23,8 +23,8 @@ internal sealed class FunctionLibraries
     /// <summary>The library whose code runs.</summary>
     private FunctionLibrary? _loading;
 
-    /// <summary>Makes them.</summary>
-    /// <param name="engine">Runs them, and nothing else.</param>
+    /// <summary>Creates the function libraries of a server.</summary>
+    /// <param name="engine">The engine that runs the libraries, and nothing else.</param>
     /// <param name="texts">The texts of the libraries, which are kept with the data.</param>
     /// <param name="log">Logs the libraries that cannot be loaded.</param>
     public FunctionLibraries(ScriptEngine engine, ProgramTexts texts, ILogger log)
@@ -33,7 +33,7 @@ internal sealed class FunctionLibraries
         _globals = new LibraryGlobals(engine.State, Register);
     }
 
-    /// <summary>All of them; a file or a snapshot may have brought others.</summary>
+    /// <summary>All libraries, including those that a file or a snapshot has brought.</summary>
     public LibrarySet All
     {
         get
@@ -54,7 +54,7 @@ internal sealed class FunctionLibraries
     }
 
     /// <summary>Adds a library.</summary>
-    /// <param name="text">Its text.</param>
+    /// <param name="text">The library's source text.</param>
     /// <param name="replaces">Whether it may take the place of one of its name.</param>
     /// <exception cref="ScriptException">The library is invalid, or a name is taken.</exception>
     public FunctionLibrary Load(byte[] text, bool replaces)
@@ -80,7 +80,7 @@ internal sealed class FunctionLibraries
     }
 
     /// <summary>Adds several libraries, or none.</summary>
-    /// <param name="texts">Their texts.</param>
+    /// <param name="texts">The source texts of the libraries.</param>
     /// <param name="replaces">Whether they may take the place of those of their names.</param>
     /// <param name="clears">Whether all others go.</param>
     /// <exception cref="ScriptException">A library is invalid, or a name is taken.</exception>

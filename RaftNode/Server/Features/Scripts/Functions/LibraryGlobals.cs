@@ -14,7 +14,7 @@ internal sealed class LibraryGlobals
     private readonly LuaTable _whileRunning;
     private readonly LuaTable _metatable = new();
 
-    /// <summary>Makes them.</summary>
+    /// <summary>Creates the globals that libraries see.</summary>
     /// <param name="state">Provides the globals of scripts.</param>
     /// <param name="register">The function <c>register_function</c>.</param>
     public LibraryGlobals(LuaState state, BuiltinBody register)

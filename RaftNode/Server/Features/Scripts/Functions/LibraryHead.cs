@@ -15,7 +15,7 @@ internal readonly record struct LibraryHead(string Name, string Engine, int End)
     public const string BadName =
         "Library names can only contain letters, numbers, or underscores(_) and must be at least one character long";
 
-    /// <summary>Reads it.</summary>
+    /// <summary>Parses the first line of a library.</summary>
     /// <exception cref="ScriptException">The first line is missing, invalid or has an unknown option.</exception>
     public static LibraryHead Read(ReadOnlySpan<byte> text)
     {

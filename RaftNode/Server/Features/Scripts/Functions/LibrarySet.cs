@@ -10,7 +10,7 @@ internal sealed class LibrarySet
 
     private readonly Dictionary<string, FunctionLibrary> _libraries = new(StringComparer.Ordinal);
 
-    /// <summary>Their functions, by their names in any case.</summary>
+    /// <summary>The functions of all libraries by name, ignoring case.</summary>
     private readonly Dictionary<string, Function> _functions = new(StringComparer.OrdinalIgnoreCase);
 
     public IReadOnlyCollection<FunctionLibrary> Libraries => _libraries.Values;
