@@ -67,7 +67,7 @@ public static class RedisConnectionString
     /// <param name="text">The endpoint.</param>
     /// <param name="defaultPort">The port when it names none.</param>
     /// <param name="setting">The setting that it comes from.</param>
-    /// <param name="shown">Its description for errors, or null to quote it.</param>
+    /// <param name="shown">The endpoint's description for errors, or null to quote it.</param>
     internal static RedisEndpoint ParseEndpoint(string text, int defaultPort, string setting, string? shown = null)
     {
         if (new RedisEndpoint(text, 0) is { SocketPath: not null } socket)

@@ -59,7 +59,7 @@ public sealed record RedisTls
         return policy;
     }
 
-    /// <summary>These options for one server of a topology.</summary>
+    /// <summary>Returns the options for one server of a topology.</summary>
     internal RedisTls For(RedisEndpoint endpoint, IReadOnlyList<RedisEndpoint> configured)
     {
         var names = configured.Select(other => other.Host).Distinct(StringComparer.OrdinalIgnoreCase).ToList();

@@ -16,8 +16,8 @@ internal sealed partial record RedisUrl(
     /// <summary>Takes a URL apart.</summary>
     /// <param name="text">The text that may be a URL.</param>
     /// <param name="setting">The setting that it comes from.</param>
-    /// <returns>Null when it is none.</returns>
-    /// <exception cref="RedisConfigurationException">It is one of another kind.</exception>
+    /// <returns>Null if the text is no URL.</returns>
+    /// <exception cref="RedisConfigurationException">The URL has another scheme.</exception>
     public static RedisUrl? TrySplit(string text, string setting)
     {
         text = text.Trim();

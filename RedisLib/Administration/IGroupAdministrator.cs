@@ -19,6 +19,6 @@ public interface IGroupAdministrator : ITopologyAdministrator
     /// </summary>
     /// <param name="member">The address at which it answers clients. Nothing happens when it is no member.</param>
     /// <param name="cancellationToken">Gives up waiting.</param>
-    /// <exception cref="RedisException">It is the last member, or the others could agree on nothing without it.</exception>
+    /// <exception cref="RedisException">The member is the last one, or the others would have no majority.</exception>
     Task RemoveAsync(RedisEndpoint member, CancellationToken cancellationToken);
 }

@@ -1,7 +1,7 @@
 namespace RedisLib.Administration;
 
 /// <summary>A member of a Raft group as it describes itself (RAFT.INFO).</summary>
-/// <param name="Id">Its id in the group; 0 while it is a member of none.</param>
+/// <param name="Id">The node's id in the group; 0 while it is a member of none.</param>
 /// <param name="State"><c>uninitialized</c>, <c>joining</c>, <c>loading</c> or <c>up</c>.</param>
 /// <param name="Role"><c>leader</c>, <c>follower</c>, <c>pre-candidate</c>, <c>candidate</c>, or <c>(none)</c>.</param>
 /// <param name="IsVoting">Whether it counts for majorities; a new member does once it has caught up.</param>

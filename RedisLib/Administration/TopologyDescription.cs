@@ -33,10 +33,10 @@ public enum TopologyHealth
 
 /// <summary>One node as it describes itself.</summary>
 /// <param name="Endpoint">The address at which it was asked.</param>
-/// <param name="Role">Its role, or <see cref="NodeRole.Unknown"/> when it does not answer.</param>
+/// <param name="Role">The node's role, or <see cref="NodeRole.Unknown"/> when it does not answer.</param>
 /// <param name="MasterEndpoint">A replica's master; a sentinel's idea of the master.</param>
 /// <param name="Slots">The slots that a cluster master serves; a replica's are those of its master. Empty outside Cluster.</param>
-/// <param name="Problem">Its problem in one sentence, or null.</param>
+/// <param name="Problem">The node's problem in one sentence, or null.</param>
 public sealed record NodeDescription(
     RedisEndpoint Endpoint, NodeRole Role, RedisEndpoint? MasterEndpoint, IReadOnlyList<SlotRange> Slots, string? Problem)
 {
@@ -45,7 +45,7 @@ public sealed record NodeDescription(
 }
 
 /// <summary>A whole topology at one moment.</summary>
-/// <param name="Mode">Its mode.</param>
+/// <param name="Mode">The topology's mode.</param>
 /// <param name="Health">Whether the mode's contract holds.</param>
 /// <param name="Problems">The reasons why it is not healthy, a sentence each, naming nodes; empty when it is.</param>
 /// <param name="Masters">The masters that take writes: one, or in Cluster one a shard, by lowest slot.</param>

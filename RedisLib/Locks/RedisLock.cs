@@ -22,8 +22,8 @@ public sealed class RedisLock : IAsyncDisposable
     private int _isDisposed;
 
     /// <summary>Begins to keep a lock.</summary>
-    /// <param name="claim">Its owner.</param>
-    /// <param name="token">Its token.</param>
+    /// <param name="claim">The lock's owner.</param>
+    /// <param name="token">The fencing token.</param>
     /// <param name="sentAt">The clock's time stamp before it was asked for: the lease began later.</param>
     /// <param name="clock">The clock.</param>
     internal RedisLock(LockClaim claim, long token, long sentAt, TimeProvider clock)

@@ -36,7 +36,7 @@ internal abstract class TopologyMode
     }
 
     /// <summary>Refuses a specification that cannot be met in this mode.</summary>
-    /// <exception cref="RedisConfigurationException">It cannot be met.</exception>
+    /// <exception cref="RedisConfigurationException">The specification cannot be met.</exception>
     public virtual void Validate(TopologySpecification specification)
     {
     }

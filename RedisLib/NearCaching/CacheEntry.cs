@@ -36,7 +36,7 @@ internal sealed class CacheEntry(CacheLease lease, string key, string[] fields)
     /// <summary>Whether it was read since eviction last passed it.</summary>
     public bool WasRead { get; set; }
 
-    /// <summary>Its place in the ring of eviction.</summary>
+    /// <summary>The entry's place in the ring of eviction.</summary>
     public int Index { get; set; }
 
     public long Bytes => OwnBytes + (sizeof(char) * Key.Length) + (sizeof(long) * fields.Length) + BytesOf(Value);

@@ -15,8 +15,7 @@ public static partial class LongBuffer
     /// <summary>MADV_HUGEPAGE of Linux.</summary>
     private const int PreferLargePages = 14;
 
-    /// <summary>A buffer of unknown content.</summary>
-    /// <param name="bytes">Its length.</param>
+    /// <summary>Returns a buffer of unknown content.</summary>
     public static byte[] Allocate(int bytes)
     {
         var buffer = GC.AllocateUninitializedArray<byte>(bytes);

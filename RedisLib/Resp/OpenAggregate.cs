@@ -12,7 +12,7 @@ internal struct OpenAggregate
     private RespValue[] _items;
     private int _expected;
 
-    /// <summary>Its type; Null stands for an attribute.</summary>
+    /// <summary>The aggregate's type; Null stands for an attribute.</summary>
     public RespType Type { get; private set; }
 
     public int Count { get; private set; }

@@ -99,7 +99,7 @@ public readonly struct RespValue
     }
 
     /// <summary>Text of a string-like value as UTF-8; numbers as Redis writes them; a verbatim string without its format.</summary>
-    /// <exception cref="InvalidCastException">It is an aggregate or null.</exception>
+    /// <exception cref="InvalidCastException">The value is an aggregate or null.</exception>
     public string AsString() => Type switch
     {
         RespType.Integer => _number.ToString(CultureInfo.InvariantCulture),
@@ -111,7 +111,7 @@ public readonly struct RespValue
     };
 
     /// <summary>The bytes of a string-like value, not copied unless it is a verbatim string; a number's are its digits.</summary>
-    /// <exception cref="InvalidCastException">It is an aggregate or null.</exception>
+    /// <exception cref="InvalidCastException">The value is an aggregate or null.</exception>
     public byte[] AsBytes() => Type switch
     {
         RespType.VerbatimString => Content[VerbatimPrefixLength..].ToArray(),
@@ -120,7 +120,7 @@ public readonly struct RespValue
     };
 
     /// <summary>A number, or a string of digits as many commands answer with.</summary>
-    /// <exception cref="InvalidCastException">It is neither.</exception>
+    /// <exception cref="InvalidCastException">The value is no whole number.</exception>
     public long AsInt64() => Type switch
     {
         RespType.Integer or RespType.Boolean => _number,
@@ -130,7 +130,7 @@ public readonly struct RespValue
     };
 
     /// <summary>A number, or a string that is one, <c>inf</c>, <c>-inf</c> and <c>nan</c> included.</summary>
-    /// <exception cref="InvalidCastException">It is neither.</exception>
+    /// <exception cref="InvalidCastException">The value is no number.</exception>
     public double AsDouble() => Type switch
     {
         RespType.Double => BitConverter.Int64BitsToDouble(_number),
@@ -140,17 +140,17 @@ public readonly struct RespValue
     };
 
     /// <summary>A truth value, or the 0 and 1 that RESP2 has for it.</summary>
-    /// <exception cref="InvalidCastException">It is neither.</exception>
+    /// <exception cref="InvalidCastException">The value is no truth value.</exception>
     public bool AsBoolean() => Type is RespType.Boolean or RespType.Integer && _number is 0 or 1
         ? _number == 1
         : throw WrongType("a truth value");
 
     /// <summary>The items of an aggregate; a map's are keys and values in turn, as RESP2 has them. Null is an empty list.</summary>
-    /// <exception cref="InvalidCastException">It is a scalar.</exception>
+    /// <exception cref="InvalidCastException">The value is a scalar.</exception>
     public IReadOnlyList<RespValue> AsArray() => _content as RespValue[] ?? (IsNull ? [] : throw WrongType("an array"));
 
     /// <summary>The pairs of a map, or of an array of keys and values in turn, which is how RESP2 sends one.</summary>
-    /// <exception cref="InvalidCastException">It is not a map, or a key is without a value.</exception>
+    /// <exception cref="InvalidCastException">The value is not a map, or a key is without a value.</exception>
     public IReadOnlyDictionary<string, RespValue> AsMap()
     {
         var items = AsArray();

@@ -33,7 +33,7 @@ internal sealed class Transaction
 
     /// <summary>The one slot of all keys, or <see cref="CommandKeys.NoSlot"/>.</summary>
     /// <param name="slotOf">Tells the slot of a command's keys.</param>
-    /// <exception cref="ArgumentException">They are of several slots, which have different masters.</exception>
+    /// <exception cref="ArgumentException">The keys are of several slots, which have different masters.</exception>
     public int SlotOf(Func<RedisCommand, int> slotOf)
     {
         var common = CommandKeys.NoSlot;

@@ -12,8 +12,8 @@ internal static class TraceCommand
     private const string Name = "RAFT.TRACE";
     private const string Module = "raftnode";
 
-    /// <summary>Whether a server takes it.</summary>
-    /// <param name="hello">Its reply to HELLO 3.</param>
+    /// <summary>Whether a server takes the command.</summary>
+    /// <param name="hello">The server's reply to HELLO 3.</param>
     public static bool IsTakenBy(RespValue hello) =>
         hello.Type == RespType.Map
         && hello.AsMap().TryGetValue("modules", out var modules)

@@ -2,7 +2,7 @@ namespace RedisLib.Administration.Replication;
 
 /// <summary>The answer of a data node to the question for its role.</summary>
 /// <param name="Endpoint">The address at which it was asked.</param>
-/// <param name="Role">Its role, or null when it did not answer.</param>
+/// <param name="Role">The node's role, or null when it did not answer.</param>
 /// <param name="Problem">The reason why it did not answer, or null.</param>
 internal sealed record DataNodeReport(RedisEndpoint Endpoint, RoleReply? Role, string? Problem)
 {

@@ -5,7 +5,7 @@ namespace RedisLib.Administration.Replication;
 /// <summary>The commands that a server has served since its start, as INFO commandstats counts them.</summary>
 internal static class ServedCommands
 {
-    /// <summary>These commands are not flagged as writes, but they change the server's master or reset its statistics.</summary>
+    /// <summary>The commands that are not flagged as writes, but change the server's master or reset its statistics.</summary>
     private static readonly string[] ChangesOfPlace = ["replicaof", "slaveof", "failover", "config|resetstat"];
 
     private static readonly RedisCommand Command = RedisCommand.Create("INFO", "commandstats");

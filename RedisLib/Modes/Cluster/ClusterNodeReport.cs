@@ -6,9 +6,9 @@ namespace RedisLib.Modes.Cluster;
 
 /// <summary>The answer of a cluster node to the questions for the cluster and for itself.</summary>
 /// <param name="Endpoint">The address at which it was asked.</param>
-/// <param name="Info">Its CLUSTER INFO; empty when it did not answer.</param>
-/// <param name="Nodes">Its CLUSTER NODES; empty when it did not answer.</param>
-/// <param name="Role">Its role in replication, or null when it did not answer.</param>
+/// <param name="Info">The node's CLUSTER INFO; empty when it did not answer.</param>
+/// <param name="Nodes">The node's CLUSTER NODES; empty when it did not answer.</param>
+/// <param name="Role">The node's role in replication, or null when it did not answer.</param>
 /// <param name="Problem">The reason why it did not answer, or null.</param>
 internal sealed record ClusterNodeReport(
     RedisEndpoint Endpoint, IReadOnlyDictionary<string, string> Info, IReadOnlyList<ClusterNode> Nodes, RoleReply? Role, string? Problem)

@@ -5,7 +5,7 @@ namespace RedisLib.Modes.Raft;
 /// <summary>The reply to RAFT.INFO: a RaftNode server's view of its group, under the names that RedisRaft has.</summary>
 /// <param name="State"><c>uninitialized</c>, <c>joining</c>, <c>loading</c> or <c>up</c>.</param>
 /// <param name="ClusterId">The group's id; empty while the server does not know it.</param>
-/// <param name="Id">Its own id in the group, or 0.</param>
+/// <param name="Id">The node's own id in the group, or 0.</param>
 /// <param name="Role">Such as <c>leader</c>.</param>
 /// <param name="IsVoting">Whether it counts for majorities.</param>
 /// <param name="LeaderId">The member that it follows, its own id when it leads, or -1 while it knows none.</param>

@@ -6,7 +6,7 @@ namespace RedisLib.Modes.Raft;
 
 /// <summary>The answer of a RaftNode server to the questions for its group and for itself.</summary>
 /// <param name="Endpoint">The address at which it was asked.</param>
-/// <param name="Info">Its RAFT.INFO, or null when it did not answer.</param>
+/// <param name="Info">The node's RAFT.INFO, or null when it did not answer.</param>
 /// <param name="IsServing">Whether it executes commands on data: it leads, and has all of the log.</param>
 /// <param name="Problem">The reason why it did not answer, or null.</param>
 internal sealed record RaftNodeReport(RedisEndpoint Endpoint, RaftInfoReply? Info, bool IsServing, string? Problem)

@@ -97,7 +97,7 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
         SentinelReport.ReadAsync(nodes.SentinelConnections, specification.ServiceName, AdministeredNodes.AnswerTimeout, cancellationToken);
 
     /// <summary>The master that the sentinels watch already, or null when none does.</summary>
-    /// <exception cref="RedisAdministrationException">They watch a server that is not of this topology.</exception>
+    /// <exception cref="RedisAdministrationException">The sentinels watch a server that is not of this topology.</exception>
     private async Task<RedisEndpoint?> WatchedMasterAsync(CancellationToken cancellationToken)
     {
         var newest = SentinelJudge.Newest(await ReadSentinelsAsync(cancellationToken).ConfigureAwait(false));

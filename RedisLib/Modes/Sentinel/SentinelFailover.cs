@@ -57,7 +57,7 @@ internal static class SentinelFailover
     /// sentinels go on with it. While one of them promotes another node, it is a second master until it has heard of that.
     /// </summary>
     /// <param name="master">The master.</param>
-    /// <param name="role">Its role as it says itself; null when it does not answer.</param>
+    /// <param name="role">The role that the master reports; null when it does not answer.</param>
     /// <param name="sentinels">The answers of the sentinels.</param>
     /// <param name="leader">The sentinel that was to promote another node: only its report shows the progress.</param>
     /// <param name="hasLeaderEnded">

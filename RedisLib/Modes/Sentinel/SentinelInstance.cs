@@ -7,7 +7,7 @@ namespace RedisLib.Modes.Sentinel;
 /// <summary>
 /// A master, replica or sentinel as a sentinel describes it (https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/).
 /// </summary>
-/// <param name="Endpoint">Its address.</param>
+/// <param name="Endpoint">The instance's address.</param>
 /// <param name="Flags">
 /// Such as <c>master</c>, <c>slave</c>, <c>s_down</c>, <c>o_down</c>, <c>failover_in_progress</c>, <c>disconnected</c>.
 /// </param>

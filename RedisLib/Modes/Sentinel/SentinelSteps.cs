@@ -68,7 +68,7 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
     }
 
     /// <summary>Makes a sentinel promote a replica, as soon as it knows enough of one: it asks them how they are once a second.</summary>
-    /// <exception cref="RedisAdministrationException">It refuses, or finds no replica in time.</exception>
+    /// <exception cref="RedisAdministrationException">The sentinel refuses, or finds no replica in time.</exception>
     public Task PromoteAsync(RedisEndpoint sentinel, CancellationToken cancellationToken)
     {
         var command = RedisCommand.Create("SENTINEL", "FAILOVER", specification.ServiceName);
