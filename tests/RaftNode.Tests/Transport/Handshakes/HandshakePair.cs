@@ -47,6 +47,9 @@ internal sealed class ProtocolEnd(Handshake handshake)
 
     public int EstablishedCount { get; private set; }
 
+    /// <summary>An end that admits every peer that knows the secret.</summary>
+    public static ProtocolEnd Of(HandshakeSelf self, ulong? target, byte[] nonce) => new(new Handshake(self, target, nonce, _ => null));
+
     public void Feed(ReadOnlySpan<byte> bytes)
     {
         while (Protocol.Read(ref bytes) is { } frame)
