@@ -17,16 +17,14 @@ internal static class EntriesCodec
 
     /// <summary>Writes all but the payloads.</summary>
     /// <exception cref="ArgumentException">The entries do not follow each other, or are too many.</exception>
-    public static void Write(MessageWriter writer, AppendRequest request)
+    public static MessageWriter Write(MessageWriter writer, AppendRequest request)
     {
         if (request.Entries.Count > MaxEntries)
         {
             throw new ArgumentException($"a message has {request.Entries.Count} entries, more than {MaxEntries}", nameof(request));
         }
 
-        writer.Position(request.Previous);
-        writer.Number(request.Commit);
-        writer.Count(request.Entries.Count);
+        writer.Position(request.Previous).Number(request.Commit).Count(request.Entries.Count);
         for (var i = 0; i < request.Entries.Count; i++)
         {
             var entry = request.Entries[i];
@@ -35,10 +33,10 @@ internal static class EntriesCodec
                 throw new ArgumentException($"entry {entry.Position} does not follow {request.Previous} in place {i}", nameof(request));
             }
 
-            writer.Number(entry.Term);
-            writer.Byte((byte)entry.Kind);
-            writer.Count(entry.Payload.Length);
+            writer.Number(entry.Term).Byte((byte)entry.Kind).Count(entry.Payload.Length);
         }
+
+        return writer;
     }
 
     public static AppendRequest Read(ref MessageReader reader, ulong from, ulong to, long term)

@@ -1,3 +1,4 @@
+using RaftNode.Raft.Membership;
 using RaftNode.Raft.Messages;
 using RaftNode.Transport.Sending;
 
@@ -21,17 +22,21 @@ internal enum MessageKind : byte
     ReadIndexReply = 13,
 }
 
-/// <summary>Messages as bytes, and back.</summary>
+/// <summary>Turns messages into bytes, and back. Each message begins with <c>kind:u8 from:u64 to:u64 term:i64</c>.</summary>
 internal static class MessageCodec
 {
-    /// <summary>The bytes of a message. Those of entries and of snapshots are not copied.</summary>
+    /// <summary>Encodes a message. The bytes of entries and of snapshots are not copied.</summary>
     /// <exception cref="ArgumentException">It is no message that can be sent.</exception>
     public static OutgoingMessage Encode(RaftMessage message)
     {
-        var kind = KindOf(message);
-        var writer = new MessageWriter(kind, message);
-        Write(writer, message);
-        return new OutgoingMessage((byte)kind, PrecedenceOf(kind), writer.Written, PayloadsOf(message));
+        var head = Write(message).Written;
+        return message switch
+        {
+            AppendRequest request => new(Precedence.Bulk, head, [.. request.Entries.Select(entry => entry.Payload)]),
+            SnapshotRequest request => new(Precedence.Bulk, head, [request.Data]),
+            PreVoteRequest or PreVoteReply or VoteRequest or VoteReply or TransferRequest => new(Precedence.Vote, head, []),
+            _ => new(Precedence.Urgent, head, []),
+        };
     }
 
     /// <summary>Reads a message. Entries point into the given memory, which must not be reused.</summary>
@@ -45,89 +50,31 @@ internal static class MessageCodec
         return message;
     }
 
-    private static MessageKind KindOf(RaftMessage message) => message switch
+    private static MessageWriter Begin(MessageKind kind, RaftMessage message) =>
+        new MessageWriter().Byte((byte)kind).Id(message.From).Id(message.To).Number(message.Term);
+
+    /// <summary>Writes all but the payloads.</summary>
+    private static MessageWriter Write(RaftMessage message) => message switch
     {
-        PreVoteRequest => MessageKind.PreVoteRequest,
-        PreVoteReply => MessageKind.PreVoteReply,
-        VoteRequest => MessageKind.VoteRequest,
-        VoteReply => MessageKind.VoteReply,
-        TransferRequest => MessageKind.TransferRequest,
-        AppendRequest => MessageKind.AppendRequest,
-        AppendReply => MessageKind.AppendReply,
-        HeartbeatRequest => MessageKind.HeartbeatRequest,
-        HeartbeatReply => MessageKind.HeartbeatReply,
-        SnapshotRequest => MessageKind.SnapshotRequest,
-        SnapshotReply => MessageKind.SnapshotReply,
-        ReadIndexRequest => MessageKind.ReadIndexRequest,
-        ReadIndexReply => MessageKind.ReadIndexReply,
+        PreVoteRequest request => Begin(MessageKind.PreVoteRequest, request).Position(request.Last),
+        PreVoteReply reply => Begin(MessageKind.PreVoteReply, reply).Flag(reply.IsGranted),
+        VoteRequest request => Begin(MessageKind.VoteRequest, request).Position(request.Last).Flag(request.IsTransfer),
+        VoteReply reply => Begin(MessageKind.VoteReply, reply).Flag(reply.IsGranted),
+        TransferRequest request => Begin(MessageKind.TransferRequest, request),
+        AppendRequest request => EntriesCodec.Write(Begin(MessageKind.AppendRequest, request), request),
+        AppendReply reply =>
+            Begin(MessageKind.AppendReply, reply).Flag(reply.IsAccepted).Number(reply.Index).Position(reply.Hint).Flag(reply.IsRepairing),
+        HeartbeatRequest request =>
+            Begin(MessageKind.HeartbeatRequest, request).Number(request.Commit).Number(request.Round).Number(request.LeaderCommit),
+        HeartbeatReply reply => Begin(MessageKind.HeartbeatReply, reply).Number(reply.Round),
+        SnapshotRequest request => Begin(MessageKind.SnapshotRequest, request)
+            .Position(request.Position).Number(request.Offset).Number(request.Total).Counted(MemberSetCodec.Encode(request.Members)),
+        SnapshotReply reply =>
+            Begin(MessageKind.SnapshotReply, reply).Position(reply.Position).Byte((byte)reply.Progress).Number(reply.Offset),
+        ReadIndexRequest request => Begin(MessageKind.ReadIndexRequest, request).Number(request.Number),
+        ReadIndexReply reply => Begin(MessageKind.ReadIndexReply, reply).Number(reply.Number).Flag(reply.IsConfirmed).Number(reply.Index),
         _ => throw new ArgumentException($"a {message.GetType().Name} has no form in bytes", nameof(message)),
     };
-
-    private static Precedence PrecedenceOf(MessageKind kind) => kind switch
-    {
-        MessageKind.PreVoteRequest or MessageKind.PreVoteReply or MessageKind.VoteRequest or MessageKind.VoteReply
-            or MessageKind.TransferRequest => Precedence.Vote,
-        MessageKind.AppendRequest or MessageKind.SnapshotRequest => Precedence.Bulk,
-        _ => Precedence.Urgent,
-    };
-
-    private static IReadOnlyList<ReadOnlyMemory<byte>> PayloadsOf(RaftMessage message) => message switch
-    {
-        AppendRequest { Entries.Count: > 0 } request => [.. request.Entries.Select(entry => entry.Payload)],
-        SnapshotRequest request => [request.Data],
-        _ => [],
-    };
-
-    private static void Write(MessageWriter writer, RaftMessage message)
-    {
-        switch (message)
-        {
-            case PreVoteRequest request:
-                writer.Position(request.Last);
-                break;
-            case PreVoteReply reply:
-                writer.Flag(reply.IsGranted);
-                break;
-            case VoteRequest request:
-                writer.Position(request.Last);
-                writer.Flag(request.IsTransfer);
-                break;
-            case VoteReply reply:
-                writer.Flag(reply.IsGranted);
-                break;
-            case AppendRequest request:
-                EntriesCodec.Write(writer, request);
-                break;
-            case AppendReply reply:
-                writer.Flag(reply.IsAccepted);
-                writer.Number(reply.Index);
-                writer.Position(reply.Hint);
-                writer.Flag(reply.IsRepairing);
-                break;
-            case HeartbeatRequest request:
-                writer.Number(request.Commit);
-                writer.Number(request.Round);
-                writer.Number(request.LeaderCommit);
-                break;
-            case HeartbeatReply reply:
-                writer.Number(reply.Round);
-                break;
-            case SnapshotRequest request:
-                SnapshotsCodec.Write(writer, request);
-                break;
-            case SnapshotReply reply:
-                SnapshotsCodec.Write(writer, reply);
-                break;
-            case ReadIndexRequest request:
-                writer.Number(request.Number);
-                break;
-            case ReadIndexReply reply:
-                writer.Number(reply.Number);
-                writer.Flag(reply.IsConfirmed);
-                writer.Number(reply.Index);
-                break;
-        }
-    }
 
     private static RaftMessage Read(MessageKind kind, ref MessageReader reader, ulong from, ulong to, long term) => kind switch
     {
@@ -141,10 +88,29 @@ internal static class MessageCodec
         MessageKind.HeartbeatRequest =>
             new HeartbeatRequest(from, to, term, reader.Number(), reader.Number()) { LeaderCommit = reader.Number() },
         MessageKind.HeartbeatReply => new HeartbeatReply(from, to, term, reader.Number()),
-        MessageKind.SnapshotRequest => SnapshotsCodec.ReadRequest(ref reader, from, to, term),
-        MessageKind.SnapshotReply => SnapshotsCodec.ReadReply(ref reader, from, to, term),
+        MessageKind.SnapshotRequest => ReadSnapshotRequest(ref reader, from, to, term),
+        MessageKind.SnapshotReply => new SnapshotReply(from, to, term, reader.Position(), Progress(reader.Byte()), reader.Number()),
         MessageKind.ReadIndexRequest => new ReadIndexRequest(from, to, term, reader.Number()),
         MessageKind.ReadIndexReply => new ReadIndexReply(from, to, term, reader.Number(), reader.Flag(), reader.Number()),
         _ => throw new PeerProtocolException($"a message's kind is {(byte)kind}, which is unknown"),
     };
+
+    /// <summary>Reads a part of a snapshot: <c>position offset:i64 total:i64 length:i32 members data</c>.</summary>
+    private static SnapshotRequest ReadSnapshotRequest(ref MessageReader reader, ulong from, ulong to, long term)
+    {
+        var position = reader.Position();
+        var offset = reader.Number();
+        var total = reader.Number();
+        var members = MessageReader.Members(reader.Take(reader.Count(smallestBytes: 1)).Span);
+        var data = reader.TakeRest();
+        return offset <= total - data.Length
+            ? new SnapshotRequest(from, to, term, position, members, offset, total, data)
+            : throw new PeerProtocolException($"{data.Length} bytes at {offset} are more than a snapshot of {total}");
+    }
+
+    /// <summary>Checks the progress in the answer to a part: <c>position progress:u8 offset:i64</c>.</summary>
+    private static SnapshotProgress Progress(byte progress) =>
+        (SnapshotProgress)progress is SnapshotProgress.Receiving or SnapshotProgress.Installed or SnapshotProgress.Failed
+            ? (SnapshotProgress)progress
+            : throw new PeerProtocolException($"a snapshot's progress is {progress}, which is unknown");
 }

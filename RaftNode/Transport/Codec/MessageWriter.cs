@@ -1,11 +1,10 @@
 using System.Buffers;
-using System.Buffers.Binary;
+using System.Numerics;
 using RaftNode.Raft.Log;
-using RaftNode.Raft.Messages;
 
 namespace RaftNode.Transport.Codec;
 
-/// <summary>Writes the head of a message; all numbers are little-endian.</summary>
+/// <summary>Writes the fields that <see cref="MessageReader"/> reads. All numbers are little-endian.</summary>
 internal sealed class MessageWriter
 {
     /// <summary>Longer than the head of every message but those of many entries or members.</summary>
@@ -13,43 +12,37 @@ internal sealed class MessageWriter
 
     private readonly ArrayBufferWriter<byte> _bytes = new(FirstBytes);
 
-    /// <summary>Begins with what all messages have: <c>kind:u8 from:u64 to:u64 term:i64</c>.</summary>
-    public MessageWriter(MessageKind kind, RaftMessage message)
-    {
-        Byte((byte)kind);
-        Id(message.From);
-        Id(message.To);
-        Number(message.Term);
-    }
-
     public ReadOnlyMemory<byte> Written => _bytes.WrittenMemory;
 
-    public void Byte(byte value) => Room(sizeof(byte))[0] = value;
+    public MessageWriter Byte(byte value) => Integer(value);
 
-    public void Flag(bool value) => Byte(value ? (byte)1 : (byte)0);
+    public MessageWriter Flag(bool value) => Byte(value ? (byte)1 : (byte)0);
 
-    public void Id(ulong value) => BinaryPrimitives.WriteUInt64LittleEndian(Room(sizeof(ulong)), value);
+    public MessageWriter UInt16(ushort value) => Integer(value);
 
-    public void Number(long value) => BinaryPrimitives.WriteInt64LittleEndian(Room(sizeof(long)), value);
+    public MessageWriter Id(ulong value) => Integer(value);
 
-    public void Count(int value) => BinaryPrimitives.WriteInt32LittleEndian(Room(sizeof(int)), value);
+    public MessageWriter Number(long value) => Integer(value);
 
-    public void Position(LogPosition value)
+    public MessageWriter Count(int value) => Integer(value);
+
+    public MessageWriter Position(LogPosition value) => Number(value.Term).Number(value.Index);
+
+    /// <summary>Writes bytes after their count.</summary>
+    public MessageWriter Counted(ReadOnlySpan<byte> value) => Count(value.Length).Bytes(value);
+
+    public MessageWriter Bytes(ReadOnlySpan<byte> value)
     {
-        Number(value.Term);
-        Number(value.Index);
+        _bytes.Write(value);
+        return this;
     }
 
-    public void Bytes(ReadOnlySpan<byte> value)
+    private MessageWriter Integer<T>(T value)
+        where T : IBinaryInteger<T>
     {
-        Count(value.Length);
-        value.CopyTo(Room(value.Length));
-    }
-
-    private Span<byte> Room(int count)
-    {
-        var room = _bytes.GetSpan(count)[..count];
+        // WriteLittleEndian would box the value: it is a default method of the interface.
+        _ = value.TryWriteLittleEndian(_bytes.GetSpan(value.GetByteCount()), out var count);
         _bytes.Advance(count);
-        return room;
+        return this;
     }
 }

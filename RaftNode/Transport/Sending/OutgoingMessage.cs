@@ -14,8 +14,9 @@ internal enum Precedence
 }
 
 /// <summary>An encoded message: its head, then payloads that stay in the log's memory.</summary>
-internal sealed record OutgoingMessage(
-    byte Kind, Precedence Precedence, ReadOnlyMemory<byte> Head, IReadOnlyList<ReadOnlyMemory<byte>> Payloads)
+internal sealed record OutgoingMessage(Precedence Precedence, ReadOnlyMemory<byte> Head, IReadOnlyList<ReadOnlyMemory<byte>> Payloads)
 {
+    public byte Kind => Head.Span[0];
+
     public long Length { get; } = Head.Length + Payloads.Sum(payload => (long)payload.Length);
 }
