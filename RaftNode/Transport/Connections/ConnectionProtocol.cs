@@ -1,4 +1,4 @@
-using System.Buffers.Binary;
+using RaftNode.Transport.Codec;
 using RaftNode.Transport.Framing;
 using RaftNode.Transport.Handshakes;
 using RaftNode.Transport.Sending;
@@ -10,7 +10,7 @@ internal sealed class ConnectionProtocol(Handshake handshake, int maxMessageByte
 {
     private readonly FrameDecoder _decoder = new(maxMessageBytes);
     private readonly SendBuffer _output = new();
-    private MessageCursor? _parts;
+    private OutgoingMessage? _begun;
     private ClientPorts _ownPorts;
 
     public PeerIdentity Peer => handshake.Peer;
@@ -28,11 +28,11 @@ internal sealed class ConnectionProtocol(Handshake handshake, int maxMessageByte
     public bool IsEstablished => handshake.Expected is null && Refusal is null;
 
     /// <summary>Whether a message has been sent in part.</summary>
-    public bool IsWithinMessage => _parts is not null;
+    public bool IsWithinMessage => _begun is not null;
 
     public ReadOnlyMemory<byte> Unsent => _output.Unsent;
 
-    public long UnsentBytes => _output.Unsent.Length + (_parts?.Remaining ?? 0);
+    public long UnsentBytes => _output.Unsent.Length + (_begun?.Length ?? 0);
 
     public void Sent(int count) => _output.Sent(count);
 
@@ -73,18 +73,26 @@ internal sealed class ConnectionProtocol(Handshake handshake, int maxMessageByte
     }
 
     /// <summary>Fills the send buffer. Urgent messages go first, and between the parts of long ones.</summary>
-    /// <param name="queue">The messages that wait, or null when only what has been begun is to be finished.</param>
+    /// <param name="queue">The messages that wait, or null when only a begun message is to be finished.</param>
     public void Fill(SendQueue? queue)
     {
-        while (IsEstablished && _output.HasRoom(FrameHeader.MaxPayloadBytes))
+        while (IsEstablished && _output.TryMakeRoom(FrameHeader.MaxPayloadBytes)
+            && (queue?.TakeUrgent() ?? _begun ?? queue?.TakeBulk()) is { } message)
         {
-            if (queue?.TakeUrgent() is { } message)
+            if (message == _begun)
             {
-                _output.Write(FrameKind.Message, new MessageCursor(message), (int)message.Length);
+                _output.Write(FrameKind.Part, message);
+                _begun = message.Length > 0 ? message : null;
             }
-            else if (!WritePart(queue))
+            else if (message.Length <= FrameHeader.MaxPayloadBytes)
             {
-                return;
+                _output.Write(FrameKind.Message, message);
+            }
+            else
+            {
+                // Only bulk is so long, so no other message is begun now.
+                _output.Write(FrameKind.PartsBegin, new MessageWriter().Count((int)message.Length).Written.Span);
+                _begun = message;
             }
         }
     }
@@ -92,7 +100,7 @@ internal sealed class ConnectionProtocol(Handshake handshake, int maxMessageByte
     /// <summary>Sends a keep-alive at once if the ports have changed.</summary>
     public void Announce(ClientPorts ports)
     {
-        if (ports != _ownPorts && IsEstablished && _output.HasRoom(ClientPorts.Bytes))
+        if (ports != _ownPorts && IsEstablished && _output.TryMakeRoom(ClientPorts.Bytes))
         {
             _ownPorts = ports;
             Ping();
@@ -101,7 +109,7 @@ internal sealed class ConnectionProtocol(Handshake handshake, int maxMessageByte
 
     public void Ping()
     {
-        if (_output.HasRoom(ClientPorts.Bytes))
+        if (_output.TryMakeRoom(ClientPorts.Bytes))
         {
             _output.Write(FrameKind.Ping, _ownPorts.Encode());
         }
@@ -110,40 +118,11 @@ internal sealed class ConnectionProtocol(Handshake handshake, int maxMessageByte
     /// <summary>Refuses an established connection, and tells the other end why.</summary>
     public void Refuse(Refusal refusal)
     {
-        if (_output.HasRoom(FrameDecoder.MaxControlBytes))
+        if (_output.TryMakeRoom(FrameDecoder.MaxControlBytes))
         {
             _output.Write(FrameKind.Refusal, refusal.Encode());
         }
 
         Refusal = refusal;
-    }
-
-    /// <summary>Writes the next part of what is long, or begins with it.</summary>
-    /// <returns>Whether there was something to write.</returns>
-    private bool WritePart(SendQueue? queue)
-    {
-        if (_parts is not null)
-        {
-            _output.Write(FrameKind.Part, _parts, (int)Math.Min(_parts.Remaining, FrameHeader.MaxPayloadBytes));
-            _parts = _parts.Remaining > 0 ? _parts : null;
-            return true;
-        }
-
-        if (queue?.TakeBulk() is not { } message)
-        {
-            return false;
-        }
-
-        if (message.Length <= FrameHeader.MaxPayloadBytes)
-        {
-            _output.Write(FrameKind.Message, new MessageCursor(message), (int)message.Length);
-            return true;
-        }
-
-        Span<byte> length = stackalloc byte[sizeof(uint)];
-        BinaryPrimitives.WriteUInt32LittleEndian(length, (uint)message.Length);
-        _output.Write(FrameKind.PartsBegin, length);
-        _parts = new MessageCursor(message);
-        return true;
     }
 }

@@ -13,10 +13,31 @@ internal enum Precedence
     Bulk,
 }
 
-/// <summary>An encoded message: its head, then payloads that stay in the log's memory.</summary>
-internal sealed record OutgoingMessage(Precedence Precedence, ReadOnlyMemory<byte> Head, IReadOnlyList<ReadOnlyMemory<byte>> Payloads)
+/// <summary>An encoded message: its head, then payloads that stay in the log's memory. Its bytes are taken once.</summary>
+internal sealed class OutgoingMessage(Precedence precedence, ReadOnlyMemory<byte> head, ReadOnlyMemory<byte>[] payloads)
 {
-    public byte Kind => Head.Span[0];
+    private ReadOnlyMemory<byte> _piece = head;
+    private int _nextPayload;
 
-    public long Length { get; } = Head.Length + Payloads.Sum(payload => (long)payload.Length);
+    public byte Kind { get; } = head.Span[0];
+
+    public Precedence Precedence => precedence;
+
+    /// <summary>The number of bytes that are not taken yet.</summary>
+    public long Length { get; private set; } = head.Length + payloads.Sum(payload => (long)payload.Length);
+
+    /// <summary>Fills the target with the next bytes. So many must be left.</summary>
+    public void Take(Span<byte> target)
+    {
+        Length -= target.Length;
+        while (target.Length > _piece.Length)
+        {
+            _piece.Span.CopyTo(target);
+            target = target[_piece.Length..];
+            _piece = payloads[_nextPayload++];
+        }
+
+        _piece.Span[..target.Length].CopyTo(target);
+        _piece = _piece[target.Length..];
+    }
 }

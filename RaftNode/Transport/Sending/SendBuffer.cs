@@ -17,7 +17,7 @@ internal sealed class SendBuffer
 
     public ReadOnlyMemory<byte> Unsent => _bytes.AsMemory(_start, _end - _start);
 
-    /// <summary>Makes room for messages.</summary>
+    /// <summary>Grows to the size for messages.</summary>
     public void Expand() => Array.Resize(ref _bytes, MaxBytes);
 
     public void Sent(int count)
@@ -30,7 +30,8 @@ internal sealed class SendBuffer
         }
     }
 
-    public bool HasRoom(int payloadBytes)
+    /// <summary>Moves the unsent bytes to the front where that pays, and returns whether a frame fits behind them.</summary>
+    public bool TryMakeRoom(int payloadBytes)
     {
         var needed = FrameHeader.Bytes + payloadBytes;
         if (_bytes.Length - _end < needed && _start >= _end - _start)
@@ -47,7 +48,7 @@ internal sealed class SendBuffer
     /// <summary>Adds a frame for which there is room.</summary>
     public void Write(FrameKind kind, ReadOnlySpan<byte> payload)
     {
-        if (!HasRoom(payload.Length))
+        if (!TryMakeRoom(payload.Length))
         {
             throw new InvalidOperationException($"There is no room for {payload.Length} bytes.");
         }
@@ -56,9 +57,13 @@ internal sealed class SendBuffer
         Close(kind, payload.Length);
     }
 
-    /// <summary>Adds a frame with the next bytes of a message, for which there is room.</summary>
-    public void Write(FrameKind kind, MessageCursor message, int payloadBytes) =>
-        Close(kind, message.Take(_bytes.AsSpan(_end + FrameHeader.Bytes, payloadBytes)));
+    /// <summary>Adds a frame with as many of a message's next bytes as a frame holds. There must be room for it.</summary>
+    public void Write(FrameKind kind, OutgoingMessage message)
+    {
+        var payloadBytes = (int)Math.Min(message.Length, FrameHeader.MaxPayloadBytes);
+        message.Take(_bytes.AsSpan(_end + FrameHeader.Bytes, payloadBytes));
+        Close(kind, payloadBytes);
+    }
 
     private void Close(FrameKind kind, int payloadBytes)
     {

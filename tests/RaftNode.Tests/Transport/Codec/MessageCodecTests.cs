@@ -66,11 +66,12 @@ public sealed class MessageCodecTests
         var request = SomeMessages.Append(1, 2, payloadBytes: 1_000_000);
 
         var outgoing = MessageCodec.Encode(request);
-        Assert.True(MemoryMarshal.TryGetArray(outgoing.Payloads[0], out var sent));
         Assert.True(MemoryMarshal.TryGetArray(request.Entries[0].Payload, out var original));
-        Assert.Same(original.Array, sent.Array);
+        original[^1] = 7;
 
+        // A copy would lack the change that came after encoding.
         var arrived = SomeMessages.BytesOf(outgoing);
+        Assert.Equal(7, arrived[^1]);
         var decoded = (AppendRequest)MessageCodec.Decode(arrived);
         Assert.True(MemoryMarshal.TryGetArray(decoded.Entries[0].Payload, out var received));
         Assert.Same(arrived, received.Array);

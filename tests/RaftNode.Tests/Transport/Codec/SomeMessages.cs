@@ -34,7 +34,8 @@ internal static class SomeMessages
     public static byte[] BytesOf(OutgoingMessage message)
     {
         var bytes = new byte[message.Length];
-        Assert.Equal(bytes.Length, new MessageCursor(message).Take(bytes));
+        message.Take(bytes);
+        Assert.Equal(0, message.Length);
         return bytes;
     }
 

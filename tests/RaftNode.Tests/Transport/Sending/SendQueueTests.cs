@@ -105,15 +105,15 @@ public sealed class SendQueueTests
     public void A_message_is_taken_in_pieces_of_any_length()
     {
         var message = SomeMessages.OfEachKind.OfType<AppendRequest>().Single();
-        var outgoing = MessageCodec.Encode(message);
-        for (var pieceBytes = 1; pieceBytes < outgoing.Length; pieceBytes++)
+        for (var pieceBytes = 1; pieceBytes < MessageCodec.Encode(message).Length; pieceBytes++)
         {
-            var cursor = new MessageCursor(outgoing);
+            var outgoing = MessageCodec.Encode(message);
             var bytes = new List<byte>();
-            var piece = new byte[pieceBytes];
-            while (cursor.Remaining > 0)
+            while (outgoing.Length > 0)
             {
-                bytes.AddRange(piece.AsSpan(0, cursor.Take(piece)));
+                var piece = new byte[Math.Min(pieceBytes, outgoing.Length)];
+                outgoing.Take(piece);
+                bytes.AddRange(piece);
             }
 
             Assert.Equal(message, MessageCodec.Decode(bytes.ToArray()));
