@@ -2,7 +2,6 @@ using RaftNode.Network;
 using RaftNode.Raft.Membership;
 using RaftNode.Raft.Messages;
 using RaftNode.Transport.Handshakes;
-using RaftNode.Transport.Statistics;
 
 namespace RaftNode.Transport;
 

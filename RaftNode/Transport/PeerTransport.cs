@@ -5,7 +5,6 @@ using RaftNode.Raft.Membership;
 using RaftNode.Raft.Messages;
 using RaftNode.Transport.Codec;
 using RaftNode.Transport.Connections;
-using RaftNode.Transport.Statistics;
 using RaftNode.Transport.Handshakes;
 
 namespace RaftNode.Transport;
@@ -259,14 +258,13 @@ internal sealed class PeerTransport : IPeers
         }
     }
 
-    private PeerStatistics StatisticsOf(Peer peer) => peer.Counters with
+    private PeerStatistics StatisticsOf(Peer peer)
     {
-        Address = peer.Address,
-        State = peer.Active is not null ? PeerState.Connected
+        var state = peer.Active is not null ? PeerState.Connected
             : peer.Dialed is not null ? PeerState.Connecting
             : _dialer.IsResolving(peer) ? PeerState.Resolving
-            : PeerState.Disconnected,
-        WaitingBytes = peer.Queue.Bytes + (peer.Dialed?.Protocol.UnsentBytes ?? 0) + (peer.Accepted?.Protocol.UnsentBytes ?? 0),
-        DroppedMessages = peer.Queue.Dropped,
-    };
+            : PeerState.Disconnected;
+        var unsentBytes = (peer.Dialed?.Protocol.UnsentBytes ?? 0) + (peer.Accepted?.Protocol.UnsentBytes ?? 0);
+        return new PeerStatistics(peer.Id, state, peer.Connects, peer.Errors, peer.Queue.Bytes + unsentBytes);
+    }
 }

@@ -151,7 +151,6 @@ internal sealed class ConnectionService(
             total += sent;
             protocol.Sent(sent);
             connection.SentAt = now;
-            connection.Peer?.Counters.SentBytes += sent;
         }
     }
 
@@ -260,8 +259,7 @@ internal sealed class ConnectionService(
     private void EndRefused(PeerConnection connection, TimeSpan now)
     {
         var isByPeer = connection.Protocol.IsRefusedByPeer;
-        journal.Refused(
-            connection, connection.Peer ?? peers.Find(connection.Protocol.Peer.Id), connection.Protocol.Refusal!, isByPeer, now);
+        journal.Refused(connection, connection.Protocol.Refusal!, isByPeer, now);
         connection.Peer?.Refusal = connection.Protocol.Refusal;
         if (isByPeer)
         {

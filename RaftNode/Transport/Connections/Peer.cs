@@ -1,5 +1,4 @@
 using RaftNode.Raft.Membership;
-using RaftNode.Transport.Statistics;
 using RaftNode.Transport.Handshakes;
 using RaftNode.Transport.Sending;
 
@@ -50,7 +49,9 @@ internal sealed class Peer(ulong id, TransportSettings settings)
 
     public Backoff Backoff { get; } = new(settings.MinRedial, settings.MaxRedial);
 
-    public PeerStatistics Counters { get; } = new(id);
+    public long Connects { get; set; }
+
+    public long Errors { get; set; }
 
     /// <summary>The connection on which messages to the member go out, or null.</summary>
     public PeerConnection? Active => Dialed is { IsEstablished: true } ? Dialed : Accepted is { IsEstablished: true } ? Accepted : null;

@@ -11,7 +11,7 @@ internal sealed class TransportJournal(ILogger log)
 
     public void Connected(PeerConnection connection, Peer peer, TimeSpan now)
     {
-        peer.Counters.Connects++;
+        peer.Connects++;
         var direction = connection.IsDialed ? "by this end" : "by the other end";
         if (_throttle.Admits($"connected {peer.Id} {direction}", now))
         {
@@ -21,7 +21,7 @@ internal sealed class TransportJournal(ILogger log)
 
     public void Disconnected(PeerConnection connection, string problem, TimeSpan now)
     {
-        Count(connection.Peer, problem);
+        connection.Peer?.Errors += 1;
         if (_throttle.Admits($"disconnected {SourceOf(connection)} {problem}", now))
         {
             log.MemberDisconnected(connection.Name, problem);
@@ -30,17 +30,15 @@ internal sealed class TransportJournal(ILogger log)
 
     public void NotReached(Peer peer, string problem, TimeSpan now)
     {
-        Count(peer, problem);
+        peer.Errors++;
         if (_throttle.Admits($"not reached {peer.Id} {problem}", now))
         {
             log.MemberNotReached(peer.Id, $"{peer.Address}", problem);
         }
     }
 
-    public void Refused(PeerConnection connection, Peer? peer, Refusal refusal, bool isByPeer, TimeSpan now)
+    public void Refused(PeerConnection connection, Refusal refusal, bool isByPeer, TimeSpan now)
     {
-        peer?.Counters.Refusals += 1;
-        peer?.Counters.LastProblem = refusal.Text;
         if (!_throttle.Admits($"refused {isByPeer} {connection.Name} {refusal.Text}", now))
         {
             return;
@@ -58,7 +56,7 @@ internal sealed class TransportJournal(ILogger log)
 
     public void Broken(PeerConnection connection, string problem, TimeSpan now)
     {
-        Count(connection.Peer, problem);
+        connection.Peer?.Errors += 1;
         if (_throttle.Admits($"broken {SourceOf(connection)} {problem}", now))
         {
             log.PeerProtocolBroken(connection.Name, connection.Socket.RemoteAddress, problem);
@@ -76,10 +74,4 @@ internal sealed class TransportJournal(ILogger log)
 
     /// <summary>Returns a stable name for the other end. An unidentified one comes from another port each time.</summary>
     private static string SourceOf(PeerConnection connection) => connection.Protocol.Peer.Id == 0 ? "unknown" : connection.Name;
-
-    private static void Count(Peer? peer, string problem)
-    {
-        peer?.Counters.Errors += 1;
-        peer?.Counters.LastProblem = problem;
-    }
 }

@@ -31,9 +31,6 @@ internal sealed class SendQueue(SendLimits limits)
 
     public bool IsEmpty => _votes.Count == 0 && _urgent.Count == 0 && _bulk.Count == 0;
 
-    /// <summary>The number of messages that were lost for want of room.</summary>
-    public long Dropped { get; private set; }
-
     /// <summary>Adds a message. Returns false if that has dropped entries or parts of a snapshot.</summary>
     public bool Add(OutgoingMessage message, bool isConnected)
     {
@@ -43,7 +40,12 @@ internal sealed class SendQueue(SendLimits limits)
                 AddVote(message);
                 return true;
             case Precedence.Urgent:
-                AddUrgent(message, isConnected ? limits.MaxUrgent : limits.MaxWaitingUrgent);
+                while (_urgent.Count >= (isConnected ? limits.MaxUrgent : limits.MaxWaitingUrgent))
+                {
+                    _urgent.Dequeue();
+                }
+
+                _urgent.Enqueue(message);
                 return true;
             default:
                 return AddBulk(message, isConnected);
@@ -75,7 +77,6 @@ internal sealed class SendQueue(SendLimits limits)
     /// <summary>Forgets entries and snapshots: those that were sent before them are lost, so these are of no use.</summary>
     public void DropBulk()
     {
-        Dropped += _bulk.Count;
         _bulkBytes = 0;
         _bulk.Clear();
     }
@@ -86,39 +87,25 @@ internal sealed class SendQueue(SendLimits limits)
         _votes.Add(message);
     }
 
-    private void AddUrgent(OutgoingMessage message, int limit)
-    {
-        while (_urgent.Count >= limit)
-        {
-            _urgent.Dequeue();
-            Dropped++;
-        }
-
-        _urgent.Enqueue(message);
-    }
-
     /// <summary>
     /// While there is no connection only the latest waits: the leader asks with single messages then, and the first connection that
     /// holds for a moment should have one to carry (J16).
     /// </summary>
     private bool AddBulk(OutgoingMessage message, bool isConnected)
     {
-        var isWhole = true;
-        var limit = isConnected ? limits.MaxBulkBytes : 0;
-        if (_bulk.Count > 0 && _bulkBytes + message.Length > limit)
+        var dropsEarlier = _bulk.Count > 0 && (!isConnected || _bulkBytes + message.Length > limits.MaxBulkBytes);
+        if (dropsEarlier)
         {
             DropBulk();
-            isWhole = false;
         }
 
         if (!isConnected && message.Length > limits.MaxWaitingBytes)
         {
-            Dropped++;
             return false;
         }
 
         _bulk.Enqueue(message);
         _bulkBytes += message.Length;
-        return isWhole;
+        return !dropsEarlier;
     }
 }

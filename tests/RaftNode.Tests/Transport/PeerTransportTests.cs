@@ -7,7 +7,6 @@ using RaftNode.Raft.Membership;
 using RaftNode.Raft.Messages;
 using RaftNode.Tests.Transport.Codec;
 using RaftNode.Transport;
-using RaftNode.Transport.Statistics;
 using TestServers;
 
 namespace RaftNode.Tests.Transport;
@@ -74,7 +73,7 @@ public sealed class PeerTransportTests
         using (two.Freeze())
         {
             one.Send(SomeMessages.Append(1, 2, payloadBytes: 10_000_000));
-            await Eventually.Is(() => one.StatisticsOf(2) is { SentBytes: > 100_000, WaitingBytes: > 1_000_000 });
+            await Eventually.Is(() => one.StatisticsOf(2) is { WaitingBytes: > 1_000_000 and < 9_900_000 });
             one.Send(new VoteRequest(1, 2, 9, LogPosition.Origin, IsTransfer: false));
             one.Send(new HeartbeatRequest(1, 2, 9, 0, 1));
         }
@@ -100,12 +99,12 @@ public sealed class PeerTransportTests
                 Assert.InRange(one.StatisticsOf(2)!.WaitingBytes, 0, Limit + 2_000_000);
             }
 
-            Assert.InRange(one.StatisticsOf(2)!.DroppedMessages, 10, 100);
             await Eventually.Is(() => one.Unreachables.Contains(2UL));
         }
 
         one.Send(SomeMessages.Append(1, 2, payloadBytes: 10, index: 101));
         await Eventually.Is(() => two.Received.OfType<AppendRequest>().Any(request => request.LastIndex == 101));
+        Assert.InRange(two.Received.OfType<AppendRequest>().Count(), 1, 91);
         Assert.Equal(100, two.Received.OfType<VoteRequest>().Max(request => request.Term));
         Assert.True(one.IsConnectedWith(2));
     }
@@ -123,7 +122,7 @@ public sealed class PeerTransportTests
 
         await Eventually.Is(() => !one.IsConnectedWith(2) && one.Unreachables.Contains(2UL) && one.Gone.Contains(2UL));
         one.Send(new VoteRequest(1, 2, 5, LogPosition.Origin, IsTransfer: false));
-        Assert.NotNull(one.StatisticsOf(2)!.LastProblem);
+        Assert.True(one.Log.Has("MemberNotReached", "member 2"));
 
         using var again = new TransportNode(2, port);
         await Eventually.Is(() => again.Received.OfType<VoteRequest>().Any());
@@ -220,7 +219,7 @@ public sealed class PeerTransportTests
         leader.Send(new HeartbeatRequest(7, 8, 5, 0, 1));
 
         await Eventually.Is(() => leader.Received.OfType<HeartbeatReply>().Any());
-        Assert.Null(joining.StatisticsOf(7)!.Address);
+        Assert.False(joining.Log.Has("MemberConnected", "by this end"));
     }
 
     [Fact]

@@ -209,8 +209,6 @@ public sealed class RefusalTests
         await Eventually.Is(() => one.Log.Has("RefusedByPeer", words) && two.Log.Has("PeerRefused", words));
         Assert.True(one.Log.Has("RefusedByPeer", $"({reason})"));
         Assert.False(one.IsConnectedWith(2));
-        Assert.InRange(one.StatisticsOf(2)!.Refusals, 1, 100);
-        Assert.Contains(words, one.StatisticsOf(2)!.LastProblem, StringComparison.Ordinal);
 
         two.SetMembers(TransportNodes.Members(one, two));
         await Eventually.Is(() => two.Log.Has("RefusedByPeer", words) && one.Log.Has("PeerRefused", words));

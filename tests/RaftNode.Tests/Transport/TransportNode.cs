@@ -5,7 +5,6 @@ using RaftNode.Network;
 using RaftNode.Raft.Membership;
 using RaftNode.Raft.Messages;
 using RaftNode.Transport;
-using RaftNode.Transport.Statistics;
 
 namespace RaftNode.Tests.Transport;
 

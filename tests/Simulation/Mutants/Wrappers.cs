@@ -5,7 +5,6 @@ using RaftNode.Persistence.ConsensusLog.Disks;
 using RaftNode.Raft.Membership;
 using RaftNode.Raft.Messages;
 using RaftNode.Transport;
-using RaftNode.Transport.Statistics;
 
 namespace Simulation.Mutants;
 

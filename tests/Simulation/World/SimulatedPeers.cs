@@ -3,7 +3,6 @@ using RaftNode.Raft.Membership;
 using RaftNode.Raft.Messages;
 using RaftNode.Transport;
 using RaftNode.Transport.Handshakes;
-using RaftNode.Transport.Statistics;
 
 namespace Simulation.World;
 

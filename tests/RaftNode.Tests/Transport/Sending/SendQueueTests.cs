@@ -44,7 +44,6 @@ public sealed class SendQueueTests
         }
 
         Assert.Equal([3L, 4, 5], Enumerable.Range(0, 3).Select(_ => ((HeartbeatRequest)Decoded(_queue.TakeUrgent()!)).Round));
-        Assert.Equal(2, _queue.Dropped);
         Assert.Equal(0, _queue.Bytes);
     }
 
@@ -68,7 +67,6 @@ public sealed class SendQueueTests
         Assert.True(_queue.Add(Append(4000), isConnected: true));
         Assert.False(_queue.Add(Append(4000), isConnected: true));
 
-        Assert.Equal(2, _queue.Dropped);
         Assert.InRange(_queue.Bytes, 4000, 4200);
         Assert.NotNull(_queue.TakeBulk());
         Assert.Null(_queue.TakeBulk());
