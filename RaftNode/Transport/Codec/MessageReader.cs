@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using RaftNode.Raft.Log;
 using RaftNode.Raft.Membership;
 
@@ -30,11 +31,11 @@ internal struct MessageReader(ReadOnlyMemory<byte> bytes)
         var value => throw new PeerProtocolException($"a message says {value} where it can say 0 or 1"),
     };
 
-    public ulong Id()
-    {
-        var id = BinaryPrimitives.ReadUInt64LittleEndian(Take(sizeof(ulong)).Span);
-        return id != 0 ? id : throw new PeerProtocolException("a message has the member id 0");
-    }
+    public ushort UInt16() => BinaryPrimitives.ReadUInt16LittleEndian(Take(sizeof(ushort)).Span);
+
+    public ulong UInt64() => BinaryPrimitives.ReadUInt64LittleEndian(Take(sizeof(ulong)).Span);
+
+    public ulong Id() => UInt64() is not 0 and var id ? id : throw new PeerProtocolException("a message has the member id 0");
 
     /// <summary>A term, an index, an offset: none is below 0.</summary>
     public long Number()
@@ -52,6 +53,8 @@ internal struct MessageReader(ReadOnlyMemory<byte> bytes)
             ? count
             : throw new PeerProtocolException($"a message of {_rest.Length} more bytes announces {count} of at least {smallestBytes}");
     }
+
+    public Guid Instance() => new(Take(Unsafe.SizeOf<Guid>()).Span);
 
     public LogPosition Position() => new(Number(), Number());
 

@@ -1,4 +1,4 @@
-using System.Buffers.Binary;
+using RaftNode.Transport.Codec;
 
 namespace RaftNode.Transport.Handshakes;
 
@@ -6,27 +6,18 @@ namespace RaftNode.Transport.Handshakes;
 /// <remarks>All numbers are little-endian: <c>version:u16 from:u64 instance[16] nonce[32]</c>.</remarks>
 internal sealed record Challenge(ushort Version, PeerIdentity From, ReadOnlyMemory<byte> Nonce)
 {
-    private const int FromAt = 2;
-    private const int InstanceAt = FromAt + 8;
-    private const int NonceAt = InstanceAt + 16;
-    private const int Bytes = NonceAt + Hello.NonceBytes;
+    private const int Bytes = 2 + 8 + 16 + Hello.NonceBytes;
 
-    public byte[] Encode()
-    {
-        var bytes = new byte[Bytes];
-        BinaryPrimitives.WriteUInt16LittleEndian(bytes, Version);
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(FromAt), From.Id);
-        From.Instance.TryWriteBytes(bytes.AsSpan(InstanceAt));
-        Nonce.Span.CopyTo(bytes.AsSpan(NonceAt));
-        return bytes;
-    }
+    public byte[] Encode() =>
+        new MessageWriter().UInt16(Version).Id(From.Id).Bytes(From.Instance.ToByteArray()).Bytes(Nonce.Span).Written.ToArray();
 
-    /// <summary>Reads a Challenge.</summary>
+    /// <summary>Reads a Challenge. Its nonce points into the given memory.</summary>
     /// <exception cref="PeerProtocolException">The bytes are malformed.</exception>
-    public static Challenge Decode(ReadOnlySpan<byte> bytes) => bytes.Length == Bytes
-        ? new Challenge(
-            BinaryPrimitives.ReadUInt16LittleEndian(bytes),
-            new PeerIdentity(BinaryPrimitives.ReadUInt64LittleEndian(bytes[FromAt..]), new Guid(bytes.Slice(InstanceAt, 16))),
-            bytes.Slice(NonceAt, Hello.NonceBytes).ToArray())
-        : throw new PeerProtocolException("the listening program is no member of a cluster");
+    public static Challenge Decode(ReadOnlyMemory<byte> bytes)
+    {
+        var reader = new MessageReader(bytes);
+        return bytes.Length == Bytes
+            ? new Challenge(reader.UInt16(), new PeerIdentity(reader.UInt64(), reader.Instance()), reader.TakeRest())
+            : throw new PeerProtocolException("the listening program is no member of a cluster");
+    }
 }

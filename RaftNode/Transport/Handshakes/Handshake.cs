@@ -1,5 +1,5 @@
-using System.Buffers.Binary;
 using System.Security.Cryptography;
+using RaftNode.Transport.Codec;
 using RaftNode.Transport.Framing;
 using RaftNode.Transport.Sending;
 
@@ -116,17 +116,6 @@ internal sealed class Handshake(HandshakeSelf self, ulong? target, ReadOnlyMemor
         dialed == found ? null : new(RefusalReason.Target, $"member {dialed} was looked for, and member {found} listens there");
 
     /// <summary>HMAC-SHA256 of the transcript, which has both nonces. Length prefixes keep its fields apart.</summary>
-    private byte[] ProofOf(ReadOnlySpan<byte> label)
-    {
-        using var hash = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, self.Secret.Span);
-        Span<byte> length = stackalloc byte[sizeof(int)];
-        foreach (var field in (byte[][])[label.ToArray(), _hello, _challenge])
-        {
-            BinaryPrimitives.WriteInt32LittleEndian(length, field.Length);
-            hash.AppendData(length);
-            hash.AppendData(field);
-        }
-
-        return hash.GetHashAndReset();
-    }
+    private byte[] ProofOf(ReadOnlySpan<byte> label) =>
+        HMACSHA256.HashData(self.Secret.Span, new MessageWriter().Counted(label).Counted(_hello).Counted(_challenge).Written.Span);
 }

@@ -16,8 +16,7 @@ internal sealed class HandshakeSelf
     /// <summary>From this version on the log and snapshots may have ACL users, and a master that the group follows.</summary>
     public const ushort UserVersion = 3;
 
-    /// <summary>Twice the length of the ids that groups get.</summary>
-    public const int MaxClusterBytes = 64;
+    private const int MaxClusterBytes = 64;
 
     /// <summary>Checks the ids.</summary>
     /// <exception cref="ArgumentException">The cluster's id is empty or too long, or a member's id is 0.</exception>

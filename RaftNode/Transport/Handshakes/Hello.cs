@@ -1,4 +1,4 @@
-using System.Buffers.Binary;
+using RaftNode.Transport.Codec;
 
 namespace RaftNode.Transport.Handshakes;
 
@@ -15,48 +15,31 @@ internal sealed record Hello(
     /// <summary>The length of a nonce, that of what it is mixed into.</summary>
     public const int NonceBytes = 32;
 
-    private const int OldestAt = 8;
-    private const int NewestAt = OldestAt + 2;
-    private const int FromAt = NewestAt + 2;
-    private const int ToAt = FromAt + 8;
-    private const int InstanceAt = ToAt + 8;
-    private const int NonceAt = InstanceAt + 16;
-    private const int ClusterAt = NonceAt + NonceBytes;
+    /// <summary>Twice the length of the ids that groups get.</summary>
+    private const int MaxClusterBytes = 64;
+
+    /// <summary>The length of all fields before the cluster.</summary>
+    private const int FixedBytes = 8 + 2 + 2 + 8 + 8 + 16 + NonceBytes;
 
     private static ReadOnlySpan<byte> Magic => "RaftNode"u8;
 
-    public byte[] Encode()
-    {
-        var bytes = new byte[ClusterAt + Cluster.Length];
-        Magic.CopyTo(bytes);
-        BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(OldestAt), OldestVersion);
-        BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(NewestAt), NewestVersion);
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(FromAt), From.Id);
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(ToAt), To);
-        From.Instance.TryWriteBytes(bytes.AsSpan(InstanceAt));
-        Nonce.Span.CopyTo(bytes.AsSpan(NonceAt));
-        Cluster.Span.CopyTo(bytes.AsSpan(ClusterAt));
-        return bytes;
-    }
+    public byte[] Encode() => new MessageWriter()
+        .Bytes(Magic).UInt16(OldestVersion).UInt16(NewestVersion).Id(From.Id).Id(To)
+        .Bytes(From.Instance.ToByteArray()).Bytes(Nonce.Span).Bytes(Cluster.Span).Written.ToArray();
 
-    /// <summary>Reads a Hello.</summary>
+    /// <summary>Reads a Hello. Its nonce and cluster point into the given memory.</summary>
     /// <exception cref="PeerProtocolException">The bytes are malformed.</exception>
-    public static Hello Decode(ReadOnlySpan<byte> bytes)
+    public static Hello Decode(ReadOnlyMemory<byte> bytes)
     {
-        if (bytes.Length <= ClusterAt || bytes.Length > ClusterAt + HandshakeSelf.MaxClusterBytes || !bytes.StartsWith(Magic))
+        if (bytes.Length is <= FixedBytes or > FixedBytes + MaxClusterBytes || !bytes.Span.StartsWith(Magic))
         {
             throw new PeerProtocolException("the connecting program is no member of a cluster");
         }
 
-        var from = BinaryPrimitives.ReadUInt64LittleEndian(bytes[FromAt..]);
+        var reader = new MessageReader(bytes[Magic.Length..]);
+        var (oldest, newest, from, to) = (reader.UInt16(), reader.UInt16(), reader.UInt64(), reader.UInt64());
         return from == 0
             ? throw new PeerProtocolException("the connecting program has no id")
-            : new Hello(
-                BinaryPrimitives.ReadUInt16LittleEndian(bytes[OldestAt..]),
-                BinaryPrimitives.ReadUInt16LittleEndian(bytes[NewestAt..]),
-                new PeerIdentity(from, new Guid(bytes.Slice(InstanceAt, 16))),
-                BinaryPrimitives.ReadUInt64LittleEndian(bytes[ToAt..]),
-                bytes.Slice(NonceAt, NonceBytes).ToArray(),
-                bytes[ClusterAt..].ToArray());
+            : new Hello(oldest, newest, new PeerIdentity(from, reader.Instance()), to, reader.Take(NonceBytes), reader.TakeRest());
     }
 }

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
+using RaftNode.Transport.Codec;
 
 namespace RaftNode.Transport.Handshakes;
 
@@ -40,14 +41,8 @@ internal sealed record Refusal(RefusalReason Reason, string Text)
     /// <summary>Whether retries cannot help. Outdated members or addresses mend themselves.</summary>
     public bool IsLasting => Reason is not (RefusalReason.Stranger or RefusalReason.Target);
 
-    /// <summary>Its bytes: <c>reason:u16 text:utf8</c>.</summary>
-    public byte[] Encode()
-    {
-        var bytes = new byte[sizeof(ushort) + Encoding.UTF8.GetByteCount(Text)];
-        BinaryPrimitives.WriteUInt16LittleEndian(bytes, (ushort)Reason);
-        Encoding.UTF8.GetBytes(Text, bytes.AsSpan(sizeof(ushort)));
-        return bytes;
-    }
+    /// <summary>Writes <c>reason:u16 text:utf8</c>.</summary>
+    public byte[] Encode() => new MessageWriter().UInt16((ushort)Reason).Bytes(Encoding.UTF8.GetBytes(Text)).Written.ToArray();
 
     /// <summary>Reads a refusal. Control characters are replaced, since the text goes into the log.</summary>
     /// <exception cref="PeerProtocolException">The bytes are malformed.</exception>

@@ -153,7 +153,7 @@ public sealed class HandshakeTests
         var old = new Hello(1, 1, HandshakePair.Self(1).Identity, 2, new byte[Hello.NonceBytes], HandshakePair.Self(1).Cluster);
         var acceptor = new HandshakePair().Acceptor;
         acceptor.Feed(FrameStreams.Frame(FrameKind.Hello, old.Encode()));
-        Assert.Equal(1, Challenge.Decode(acceptor.Take(int.MaxValue).AsSpan(FrameHeader.Bytes)).Version);
+        Assert.Equal(1, Challenge.Decode(acceptor.Take(int.MaxValue).AsMemory(FrameHeader.Bytes)).Version);
         Assert.Equal(1, acceptor.Protocol.Version);
 
         var dialer = new HandshakePair().Dialer;
@@ -243,7 +243,7 @@ public sealed class HandshakeTests
     {
         Assert.Throws<ArgumentException>(() => HandshakePair.Self(0));
         Assert.Throws<ArgumentException>(() => HandshakePair.Self(1, cluster: ""));
-        Assert.Throws<ArgumentException>(() => HandshakePair.Self(1, cluster: new string('a', HandshakeSelf.MaxClusterBytes + 1)));
+        Assert.Throws<ArgumentException>(() => HandshakePair.Self(1, cluster: new string('a', 65)));
     }
 
     private static void AreRefused(HandshakePair pair, RefusalReason reason, bool byAcceptor)
