@@ -19,7 +19,6 @@ internal sealed class PeerTransport : IPeers
 
     private readonly TransportSettings _settings;
     private readonly IPeerEvents _events;
-    private readonly HandshakeSelf _self;
     private readonly PeerTable _peers;
     private readonly ConnectionTable _connections;
     private readonly ConnectionService _service;
@@ -30,13 +29,12 @@ internal sealed class PeerTransport : IPeers
 
     public PeerTransport(TransportSettings settings, INetwork network, IPoller poller, IPeerEvents events, ILogger log)
     {
-        var self = _self = new HandshakeSelf(settings.Cluster, new PeerIdentity(settings.Id, settings.Instance), settings.Secret);
         _settings = settings;
         _events = events;
         var journal = new TransportJournal(log);
         _peers = new PeerTable(settings);
         _connections = new ConnectionTable(poller, FirstToken + PeerListeners.MaxListeners, TokenCount - PeerListeners.MaxListeners);
-        _service = new ConnectionService(_connections, _peers, settings, self, events, journal);
+        _service = new ConnectionService(_connections, _peers, settings, events, journal);
         _resolver = new NameResolver(poller.Wake);
         _dialer = new PeerDialer(network, _resolver, _service, journal);
         _listeners = new PeerListeners(network, poller, FirstToken, settings, _connections, _service, journal);
@@ -98,7 +96,7 @@ internal sealed class PeerTransport : IPeers
 
     public static bool Owns(int token) => token is >= FirstToken and < FirstToken + TokenCount;
 
-    public void RequireVersion(int version) => _self.RequiredVersion = version;
+    public void RequireVersion(int version) => _peers.RequiredVersion = version;
 
     public bool IsConnected(ulong id) => _peers.Find(id)?.Active is not null;
 

@@ -24,6 +24,8 @@ internal sealed record TransportSettings
     /// <summary>Tells this process from another one that calls itself the same member.</summary>
     public Guid Instance { get; init; } = Guid.NewGuid();
 
+    public PeerIdentity Identity => new(Id, Instance);
+
     /// <summary>The longest message: an entry with a transaction of a gigabyte, and its head.</summary>
     public int MaxMessageBytes { get; init; } = (1024 + 1) * 1024 * 1024;
 

@@ -14,7 +14,6 @@ internal sealed class ConnectionService(
     ConnectionTable connections,
     PeerTable peers,
     TransportSettings settings,
-    HandshakeSelf self,
     IPeerEvents events,
     TransportJournal journal)
 {
@@ -31,7 +30,10 @@ internal sealed class ConnectionService(
         }
 
         var handshake = new Handshake(
-            self, dialed?.Id, RandomNumberGenerator.GetBytes(Hello.NonceBytes), peer => RefusalOfClearText(socket) ?? peers.Judge(peer));
+            settings,
+            dialed?.Id,
+            RandomNumberGenerator.GetBytes(Hello.NonceBytes),
+            (peer, version) => peers.JudgeVersion(peer.Id, version) ?? RefusalOfClearText(socket) ?? peers.Judge(peer));
         var protocol = new ConnectionProtocol(handshake, settings.MaxMessageBytes);
         var connection = new PeerConnection(connections.NextToken(), socket, protocol, dialed, now);
         connections.Add(connection);

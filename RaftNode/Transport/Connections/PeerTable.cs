@@ -17,6 +17,9 @@ internal sealed class PeerTable(TransportSettings settings)
     /// <summary>A copy, so that peers can come and go during a loop over it.</summary>
     public Peer[] All => _all ??= [.. _peers.Values];
 
+    /// <summary>The oldest protocol version that can read the data of the group.</summary>
+    public int RequiredVersion { get; set; } = HandshakeSelf.OldestVersion;
+
     public Peer? Find(ulong id) => _peers.GetValueOrDefault(id);
 
     /// <summary>Returns the peer of an id, which is added if it is not known yet.</summary>
@@ -43,6 +46,11 @@ internal sealed class PeerTable(TransportSettings settings)
             .Where(pair => pair.Peer.Join(pair.member.Peer))
             .Select(pair => pair.Peer)];
     }
+
+    /// <summary>Returns the refusal for a peer whose protocol version is too old, or null.</summary>
+    public Refusal? JudgeVersion(ulong id, int version) => version >= RequiredVersion
+        ? null
+        : new(RefusalReason.Version, $"the group uses ACL users or REPLICAOF, and member {id} runs a version without them: update it");
 
     /// <summary>Returns the refusal for a peer that knows the secret, or null if it may stay.</summary>
     public Refusal? Judge(PeerIdentity newcomer)

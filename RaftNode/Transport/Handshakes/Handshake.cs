@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text;
 using RaftNode.Transport.Codec;
 using RaftNode.Transport.Framing;
 using RaftNode.Transport.Sending;
@@ -6,14 +7,13 @@ using RaftNode.Transport.Sending;
 namespace RaftNode.Transport.Handshakes;
 
 /// <summary>One end of the mutual authentication. The dialer sends Hello and Proof; the acceptor answers Challenge and Welcome.</summary>
-/// <param name="self">This end.</param>
+/// <param name="self">The identity and the secret of this end.</param>
 /// <param name="target">The id of the dialed member; null at the acceptor.</param>
 /// <param name="nonce">Random bytes, <see cref="Hello.NonceBytes"/> of them.</param>
-/// <param name="admit">Returns the reason to refuse an authenticated peer, or null.</param>
-internal sealed class Handshake(HandshakeSelf self, ulong? target, ReadOnlyMemory<byte> nonce, Func<PeerIdentity, Refusal?> admit)
+/// <param name="admit">Returns the reason to refuse an authenticated peer of a protocol version, or null.</param>
+internal sealed class Handshake(TransportSettings self, ulong? target, ReadOnlyMemory<byte> nonce, Func<PeerIdentity, int, Refusal?> admit)
 {
-    public const int ProofBytes = HMACSHA256.HashSizeInBytes;
-
+    private readonly byte[] _cluster = Encoding.UTF8.GetBytes(self.Cluster);
     private byte[] _hello = [];
     private byte[] _challenge = [];
 
@@ -31,14 +31,12 @@ internal sealed class Handshake(HandshakeSelf self, ulong? target, ReadOnlyMemor
 
     private static ReadOnlySpan<byte> AcceptorLabel => "RaftNode peer 1: who accepted"u8;
 
-    private ulong OwnId => self.Identity.Id;
-
     /// <summary>Writes the dialer's Hello. The acceptor is silent until it has read one.</summary>
     public void Begin(SendBuffer output)
     {
         if (target is { } id)
         {
-            _hello = new Hello(HandshakeSelf.OldestVersion, HandshakeSelf.Version, self.Identity, id, nonce, self.Cluster).Encode();
+            _hello = new Hello(HandshakeSelf.OldestVersion, HandshakeSelf.Version, self.Identity, id, nonce, _cluster).Encode();
             output.Write(FrameKind.Hello, _hello);
         }
     }
@@ -59,8 +57,8 @@ internal sealed class Handshake(HandshakeSelf self, ulong? target, ReadOnlyMemor
         Peer = hello.From;
         var refusal = CheckVersions(hello.OldestVersion, hello.NewestVersion)
             ?? CheckCluster(hello.Cluster.Span)
-            ?? CheckTarget(hello.To, OwnId)
-            ?? (Peer.Id == OwnId ? new(RefusalReason.Duplicate, $"both ends call themselves member {OwnId}") : null);
+            ?? CheckTarget(hello.To, self.Id)
+            ?? (Peer.Id == self.Id ? new(RefusalReason.Duplicate, $"both ends call themselves member {self.Id}") : null);
         if (refusal is null)
         {
             var challenge = new Challenge(Math.Min(HandshakeSelf.Version, hello.NewestVersion), self.Identity, nonce);
@@ -88,8 +86,8 @@ internal sealed class Handshake(HandshakeSelf self, ulong? target, ReadOnlyMemor
     {
         var isAcceptor = target is null;
         var refusal = CryptographicOperations.FixedTimeEquals(proof, ProofOf(isAcceptor ? DialerLabel : AcceptorLabel))
-            ? CheckRequiredVersion() ?? admit(Peer)
-            : new(RefusalReason.Secret, $"member {Peer.Id} does not know the secret of member {OwnId} (raft.secret)");
+            ? admit(Peer, Version)
+            : new(RefusalReason.Secret, $"member {Peer.Id} does not know the secret of member {self.Id} (raft.secret)");
         if (refusal is null && isAcceptor)
         {
             output.Write(FrameKind.Welcome, ProofOf(AcceptorLabel));
@@ -104,13 +102,9 @@ internal sealed class Handshake(HandshakeSelf self, ulong? target, ReadOnlyMemor
             RefusalReason.Version,
             $"one end speaks protocol versions {HandshakeSelf.OldestVersion} to {HandshakeSelf.Version}, the other {oldest} to {newest}");
 
-    private Refusal? CheckRequiredVersion() => Version >= self.RequiredVersion
+    private Refusal? CheckCluster(ReadOnlySpan<byte> cluster) => cluster.SequenceEqual(_cluster)
         ? null
-        : new(RefusalReason.Version, $"the group uses ACL users or REPLICAOF, and member {Peer.Id} runs a version without them: update it");
-
-    private Refusal? CheckCluster(ReadOnlySpan<byte> cluster) => cluster.SequenceEqual(self.Cluster)
-        ? null
-        : new(RefusalReason.Cluster, $"member {OwnId} belongs to another cluster than member {Peer.Id}");
+        : new(RefusalReason.Cluster, $"member {self.Id} belongs to another cluster than member {Peer.Id}");
 
     private static Refusal? CheckTarget(ulong dialed, ulong found) =>
         dialed == found ? null : new(RefusalReason.Target, $"member {dialed} was looked for, and member {found} listens there");

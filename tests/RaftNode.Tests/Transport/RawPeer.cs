@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Text;
 using RaftNode.Tests.Transport.Handshakes;
 using RaftNode.Transport.Handshakes;
 
@@ -13,8 +12,8 @@ internal sealed class RawPeer : IDisposable
 
     public RawPeer(int port, ulong id, ulong target, Guid? instance = null)
     {
-        var self = new HandshakeSelf("tests", new PeerIdentity(id, instance ?? Guid.NewGuid()), Encoding.UTF8.GetBytes("a secret"));
-        _end = new ProtocolEnd(new Handshake(self, target, new byte[Hello.NonceBytes], _ => null));
+        var self = HandshakePair.Self(id, cluster: "tests") with { Instance = instance ?? Guid.NewGuid() };
+        _end = ProtocolEnd.Of(self, target, new byte[Hello.NonceBytes]);
         Socket.ReceiveTimeout = 10_000;
         Socket.Connect(IPAddress.Loopback, port);
     }

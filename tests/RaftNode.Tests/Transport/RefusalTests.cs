@@ -7,6 +7,7 @@ using RaftNode.Tests.Transport.Framing;
 using RaftNode.Transport;
 using RaftNode.Transport.Codec;
 using RaftNode.Transport.Framing;
+using RaftNode.Transport.Handshakes;
 using TestServers;
 
 namespace RaftNode.Tests.Transport;
@@ -21,6 +22,23 @@ public sealed class RefusalTests
     [Fact]
     public Task F10_a_member_of_another_cluster_is_refused_with_a_reason_at_both_ends() =>
         IsRefused(settings => settings with { Cluster = "another" }, "Cluster", "belongs to another cluster");
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Either_end_refuses_a_version_that_cannot_read_the_data_of_the_group(bool isDialer)
+    {
+        using var one = new TransportNode(1);
+        using var two = new TransportNode(2);
+        one.Post(transport => transport.RequireVersion(HandshakeSelf.Version + 1));
+        Assert.False(one.IsConnectedWith(2));
+
+        (isDialer ? one : two).SetMembers(TransportNodes.Members(one, two));
+
+        const string Words = "(Version): the group uses ACL users or REPLICAOF, and member 2 runs a version without them";
+        await Eventually.Is(() => one.Log.Has("PeerRefused", Words) && two.Log.Has("RefusedByPeer", Words));
+        Assert.False(one.Log.Has("MemberConnected"));
+    }
 
     [Fact]
     public async Task J11_who_replaces_a_member_at_its_address_is_not_given_what_was_meant_for_that_one()

@@ -1,4 +1,5 @@
 using System.Text;
+using RaftNode.Transport;
 using RaftNode.Transport.Connections;
 using RaftNode.Transport.Framing;
 using RaftNode.Transport.Handshakes;
@@ -12,10 +13,10 @@ internal sealed class HandshakePair
 
     private static readonly byte[] Nonce = new byte[Hello.NonceBytes];
 
-    public HandshakePair(HandshakeSelf? dialer = null, HandshakeSelf? acceptor = null, ulong target = 2, Func<PeerIdentity, Refusal?>? admit = null)
+    public HandshakePair(TransportSettings? dialer = null, ulong target = 2, Func<PeerIdentity, Refusal?>? admit = null)
     {
-        Dialer = new ProtocolEnd(new Handshake(dialer ?? Self(1), target, Nonce, _ => null));
-        Acceptor = new ProtocolEnd(new Handshake(acceptor ?? Self(2), target: null, Nonce, admit ?? (_ => null)));
+        Dialer = ProtocolEnd.Of(dialer ?? Self(1), target, Nonce);
+        Acceptor = new ProtocolEnd(new Handshake(Self(2), target: null, Nonce, (peer, _) => admit?.Invoke(peer)));
         Dialer.Protocol.Begin();
         Acceptor.Protocol.Begin();
     }
@@ -24,8 +25,8 @@ internal sealed class HandshakePair
 
     public ProtocolEnd Acceptor { get; }
 
-    public static HandshakeSelf Self(ulong id, string cluster = Cluster, string secret = "a secret") =>
-        new(cluster, new PeerIdentity(id, new Guid((int)id, 0, 0, new byte[8])), Encoding.UTF8.GetBytes(secret));
+    public static TransportSettings Self(ulong id, string cluster = Cluster, string secret = "a secret") =>
+        new() { Cluster = cluster, Id = id, Instance = new Guid((int)id, 0, 0, new byte[8]), Secret = Encoding.UTF8.GetBytes(secret) };
 
     /// <summary>Lets both talk until neither has anything to say.</summary>
     public HandshakePair Talk(int pieceBytes = int.MaxValue)
@@ -48,7 +49,8 @@ internal sealed class ProtocolEnd(Handshake handshake)
     public int EstablishedCount { get; private set; }
 
     /// <summary>An end that admits every peer that knows the secret.</summary>
-    public static ProtocolEnd Of(HandshakeSelf self, ulong? target, byte[] nonce) => new(new Handshake(self, target, nonce, _ => null));
+    public static ProtocolEnd Of(TransportSettings self, ulong? target, byte[] nonce) =>
+        new(new Handshake(self, target, nonce, (_, _) => null));
 
     public void Feed(ReadOnlySpan<byte> bytes)
     {

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using RaftNode.Tests.Transport.Framing;
 using RaftNode.Transport;
 using RaftNode.Transport.Framing;
@@ -7,6 +9,8 @@ namespace RaftNode.Tests.Transport.Handshakes;
 
 public sealed class HandshakeTests
 {
+    private static readonly byte[] ClusterBytes = Encoding.UTF8.GetBytes(HandshakePair.Cluster);
+
     [Theory]
     [InlineData(1)]
     [InlineData(7)]
@@ -70,7 +74,7 @@ public sealed class HandshakeTests
         pair.Acceptor.Pass(pair.Dialer, int.MaxValue);
         pair.Dialer.Take(int.MaxValue);
 
-        pair.Dialer.Feed(FrameStreams.Frame(FrameKind.Welcome, new byte[Handshake.ProofBytes]));
+        pair.Dialer.Feed(FrameStreams.Frame(FrameKind.Welcome, new byte[HMACSHA256.HashSizeInBytes]));
 
         Assert.False(pair.Dialer.Protocol.IsEstablished);
         Assert.Equal(RefusalReason.Secret, pair.Dialer.Protocol.Refusal!.Reason);
@@ -102,7 +106,7 @@ public sealed class HandshakeTests
         said = [.. said, .. earlier.Dialer.Take(int.MaxValue)];
         var nonce = new byte[Hello.NonceBytes];
         nonce[0] = 1;
-        var later = new ProtocolEnd(new Handshake(HandshakePair.Self(2), target: null, nonce, _ => null));
+        var later = ProtocolEnd.Of(HandshakePair.Self(2), target: null, nonce);
 
         later.Feed(said);
 
@@ -113,7 +117,7 @@ public sealed class HandshakeTests
     [Fact]
     public void A_version_that_is_not_spoken_is_refused()
     {
-        var hello = new Hello(HandshakeSelf.Version + 1, 9, HandshakePair.Self(1).Identity, 2, new byte[Hello.NonceBytes], HandshakePair.Self(1).Cluster);
+        var hello = new Hello(HandshakeSelf.Version + 1, 9, HandshakePair.Self(1).Identity, 2, new byte[Hello.NonceBytes], ClusterBytes);
         var pair = new HandshakePair();
 
         pair.Acceptor.Feed(FrameStreams.Frame(FrameKind.Hello, hello.Encode()));
@@ -122,19 +126,9 @@ public sealed class HandshakeTests
     }
 
     [Fact]
-    public void Either_end_refuses_a_version_that_cannot_read_the_data_of_the_group()
-    {
-        var (dialer, acceptor) = (HandshakePair.Self(1), HandshakePair.Self(2));
-        dialer.RequiredVersion = acceptor.RequiredVersion = HandshakeSelf.Version + 1;
-
-        Assert.Equal(RefusalReason.Version, new HandshakePair(dialer: dialer).Talk().Dialer.Protocol.Refusal!.Reason);
-        Assert.Equal(RefusalReason.Version, new HandshakePair(acceptor: acceptor).Talk().Acceptor.Protocol.Refusal!.Reason);
-    }
-
-    [Fact]
     public void B20_a_newer_member_that_still_speaks_this_version_is_welcome()
     {
-        var hello = new Hello(1, 9, HandshakePair.Self(1).Identity, 2, new byte[Hello.NonceBytes], HandshakePair.Self(1).Cluster);
+        var hello = new Hello(1, 9, HandshakePair.Self(1).Identity, 2, new byte[Hello.NonceBytes], ClusterBytes);
         var pair = new HandshakePair();
 
         pair.Acceptor.Feed(FrameStreams.Frame(FrameKind.Hello, hello.Encode()));
@@ -150,7 +144,7 @@ public sealed class HandshakeTests
         Assert.Equal(HandshakeSelf.Version, pair.Dialer.Protocol.Version);
         Assert.Equal(HandshakeSelf.Version, pair.Acceptor.Protocol.Version);
 
-        var old = new Hello(1, 1, HandshakePair.Self(1).Identity, 2, new byte[Hello.NonceBytes], HandshakePair.Self(1).Cluster);
+        var old = new Hello(1, 1, HandshakePair.Self(1).Identity, 2, new byte[Hello.NonceBytes], ClusterBytes);
         var acceptor = new HandshakePair().Acceptor;
         acceptor.Feed(FrameStreams.Frame(FrameKind.Hello, old.Encode()));
         Assert.Equal(1, Challenge.Decode(acceptor.Take(int.MaxValue).AsMemory(FrameHeader.Bytes)).Version);
@@ -237,14 +231,6 @@ public sealed class HandshakeTests
     public void The_numbers_of_refusals_never_change() => Assert.Equal(
         ["Version=1", "Cluster=2", "Target=3", "Secret=4", "Stranger=5", "Removed=6", "Duplicate=7", "ClearText=10"],
         Enum.GetValues<RefusalReason>().Select(reason => $"{reason}={(ushort)reason}"));
-
-    [Fact]
-    public void Nobody_is_a_member_without_an_id_or_a_cluster()
-    {
-        Assert.Throws<ArgumentException>(() => HandshakePair.Self(0));
-        Assert.Throws<ArgumentException>(() => HandshakePair.Self(1, cluster: ""));
-        Assert.Throws<ArgumentException>(() => HandshakePair.Self(1, cluster: new string('a', 65)));
-    }
 
     private static void AreRefused(HandshakePair pair, RefusalReason reason, bool byAcceptor)
     {
