@@ -42,7 +42,7 @@ internal sealed class GroupEnvironment(INetwork network, IPoller poller, TimePro
         {
             foreach (var endpoint in endpoints.Listen)
             {
-                transport.Listen(endpoint);
+                transport.Listeners.Listen(endpoint);
             }
         }
         catch

@@ -1,4 +1,3 @@
-using System.Net;
 using Microsoft.Extensions.Logging;
 using RaftNode.Network;
 using RaftNode.Raft.Membership;
@@ -17,42 +16,35 @@ internal sealed class PeerTransport : IPeers
 
     public const int TokenCount = 1 << 20;
 
-    private readonly TransportSettings _settings;
-    private readonly IPeerEvents _events;
+    private readonly PeerContext _context;
     private readonly PeerTable _peers;
-    private readonly ConnectionTable _connections;
-    private readonly ConnectionService _service;
-    private readonly NameResolver _resolver;
     private readonly PeerDialer _dialer;
-    private readonly PeerListeners _listeners;
     private TimeSpan _now;
 
     public PeerTransport(TransportSettings settings, INetwork network, IPoller poller, IPeerEvents events, ILogger log)
     {
-        _settings = settings;
-        _events = events;
-        var journal = new TransportJournal(log);
-        _peers = new PeerTable(settings);
-        _connections = new ConnectionTable(poller, FirstToken + PeerListeners.MaxListeners, TokenCount - PeerListeners.MaxListeners);
-        _service = new ConnectionService(_connections, _peers, settings, events, journal);
-        _resolver = new NameResolver(poller.Wake);
-        _dialer = new PeerDialer(network, _resolver, _service, journal);
-        _listeners = new PeerListeners(network, poller, FirstToken, settings, _connections, _service, journal);
+        _context = new PeerContext(settings, network, poller, events, new TransportJournal(log));
+        _peers = _context.Peers;
+        _dialer = new PeerDialer(_context);
+        Listeners = new PeerListeners(_context);
     }
+
+    public PeerListeners Listeners { get; }
 
     public TimeSpan? NextDeadline
     {
         get
         {
-            var next = _listeners.Deadline;
+            var next = Listeners.RestsUntil;
             foreach (var peer in _peers.All)
             {
-                next = Earlier(next, peer.IsUnreachable || peer.IsGone ? TimeSpan.Zero : Earlier(_dialer.DeadlineOf(peer), peer.LeavesAt));
+                var isDue = peer.IsUnreachable || peer.IsGone;
+                next = Earlier(next, isDue ? TimeSpan.Zero : Earlier(PeerDialer.DeadlineOf(peer), peer.LeavesAt));
             }
 
-            foreach (var connection in _connections.All)
+            foreach (var connection in _context.Connections.Values)
             {
-                next = Earlier(next, _service.DeadlineOf(connection));
+                next = Earlier(next, connection.Deadline);
             }
 
             return next;
@@ -102,21 +94,12 @@ internal sealed class PeerTransport : IPeers
 
     public ClientPorts PortsOf(ulong id) => _peers.Find(id)?.Ports ?? default;
 
-    /// <summary>Accepts connections at an address.</summary>
-    /// <returns>The port, which the system chooses when 0 was asked for.</returns>
-    /// <exception cref="IOException">The port is taken, or the address is not this machine's.</exception>
-    public int Listen(IPEndPoint endpoint) => _listeners.Listen(endpoint);
-
     public void SetMembers(MemberSet members, bool areLatest)
     {
-        foreach (var peer in _peers.Update(members, areLatest, _now))
+        foreach (var moved in _peers.Update(members, areLatest, _now))
         {
-            _dialer.Forget(peer);
-            if (peer.Dialed is { } dialed)
-            {
-                _service.Close(dialed, _now);
-                peer.DialsAt = _now;
-            }
+            moved.Dialed?.Close(_now);
+            moved.DialsAt = _now;
         }
     }
 
@@ -129,16 +112,14 @@ internal sealed class PeerTransport : IPeers
         }
     }
 
-    /// <summary>Encodes and queues a message.</summary>
-    /// <exception cref="ArgumentException">
-    /// It is no message that can be sent: too long, or entries that do not follow each other.
-    /// </exception>
+    /// <inheritdoc/>
+    /// <exception cref="ArgumentException">The message is too long, or its entries do not follow each other.</exception>
     public void Send(RaftMessage message)
     {
-        var outgoing = MessageCodec.Encode(message);
-        if (outgoing.Length > _settings.MaxMessageBytes)
+        var (outgoing, limit) = (MessageCodec.Encode(message), _context.Settings.MaxMessageBytes);
+        if (outgoing.Length > limit)
         {
-            throw new ArgumentException($"a message has {outgoing.Length} bytes, more than {_settings.MaxMessageBytes}", nameof(message));
+            throw new ArgumentException($"a message has {outgoing.Length} bytes, more than {limit}", nameof(message));
         }
 
         if (_peers.Find(message.To) is { } peer)
@@ -150,41 +131,23 @@ internal sealed class PeerTransport : IPeers
     public void Ready(int token, Readiness readiness, TimeSpan now)
     {
         _now = now;
-        if (_listeners.Owns(token))
+        if (Listeners.Owns(token))
         {
-            _listeners.Accept(token, now);
-            return;
+            Listeners.Accept(token, now);
         }
-
-        if (_connections.Find(token) is not { } connection)
+        else
         {
-            return;
-        }
-
-        if (connection.Phase == ConnectionPhase.Connecting)
-        {
-            _service.FinishConnecting(connection, now);
-            return;
-        }
-
-        if ((readiness & Readiness.Write) != Readiness.None)
-        {
-            _service.Send(connection, now);
-        }
-
-        if ((readiness & Readiness.Read) != Readiness.None && !connection.IsClosed)
-        {
-            _service.Receive(connection, now);
+            _context.Connections.GetValueOrDefault(token)?.Ready(readiness, now);
         }
     }
 
     public void Advance(TimeSpan now)
     {
         _now = now;
-        _listeners.Advance(now);
-        foreach (var connection in _connections.All)
+        Listeners.Advance(now);
+        foreach (var connection in _context.Connections.Values)
         {
-            _service.Advance(connection, now);
+            connection.Advance(now);
         }
 
         foreach (var peer in _peers.All)
@@ -194,13 +157,13 @@ internal sealed class PeerTransport : IPeers
             if (peer.IsUnreachable)
             {
                 peer.IsUnreachable = false;
-                _events.Unreachable(peer.Id);
+                _context.Events.Unreachable(peer.Id);
             }
 
             if (peer.IsGone)
             {
                 peer.IsGone = false;
-                _events.Gone(peer.Id);
+                _context.Events.Gone(peer.Id);
             }
         }
     }
@@ -210,20 +173,20 @@ internal sealed class PeerTransport : IPeers
         _now = now;
         foreach (var peer in _peers.All)
         {
-            if (!peer.Queue.IsEmpty && peer.Active is { IsBlocked: false } connection)
+            if (!peer.Queue.IsEmpty)
             {
-                _service.Send(connection, now);
+                peer.Active?.Flush(now);
             }
         }
     }
 
     public void Dispose()
     {
-        _resolver.Dispose();
-        _listeners.Dispose();
-        foreach (var connection in _connections.All)
+        _dialer.Dispose();
+        Listeners.Dispose();
+        foreach (var connection in _context.Connections.Values)
         {
-            _service.Close(connection, _now);
+            connection.Close(_now);
         }
     }
 
@@ -241,26 +204,16 @@ internal sealed class PeerTransport : IPeers
         var refusal = verdict is { Reason: RefusalReason.Removed or RefusalReason.Stranger } known
             ? known
             : new Refusal(RefusalReason.Stranger, $"member {peer.Id} is no member of the cluster any more");
-        _dialer.Forget(peer);
         _peers.Forget(peer);
-        foreach (var connection in new[] { peer.Dialed, peer.Accepted })
-        {
-            if (connection is { IsEstablished: true })
-            {
-                _service.Refuse(connection, refusal, now);
-            }
-            else if (connection is not null)
-            {
-                _service.Close(connection, now);
-            }
-        }
+        peer.Dialed?.Dismiss(refusal, now);
+        peer.Accepted?.Dismiss(refusal, now);
     }
 
-    private PeerStatistics StatisticsOf(Peer peer)
+    private static PeerStatistics StatisticsOf(Peer peer)
     {
         var state = peer.Active is not null ? PeerState.Connected
             : peer.Dialed is not null ? PeerState.Connecting
-            : _dialer.IsResolving(peer) ? PeerState.Resolving
+            : peer.Lookup is not null ? PeerState.Resolving
             : PeerState.Disconnected;
         var unsentBytes = (peer.Dialed?.Protocol.UnsentBytes ?? 0) + (peer.Accepted?.Protocol.UnsentBytes ?? 0);
         return new PeerStatistics(peer.Id, state, peer.Connects, peer.Errors, peer.Queue.Bytes + unsentBytes);

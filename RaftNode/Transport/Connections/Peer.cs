@@ -1,3 +1,4 @@
+using System.Net;
 using RaftNode.Raft.Membership;
 using RaftNode.Transport.Handshakes;
 using RaftNode.Transport.Sending;
@@ -10,6 +11,8 @@ namespace RaftNode.Transport.Connections;
 /// </summary>
 internal sealed class Peer(ulong id, TransportSettings settings)
 {
+    private TimeSpan _redialDelay = settings.MinRedial;
+
     public ulong Id => id;
 
     /// <summary>The address at which the member listens; null when it is no member, or not yet known to be one.</summary>
@@ -21,8 +24,11 @@ internal sealed class Peer(ulong id, TransportSettings settings)
     /// <summary>Whether the last attempt to connect went there.</summary>
     public bool IsSoughtElsewhere { get; set; }
 
+    /// <summary>The lookup of the host to dial, while it is under way.</summary>
+    public (Task<IPAddress[]> Addresses, int Port)? Lookup { get; set; }
+
     /// <summary>The protocol version of the last handshake; null before the first.</summary>
-    public int? Version { get; set; }
+    public int? Version { get; private set; }
 
     /// <summary>The refusal of the last handshake, or null.</summary>
     public Refusal? Refusal { get; set; }
@@ -33,21 +39,19 @@ internal sealed class Peer(ulong id, TransportSettings settings)
 
     public PeerConnection? Dialed { get; set; }
 
-    public PeerConnection? Accepted { get; set; }
+    public PeerConnection? Accepted { get; private set; }
 
     /// <summary>The time at which to dial next, if there is no connection that this end has made.</summary>
     public TimeSpan DialsAt { get; set; }
 
     /// <summary>The time at which the connections with a member that has left are closed; null for all others.</summary>
-    public TimeSpan? LeavesAt { get; set; }
+    public TimeSpan? LeavesAt { get; private set; }
 
     /// <summary>Whether a loss of messages is still to be reported.</summary>
     public bool IsUnreachable { get; set; }
 
     /// <summary>Whether the end of its process is still to be reported.</summary>
     public bool IsGone { get; set; }
-
-    public Backoff Backoff { get; } = new(settings.MinRedial, settings.MaxRedial);
 
     public long Connects { get; set; }
 
@@ -68,8 +72,9 @@ internal sealed class Peer(ulong id, TransportSettings settings)
 
         Address = address;
         Elsewhere = null;
+        Lookup = null;
         DialsAt = TimeSpan.Zero;
-        Backoff.Reset();
+        _redialDelay = settings.MinRedial;
         return true;
     }
 
@@ -81,9 +86,24 @@ internal sealed class Peer(ulong id, TransportSettings settings)
         LeavesAt ??= leavesAt;
     }
 
-    /// <summary>Replaces the accepted connection, and returns the earlier one.</summary>
-    public PeerConnection? Accept(PeerConnection connection)
+    /// <summary>Puts off the next attempt to dial. The delay doubles until an attempt succeeds.</summary>
+    public void DialLater(TimeSpan now)
     {
+        DialsAt = now + _redialDelay;
+        _redialDelay = _redialDelay * 2 < settings.MaxRedial ? _redialDelay * 2 : settings.MaxRedial;
+    }
+
+    /// <summary>Takes a connection whose handshake has succeeded.</summary>
+    public void Attach(PeerConnection connection, TimeSpan now)
+    {
+        (Version, Refusal) = (connection.Protocol.Version, null);
+        if (connection.IsDialed)
+        {
+            _redialDelay = settings.MinRedial;
+            return;
+        }
+
+        // An earlier connection is of the same process, which has found it broken and has dialed again.
         var earlier = Accepted;
         if (earlier is not null && earlier == Active)
         {
@@ -91,14 +111,33 @@ internal sealed class Peer(ulong id, TransportSettings settings)
         }
 
         Accepted = connection;
-        return earlier;
+        earlier?.Close(now);
+    }
+
+    /// <summary>Gives up a connection that ends.</summary>
+    public void Detach(PeerConnection connection, TimeSpan now)
+    {
+        if (connection == Active || connection.Protocol.IsWithinMessage)
+        {
+            Lose();
+        }
+
+        if (connection == Dialed)
+        {
+            Dialed = null;
+            DialLater(now);
+        }
+        else if (connection == Accepted)
+        {
+            Accepted = null;
+        }
     }
 
     /// <summary>Whether another process is connected as this member.</summary>
     public bool IsOther(PeerIdentity newcomer) => IsOther(Dialed, newcomer) || IsOther(Accepted, newcomer);
 
-    /// <summary>The last messages to it are lost, so those that wait are of no use.</summary>
-    public void Lose()
+    /// <summary>The last messages to the member are lost, so those that wait are of no use.</summary>
+    private void Lose()
     {
         Queue.DropBulk();
         IsUnreachable = true;

@@ -1,8 +1,12 @@
 using RaftNode.Network;
+using RaftNode.Network.Tls;
+using RaftNode.Raft.Messages;
+using RaftNode.Transport.Codec;
+using RaftNode.Transport.Framing;
+using RaftNode.Transport.Handshakes;
 
 namespace RaftNode.Transport.Connections;
 
-/// <summary>The phase of a connection.</summary>
 internal enum ConnectionPhase
 {
     Connecting,
@@ -17,39 +21,300 @@ internal enum ConnectionPhase
     Closed,
 }
 
-/// <summary>A socket with its protocol and its timers. <c>dialed</c> is null for an accepted one.</summary>
-internal sealed class PeerConnection(int token, INetworkSocket socket, ConnectionProtocol protocol, Peer? dialed, TimeSpan openedAt)
+/// <summary>Drives a socket and its protocol from the opening to the close. <c>dialed</c> is null for an accepted socket.</summary>
+internal sealed class PeerConnection(
+    PeerContext context, int token, INetworkSocket socket, ConnectionProtocol protocol, Peer? dialed, TimeSpan openedAt)
 {
-    /// <summary>The poller's name for the connection.</summary>
-    public int Token => token;
-
-    public INetworkSocket Socket => socket;
+    private readonly TransportSettings _settings = context.Settings;
+    private TimeSpan _idleAt = openedAt + context.Settings.IdleTimeout;
+    private TimeSpan _pingAt = openedAt + context.Settings.PingInterval;
+    private Readiness _watched = Readiness.Read;
 
     public ConnectionProtocol Protocol => protocol;
 
     public bool IsDialed { get; } = dialed is not null;
 
     /// <summary>The dialed or authenticated member; null once the connection ends.</summary>
-    public Peer? Peer { get; set; } = dialed;
+    public Peer? Peer { get; private set; } = dialed;
 
-    public ConnectionPhase Phase { get; set; } = dialed is null ? ConnectionPhase.Handshaking : ConnectionPhase.Connecting;
+    public ConnectionPhase Phase { get; private set; } = dialed is null ? ConnectionPhase.Handshaking : ConnectionPhase.Connecting;
+
+    /// <summary>The time when the connection began, or began to end.</summary>
+    public TimeSpan PhaseAt { get; private set; } = openedAt;
 
     public bool IsEstablished => Phase == ConnectionPhase.Established;
 
-    public bool IsClosed => Phase == ConnectionPhase.Closed;
+    /// <summary>The name of the other end, for the log.</summary>
+    public string Name => Peer is null && protocol.Peer.Id == 0 ? RemoteAddress : $"member {Peer?.Id ?? protocol.Peer.Id}";
 
-    /// <summary>The time when the connection began, or began to end.</summary>
-    public TimeSpan PhaseAt { get; set; } = openedAt;
+    public string RemoteAddress => socket.RemoteAddress;
 
-    public TimeSpan HeardAt { get; set; } = openedAt;
+    /// <summary>The time of the next timeout or keep-alive. A blocked connection sends no keep-alives.</summary>
+    public TimeSpan? Deadline => Phase switch
+    {
+        ConnectionPhase.Connecting or ConnectionPhase.Handshaking => PhaseAt + _settings.ConnectTimeout,
+        ConnectionPhase.Established => IsBlocked || _idleAt < _pingAt ? _idleAt : _pingAt,
+        ConnectionPhase.Ending => PhaseAt + _settings.LingerTime,
+        _ => null,
+    };
 
-    public TimeSpan SentAt { get; set; } = openedAt;
-
-    public Readiness Watched { get; set; } = Readiness.Read;
+    private bool IsClosed => Phase == ConnectionPhase.Closed;
 
     /// <summary>Whether the system takes no more bytes now.</summary>
-    public bool IsBlocked => (Watched & Readiness.Write) != Readiness.None;
+    private bool IsBlocked => (_watched & Readiness.Write) != Readiness.None;
 
-    /// <summary>The name of the other end, for the log.</summary>
-    public string Name => Peer is null && Protocol.Peer.Id == 0 ? Socket.RemoteAddress : $"member {Peer?.Id ?? Protocol.Peer.Id}";
+    /// <summary>Has the poller watch the socket. A dialed socket is ready for writing once connecting is over.</summary>
+    public void Register()
+    {
+        context.Connections.Add(token, this);
+        context.Poller.Add(socket, token);
+        Watch(IsDialed ? Readiness.Write : Readiness.Read);
+    }
+
+    public void Ready(Readiness readiness, TimeSpan now)
+    {
+        if (Phase == ConnectionPhase.Connecting)
+        {
+            FinishConnecting(now);
+            return;
+        }
+
+        if ((readiness & Readiness.Write) != Readiness.None)
+        {
+            Send(now);
+        }
+
+        if ((readiness & Readiness.Read) != Readiness.None)
+        {
+            Receive(now);
+            Flush(now);
+        }
+    }
+
+    /// <summary>Closes the connection if it has timed out, or sends a keep-alive that is due.</summary>
+    public void Advance(TimeSpan now)
+    {
+        if (IsEstablished && context.RefusalOfClearText(socket) is { } refusal)
+        {
+            Dismiss(refusal, now);
+        }
+
+        if (IsClosed || now < Deadline)
+        {
+            return;
+        }
+
+        if (!IsEstablished)
+        {
+            Fail($"it was not complete after {_settings.ConnectTimeout.TotalSeconds} seconds", now);
+        }
+        else if (now >= _idleAt)
+        {
+            Fail($"nothing came for {_settings.IdleTimeout.TotalSeconds} seconds", now);
+        }
+        else
+        {
+            protocol.Ping();
+            Send(now);
+        }
+    }
+
+    /// <summary>Sends the waiting bytes, unless the socket is known to have no room.</summary>
+    public void Flush(TimeSpan now)
+    {
+        if (!IsClosed && !IsBlocked)
+        {
+            Send(now);
+        }
+    }
+
+    /// <summary>Ends the connection. An established end is told why, and is given a moment to hear it.</summary>
+    public void Dismiss(Refusal refusal, TimeSpan now)
+    {
+        if (IsEstablished)
+        {
+            protocol.Refuse(refusal);
+            EndRefused(refusal, now);
+        }
+        else
+        {
+            Close(now);
+        }
+    }
+
+    /// <summary>Closes the connection, and logs the problem unless a refusal is in the log already.</summary>
+    public void Fail(string problem, TimeSpan now)
+    {
+        if (Phase == ConnectionPhase.Connecting)
+        {
+            context.Journal.NotReached(Peer!, problem, now);
+        }
+        else if (Phase is ConnectionPhase.Handshaking or ConnectionPhase.Established)
+        {
+            context.Journal.Disconnected(this, problem, now);
+        }
+
+        Close(now);
+    }
+
+    public void Close(TimeSpan now)
+    {
+        if (!IsClosed)
+        {
+            Detach(now);
+            Phase = ConnectionPhase.Closed;
+            context.Connections.Remove(token);
+            context.Poller.Remove(socket, token);
+            socket.Dispose();
+        }
+    }
+
+    private void FinishConnecting(TimeSpan now)
+    {
+        if (socket.ConnectProblem() is { } problem)
+        {
+            Peer!.IsGone |= problem.IsRefused;
+            Fail(problem.Message, now);
+            return;
+        }
+
+        Phase = ConnectionPhase.Handshaking;
+        socket.LimitUnsent(_settings.MaxUnsentBytes);
+        protocol.Begin();
+        Send(now);
+    }
+
+    /// <summary>Sends as much as the system takes and a round may cost. The rest follows when there is room again.</summary>
+    private void Send(TimeSpan now)
+    {
+        protocol.Announce(_settings.Ports());
+        for (var total = 0; ;)
+        {
+            protocol.Fill(Peer?.Active == this ? Peer.Queue : null);
+            var unsent = protocol.Unsent.Span;
+            var sent = unsent.IsEmpty || total >= _settings.MaxRoundBytes ? 0 : socket.Send(unsent);
+            if (sent < 0)
+            {
+                Fail("it is broken", now);
+                return;
+            }
+
+            if (sent == 0)
+            {
+                Watch(unsent.IsEmpty ? Readiness.Read : Readiness.Read | Readiness.Write);
+                return;
+            }
+
+            total += sent;
+            protocol.Sent(sent);
+            _pingAt = now + _settings.PingInterval;
+        }
+    }
+
+    private void Receive(TimeSpan now)
+    {
+        var buffer = context.ReceiveBuffer;
+        for (var total = 0; total < _settings.MaxRoundBytes && !IsClosed; total += buffer.Length)
+        {
+            var count = socket.Receive(buffer);
+            if (count == 0)
+            {
+                Fail(socket.TlsProblem ?? "the other end has closed it", now);
+            }
+            else if (count > 0)
+            {
+                _idleAt = now + _settings.IdleTimeout;
+                TakeIn(buffer.AsSpan(0, count), now);
+            }
+
+            if (count < buffer.Length)
+            {
+                return;
+            }
+        }
+    }
+
+    private void TakeIn(ReadOnlySpan<byte> bytes, TimeSpan now)
+    {
+        var isTls = protocol.Peer.Id == 0 && TlsSocket.IsGreeting(bytes);
+        try
+        {
+            while (!IsClosed && protocol.Read(ref bytes) is { } frame)
+            {
+                if (frame.Kind == FrameKind.Message)
+                {
+                    Deliver(MessageCodec.Decode(frame.Payload));
+                }
+                else
+                {
+                    Establish(now);
+                }
+            }
+        }
+        catch (PeerProtocolException problem)
+        {
+            context.Journal.Broken(this, isTls ? "it speaks TLS, and this member has no tls-port" : problem.Message, now);
+            Close(now);
+            return;
+        }
+
+        Peer?.Ports = protocol.PeerPorts ?? Peer.Ports;
+        if (Phase is not (ConnectionPhase.Ending or ConnectionPhase.Closed) && protocol.Refusal is { } refusal)
+        {
+            EndRefused(refusal, now);
+        }
+    }
+
+    private void Deliver(RaftMessage message)
+    {
+        if (message.From != Peer?.Id || message.To != _settings.Id)
+        {
+            throw new PeerProtocolException($"a message is from member {message.From} to member {message.To}");
+        }
+
+        context.Events.Received(message);
+    }
+
+    private void Establish(TimeSpan now)
+    {
+        Peer ??= context.Peers.Meet(protocol.Peer.Id);
+        Peer.Attach(this, now);
+        Phase = ConnectionPhase.Established;
+        context.Journal.Connected(this, Peer, now);
+    }
+
+    private void EndRefused(Refusal refusal, TimeSpan now)
+    {
+        context.Journal.Refused(this, refusal, protocol.IsRefusedByPeer, now);
+        Peer?.Refusal = refusal;
+        if (protocol.IsRefusedByPeer)
+        {
+            Close(now);
+            return;
+        }
+
+        Detach(now);
+        (Phase, PhaseAt) = (ConnectionPhase.Ending, now);
+        Send(now);
+    }
+
+    private void Detach(TimeSpan now)
+    {
+        Peer?.Detach(this, now);
+        if (Peer is { Address: null, Dialed: null, Accepted: null })
+        {
+            context.Peers.Forget(Peer);
+        }
+
+        Peer = null;
+    }
+
+    private void Watch(Readiness readiness)
+    {
+        if (_watched != readiness)
+        {
+            _watched = readiness;
+            context.Poller.Watch(socket, token, readiness);
+        }
+    }
 }

@@ -1,21 +1,18 @@
 using System.Net;
 using RaftNode.Network;
-using RaftNode.Raft.Membership;
 
 namespace RaftNode.Transport.Connections;
 
 /// <summary>Connects with other members.</summary>
-internal sealed class PeerDialer(INetwork network, NameResolver resolver, ConnectionService service, TransportJournal journal)
+internal sealed class PeerDialer(PeerContext context) : IDisposable
 {
-    private readonly Dictionary<Peer, (HostAndPort Place, Task<IPAddress[]> Addresses)> _resolving = [];
+    private readonly NameResolver _resolver = new(context.Poller.Wake);
     private int _attempts;
 
-    public bool IsResolving(Peer peer) => _resolving.ContainsKey(peer);
-
     /// <summary>Returns the time at which there is something to do for a member; null when there is nothing.</summary>
-    public TimeSpan? DeadlineOf(Peer peer) =>
+    public static TimeSpan? DeadlineOf(Peer peer) =>
         peer.Address is null || peer.Dialed is not null ? null
-        : _resolving.TryGetValue(peer, out var resolving) ? resolving.Addresses.IsCompleted ? TimeSpan.Zero : null
+        : peer.Lookup is { } lookup ? lookup.Addresses.IsCompleted ? TimeSpan.Zero : null
         : peer.DialsAt;
 
     public void Advance(Peer peer, TimeSpan now)
@@ -25,46 +22,37 @@ internal sealed class PeerDialer(INetwork network, NameResolver resolver, Connec
             return;
         }
 
-        if (!_resolving.Remove(peer, out var resolving))
+        if (peer.Lookup is null)
         {
             peer.IsSoughtElsewhere = !peer.IsSoughtElsewhere;
             var place = peer.IsSoughtElsewhere ? peer.Elsewhere ?? address : address;
-            resolving = (place, resolver.Resolve(place.Host));
+            peer.Lookup = (_resolver.Resolve(place.Host), place.Port);
         }
 
-        if (resolving.Addresses is { IsCompletedSuccessfully: true, Result: { Length: > 0 } found })
+        // There is no timeout: a second lookup would only wait behind this one.
+        if (peer.Lookup is ({ IsCompleted: true } addresses, var port))
         {
-            // A host may have several addresses of which some lead nowhere; each attempt tries another.
-            Connect(peer, new IPEndPoint(found[_attempts++ % found.Length], resolving.Place.Port), now);
-        }
-        else if (resolving.Addresses.IsCompleted)
-        {
-            Fail(peer, NameResolver.ProblemOf(resolving.Addresses), now);
-        }
-        else
-        {
-            // There is no timeout: a second lookup would only wait behind this one.
-            _resolving[peer] = resolving;
+            peer.Lookup = null;
+            Connect(peer, addresses, port, now);
         }
     }
 
-    public void Forget(Peer peer) => _resolving.Remove(peer);
+    public void Dispose() => _resolver.Dispose();
 
-    private void Connect(Peer peer, IPEndPoint endpoint, TimeSpan now)
+    private void Connect(Peer peer, Task<IPAddress[]> addresses, int port, TimeSpan now)
     {
         try
         {
-            peer.Dialed = service.Open(network.Connecting(endpoint), peer, now);
+            // A host may have several addresses of which some lead nowhere; each attempt tries another.
+            var address = addresses is { IsCompletedSuccessfully: true, Result: { Length: > 0 } found }
+                ? found[_attempts++ % found.Length]
+                : throw new IOException(NameResolver.ProblemOf(addresses));
+            peer.Dialed = context.Open(context.Network.Connecting(new IPEndPoint(address, port)), peer, now);
         }
         catch (IOException problem)
         {
-            Fail(peer, problem.Message, now);
+            context.Journal.NotReached(peer, problem.Message, now);
+            peer.DialLater(now);
         }
-    }
-
-    private void Fail(Peer peer, string problem, TimeSpan now)
-    {
-        journal.NotReached(peer, problem, now);
-        peer.DialsAt = now + peer.Backoff.Next();
     }
 }

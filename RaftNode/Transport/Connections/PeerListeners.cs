@@ -5,14 +5,7 @@ using RaftNode.Network;
 namespace RaftNode.Transport.Connections;
 
 /// <summary>Accepts the connections of other members.</summary>
-internal sealed class PeerListeners(
-    INetwork network,
-    IPoller poller,
-    int firstToken,
-    TransportSettings settings,
-    ConnectionTable connections,
-    ConnectionService service,
-    TransportJournal journal) : IDisposable
+internal sealed class PeerListeners(PeerContext context) : IDisposable
 {
     /// <summary>More addresses than a machine is reached by.</summary>
     public const int MaxListeners = 16;
@@ -27,10 +20,9 @@ internal sealed class PeerListeners(
     private static readonly TimeSpan RestTime = TimeSpan.FromMilliseconds(100);
 
     private readonly List<IListener> _listeners = [];
-    private TimeSpan? _restsUntil;
 
     /// <summary>The time at which the listeners that rest try again, or null.</summary>
-    public TimeSpan? Deadline => _restsUntil;
+    public TimeSpan? RestsUntil { get; private set; }
 
     /// <summary>Accepts connections at an address.</summary>
     /// <returns>The port, which the system chooses when 0 was asked for.</returns>
@@ -45,8 +37,8 @@ internal sealed class PeerListeners(
         try
         {
             var socket = ListeningSocket.OfTcp(endpoint, Backlog);
-            var listener = network.Accepting(socket, path: null);
-            poller.Add(listener, firstToken + _listeners.Count);
+            var listener = context.Network.Accepting(socket, path: null);
+            context.Poller.Add(listener, PeerTransport.FirstToken + _listeners.Count);
             _listeners.Add(listener);
             return ((IPEndPoint)socket.LocalEndPoint!).Port;
         }
@@ -57,20 +49,20 @@ internal sealed class PeerListeners(
         }
     }
 
-    public bool Owns(int token) => token >= firstToken && token < firstToken + _listeners.Count;
+    public bool Owns(int token) => token >= PeerTransport.FirstToken && token < PeerTransport.FirstToken + _listeners.Count;
 
     public void Accept(int token, TimeSpan now)
     {
         for (var i = 0; i < MaxAccepts; i++)
         {
-            switch (_listeners[token - firstToken].TryAccept(out var socket))
+            switch (_listeners[token - PeerTransport.FirstToken].TryAccept(out var socket))
             {
                 case AcceptOutcome.Accepted:
                     Admit(socket!, now);
                     break;
                 case AcceptOutcome.Exhausted:
-                    journal.AcceptFailed(now);
-                    _restsUntil = now + RestTime;
+                    context.Journal.AcceptFailed(now);
+                    RestsUntil = now + RestTime;
                     WatchAll(Readiness.None);
                     return;
                 default:
@@ -82,9 +74,9 @@ internal sealed class PeerListeners(
     /// <summary>Lets the listeners that rested try again, if it is time.</summary>
     public void Advance(TimeSpan now)
     {
-        if (now >= _restsUntil)
+        if (now >= RestsUntil)
         {
-            _restsUntil = null;
+            RestsUntil = null;
             WatchAll(Readiness.Read);
         }
     }
@@ -93,7 +85,7 @@ internal sealed class PeerListeners(
     {
         for (var i = 0; i < _listeners.Count; i++)
         {
-            poller.Remove(_listeners[i], firstToken + i);
+            context.Poller.Remove(_listeners[i], PeerTransport.FirstToken + i);
             _listeners[i].Dispose();
         }
 
@@ -104,20 +96,20 @@ internal sealed class PeerListeners(
     {
         for (var i = 0; i < _listeners.Count; i++)
         {
-            poller.Watch(_listeners[i], firstToken + i, readiness);
+            context.Poller.Watch(_listeners[i], PeerTransport.FirstToken + i, readiness);
         }
     }
 
     private void Admit(INetworkSocket socket, TimeSpan now)
     {
         // Silent connections must not keep members out, so the oldest is closed.
-        var unproven = connections.All.Where(connection => connection is { IsDialed: false, Phase: ConnectionPhase.Handshaking }).ToList();
-        if (unproven.Count >= settings.MaxUnproven)
+        var unproven = context.Connections.Where(pair => pair.Value is { IsDialed: false, Phase: ConnectionPhase.Handshaking }).ToList();
+        if (unproven.Count >= context.Settings.MaxUnproven)
         {
-            service.Close(unproven.MinBy(connection => (connection.PhaseAt, connection.Token))!, "too many are unauthenticated", now);
+            unproven.MinBy(pair => (pair.Value.PhaseAt, pair.Key)).Value.Fail("too many are unauthenticated", now);
         }
 
-        socket.LimitUnsent(settings.MaxUnsentBytes);
-        service.Open(socket, dialed: null, now);
+        socket.LimitUnsent(context.Settings.MaxUnsentBytes);
+        context.Open(socket, dialed: null, now);
     }
 }

@@ -12,10 +12,9 @@ internal sealed class PeerTable(TransportSettings settings)
     private readonly Dictionary<ulong, Peer> _peers = [];
     private MemberSet _members = MemberSet.Empty;
     private bool _areLatest;
-    private Peer[]? _all;
 
-    /// <summary>A copy, so that peers can come and go during a loop over it.</summary>
-    public Peer[] All => _all ??= [.. _peers.Values];
+    /// <summary>The peers. A loop over them may forget peers, and must not meet any.</summary>
+    public Dictionary<ulong, Peer>.ValueCollection All => _peers.Values;
 
     /// <summary>The oldest protocol version that can read the data of the group.</summary>
     public int RequiredVersion { get; set; } = HandshakeSelf.OldestVersion;
@@ -23,13 +22,9 @@ internal sealed class PeerTable(TransportSettings settings)
     public Peer? Find(ulong id) => _peers.GetValueOrDefault(id);
 
     /// <summary>Returns the peer of an id, which is added if it is not known yet.</summary>
-    public Peer Meet(ulong id) => Find(id) ?? Add(id);
+    public Peer Meet(ulong id) => Find(id) ?? (_peers[id] = new Peer(id, settings));
 
-    public void Forget(Peer peer)
-    {
-        _all = null;
-        _peers.Remove(peer.Id);
-    }
+    public void Forget(Peer peer) => _peers.Remove(peer.Id);
 
     /// <summary>Takes the present members, and returns the peers whose address has changed.</summary>
     public List<Peer> Update(MemberSet members, bool areLatest, TimeSpan now)
@@ -64,7 +59,7 @@ internal sealed class PeerTable(TransportSettings settings)
                     + "it joins anew with an empty raft.folder");
         }
 
-        if (!isMember && (_areLatest || _peers.Values.Count(peer => peer.Address is null && peer.Id != newcomer.Id) >= MaxStrangers))
+        if (!isMember && (_areLatest || All.Count(peer => peer.Address is null && peer.Id != newcomer.Id) >= MaxStrangers))
         {
             return new Refusal(
                 RefusalReason.Stranger,
@@ -74,13 +69,5 @@ internal sealed class PeerTable(TransportSettings settings)
         return Find(newcomer.Id)?.IsOther(newcomer) == true
             ? new Refusal(RefusalReason.Duplicate, $"another process is connected with member {settings.Id} as member {newcomer.Id}")
             : null;
-    }
-
-    private Peer Add(ulong id)
-    {
-        var peer = new Peer(id, settings);
-        _all = null;
-        _peers.Add(id, peer);
-        return peer;
     }
 }

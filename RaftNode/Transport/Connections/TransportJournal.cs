@@ -15,7 +15,7 @@ internal sealed class TransportJournal(ILogger log)
         var direction = connection.IsDialed ? "by this end" : "by the other end";
         if (_throttle.Admits($"connected {peer.Id} {direction}", now))
         {
-            log.MemberConnected(peer.Id, connection.Socket.RemoteAddress, direction);
+            log.MemberConnected(peer.Id, connection.RemoteAddress, direction);
         }
     }
 
@@ -46,11 +46,11 @@ internal sealed class TransportJournal(ILogger log)
 
         if (isByPeer)
         {
-            log.RefusedByPeer(connection.Name, connection.Socket.RemoteAddress, $"{refusal.Reason}", refusal.Text);
+            log.RefusedByPeer(connection.Name, connection.RemoteAddress, $"{refusal.Reason}", refusal.Text);
         }
         else
         {
-            log.PeerRefused(connection.Name, connection.Socket.RemoteAddress, $"{refusal.Reason}", refusal.Text);
+            log.PeerRefused(connection.Name, connection.RemoteAddress, $"{refusal.Reason}", refusal.Text);
         }
     }
 
@@ -59,7 +59,7 @@ internal sealed class TransportJournal(ILogger log)
         connection.Peer?.Errors += 1;
         if (_throttle.Admits($"broken {SourceOf(connection)} {problem}", now))
         {
-            log.PeerProtocolBroken(connection.Name, connection.Socket.RemoteAddress, problem);
+            log.PeerProtocolBroken(connection.Name, connection.RemoteAddress, problem);
         }
     }
 

@@ -29,7 +29,7 @@ internal sealed class TransportNode : IPeerEvents, IDisposable
         Id = id;
         _poller = network.CreatePoller();
         _transport = new PeerTransport(settings, network, _poller, this, Log);
-        Port = _transport.Listen(new IPEndPoint(IPAddress.Loopback, port));
+        Port = _transport.Listeners.Listen(new IPEndPoint(IPAddress.Loopback, port));
         _thread = new Thread(Run) { IsBackground = true, Name = $"transport {id}" };
         _thread.Start();
     }

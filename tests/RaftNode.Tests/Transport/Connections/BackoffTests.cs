@@ -1,4 +1,6 @@
 using RaftNode.Observability;
+using RaftNode.Raft.Membership;
+using RaftNode.Transport;
 using RaftNode.Transport.Connections;
 
 namespace RaftNode.Tests.Transport.Connections;
@@ -6,13 +8,19 @@ namespace RaftNode.Tests.Transport.Connections;
 public sealed class BackoffTests
 {
     [Fact]
-    public void The_wait_doubles_up_to_its_limit_and_begins_anew_after_success()
+    public void The_wait_doubles_up_to_its_limit_and_begins_anew_at_a_new_address()
     {
-        var backoff = new Backoff(TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(500));
+        var peer = new Peer(2, new TransportSettings { Cluster = "c", Id = 1, Secret = default });
 
-        Assert.Equal([20.0, 40, 80, 160, 320, 500, 500], Enumerable.Range(0, 7).Select(_ => backoff.Next().TotalMilliseconds));
-        backoff.Reset();
-        Assert.Equal(20, backoff.Next().TotalMilliseconds);
+        Assert.Equal([20.0, 40, 80, 160, 320, 500, 500], Enumerable.Range(0, 7).Select(_ => NextWait()));
+        peer.Join(new HostAndPort("elsewhere", 1));
+        Assert.Equal(20, NextWait());
+
+        double NextWait()
+        {
+            peer.DialLater(TimeSpan.Zero);
+            return peer.DialsAt.TotalMilliseconds;
+        }
     }
 
     [Fact]
