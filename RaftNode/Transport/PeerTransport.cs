@@ -23,7 +23,7 @@ internal sealed class PeerTransport : IPeers
 
     public PeerTransport(TransportSettings settings, INetwork network, IPoller poller, IPeerEvents events, ILogger log)
     {
-        _context = new PeerContext(settings, network, poller, events, new TransportJournal(log));
+        _context = new PeerContext(settings, network, poller, events, log);
         _peers = _context.Peers;
         _dialer = new PeerDialer(_context);
         Listeners = new PeerListeners(_context);
@@ -67,24 +67,9 @@ internal sealed class PeerTransport : IPeers
         }
     }
 
-    public string? Exclusion
-    {
-        get
-        {
-            Refusal? lasting = null;
-            foreach (var peer in _peers.All)
-            {
-                if (peer.Active is not null)
-                {
-                    return null;
-                }
-
-                lasting ??= peer.Refusal is { IsLasting: true } refusal ? refusal : null;
-            }
-
-            return lasting?.Text;
-        }
-    }
+    public string? Exclusion => _peers.All.Any(peer => peer.Active is not null)
+        ? null
+        : _peers.All.Select(peer => peer.Refusal).FirstOrDefault(refusal => refusal is { IsLasting: true })?.Text;
 
     public static bool Owns(int token) => token is >= FirstToken and < FirstToken + TokenCount;
 

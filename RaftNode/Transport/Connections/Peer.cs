@@ -53,7 +53,7 @@ internal sealed class Peer(ulong id, TransportSettings settings)
     /// <summary>Whether the end of its process is still to be reported.</summary>
     public bool IsGone { get; set; }
 
-    public long Connects { get; set; }
+    public long Connects { get; private set; }
 
     public long Errors { get; set; }
 
@@ -96,6 +96,7 @@ internal sealed class Peer(ulong id, TransportSettings settings)
     /// <summary>Takes a connection whose handshake has succeeded.</summary>
     public void Attach(PeerConnection connection, TimeSpan now)
     {
+        Connects++;
         (Version, Refusal) = (connection.Protocol.Version, null);
         if (connection.IsDialed)
         {

@@ -1,5 +1,6 @@
 using RaftNode.Network;
 using RaftNode.Network.Tls;
+using RaftNode.Observability;
 using RaftNode.Raft.Messages;
 using RaftNode.Transport.Codec;
 using RaftNode.Transport.Framing;
@@ -30,12 +31,12 @@ internal sealed class PeerConnection(
     private TimeSpan _pingAt = openedAt + context.Settings.PingInterval;
     private Readiness _watched = Readiness.Read;
 
+    /// <summary>The dialed or authenticated member; null once the connection ends.</summary>
+    private Peer? _peer = dialed;
+
     public ConnectionProtocol Protocol => protocol;
 
     public bool IsDialed { get; } = dialed is not null;
-
-    /// <summary>The dialed or authenticated member; null once the connection ends.</summary>
-    public Peer? Peer { get; private set; } = dialed;
 
     public ConnectionPhase Phase { get; private set; } = dialed is null ? ConnectionPhase.Handshaking : ConnectionPhase.Connecting;
 
@@ -43,11 +44,6 @@ internal sealed class PeerConnection(
     public TimeSpan PhaseAt { get; private set; } = openedAt;
 
     public bool IsEstablished => Phase == ConnectionPhase.Established;
-
-    /// <summary>The name of the other end, for the log.</summary>
-    public string Name => Peer is null && protocol.Peer.Id == 0 ? RemoteAddress : $"member {Peer?.Id ?? protocol.Peer.Id}";
-
-    public string RemoteAddress => socket.RemoteAddress;
 
     /// <summary>The time of the next timeout or keep-alive. A blocked connection sends no keep-alives.</summary>
     public TimeSpan? Deadline => Phase switch
@@ -57,6 +53,12 @@ internal sealed class PeerConnection(
         ConnectionPhase.Ending => PhaseAt + _settings.LingerTime,
         _ => null,
     };
+
+    /// <summary>The name of the other end, for the log.</summary>
+    private string Name => protocol.Peer.Id == 0 ? socket.RemoteAddress : $"member {protocol.Peer.Id}";
+
+    /// <summary>The name by which repeated lines are throttled. An unidentified end comes from another port each time.</summary>
+    private string Source => protocol.Peer.Id == 0 ? "unknown" : Name;
 
     private bool IsClosed => Phase == ConnectionPhase.Closed;
 
@@ -147,11 +149,12 @@ internal sealed class PeerConnection(
     {
         if (Phase == ConnectionPhase.Connecting)
         {
-            context.Journal.NotReached(Peer!, problem, now);
+            context.NoteNotReached(_peer!, problem, now);
         }
         else if (Phase is ConnectionPhase.Handshaking or ConnectionPhase.Established)
         {
-            context.Journal.Disconnected(this, problem, now);
+            _peer?.Errors += 1;
+            context.Throttled($"disconnected {Source} {problem}", now)?.MemberDisconnected(Name, problem);
         }
 
         Close(now);
@@ -173,7 +176,7 @@ internal sealed class PeerConnection(
     {
         if (socket.ConnectProblem() is { } problem)
         {
-            Peer!.IsGone |= problem.IsRefused;
+            _peer!.IsGone |= problem.IsRefused;
             Fail(problem.Message, now);
             return;
         }
@@ -190,7 +193,7 @@ internal sealed class PeerConnection(
         protocol.Announce(_settings.Ports());
         for (var total = 0; ;)
         {
-            protocol.Fill(Peer?.Active == this ? Peer.Queue : null);
+            protocol.Fill(_peer?.Active == this ? _peer.Queue : null);
             var unsent = protocol.Unsent.Span;
             var sent = unsent.IsEmpty || total >= _settings.MaxRoundBytes ? 0 : socket.Send(unsent);
             if (sent < 0)
@@ -251,14 +254,16 @@ internal sealed class PeerConnection(
                 }
             }
         }
-        catch (PeerProtocolException problem)
+        catch (PeerProtocolException broken)
         {
-            context.Journal.Broken(this, isTls ? "it speaks TLS, and this member has no tls-port" : problem.Message, now);
+            var problem = isTls ? "it speaks TLS, and this member has no tls-port" : broken.Message;
+            _peer?.Errors += 1;
+            context.Throttled($"broken {Source} {problem}", now)?.PeerProtocolBroken(Name, socket.RemoteAddress, problem);
             Close(now);
             return;
         }
 
-        Peer?.Ports = protocol.PeerPorts ?? Peer.Ports;
+        _peer?.Ports = protocol.PeerPorts ?? _peer.Ports;
         if (Phase is not (ConnectionPhase.Ending or ConnectionPhase.Closed) && protocol.Refusal is { } refusal)
         {
             EndRefused(refusal, now);
@@ -267,7 +272,7 @@ internal sealed class PeerConnection(
 
     private void Deliver(RaftMessage message)
     {
-        if (message.From != Peer?.Id || message.To != _settings.Id)
+        if (message.From != _peer?.Id || message.To != _settings.Id)
         {
             throw new PeerProtocolException($"a message is from member {message.From} to member {message.To}");
         }
@@ -277,22 +282,25 @@ internal sealed class PeerConnection(
 
     private void Establish(TimeSpan now)
     {
-        Peer ??= context.Peers.Meet(protocol.Peer.Id);
-        Peer.Attach(this, now);
+        _peer ??= context.Peers.Meet(protocol.Peer.Id);
+        _peer.Attach(this, now);
         Phase = ConnectionPhase.Established;
-        context.Journal.Connected(this, Peer, now);
+        var direction = IsDialed ? "by this end" : "by the other end";
+        context.Throttled($"connected {_peer.Id} {direction}", now)?.MemberConnected(_peer.Id, socket.RemoteAddress, direction);
     }
 
     private void EndRefused(Refusal refusal, TimeSpan now)
     {
-        context.Journal.Refused(this, refusal, protocol.IsRefusedByPeer, now);
-        Peer?.Refusal = refusal;
+        var log = context.Throttled($"refused {protocol.IsRefusedByPeer} {Name} {refusal.Text}", now);
+        _peer?.Refusal = refusal;
         if (protocol.IsRefusedByPeer)
         {
+            log?.RefusedByPeer(Name, socket.RemoteAddress, $"{refusal.Reason}", refusal.Text);
             Close(now);
             return;
         }
 
+        log?.PeerRefused(Name, socket.RemoteAddress, $"{refusal.Reason}", refusal.Text);
         Detach(now);
         (Phase, PhaseAt) = (ConnectionPhase.Ending, now);
         Send(now);
@@ -300,13 +308,13 @@ internal sealed class PeerConnection(
 
     private void Detach(TimeSpan now)
     {
-        Peer?.Detach(this, now);
-        if (Peer is { Address: null, Dialed: null, Accepted: null })
+        _peer?.Detach(this, now);
+        if (_peer is { Address: null, Dialed: null, Accepted: null })
         {
-            context.Peers.Forget(Peer);
+            context.Peers.Forget(_peer);
         }
 
-        Peer = null;
+        _peer = null;
     }
 
     private void Watch(Readiness readiness)

@@ -1,14 +1,15 @@
 using System.Security.Cryptography;
+using Microsoft.Extensions.Logging;
 using RaftNode.Network;
 using RaftNode.Network.Tls;
 using RaftNode.Network.Tls.Engines;
+using RaftNode.Observability;
 using RaftNode.Transport.Handshakes;
 
 namespace RaftNode.Transport.Connections;
 
 /// <summary>The open connections of a transport, and the things that they share.</summary>
-internal sealed record PeerContext(
-    TransportSettings Settings, INetwork Network, IPoller Poller, IPeerEvents Events, TransportJournal Journal)
+internal sealed record PeerContext(TransportSettings Settings, INetwork Network, IPoller Poller, IPeerEvents Events, ILogger Log)
 {
     /// <summary>The tokens of connections follow those of the listeners.</summary>
     private const int FirstToken = PeerTransport.FirstToken + PeerListeners.MaxListeners;
@@ -16,6 +17,7 @@ internal sealed record PeerContext(
     /// <summary>All connections receive into one buffer, which stays in the processor's cache.</summary>
     private const int ReceiveBytes = 256 * 1024;
 
+    private readonly LogThrottle _throttle = new();
     private int _token = FirstToken;
 
     public PeerTable Peers { get; } = new(Settings);
@@ -46,6 +48,15 @@ internal sealed record PeerContext(
     public Refusal? RefusalOfClearText(INetworkSocket socket) => Settings.Tls() is { Settings.BetweenMembers: true } && !socket.IsEncrypted
         ? new(RefusalReason.ClearText, $"member {Settings.Id} requires TLS: set tls-cluster yes on all members")
         : null;
+
+    /// <summary>Returns the log, or null if a line of this key was logged a moment ago.</summary>
+    public ILogger? Throttled(string key, TimeSpan now) => _throttle.Admits(key, now) ? Log : null;
+
+    public void NoteNotReached(Peer peer, string problem, TimeSpan now)
+    {
+        peer.Errors++;
+        Throttled($"not reached {peer.Id} {problem}", now)?.MemberNotReached(peer.Id, $"{peer.Address}", problem);
+    }
 
     /// <summary>Tokens are reused late, so that a stale event meets no other connection.</summary>
     private int NextToken()

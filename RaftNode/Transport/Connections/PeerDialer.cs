@@ -51,7 +51,7 @@ internal sealed class PeerDialer(PeerContext context) : IDisposable
         }
         catch (IOException problem)
         {
-            context.Journal.NotReached(peer, problem.Message, now);
+            context.NoteNotReached(peer, problem.Message, now);
             peer.DialLater(now);
         }
     }

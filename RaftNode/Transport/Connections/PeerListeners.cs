@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using RaftNode.Network;
+using RaftNode.Observability;
 
 namespace RaftNode.Transport.Connections;
 
@@ -61,7 +62,7 @@ internal sealed class PeerListeners(PeerContext context) : IDisposable
                     Admit(socket!, now);
                     break;
                 case AcceptOutcome.Exhausted:
-                    context.Journal.AcceptFailed(now);
+                    context.Throttled("accept failed", now)?.PeerAcceptFailed();
                     RestsUntil = now + RestTime;
                     WatchAll(Readiness.None);
                     return;
