@@ -52,7 +52,7 @@ internal sealed record TransportSettings
     /// <summary>The most unauthenticated connections; beyond it the oldest is closed. A group has fewer members.</summary>
     public int MaxUnproven { get; init; } = 64;
 
-    /// <summary>Received from one member in one round of the event loop, so that the others and the clients have their turn.</summary>
+    /// <summary>The most bytes to or from one member in a round, so that other members and clients have their turn.</summary>
     public int MaxRoundBytes { get; init; } = 1024 * 1024;
 
     /// <summary>The unsent bytes in the kernel. Urgent messages wait behind these and a <see cref="SendBuffer"/> at most.</summary>

@@ -4,9 +4,8 @@ using RaftNode.Raft.Messages;
 namespace RaftNode.Transport.Codec;
 
 /// <summary>
-/// Entries in messages: <c>previous commit:i64 count:i32 { term:i64 kind:u8 length:i32 } payloads</c>. They follow each other, so their
-/// indexes are not told. Payloads come last, so that they go out from where the log has them; at the other end they stay where they
-/// arrived.
+/// The entries of a message are <c>previous commit:i64 count:i32 { term:i64 kind:u8 length:i32 } payloads</c>. Their indexes follow
+/// from <c>previous</c>. Payloads come last, so that they go out from the log's memory and stay in the memory where they arrive.
 /// </summary>
 internal static class EntriesCodec
 {

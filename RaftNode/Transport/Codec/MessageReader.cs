@@ -37,7 +37,7 @@ internal struct MessageReader(ReadOnlyMemory<byte> bytes)
 
     public ulong Id() => UInt64() is not 0 and var id ? id : throw new PeerProtocolException("a message has the member id 0");
 
-    /// <summary>A term, an index, an offset: none is below 0.</summary>
+    /// <summary>Reads a term, an index or an offset. None of them is below 0.</summary>
     public long Number()
     {
         var number = BinaryPrimitives.ReadInt64LittleEndian(Take(sizeof(long)).Span);
@@ -58,7 +58,7 @@ internal struct MessageReader(ReadOnlyMemory<byte> bytes)
 
     public LogPosition Position() => new(Number(), Number());
 
-    /// <summary>The next bytes, where they are.</summary>
+    /// <summary>Returns the next bytes without copying them.</summary>
     public ReadOnlyMemory<byte> Take(int count)
     {
         if (count > _rest.Length)
@@ -73,7 +73,7 @@ internal struct MessageReader(ReadOnlyMemory<byte> bytes)
 
     public ReadOnlyMemory<byte> TakeRest() => Take(_rest.Length);
 
-    /// <summary>Nothing may be left.</summary>
+    /// <summary>Checks that no bytes are left.</summary>
     public readonly void End()
     {
         if (_rest.Length > 0)

@@ -21,7 +21,7 @@ internal sealed class Peer(ulong id, TransportSettings settings)
     /// <summary>A second address at which the member may listen; null for none.</summary>
     public HostAndPort? Elsewhere { get; set; }
 
-    /// <summary>Whether the last attempt to connect went there.</summary>
+    /// <summary>Whether the last attempt to connect went to <see cref="Elsewhere"/>.</summary>
     public bool IsSoughtElsewhere { get; set; }
 
     /// <summary>The lookup of the host to dial, while it is under way.</summary>
@@ -61,7 +61,7 @@ internal sealed class Peer(ulong id, TransportSettings settings)
     public PeerConnection? Active => Dialed is { IsEstablished: true } ? Dialed : Accepted is { IsEstablished: true } ? Accepted : null;
 
     /// <summary>Notes that the peer is a member, and listens at an address.</summary>
-    /// <returns>Whether that is news.</returns>
+    /// <returns>Whether the address is new.</returns>
     public bool Join(HostAndPort address)
     {
         LeavesAt = null;

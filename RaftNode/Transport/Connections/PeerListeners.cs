@@ -8,10 +8,10 @@ namespace RaftNode.Transport.Connections;
 /// <summary>Accepts the connections of other members.</summary>
 internal sealed class PeerListeners(PeerContext context) : IDisposable
 {
-    /// <summary>More addresses than a machine is reached by.</summary>
+    /// <summary>A machine is reached by fewer addresses than this.</summary>
     public const int MaxListeners = 16;
 
-    /// <summary>Accepted in one round, so that a storm of connections does not hold up those that are here.</summary>
+    /// <summary>The most accepts in one round, so that a storm of connections does not hold up the open ones.</summary>
     private const int MaxAccepts = 64;
 
     /// <summary>Connections that the system keeps until they are accepted.</summary>

@@ -11,10 +11,10 @@ internal enum FrameKind : byte
     /// <summary>The acceptor names itself, and asks for proof.</summary>
     Challenge = 2,
 
-    /// <summary>The end that has connected proves that it knows the secret.</summary>
+    /// <summary>The dialer proves that it knows the secret.</summary>
     Proof = 3,
 
-    /// <summary>The end that has accepted proves the same; messages follow.</summary>
+    /// <summary>The acceptor proves the same. Messages follow.</summary>
     Welcome = 4,
 
     /// <summary>The reason why the connection is about to be closed, for the log of the other end.</summary>
@@ -45,7 +45,7 @@ internal readonly record struct FrameHeader(FrameKind Kind, int Length, uint Che
 {
     public const int Bytes = 12;
 
-    /// <summary>Between two parts of a long message other ones may go: at 100 MB/s a part takes less than a millisecond.</summary>
+    /// <summary>Other messages may go between two parts of a long one. At 100 MB/s a part takes less than a millisecond.</summary>
     public const int MaxPayloadBytes = 64 * 1024;
 
     private const int CheckedBytes = 6;
@@ -59,7 +59,7 @@ internal readonly record struct FrameHeader(FrameKind Kind, int Length, uint Che
         BinaryPrimitives.WriteUInt32LittleEndian(target[8..], ~Checksum);
     }
 
-    /// <summary>Reads a header.</summary>
+    /// <summary>Reads a header, and verifies its check and its length.</summary>
     /// <exception cref="PeerProtocolException">The bytes are malformed.</exception>
     public static FrameHeader Read(ReadOnlySpan<byte> bytes)
     {

@@ -14,10 +14,10 @@ internal sealed class GrowingBytes(int length)
 
     public int Missing => length - Count;
 
-    /// <summary>All that were announced, once they are there.</summary>
+    /// <summary>The announced bytes, once none is missing.</summary>
     public ReadOnlyMemory<byte> Whole => _bytes;
 
-    /// <summary>Adds what has arrived, which is not more than is missing.</summary>
+    /// <summary>Adds bytes that have arrived. They must not be more than are missing.</summary>
     public void Add(ReadOnlySpan<byte> bytes)
     {
         if (Count + bytes.Length > _bytes.Length)

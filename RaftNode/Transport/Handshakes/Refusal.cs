@@ -4,28 +4,28 @@ using RaftNode.Transport.Codec;
 
 namespace RaftNode.Transport.Handshakes;
 
-/// <summary>Why a connection is refused. The numbers stand on the wire and never change.</summary>
+/// <summary>The reason why a connection is refused. The numbers stand on the wire and never change.</summary>
 internal enum RefusalReason : ushort
 {
-    /// <summary>The two have no version of the protocol in common.</summary>
+    /// <summary>The two ends have no version of the protocol in common.</summary>
     Version = 1,
 
-    /// <summary>The other one belongs to another cluster.</summary>
+    /// <summary>The other end belongs to another cluster.</summary>
     Cluster = 2,
 
-    /// <summary>Another member listens at the address than the one that was looked for (J11).</summary>
+    /// <summary>The member that listens at the address is not the dialed one.</summary>
     Target = 3,
 
-    /// <summary>The other one does not know the secret.</summary>
+    /// <summary>The other end does not know the secret.</summary>
     Secret = 4,
 
-    /// <summary>The other one is not, or not yet known to be, a member.</summary>
+    /// <summary>The other end is not, or not yet known to be, a member.</summary>
     Stranger = 5,
 
-    /// <summary>The other one was a member once, and its id is never used again (B19).</summary>
+    /// <summary>The other end was a member once, and its id is never used again.</summary>
     Removed = 6,
 
-    /// <summary>Another process with the same id is connected (B19).</summary>
+    /// <summary>Another process with the same id is connected.</summary>
     Duplicate = 7,
 
     /// <summary>One end requires TLS, and the connection has none.</summary>
@@ -35,8 +35,8 @@ internal enum RefusalReason : ushort
 /// <summary>A refusal, for the logs of both ends. It is not authenticated, so nothing else may follow from it.</summary>
 internal sealed record Refusal(RefusalReason Reason, string Text)
 {
-    /// <summary>Longer than any of ours; the rest of a longer one is left out.</summary>
-    public const int MaxTextBytes = 512;
+    /// <summary>The limit is above the length of all our texts. The rest of a longer text is left out.</summary>
+    private const int MaxTextBytes = 512;
 
     /// <summary>Whether retries cannot help. Outdated members or addresses mend themselves.</summary>
     public bool IsLasting => Reason is not (RefusalReason.Stranger or RefusalReason.Target);

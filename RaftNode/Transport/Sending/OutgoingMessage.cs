@@ -1,15 +1,15 @@
 namespace RaftNode.Transport.Sending;
 
-/// <summary>Which of two messages that wait goes first, and which may be lost when there are too many.</summary>
+/// <summary>The class of a message decides when it is sent, and whether a full queue may drop it.</summary>
 internal enum Precedence
 {
-    /// <summary>Elections: first, and never lost but for a later one of the same kind.</summary>
+    /// <summary>Messages of elections go first. Only a later one of the same kind replaces one.</summary>
     Vote,
 
-    /// <summary>Heartbeats and replies, before bulk. A full queue drops the oldest, which the next one repeats.</summary>
+    /// <summary>Heartbeats and replies go before bulk. A full queue drops the oldest, which the next one repeats.</summary>
     Urgent,
 
-    /// <summary>Entries and snapshots, in parts between the others (J20). A full queue drops all, and reports it.</summary>
+    /// <summary>Entries and snapshots go in parts between the others. A full queue drops all, and reports it.</summary>
     Bulk,
 }
 

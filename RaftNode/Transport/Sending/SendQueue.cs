@@ -19,7 +19,7 @@ internal sealed record SendLimits
     public int MaxWaitingUrgent { get; init; } = 16;
 }
 
-/// <summary>The bounded queue of messages for one member, so that a slow or dead member costs little memory (B21).</summary>
+/// <summary>The bounded queue of messages for one member, so that a slow or dead member costs little memory.</summary>
 internal sealed class SendQueue(SendLimits limits)
 {
     private readonly List<OutgoingMessage> _votes = [];
@@ -74,7 +74,7 @@ internal sealed class SendQueue(SendLimits limits)
         return message;
     }
 
-    /// <summary>Forgets entries and snapshots: those that were sent before them are lost, so these are of no use.</summary>
+    /// <summary>Drops the waiting entries and snapshots. They are of no use once earlier ones are lost.</summary>
     public void DropBulk()
     {
         _bulkBytes = 0;
@@ -88,8 +88,8 @@ internal sealed class SendQueue(SendLimits limits)
     }
 
     /// <summary>
-    /// While there is no connection only the latest waits: the leader asks with single messages then, and the first connection that
-    /// holds for a moment should have one to carry (J16).
+    /// Only the latest message waits while there is no connection. The leader asks with single messages then, and the first connection
+    /// that holds for a moment should have one to carry.
     /// </summary>
     private bool AddBulk(OutgoingMessage message, bool isConnected)
     {
