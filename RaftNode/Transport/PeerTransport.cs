@@ -57,7 +57,7 @@ internal sealed class PeerTransport : IPeers
     {
         get
         {
-            var oldest = (int)HandshakeSelf.Version;
+            var oldest = (int)ProtocolVersions.Newest;
             foreach (var peer in _peers.All)
             {
                 oldest = Math.Min(oldest, peer.Version ?? oldest);

@@ -17,7 +17,7 @@ internal sealed class PeerTable(TransportSettings settings)
     public Dictionary<ulong, Peer>.ValueCollection All => _peers.Values;
 
     /// <summary>The oldest protocol version that can read the data of the group.</summary>
-    public int RequiredVersion { get; set; } = HandshakeSelf.OldestVersion;
+    public int RequiredVersion { get; set; } = ProtocolVersions.Oldest;
 
     public Peer? Find(ulong id) => _peers.GetValueOrDefault(id);
 

@@ -36,7 +36,7 @@ internal sealed class Handshake(TransportSettings self, ulong? target, ReadOnlyM
     {
         if (target is { } id)
         {
-            _hello = new Hello(HandshakeSelf.OldestVersion, HandshakeSelf.Version, self.Identity, id, nonce, _cluster).Encode();
+            _hello = new Hello(ProtocolVersions.Oldest, ProtocolVersions.Newest, self.Identity, id, nonce, _cluster).Encode();
             output.Write(FrameKind.Hello, _hello);
         }
     }
@@ -61,7 +61,7 @@ internal sealed class Handshake(TransportSettings self, ulong? target, ReadOnlyM
             ?? (Peer.Id == self.Id ? new(RefusalReason.Duplicate, $"both ends call themselves member {self.Id}") : null);
         if (refusal is null)
         {
-            var challenge = new Challenge(Math.Min(HandshakeSelf.Version, hello.NewestVersion), self.Identity, nonce);
+            var challenge = new Challenge(Math.Min(ProtocolVersions.Newest, hello.NewestVersion), self.Identity, nonce);
             (_hello, _challenge, Version, Expected) = (bytes, challenge.Encode(), challenge.Version, FrameKind.Proof);
             output.Write(FrameKind.Challenge, _challenge);
         }
@@ -98,9 +98,9 @@ internal sealed class Handshake(TransportSettings self, ulong? target, ReadOnlyM
     }
 
     private static Refusal? CheckVersions(int oldest, int newest) =>
-        oldest <= HandshakeSelf.Version && newest >= HandshakeSelf.OldestVersion ? null : new(
+        oldest <= ProtocolVersions.Newest && newest >= ProtocolVersions.Oldest ? null : new(
             RefusalReason.Version,
-            $"one end speaks protocol versions {HandshakeSelf.OldestVersion} to {HandshakeSelf.Version}, the other {oldest} to {newest}");
+            $"one end speaks protocol versions {ProtocolVersions.Oldest} to {ProtocolVersions.Newest}, the other {oldest} to {newest}");
 
     private Refusal? CheckCluster(ReadOnlySpan<byte> cluster) => cluster.SequenceEqual(_cluster)
         ? null

@@ -30,7 +30,7 @@ public sealed class RefusalTests
     {
         using var one = new TransportNode(1);
         using var two = new TransportNode(2);
-        one.Post(transport => transport.RequireVersion(HandshakeSelf.Version + 1));
+        one.Post(transport => transport.RequireVersion(ProtocolVersions.Newest + 1));
         Assert.False(one.IsConnectedWith(2));
 
         (isDialer ? one : two).SetMembers(TransportNodes.Members(one, two));

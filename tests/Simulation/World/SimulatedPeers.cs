@@ -13,7 +13,7 @@ internal sealed class SimulatedPeers(SimulatedMachine machine, Action<RaftMessag
 
     public IReadOnlyList<PeerStatistics> Statistics => [];
 
-    public int OldestVersion => HandshakeSelf.Version;
+    public int OldestVersion => ProtocolVersions.Newest;
 
     public string? Exclusion => null;
 

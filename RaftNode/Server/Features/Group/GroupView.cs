@@ -68,7 +68,7 @@ internal sealed class GroupView(GroupLifecycle lifecycle, GroupSettings settings
     public IEnumerable<Member> Replicas => Members.Members.Where(member => member.Id != Master?.Id);
 
     /// <summary>Whether a member was last seen with the first release, which knows no chunks and fewer commands.</summary>
-    public bool HasOlderMember => Node?.Peers.OldestVersion < HandshakeSelf.ChunkVersion;
+    public bool HasOlderMember => Node?.Peers.OldestVersion < ProtocolVersions.Chunks;
 
     /// <summary>The reason why this member is useless to its group, if waiting will not change that; else null.</summary>
     public string? LastingProblem => Phase == GroupPhase.Removed ? WasRemoved : Leader is null ? Node?.Peers.Exclusion : null;

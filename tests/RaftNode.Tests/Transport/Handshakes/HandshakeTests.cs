@@ -117,7 +117,7 @@ public sealed class HandshakeTests
     [Fact]
     public void A_version_that_is_not_spoken_is_refused()
     {
-        var hello = new Hello(HandshakeSelf.Version + 1, 9, HandshakePair.Self(1).Identity, 2, new byte[Hello.NonceBytes], ClusterBytes);
+        var hello = new Hello(ProtocolVersions.Newest + 1, 9, HandshakePair.Self(1).Identity, 2, new byte[Hello.NonceBytes], ClusterBytes);
         var pair = new HandshakePair();
 
         pair.Acceptor.Feed(FrameStreams.Frame(FrameKind.Hello, hello.Encode()));
@@ -141,8 +141,8 @@ public sealed class HandshakeTests
     public void B20_both_ends_speak_the_newest_version_that_both_know()
     {
         var pair = new HandshakePair().Talk();
-        Assert.Equal(HandshakeSelf.Version, pair.Dialer.Protocol.Version);
-        Assert.Equal(HandshakeSelf.Version, pair.Acceptor.Protocol.Version);
+        Assert.Equal(ProtocolVersions.Newest, pair.Dialer.Protocol.Version);
+        Assert.Equal(ProtocolVersions.Newest, pair.Acceptor.Protocol.Version);
 
         var old = new Hello(1, 1, HandshakePair.Self(1).Identity, 2, new byte[Hello.NonceBytes], ClusterBytes);
         var acceptor = new HandshakePair().Acceptor;

@@ -107,14 +107,14 @@ internal sealed class GroupUserCommands(ServerContext server, GroupView group, G
         effect.WriteBulkString(verb);
         effect.WriteBulkString(AclText.Encode(argument));
         context.Propagation.Hasten();
-        group.Node!.Peers.RequireVersion(HandshakeSelf.UserVersion);
+        group.Node!.Peers.RequireVersion(ProtocolVersions.Users);
         users.Advance(next);
         return null;
     }
 
     private string? ProblemOf(UserChanges next)
     {
-        if (!users.AreInLog && group.Node!.Peers.OldestVersion < HandshakeSelf.UserVersion)
+        if (!users.AreInLog && group.Node!.Peers.OldestVersion < ProtocolVersions.Users)
         {
             return "a member of the group runs a version without users: update all members first";
         }

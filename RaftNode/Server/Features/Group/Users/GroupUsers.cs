@@ -89,7 +89,7 @@ internal sealed class GroupUsers(ServerContext server)
 
         if (AreInLog)
         {
-            node.Peers.RequireVersion(HandshakeSelf.UserVersion);
+            node.Peers.RequireVersion(ProtocolVersions.Users);
         }
 
         if (_copied != server.Users.OfGroup && _copiesAt <= server.State.RealNow)

@@ -106,14 +106,14 @@ internal sealed class GroupImport : IDisposable
             // A stopped link needs a snapshot, since it would stop at the same command again.
             var position = _link.Phase == LinkPhase.Stopped ? null : _record.State.Position;
             Unlink();
-            Group.Node!.Peers.RequireVersion(HandshakeSelf.UserVersion);
+            Group.Node!.Peers.RequireVersion(ProtocolVersions.Users);
             _record.Set(_record.State with { Group = Group.Identity.ClusterId, Master = address, Position = position });
             context.Reply.WriteOk();
         }
     }
 
     private string? ProblemOf(HostAndPort master, GroupNode node) =>
-        !_record.IsInLog && node.Peers.OldestVersion < HandshakeSelf.UserVersion
+        !_record.IsInLog && node.Peers.OldestVersion < ProtocolVersions.Users
             ? "a member of the group runs a version without REPLICAOF: update all members first"
         : node.Core.Members.Members.Any(member => member.Client == master)
             ? "REPLICAOF names a member of this group: RAFT.TRANSFER_LEADER changes the leader"
@@ -165,7 +165,7 @@ internal sealed class GroupImport : IDisposable
         }
 
         var node = Group.Node;
-        node?.Peers.RequireVersion(HandshakeSelf.UserVersion);
+        node?.Peers.RequireVersion(ProtocolVersions.Users);
         if (node?.Lead is { } lead)
         {
             Lead(lead);

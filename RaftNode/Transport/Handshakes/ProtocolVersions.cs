@@ -1,16 +1,16 @@
 namespace RaftNode.Transport.Handshakes;
 
 /// <summary>The versions of the protocol between members.</summary>
-internal static class HandshakeSelf
+internal static class ProtocolVersions
 {
     /// <summary>The newest version of the protocol that is spoken here. Both ends speak the newest that both know.</summary>
-    public const ushort Version = UserVersion;
+    public const ushort Newest = Users;
 
-    public const ushort OldestVersion = 1;
+    public const ushort Oldest = 1;
 
     /// <summary>From this version on the log may have chunks of long requests. Messages are the same.</summary>
-    public const ushort ChunkVersion = 2;
+    public const ushort Chunks = 2;
 
     /// <summary>From this version on the log and snapshots may have ACL users, and a master that the group follows.</summary>
-    public const ushort UserVersion = 3;
+    public const ushort Users = 3;
 }
