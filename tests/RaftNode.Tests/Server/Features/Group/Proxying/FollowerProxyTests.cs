@@ -268,8 +268,7 @@ public sealed class FollowerProxyTests
     [Fact]
     public async Task A_leader_has_so_long_to_answer_and_as_long_as_it_takes_where_it_is_to_wait()
     {
-        await using var group = await InProcess.FormGroupAsync(
-            3, "--raft.follower-proxy", "yes", "--raft.election-timeout", "4000", "--raft.proxy-response-timeout", "1000");
+        await using var group = await InProcess.FormGroupAsync(3, "--raft.follower-proxy", "yes", "--raft.election-timeout", "4000");
         var leader = await group.LeaderAsync();
         using var waiting = new TestConnection(FollowerOf(group, leader).Endpoint.Port);
         using var asking = new TestConnection(FollowerOf(group, leader).Endpoint.Port);
@@ -277,8 +276,11 @@ public sealed class FollowerProxyTests
         waiting.Send(CommandRunner.Words("BLPOP l 0"));
         await Eventually.Is(async () => (await RaftGroupServers.AskAsync(leader, "INFO", "clients")).AsString().Contains("blocked_clients:1", StringComparison.Ordinal));
 
+        // The short limit holds only while the leader is paused: a busy machine could exceed it at any other time.
         leader.Pause();
+        Assert.Equal("OK", asking.Ask("CONFIG SET raft.proxy-response-timeout 300").AsString());
         Assert.StartsWith("TIMEOUT no reply from leader", asking.Ask("SET a 1").AsString(), StringComparison.Ordinal);
+        Assert.Equal("OK", asking.Ask("CONFIG SET raft.proxy-response-timeout 60000").AsString());
         leader.Resume();
 
         await Eventually.Is(() => asking.Ask("RPUSH l a").ToString() == "1");
