@@ -22,6 +22,6 @@ internal interface INetwork
     /// Begins to connect. The socket is ready for writing once that is over, and <see cref="INetworkSocket.ConnectProblem"/> says how.
     /// </summary>
     /// <param name="endpoint">The address and the port.</param>
-    /// <exception cref="IOException">It cannot even be tried: there is no way there, or no descriptor left.</exception>
+    /// <exception cref="IOException">The address has no route, or no descriptor is left.</exception>
     INetworkSocket Connecting(IPEndPoint endpoint);
 }

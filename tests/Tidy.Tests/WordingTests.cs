@@ -27,6 +27,10 @@ public sealed partial class WordingTests
         where offends(line.Item)
         select $"{file}:{line.Index + 1}";
 
-    [GeneratedRegex(@"(?i)^\s*//.*\b(who|whom|whoever|nobody|somebody)\b", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 5000)]
+    [GeneratedRegex(
+        @"(?i:^\s*//.*\b(who|whom|whoever|nobody|somebody)\b)"
+        + @"|/// <(summary|param|returns|exception)[^>]*>(It|Its|They|Their|Those|These|What|How|Someone|Something) ",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 5000)]
     private static partial Regex VagueSubject();
 }

@@ -26,7 +26,7 @@ internal enum MessageKind : byte
 internal static class MessageCodec
 {
     /// <summary>Encodes a message. The bytes of entries and of snapshots are not copied.</summary>
-    /// <exception cref="ArgumentException">It is no message that can be sent.</exception>
+    /// <exception cref="ArgumentException">The message has no form in bytes.</exception>
     public static OutgoingMessage Encode(RaftMessage message)
     {
         var head = Write(message).Written;
