@@ -12,35 +12,48 @@ built=$clone/RaftNode/bin/Release/net10.0
 [ -x "$built/RaftNode" ] || fail "way-of-a-set: build it first: dotnet build $clone/RaftNode -c Release"
 first_port=${FIRST_PORT:-7391}
 work=$(mktemp -d)
-started=()
-trap 'for port in "${started[@]}"; do redis-cli -p "$port" shutdown now >/dev/null 2>&1 || true; done; wait; rm -rf "$work"' EXIT
+# The processes of the running servers. Each is found by its own log, so that no other server on these ports is ever sent a command.
+servers=()
+end_servers() {
+  [ ${#servers[@]} -eq 0 ] || kill "${servers[@]}" 2>/dev/null || true
+  servers=()
+}
+trap 'end_servers; kill $(jobs -p) 2>/dev/null || true; wait; rm -rf "$work"' EXIT
 dotnet tool install coverlet.console --version 3.1.2 --tool-path "$work/tools" >/dev/null
 cp -r "$built" "$work/counted"
 
+# start PORT: returns once the server listens. The one at the first port is counted.
+start() {
+  local port=$1 log=$work/$1.log options
+  options="--bind 127.0.0.1 --port $port --dir $(mktemp -d -p "$work") --raft.enabled yes --raft.election-timeout 3000"
+  options+=" --busy-wait-microseconds 0"
+  : >"$log"
+  if [ "$port" = "$first_port" ]; then
+    DOTNET_ROLL_FORWARD=Major "$work/tools/coverlet" "$work/counted/RaftNode.dll" --target "$work/counted/RaftNode" \
+      --targetargs "$options" --include '[RaftNode]*' --include-test-assembly --format lcov --output "$work/lines.info" >"$log" 2>&1 &
+  else
+    # shellcheck disable=SC2086
+    "$built/RaftNode" $options >"$log" 2>&1 &
+  fi
+  until grep -q 'Ready to accept' "$log"; do
+    kill -0 $! 2>/dev/null || fail "way-of-a-set: no server has started at port $port (FIRST_PORT names three others): $(cat "$log")"
+    sleep 0.2
+  done
+  servers+=("$(sed -n 's/.* is starting: pid \([0-9]*\),.*/\1/p' "$log")")
+}
+
 # Prints the files with a line that ran for nine in ten SETs.
 files_of() {
-  local sets=$1 pipeline=$2 port options
-  for port in $(seq "$first_port" $((first_port + 2))); do
-    ! redis-cli -p "$port" ping >/dev/null 2>&1 || fail "way-of-a-set: port $port is taken; FIRST_PORT names another range of three"
-    options="--bind 127.0.0.1 --port $port --dir $(mktemp -d -p "$work") --raft.enabled yes --raft.election-timeout 3000"
-    options+=" --busy-wait-microseconds 0"
-    if [ "$port" = "$first_port" ]; then
-      DOTNET_ROLL_FORWARD=Major "$work/tools/coverlet" "$work/counted/RaftNode.dll" --target "$work/counted/RaftNode" \
-        --targetargs "$options" --include '[RaftNode]*' --include-test-assembly --format lcov --output "$work/lines.info" \
-        >"$work/$port.log" &
-    else
-      # shellcheck disable=SC2086
-      "$built/RaftNode" $options >"$work/$port.log" &
-    fi
-    started+=("$port")
-    until redis-cli -p "$port" ping >/dev/null 2>&1; do kill -0 $! || fail "$(cat "$work/$port.log")"; sleep 0.2; done
-    if [ "$port" = "$first_port" ]; then redis-cli -p "$port" raft.cluster init; else
-      until [ "$(redis-cli -p "$port" raft.cluster join "127.0.0.1:$first_port")" = OK ]; do sleep 0.2; done
-    fi >/dev/null
+  local sets=$1 pipeline=$2 port answer
+  start "$first_port"
+  redis-cli -p "$first_port" raft.cluster init >/dev/null
+  for port in $((first_port + 1)) $((first_port + 2)); do
+    start "$port"
+    answer=$(redis-cli -p "$port" raft.cluster join "127.0.0.1:$first_port")
+    [ "$answer" = OK ] || fail "way-of-a-set: $answer"
   done
   redis-benchmark -p "$first_port" -t set -r 1000 -c 1 -n "$sets" -P "$pipeline" -q >/dev/null
-  for port in "${started[@]}"; do redis-cli -p "$port" shutdown >/dev/null; done
-  started=()
+  end_servers
   wait
   awk -F'[:,]' -v least=$((sets * 9 / 10)) '/^SF:/ { file = $2 } /^DA:/ && $3 >= least { print file }' "$work/lines.info" |
     sed 's|.*/RaftNode/||' | grep -v '^obj/' | sort -u
