@@ -11,7 +11,7 @@ namespace RaftNode.Transport;
 /// <summary>The connections to the other members over TCP, on the thread and the poller of the event loop.</summary>
 internal sealed class PeerTransport : IPeers
 {
-    /// <summary>The first of its tokens; those below are clients', those above the server's listeners'.</summary>
+    /// <summary>The first poller token. Clients and forwarding have lower ones, and the server's listeners higher ones.</summary>
     public const int FirstToken = 1 << 29;
 
     public const int TokenCount = 1 << 20;
@@ -23,6 +23,8 @@ internal sealed class PeerTransport : IPeers
 
     public PeerTransport(TransportSettings settings, INetwork network, IPoller poller, IPeerEvents events, ILogger log)
     {
+        // Every other member would refuse the handshake.
+        ArgumentOutOfRangeException.ThrowIfZero(settings.Id);
         _context = new PeerContext(settings, network, poller, events, log);
         _peers = _context.Peers;
         _dialer = new PeerDialer(_context);

@@ -1,6 +1,7 @@
 using RaftNode.Consensus;
 using RaftNode.Persistence.ConsensusLog;
 using RaftNode.Raft;
+using RaftNode.Transport.Handshakes;
 
 namespace Simulation;
 
@@ -13,6 +14,9 @@ internal sealed record Tuning
 
     /// <summary>A snapshot is taken when the log got so much longer; never unless somebody asks for one, to begin with.</summary>
     public long SnapshotLogBytes { get; init; } = long.MaxValue;
+
+    /// <summary>The oldest protocol version that members report of each other. A script raises it in place of an update.</summary>
+    public int OldestVersion { get; set; } = ProtocolVersions.Newest;
 
     /// <summary>The part of the log that is kept in memory.</summary>
     public long CachedLogBytes { get; init; } = long.MaxValue;

@@ -219,8 +219,11 @@ public sealed class PeerTransportTests
         leader.Send(new HeartbeatRequest(7, 8, 5, 0, 1));
 
         await Eventually.Is(() => leader.Received.OfType<HeartbeatReply>().Any());
-        Assert.False(joining.Log.Has("MemberConnected", "by this end"));
+        Assert.Equal(1, joining.StatisticsOf(7)!.Connects);
     }
+
+    [Fact]
+    public void No_member_has_the_id_0() => Assert.Throws<ArgumentOutOfRangeException>(() => new TransportNode(0));
 
     [Fact]
     public async Task A_member_is_found_by_the_name_of_its_host()

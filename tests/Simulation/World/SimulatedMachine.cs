@@ -89,7 +89,7 @@ internal sealed class SimulatedMachine : IMachine, IGroupEnvironment
     public IPeers OpenPeers(LogIdentity identity, MemberEndpoints endpoints, string secret, PeerInbox inbox)
     {
         Inbox = inbox;
-        return _machinery.Mutant.Around(new SimulatedPeers(this, _machinery.Send), inbox, this);
+        return _machinery.Mutant.Around(new SimulatedPeers(this, _machinery.Tuning, _machinery.Send), inbox, this);
     }
 
     public IGroupData Around(IGroupData data) => _machinery.Mutant.Around(data, this);

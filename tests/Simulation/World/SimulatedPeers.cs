@@ -2,18 +2,17 @@ using RaftNode.Network;
 using RaftNode.Raft.Membership;
 using RaftNode.Raft.Messages;
 using RaftNode.Transport;
-using RaftNode.Transport.Handshakes;
 
 namespace Simulation.World;
 
 /// <summary>The way of a machine to the others.</summary>
-internal sealed class SimulatedPeers(SimulatedMachine machine, Action<RaftMessage> send) : IPeers
+internal sealed class SimulatedPeers(SimulatedMachine machine, Tuning tuning, Action<RaftMessage> send) : IPeers
 {
     public TimeSpan? NextDeadline => null;
 
     public IReadOnlyList<PeerStatistics> Statistics => [];
 
-    public int OldestVersion => ProtocolVersions.Newest;
+    public int OldestVersion => tuning.OldestVersion;
 
     public string? Exclusion => null;
 

@@ -1,6 +1,6 @@
 using RaftNode.Observability;
 using RaftNode.Raft.Membership;
-using RaftNode.Transport;
+using RaftNode.Tests.Transport.Handshakes;
 using RaftNode.Transport.Connections;
 
 namespace RaftNode.Tests.Transport.Connections;
@@ -8,12 +8,17 @@ namespace RaftNode.Tests.Transport.Connections;
 public sealed class BackoffTests
 {
     [Fact]
-    public void The_wait_doubles_up_to_its_limit_and_begins_anew_at_a_new_address()
+    public void The_wait_doubles_up_to_its_limit_and_begins_anew_at_a_new_address_and_after_success()
     {
-        var peer = new Peer(2, new TransportSettings { Cluster = "c", Id = 1, Secret = default });
+        var settings = HandshakePair.Self(1);
+        var peer = new Peer(2, settings);
 
         Assert.Equal([20.0, 40, 80, 160, 320, 500, 500], Enumerable.Range(0, 7).Select(_ => NextWait()));
         peer.Join(new HostAndPort("elsewhere", 1));
+        Assert.Equal([20.0, 40], [NextWait(), NextWait()]);
+        var context = new PeerContext(settings, Network: null!, Poller: null!, Events: null!, Log: null!);
+        var dialed = new PeerConnection(context, token: 1, socket: null!, new HandshakePair().Talk().Dialer.Protocol, peer, TimeSpan.Zero);
+        peer.Attach(dialed, TimeSpan.Zero);
         Assert.Equal(20, NextWait());
 
         double NextWait()

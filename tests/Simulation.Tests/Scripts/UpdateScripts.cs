@@ -1,0 +1,36 @@
+using RaftNode.Transport.Handshakes;
+
+namespace Simulation.Tests.Scripts;
+
+/// <summary>A group is updated one member after the other, so members of an older release are in it meanwhile.</summary>
+public sealed class UpdateScripts
+{
+    private const string UpdateFirst = "update all members first";
+
+    [Fact]
+    public void A_write_that_the_first_release_does_not_know_is_refused_by_each_leader_until_the_update()
+    {
+        var tuning = new Tuning { OldestVersion = ProtocolVersions.Oldest };
+        using var script = new ScriptedLife(founders: 3, tuning);
+        Assert.Equal("+OK", script.Ask(script.Leader, "SET", "text", "a"));
+        Assert.EndsWith(UpdateFirst, script.Ask(script.Leader, "XADD", "events", "1-1", "field", "a"), StringComparison.Ordinal);
+
+        var next = script.Followers.First();
+        Assert.Equal("+OK", script.Ask(script.Leader, "RAFT.TRANSFER_LEADER", $"{next.Id}"));
+        Assert.EndsWith(UpdateFirst, script.Ask(next, "XADD", "events", "1-1", "field", "a"), StringComparison.Ordinal);
+
+        tuning.OldestVersion = ProtocolVersions.Newest;
+        script.Run(milliseconds: 200);
+        Assert.Equal("$1-1", script.Ask(next, "XADD", "events", "1-1", "field", "a"));
+    }
+
+    [Theory]
+    [InlineData("ACL SETUSER orders on")]
+    [InlineData("REPLICAOF 127.0.0.1 0")]
+    public void A_change_that_the_second_release_does_not_know_is_refused(string request)
+    {
+        using var script = new ScriptedLife(founders: 3, new Tuning { OldestVersion = ProtocolVersions.Chunks });
+
+        Assert.EndsWith(UpdateFirst, script.Ask(script.Leader, request.Split(' ')), StringComparison.Ordinal);
+    }
+}
