@@ -2,26 +2,24 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands;
 
-/// <summary>Builds a nested reply from plain values, so that the code shows its shape. It allocates, so it is for rare commands.</summary>
-internal static class NestedReply
+/// <summary>A reply that is built from plain values, so that the code shows its shape. It allocates, so it is for rare commands.</summary>
+internal readonly record struct NestedReply(RespValue Value)
 {
-    public static RespValue List(params object?[] items) => RespValue.Aggregate(RespType.Array, [.. items.Select(Of)]);
+    public static implicit operator NestedReply(long number) => new(RespValue.Integer(number));
 
-    public static RespValue Push(params object?[] items) => RespValue.Aggregate(RespType.Push, [.. items.Select(Of)]);
+    public static implicit operator NestedReply(string? text) => new(text is null ? RespValue.Null : RespValue.BulkString(text));
 
-    public static RespValue Map(params (string Name, object Value)[] fields) =>
-        RespValue.Aggregate(RespType.Map, [.. fields.SelectMany(field => new[] { Of(field.Name), Of(field.Value) })]);
+    public static implicit operator NestedReply(byte[] bytes) => new(RespValue.BulkString(bytes));
 
-    /// <summary>Converts null, a whole number, a text, bytes or a sequence of replies.</summary>
-    public static RespValue Of(object? value) => value switch
-    {
-        null => RespValue.Null,
-        int number => RespValue.Integer(number),
-        long number => RespValue.Integer(number),
-        string text => RespValue.BulkString(text),
-        byte[] bytes => RespValue.BulkString(bytes),
-        RespValue reply => reply,
-        IEnumerable<RespValue> replies => RespValue.Aggregate(RespType.Array, [.. replies]),
-        _ => throw new ArgumentException($"A {value.GetType().Name} has no form in a reply", nameof(value)),
-    };
+    public static implicit operator RespValue(NestedReply reply) => reply.Value;
+
+    public static NestedReply List(params IEnumerable<NestedReply> items) => Aggregate(RespType.Array, items);
+
+    public static NestedReply Push(params IEnumerable<NestedReply> items) => Aggregate(RespType.Push, items);
+
+    public static NestedReply Map(params IEnumerable<(string Name, NestedReply Value)> fields) =>
+        Aggregate(RespType.Map, fields.SelectMany(field => new NestedReply[] { field.Name, field.Value }));
+
+    private static NestedReply Aggregate(RespType type, IEnumerable<NestedReply> items) =>
+        new(RespValue.Aggregate(type, [.. items.Select(item => item.Value)]));
 }

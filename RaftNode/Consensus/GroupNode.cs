@@ -18,13 +18,15 @@ namespace RaftNode.Consensus;
 internal sealed class GroupNode : IDisposable
 {
     private readonly GroupContext _context;
+    private readonly BackgroundWork _snapshotFiles;
     private long _persisted;
 
     public GroupNode(RaftMember core, IGroupLog log, IPeers peers, PeerInbox inbox, SnapshotStore store, GroupContext context)
     {
         (Core, Log, Peers, Inbox, _context) = (core, log, peers, inbox, context);
         Execution = new Execution(core, context.Data, store, context.Time);
-        Snapshots = new MemberSnapshots(core, Execution, log, store, new BackgroundWork(context.Environment), context);
+        _snapshotFiles = new BackgroundWork(context.Environment);
+        Snapshots = new MemberSnapshots(core, Execution, log, store, _snapshotFiles, context);
         UpdatePeers();
     }
 
@@ -257,6 +259,7 @@ internal sealed class GroupNode : IDisposable
 
     private void StepSnapshots(TimeSpan now)
     {
+        _snapshotFiles.Complete();
         if (Lead is { } lead && Snapshots.IsDue(now))
         {
             // A snapshot must hold no change that the log lacks.

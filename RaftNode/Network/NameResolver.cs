@@ -9,6 +9,7 @@ internal sealed class NameResolver(Action wake) : IDisposable
 {
     private readonly Lock _lock = new();
     private bool _isDisposed;
+    private uint _attempts;
 
     /// <summary>Asks for the addresses of a host.</summary>
     /// <returns>The addresses: at once when the host is an address itself; else the event loop is woken once they are there.</returns>
@@ -24,7 +25,13 @@ internal sealed class NameResolver(Action wake) : IDisposable
         return addresses;
     }
 
-    /// <summary>Why an attempt failed.</summary>
+    /// <summary>Takes an address of a finished lookup. A host may have some that lead nowhere, so each call takes another.</summary>
+    /// <exception cref="IOException">The name has no address.</exception>
+    public IPAddress TakeAddress(Task<IPAddress[]> addresses) => addresses is { IsCompletedSuccessfully: true, Result: [_, ..] found }
+        ? found[_attempts++ % found.Length]
+        : throw new IOException(ProblemOf(addresses));
+
+    /// <summary>Returns the reason why a lookup has failed.</summary>
     public static string ProblemOf(Task<IPAddress[]> addresses) => addresses.Exception?.InnerException switch
     {
         SocketException problem => $"its name has no address: {problem.Message}",

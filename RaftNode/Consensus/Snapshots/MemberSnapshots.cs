@@ -19,7 +19,7 @@ internal sealed class MemberSnapshots(
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 
     private readonly SnapshotParts _parts = new(store, background);
-    private readonly SnapshotReception _reception = new(store, background);
+    private readonly ReceivedFile _received = new(store, background);
     private readonly LogBacklog _backlog = new(context.Settings.KeptLogBytes);
     private Action<string?>? _waiting;
     private SnapshotFile? _taking;
@@ -59,7 +59,7 @@ internal sealed class MemberSnapshots(
 
         foreach (var part in effects.SnapshotPartsReceived)
         {
-            _reception.Take(part, problem => Install(part.Content.Position, problem));
+            _received.Take(part, problem => Install(part.Content.Position, problem));
         }
 
         if (effects.IsSnapshotWanted && _waiting is null)
@@ -76,7 +76,6 @@ internal sealed class MemberSnapshots(
     public void Step(TimeSpan now)
     {
         Decide();
-        background.Complete();
         if (_installing is { } installed && !execution.IsLoading)
         {
             EndInstalling(installed);
@@ -120,7 +119,7 @@ internal sealed class MemberSnapshots(
         GiveUp();
         Answer(Away);
         _parts.Dispose();
-        _reception.Dispose();
+        _received.Dispose();
     }
 
     private bool IsWanted => _waiting is not null || execution.BytesSinceSnapshot > Math.Max(context.Settings.SnapshotLogBytes, _lastBytes);

@@ -4,7 +4,7 @@ using RaftNode.Raft;
 namespace RaftNode.Consensus.Snapshots;
 
 /// <summary>Stores the snapshot that arrives from the leader. The core hands out no other one until the outcome is reported.</summary>
-internal sealed class SnapshotReception(SnapshotStore store, BackgroundWork background) : IDisposable
+internal sealed class ReceivedFile(SnapshotStore store, BackgroundWork background) : IDisposable
 {
     private SnapshotDraft? _draft;
 

@@ -1,6 +1,7 @@
 using RaftNode.Commands;
 using RaftNode.Raft.Membership;
 using RedisLib.Resp;
+using static RaftNode.Commands.NestedReply;
 
 namespace RaftNode.Server.Features;
 
@@ -29,8 +30,8 @@ internal static class ReplicationRows
     };
 
     public static RespValue MasterRole(long offset, IEnumerable<(string Host, long Port, long Offset)> replicas) =>
-        NestedReply.List("master", offset, replicas.Select(one => NestedReply.List(one.Host, $"{one.Port}", $"{one.Offset}")));
+        List("master", offset, List(replicas.Select(one => List(one.Host, $"{one.Port}", $"{one.Offset}"))));
 
     public static RespValue ReplicaRole(HostAndPort master, string link, long offset) =>
-        NestedReply.List("slave", master.Host, master.Port, link, offset);
+        List("slave", master.Host, master.Port, link, offset);
 }

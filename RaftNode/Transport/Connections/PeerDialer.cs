@@ -7,7 +7,6 @@ namespace RaftNode.Transport.Connections;
 internal sealed class PeerDialer(PeerContext context) : IDisposable
 {
     private readonly NameResolver _resolver = new(context.Poller.Wake);
-    private int _attempts;
 
     /// <summary>Returns the time at which there is something to do for a member; null when there is nothing.</summary>
     public static TimeSpan? DeadlineOf(Peer peer) =>
@@ -43,11 +42,7 @@ internal sealed class PeerDialer(PeerContext context) : IDisposable
     {
         try
         {
-            // A host may have several addresses of which some lead nowhere; each attempt tries another.
-            var address = addresses is { IsCompletedSuccessfully: true, Result: { Length: > 0 } found }
-                ? found[_attempts++ % found.Length]
-                : throw new IOException(NameResolver.ProblemOf(addresses));
-            peer.Dialed = context.Open(context.Network.Connecting(new IPEndPoint(address, port)), peer, now);
+            peer.Dialed = context.Open(context.Network.Connecting(new IPEndPoint(_resolver.TakeAddress(addresses), port)), peer, now);
         }
         catch (IOException problem)
         {

@@ -34,7 +34,7 @@ internal sealed class GroupGate(
     /// <summary>The transport is asked for this once a round, and not for each command.</summary>
     private bool _leadsOlderMember;
 
-    /// <summary>The term in which this server serves data, or null. It changes only between rounds.</summary>
+    /// <summary>The term in which this server serves data, or null. <see cref="GroupRounds"/> sets it at the end of a round.</summary>
     public LeaderTerm? Lead { get; set; }
 
     public bool TakesWrites => Lead is { MayWrite: true } && !handover.HoldsCommands;
@@ -141,7 +141,7 @@ internal sealed class GroupGate(
     {
         if (GroupSession.Of(session).Proxy is { IsQuiet: false } connection)
         {
-            connection.End("the client has sent a malformed request");
+            connection.Fail("the client has sent a malformed request");
         }
     }
 
@@ -151,7 +151,7 @@ internal sealed class GroupGate(
         _leadsOlderMember = Lead is not null && group.HasOlderMember;
         maintenance.Step();
         proxy.Step();
-        if (group.Node is { Lead: null } follower)
+        if (Lead is null && group.Node is { } follower)
         {
             _reads.Step(follower);
         }

@@ -27,13 +27,13 @@ internal sealed class GroupSession
     /// <summary>The near cache whose leases this connection carries, or null.</summary>
     public LeasedCache? Cache { get; set; }
 
-    /// <summary>Whether it ever had a cache. The client id names the cache, so a second one could be taken for the first.</summary>
+    /// <summary>Whether the client ever had a cache. The client id names the cache, so a second one could be taken for the first.</summary>
     public bool HasOpenedCache { get; set; }
 
     /// <summary>Whether the client has asked for INFO replication, by which StackExchange.Redis finds the master.</summary>
     public bool SeeksRole { get; set; }
 
-    /// <summary>Whether its requests are forwarded since a handover, even without <c>raft.follower-proxy</c>.</summary>
+    /// <summary>Whether the client's requests are forwarded since a handover, even without <c>raft.follower-proxy</c>.</summary>
     public bool IsEscorted { get; set; }
 
     public static GroupSession Of(Session session) => session.Kept<GroupSession>();

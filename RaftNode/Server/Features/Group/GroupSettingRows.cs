@@ -10,9 +10,11 @@ internal static class GroupSettingRows
     private const int MostMilliseconds = 3_600_000;
     private const long Megabyte = 1 << 20;
 
-    public static IEnumerable<Setting> Of(GroupSettings settings) =>
+    public static IEnumerable<Setting> Of(GroupSettings settings) => FixedOf(settings).Select(setting => setting with { IsFixed = true })
+        .Concat(ChangeableOf(settings)).OrderBy(setting => setting.Name, StringComparer.Ordinal);
+
+    private static IEnumerable<Setting> ChangeableOf(GroupSettings settings) =>
     [
-        .. FixedOf(settings).Select(setting => setting with { IsFixed = true }),
         Milliseconds("raft.cache-lease", () => settings.CacheLeaseMilliseconds, value => settings.CacheLeaseMilliseconds = value, least: 0),
         Setting.Flag("raft.follower-proxy", () => settings.IsProxy, value => settings.IsProxy = value),
         Milliseconds("raft.join-timeout", () => settings.JoinMilliseconds, value => settings.JoinMilliseconds = value),

@@ -43,7 +43,7 @@ internal sealed class LongRequests(GroupView group, GroupSettings settings, Prop
         }
     }
 
-    /// <summary>Whether the members have a client's next request. It must then run, or the next one would be taken for it.</summary>
+    /// <summary>Whether this leader has sent a client's next request. It must then run, or the next one would be taken for it.</summary>
     public bool IsSent(Session session) => session == _session;
 
     /// <summary>Chunks have the request as it came, so those of ACL SETUSER would put passwords into the log.</summary>

@@ -10,9 +10,16 @@ internal static class MemberArguments
 {
     private const int ClusterIdLength = 32;
 
-    public static bool TryReadClusterId(this CommandContext context, int index, out UInt128 id) =>
-        (UInt128.TryParse(context[index], NumberStyles.HexNumber, null, out id) && id != 0 && context[index].Length == ClusterIdLength)
-        || Fail(context, "ERR cluster id must be 32 characters, hexadecimal and not all 0"u8);
+    public static bool TryReadClusterId(this CommandContext context, int index, out UInt128 id)
+    {
+        if (UInt128.TryParse(context[index], NumberStyles.HexNumber, null, out id) && id != 0 && context[index].Length == ClusterIdLength)
+        {
+            return true;
+        }
+
+        context.Fail("ERR cluster id must be 32 characters, hexadecimal and not all 0"u8);
+        return false;
+    }
 
     public static bool TryReadMemberId(this CommandContext context, int index, out ulong id, long least = 1)
     {
@@ -23,13 +30,13 @@ internal static class MemberArguments
 
     public static bool TryReadAddress(this CommandContext context, int index, out HostAndPort address)
     {
-        address = HostAndPort.Parse(Encoding.UTF8.GetString(context[index])) ?? default;
-        return address != default || Fail(context, "ERR invalid node address: it is host:port"u8);
-    }
+        var parsed = HostAndPort.Parse(Encoding.UTF8.GetString(context[index]));
+        if (parsed is null)
+        {
+            context.Fail("ERR invalid node address: it is host:port"u8);
+        }
 
-    private static bool Fail(CommandContext context, ReadOnlySpan<byte> error)
-    {
-        context.Fail(error);
-        return false;
+        address = parsed.GetValueOrDefault();
+        return parsed is not null;
     }
 }

@@ -25,6 +25,8 @@ internal sealed class RaftSection(GroupView group, HeldReplies held, ProxyConnec
         _ => "up",
     };
 
+    private IEnumerable<(string Name, object Value)> Problem => group.LastingProblem is { } problem ? [("raft_problem", problem)] : [];
+
     private static string YesNo(bool value) => value ? "yes" : "no";
 
     private IEnumerable<(string Name, object Value)> LinesOf(GroupNode node, RaftMember core, LogStatistics log) =>
@@ -39,7 +41,7 @@ internal sealed class RaftSection(GroupView group, HeldReplies held, ProxyConnec
         ("raft_current_term", core.Term),
         ("raft_num_nodes", core.Members.Members.Length),
         ("raft_num_voting_nodes", core.Members.VoterCount),
-        .. group.LastingProblem is { } problem ? [("raft_problem", problem)] : Array.Empty<(string, object)>(),
+        .. Problem,
         .. core.Members.Members.Where(one => one.Id != group.Id).Select((one, i) => ($"raft_node{i + 1}", (object)Describe(one, node))),
 
         ("raft_log_entries", core.Last.Index - core.LogStart.Index),

@@ -4,7 +4,6 @@ using RaftNode.Commands;
 using RaftNode.Raft.Membership;
 using RaftNode.Store.Keys;
 using RaftNode.Store.Tables;
-using RedisLib.Resp;
 using RedisLib.Slots;
 using static RaftNode.Commands.NestedReply;
 
@@ -224,23 +223,26 @@ internal sealed class ClusterCommands(GroupView group, IReadOnlyList<Keyspace> d
     private void Slots(CommandContext context) => context.Reply.Write(
         group.Master is { } master ? List(List([0, LastSlot, SlotsNodeOf(master), .. group.Replicas.Select(SlotsNodeOf)])) : List());
 
-    private RespValue SlotsNodeOf(Member member) =>
+    private NestedReply SlotsNodeOf(Member member) =>
         List(member.Client.Host, group.AddressOf(member).Port, group.NodeIdOf(member.Id), List());
 
     private void Shards(CommandContext context) =>
-        context.Reply.Write(List(Map(("slots", List(0, LastSlot)), ("nodes", group.Members.Members.Select(ShardsNodeOf)))));
+        context.Reply.Write(List(Map(("slots", List(0, LastSlot)), ("nodes", List(group.Members.Members.Select(ShardsNodeOf))))));
 
-    private RespValue ShardsNodeOf(Member member) => Map(
-    [
-        ("id", group.NodeIdOf(member.Id)),
-        ("port", group.AddressOf(member).Port),
-
+    private NestedReply ShardsNodeOf(Member member)
+    {
         // Clients with TLS differ in which of the two fields they read.
-        .. group.IsCallerEncrypted ? [("tls-port", group.AddressOf(member).Port)] : Array.Empty<(string, object)>(),
-        ("ip", member.Client.Host),
-        ("endpoint", member.Client.Host),
-        ("role", member.Id == group.Master?.Id ? "master" : "replica"),
-        ("replication-offset", member.Id == group.Id ? group.CommitIndex : group.MatchOf(member.Id)),
-        ("health", group.IsConnected(member.Id) ? "online" : "fail"),
-    ]);
+        var port = group.AddressOf(member).Port;
+        (string, NestedReply)[] ports = group.IsCallerEncrypted ? [("port", port), ("tls-port", port)] : [("port", port)];
+        return Map(
+        [
+            ("id", group.NodeIdOf(member.Id)),
+            .. ports,
+            ("ip", member.Client.Host),
+            ("endpoint", member.Client.Host),
+            ("role", member.Id == group.Master?.Id ? "master" : "replica"),
+            ("replication-offset", member.Id == group.Id ? group.CommitIndex : group.MatchOf(member.Id)),
+            ("health", group.IsConnected(member.Id) ? "online" : "fail"),
+        ]);
+    }
 }

@@ -59,19 +59,19 @@ internal sealed class SentinelCommands(GroupView group, SentinelEvents events)
     private void Masters(CommandContext context) =>
         context.Reply.Write(group.Master is { } master ? List(MasterOf(master, SentinelEvents.UsualName)) : List());
 
-    private void Replicas(CommandContext context) => context.Reply.Write(Of(group.Replicas.Select(ReplicaOf)));
+    private void Replicas(CommandContext context) => context.Reply.Write(List(group.Replicas.Select(ReplicaOf)));
 
     private void Sentinels(CommandContext context) => context.Reply.Write(
-        Of(group.Members.Members.Where(one => one.Id != group.Id).Select(other => FieldsOf(other, group.NodeIdOf(other.Id), "sentinel"))));
+        List(group.Members.Members.Where(one => one.Id != group.Id).Select(one => FieldsOf(one, group.NodeIdOf(one.Id), "sentinel"))));
 
-    private RespValue MasterOf(Member master, string name) => FieldsOf(
+    private NestedReply MasterOf(Member master, string name) => FieldsOf(
         master, name, "master",
         ("config-epoch", $"{group.Term}"),
         ("num-slaves", $"{group.Members.Members.Length - 1}"),
         ("num-other-sentinels", $"{group.Members.Members.Length - 1}"),
         ("quorum", $"{group.Members.Quorum}"));
 
-    private RespValue ReplicaOf(Member replica) => FieldsOf(
+    private NestedReply ReplicaOf(Member replica) => FieldsOf(
         replica, group.AddressOf(replica).Unbracketed, "slave",
         ("master-link-status", group.IsConnected(replica.Id) ? "ok" : "err"),
         ("master-host", group.MasterAddress?.Host ?? "?"),
@@ -80,7 +80,7 @@ internal sealed class SentinelCommands(GroupView group, SentinelEvents events)
         ("slave-repl-offset", $"{group.MatchOf(replica.Id)}"));
 
     /// <summary>A sentinel sends numbers as text too.</summary>
-    private RespValue FieldsOf(Member member, string name, string kind, params (string Name, object Value)[] more) => Map(
+    private NestedReply FieldsOf(Member member, string name, string kind, params (string Name, NestedReply Value)[] more) => Map(
     [
         ("name", name),
         ("ip", member.Client.Host),

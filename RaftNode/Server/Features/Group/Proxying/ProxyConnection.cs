@@ -51,7 +51,7 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCont
     /// <summary>The addresses of the leader's name, as soon as they are known.</summary>
     public required Task<IPAddress[]> Addresses { get; init; }
 
-    /// <summary>Whether it still needs <see cref="Step"/> and <see cref="Tick"/>.</summary>
+    /// <summary>Whether the connection still needs <see cref="Step"/> and <see cref="Tick"/>.</summary>
     public bool IsOpen { get; private set; } = true;
 
     /// <summary>The reason why the leader cannot be reached, or null. The client's waiting request gets it as its error.</summary>
@@ -68,11 +68,11 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCont
 
     private long Now => server.State.RealNow;
 
-    /// <summary>Whether it still has the right leader, encryption and user for its client.</summary>
+    /// <summary>Whether the connection still has the right leader, encryption and user for its client.</summary>
     public bool Suits(Member member, bool needsTls) => LeadsTo(member) && (Tls is not null || !needsTls) && _user == session.User.Name;
 
     /// <summary>Takes the next step towards the client's protocol and database.</summary>
-    /// <returns>True if it can take a request or has failed. Otherwise the client is held until then.</returns>
+    /// <returns>True if the connection can take a request or has failed. Otherwise the client is held until then.</returns>
     public bool TryPrepare()
     {
         var isPrepared = _isConnected && Exchange.IsPreparedFor(session.Version, session.Database);
@@ -101,21 +101,16 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCont
         ClientHolds.Hold(session, Hold.Group);
     }
 
-    /// <summary>Sends the requests of this round, or connects to the address that <paramref name="attempts"/> chooses.</summary>
-    public void Step(ref int attempts)
+    /// <summary>Sends the requests of this round, or begins to connect. The leader's name has been resolved.</summary>
+    public void Step(NameResolver resolver)
     {
         if (_isConnected)
         {
             Send(_socket!);
         }
-        else if (Addresses is not { IsCompletedSuccessfully: true, Result: { Length: > 0 } found })
-        {
-            End(NameResolver.ProblemOf(Addresses));
-        }
         else if (_socket is null)
         {
-            // A host may have several addresses of which some lead nowhere; each attempt tries another.
-            Connect(found[attempts++ % found.Length]);
+            Connect(resolver);
         }
     }
 
@@ -164,12 +159,12 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCont
         }
         else if (!IsQuiet && IsLate(latest))
         {
-            End("it does not answer");
+            Fail("it does not answer");
         }
     }
 
     /// <summary>Ends a busy connection. The client gets errors for the owed replies, and resumes.</summary>
-    public void End(string problem)
+    public void Fail(string problem)
     {
         var wasPrepared = _isConnected && Exchange is { IsPreparing: false, Refusal: null };
         var (unknown, notAsked) = Exchange.End();
@@ -215,11 +210,11 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCont
         ? !_isConnected || Now - Math.Max(_waitsSince, latest.Since) > ElectionTimeouts * _settings.ElectionMilliseconds
         : !Exchange.MayTakeLong && Now - _waitsSince > _settings.ProxyMilliseconds;
 
-    private void Connect(IPAddress address)
+    private void Connect(NameResolver resolver)
     {
         try
         {
-            var socket = server.Machine.Network.Connecting(new IPEndPoint(address, Address.Port));
+            var socket = server.Machine.Network.Connecting(new IPEndPoint(resolver.TakeAddress(Addresses), Address.Port));
             socket = Tls is null ? socket : new TlsSocket(socket, Tls, TlsRole.DialsMember);
 
             // BLPOP has no deadline, so only keep-alives find a leader that has vanished.
@@ -230,7 +225,7 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCont
         }
         catch (IOException problem)
         {
-            End(problem.Message);
+            Fail(problem.Message);
         }
     }
 
@@ -238,7 +233,7 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCont
     {
         if (socket.ConnectProblem() is { } problem)
         {
-            End(problem.Message);
+            Fail(problem.Message);
         }
         else if (readiness.HasFlag(Readiness.Write))
         {
@@ -256,7 +251,7 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCont
             var sent = total < MaxRoundBytes ? socket.Send(Exchange.Unsent) : 0;
             if (sent < 0)
             {
-                End(socket.TlsProblem ?? "the connection is broken");
+                Fail(socket.TlsProblem ?? "the connection is broken");
                 return;
             }
 
@@ -284,7 +279,7 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCont
             _waitsSince = Now;
             if ((count == 0 ? socket.TlsProblem ?? "it has closed the connection" : TakeIn(buffer[..count])) is { } problem)
             {
-                End(problem);
+                Fail(problem);
                 return;
             }
 

@@ -15,7 +15,6 @@ internal sealed class ProxyConnections(ServerContext server) : IDisposable
     private readonly List<ProxyConnection> _open = [];
     private readonly HashSet<ProxyConnection> _due = [];
     private byte[]? _buffer;
-    private int _attempts;
     private (ulong Id, long Since) _latestLeader;
 
     public ProxyStatistics Statistics { get; } = new();
@@ -74,7 +73,7 @@ internal sealed class ProxyConnections(ServerContext server) : IDisposable
 
         if (isUsable)
         {
-            connection.Step(ref _attempts);
+            connection.Step(_resolver);
         }
 
         return true;
