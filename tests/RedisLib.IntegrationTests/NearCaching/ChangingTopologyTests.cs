@@ -30,9 +30,12 @@ public sealed class ChangingTopologyTests
             await topology.Server(before.ServedBy).KillAsync();
         }
 
-        await topology.WriteToAnotherMasterAsync(before.ServedBy);
-        await reader.CachesAsync("after", "2");
-        Assert.NotEqual(before.ServedBy, (await reader.ReadAsync("after")).ServedBy);
+        // A former master that lives on replicates the new value. The reader may cache it from there until its next look at the roles.
+        var master = await topology.WriteToAnotherMasterAsync(before.ServedBy);
+        await Eventually.Is(
+            async () => await reader.ReadAsync("after") is { IsLocal: true, Text: "2" } read && read.ServedBy == master,
+            TimeSpan.FromSeconds(60),
+            "the new value is in the near cache, and has come from the new master");
     }
 
     [Fact]
