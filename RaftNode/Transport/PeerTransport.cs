@@ -1,3 +1,4 @@
+using System.Text;
 using Microsoft.Extensions.Logging;
 using RaftNode.Network;
 using RaftNode.Raft.Membership;
@@ -25,6 +26,8 @@ internal sealed class PeerTransport : IPeers
     {
         // Every other member would refuse the handshake.
         ArgumentOutOfRangeException.ThrowIfZero(settings.Id);
+        ArgumentException.ThrowIfNullOrEmpty(settings.Cluster);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(Encoding.UTF8.GetByteCount(settings.Cluster), Hello.MaxClusterBytes);
         _context = new PeerContext(settings, network, poller, events, log);
         _peers = _context.Peers;
         _dialer = new PeerDialer(_context);

@@ -16,7 +16,7 @@ internal sealed record Hello(
     public const int NonceBytes = 32;
 
     /// <summary>Twice the length of the ids that groups get.</summary>
-    private const int MaxClusterBytes = 64;
+    public const int MaxClusterBytes = 64;
 
     /// <summary>The length of all fields before the cluster.</summary>
     private const int FixedBytes = 8 + 2 + 2 + 8 + 8 + 16 + NonceBytes;

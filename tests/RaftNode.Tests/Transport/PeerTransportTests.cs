@@ -225,6 +225,12 @@ public sealed class PeerTransportTests
     [Fact]
     public void No_member_has_the_id_0() => Assert.Throws<ArgumentOutOfRangeException>(() => new TransportNode(0));
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(65)]
+    public void No_member_has_a_cluster_id_that_others_cannot_read(int length) => Assert.ThrowsAny<ArgumentException>(
+        () => new TransportNode(1, change: settings => settings with { Cluster = new string('a', length) }));
+
     [Fact]
     public async Task A_member_is_found_by_the_name_of_its_host()
     {

@@ -5,6 +5,7 @@ using RaftNode.Raft.Membership;
 using RaftNode.Server.Features.Group.Caches;
 using RaftNode.Server.Features.Group.Proxying;
 using RaftNode.Server.Sessions;
+using RaftNode.Transport;
 
 namespace RaftNode.Server.Features.Group.Administration;
 
@@ -42,7 +43,7 @@ internal sealed class RaftSection(GroupView group, HeldReplies held, ProxyConnec
         ("raft_num_nodes", core.Members.Members.Length),
         ("raft_num_voting_nodes", core.Members.VoterCount),
         .. Problem,
-        .. core.Members.Members.Where(one => one.Id != group.Id).Select((one, i) => ($"raft_node{i + 1}", (object)Describe(one, node))),
+        .. OtherMembers(node.Peers.Statistics.ToDictionary(peer => peer.Id)),
 
         ("raft_log_entries", core.Last.Index - core.LogStart.Index),
         ("raft_current_index", core.Last.Index),
@@ -75,12 +76,13 @@ internal sealed class RaftSection(GroupView group, HeldReplies held, ProxyConnec
         ("raft_cache_timeouts", node.LeaseStatistics.Timeouts),
     ];
 
-    private string Describe(Member member, GroupNode node)
-    {
-        var peer = node.Peers.Statistics.FirstOrDefault(one => one.Id == member.Id);
-        return $"id={member.Id},state={peer?.State.ToString().ToLowerInvariant() ?? "disconnected"},"
+    private IEnumerable<(string Name, object Value)> OtherMembers(Dictionary<ulong, PeerStatistics> peers) => group.Members.Members
+        .Where(member => member.Id != group.Id)
+        .Select((member, i) => ($"raft_node{i + 1}", (object)Describe(member, peers.GetValueOrDefault(member.Id))));
+
+    private string Describe(Member member, PeerStatistics? peer) =>
+        $"id={member.Id},state={peer?.State.ToString().ToLowerInvariant() ?? "disconnected"},"
             + $"voting={YesNo(member.Role == MemberRole.Voter)},addr={member.Peer.Host},port={member.Peer.Port},"
             + $"client={group.AddressOf(member)},conn_errors={peer?.Errors ?? 0},conn_oks={peer?.Connects ?? 0},"
             + $"match={group.MatchOf(member.Id)},waiting_bytes={peer?.WaitingBytes ?? 0}";
-    }
 }

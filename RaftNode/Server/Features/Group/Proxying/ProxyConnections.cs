@@ -65,17 +65,17 @@ internal sealed class ProxyConnections(ServerContext server) : IDisposable
     /// <summary>Returns false for a connection that stays due, since its host name is still being resolved.</summary>
     private bool TryStep(ProxyConnection connection)
     {
-        var isUsable = connection is { IsOpen: true, Problem: null };
-        if (isUsable && !connection.Addresses.IsCompleted)
+        if (connection is not { IsOpen: true, Problem: null })
         {
-            return false;
+            return true;
         }
 
-        if (isUsable)
+        var isResolved = connection.Addresses.IsCompleted;
+        if (isResolved)
         {
             connection.Step(_resolver);
         }
 
-        return true;
+        return isResolved;
     }
 }
