@@ -5,4 +5,6 @@ case "$*" in
   *--tls-cert*) ;;
   start-apiserver*) set -- "$@" --tls-cert-file "$TEST_ORCHESTRATOR_TLS.crt" --tls-key-file "$TEST_ORCHESTRATOR_TLS.key" ;;
 esac
+# The orchestrator starts a copy of itself beside each program. Go's garbage collector would take a third of each start.
+export GOGC=400
 exec "$TEST_ORCHESTRATOR" "$@"

@@ -75,7 +75,12 @@ public sealed partial class RandomCommandsTests
             {
                 history.Add(command);
                 var (expected, answered) = (await ReplyAsync(theirs, command), await ReplyAsync(ours, command));
-                Assert.True(expected == answered, $"seed {seed}, command {history.Count}: {command}\nexpected {expected}\nanswered {answered}\nbefore:\n{Before(history)}");
+                if (expected != answered)
+                {
+                    // The text goes through the whole history, so it is made only for a failure.
+                    Assert.Fail($"seed {seed}, command {history.Count}: {command}\nexpected {expected}\nanswered {answered}\n"
+                        + $"before:\n{Before(history)}");
+                }
             }
         }
 
