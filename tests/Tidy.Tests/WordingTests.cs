@@ -7,7 +7,7 @@ public sealed partial class WordingTests
 {
     private const int MaxColumns = 140;
 
-    private const int WideLinesOutsideProducts = 896;
+    private const int WideLinesOutsideProducts = 895;
 
     [Fact]
     public void No_line_of_a_product_is_wider_than_140_columns() => Assert.Empty(Find(Repository.ProductCode, IsWide));

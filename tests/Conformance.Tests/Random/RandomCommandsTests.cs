@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using RaftNode.Tests;
 using RedisLib.Resp;
 using TestServers;
 
@@ -60,7 +61,7 @@ public sealed partial class RandomCommandsTests
     {
         var limits = seed % 2 == 0 ? SmallLimits : [];
         await using var redis = await RedisProcess.StartAsync(limits);
-        await using var raftNode = await RaftNodeProcess.StartAsync([.. limits.SelectMany(line => ("--" + line).Split(' '))]);
+        await using var raftNode = await InProcess.StartAsync([.. limits.SelectMany(line => ("--" + line).Split(' '))]);
         await using var theirs = await RawConnection.OpenAsync(redis.Endpoint, RespVersion.Resp2);
         await using var ours = await RawConnection.OpenAsync(raftNode.Endpoint, RespVersion.Resp2);
         var random = new RandomCommands(seed, templates);

@@ -1,3 +1,4 @@
+using RaftNode.Tests;
 using RedisLib.Administration;
 using TestServers;
 
@@ -52,7 +53,7 @@ public sealed class RenamedCommandsTests
     {
         if (mode == RedisMode.Raft)
         {
-            var group = await RaftGroupServers.StartAsync(3, "--rename-command", command, "");
+            var group = await InProcess.StartMembersAsync(3, "--rename-command", command, "");
             await FormAsync(group.Specification);
             return new Running(Raft.RaftGroup.OptionsFor(group), group);
         }

@@ -1,3 +1,4 @@
+using RaftNode.Tests;
 using Microsoft.Extensions.Logging.Abstractions;
 using RedisLib.Administration;
 using RedisLib.Modes.Raft;
@@ -10,7 +11,7 @@ public sealed class RaftAdministratorTests
     [Fact]
     public async Task Servers_become_a_group_that_all_of_them_vote_in()
     {
-        await using var servers = await RaftGroupServers.StartAsync(3, "--requirepass", "secret");
+        await using var servers = await InProcess.StartMembersAsync(3, "--requirepass", "secret");
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
 
         await administrator.FormAsync(CancellationToken.None);
@@ -26,7 +27,7 @@ public sealed class RaftAdministratorTests
     [Fact]
     public async Task Forming_again_changes_nothing_not_even_after_all_were_restarted()
     {
-        await using var servers = await RaftGroupServers.StartAsync(3);
+        await using var servers = await InProcess.StartMembersAsync(3);
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
         await administrator.FormAsync(CancellationToken.None);
         var group = await RaftGroupServers.InfoAsync(servers.Servers[0], "raft_dbid");
@@ -53,7 +54,7 @@ public sealed class RaftAdministratorTests
     [Fact]
     public async Task No_group_is_founded_while_one_is_down()
     {
-        await using var servers = await RaftGroupServers.StartAsync(3);
+        await using var servers = await InProcess.StartMembersAsync(3);
         await servers.Servers[2].KillAsync();
         await using var administrator = Impatient(servers);
 
@@ -66,7 +67,7 @@ public sealed class RaftAdministratorTests
     [Fact]
     public async Task A_server_joins_a_group_that_has_one_down_and_the_group_is_degraded()
     {
-        await using var servers = await RaftGroupServers.FormAsync();
+        await using var servers = await InProcess.FormGroupAsync();
         await servers.Servers[0].KillAsync();
         await servers.LeaderAsync();
         var newcomer = await servers.AddServerAsync();
@@ -90,7 +91,7 @@ public sealed class RaftAdministratorTests
     [Fact]
     public async Task A_server_that_lost_its_data_takes_the_place_of_the_member_that_it_was()
     {
-        await using var servers = await RaftGroupServers.StartAsync(3);
+        await using var servers = await InProcess.StartMembersAsync(3);
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
         await administrator.FormAsync(CancellationToken.None);
         await RaftGroupServers.AskAsync(servers.Servers[0], "SET", "a", "1");
@@ -113,7 +114,7 @@ public sealed class RaftAdministratorTests
     [Fact]
     public async Task A_group_takes_a_server_in_and_lets_members_go_the_leader_and_a_dead_one_too()
     {
-        await using var servers = await RaftGroupServers.FormAsync();
+        await using var servers = await InProcess.FormGroupAsync();
         await using var administrator = (IGroupAdministrator)TopologyAdministrator.Create(servers.Specification);
         var newcomer = await servers.AddServerAsync();
         administrator.Expect([.. servers.Servers.Select(server => server.Endpoint)]);
@@ -138,7 +139,7 @@ public sealed class RaftAdministratorTests
     [Fact]
     public async Task The_lead_is_handed_to_the_one_that_is_named_or_to_any()
     {
-        await using var servers = await RaftGroupServers.FormAsync();
+        await using var servers = await InProcess.FormGroupAsync();
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
         var (first, third) = (servers.Servers[0].Endpoint, servers.Servers[2].Endpoint);
 
@@ -158,9 +159,9 @@ public sealed class RaftAdministratorTests
     [Fact]
     public async Task Two_groups_are_not_merged_and_a_server_without_raft_is_refused()
     {
-        await using var one = await RaftGroupServers.FormAsync(1);
-        await using var two = await RaftGroupServers.FormAsync(1);
-        await using var plain = await RaftNodeProcess.StartAsync();
+        await using var one = await InProcess.FormGroupAsync(1);
+        await using var two = await InProcess.FormGroupAsync(1);
+        await using var plain = await InProcess.StartAsync();
 
         Assert.Contains("different groups", await RefusalAsync(one.Servers[0].Endpoint, two.Servers[0].Endpoint), StringComparison.Ordinal);
         Assert.Contains("raft.enabled", await RefusalAsync(one.Servers[0].Endpoint, plain.Endpoint), StringComparison.Ordinal);
@@ -169,7 +170,7 @@ public sealed class RaftAdministratorTests
     [Fact]
     public async Task A_wrong_password_is_told_at_once()
     {
-        await using var servers = await RaftGroupServers.StartAsync(1, "--requirepass", "secret");
+        await using var servers = await InProcess.StartMembersAsync(1, "--requirepass", "secret");
         await using var administrator = TopologyAdministrator.Create(servers.Specification with { Password = "wrong" });
 
         var refusal = await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FormAsync(CancellationToken.None));

@@ -1,4 +1,5 @@
 using System.Text;
+using RaftNode.Tests;
 using RedisLib.Resp;
 using TestServers;
 
@@ -18,18 +19,12 @@ internal sealed class RaftGroup : IAsyncDisposable
     public IRedisConnection Connection { get; }
 
     /// <summary>A group that keeps its leader, and whose calls end well, through the stalls of a busy machine.</summary>
-    public static Task<RaftGroup> CreateSteadyAsync(ReadPreference? readFrom = null) =>
-        CreateAsync(options => options.Patiently() with { ReadFrom = readFrom }, count: 3, "--raft.election-timeout", "4000");
+    public static async Task<RaftGroup> CreateSteadyAsync(ReadPreference? readFrom = null) => await ConnectAsync(
+        await InProcess.FormGroupAsync(3, "--raft.election-timeout", "4000"), options => options.Patiently() with { ReadFrom = readFrom });
 
-    public static async Task<RaftGroup> CreateAsync(
-        Func<RedisOptions, RedisOptions>? change = null, int count = 3, params string[] settings)
-    {
-        var servers = await RaftGroupServers.FormAsync(count, settings);
-        var options = OptionsFor(servers);
-        var group = new RaftGroup(servers, RedisConnection.Create(change?.Invoke(options) ?? options));
-        await Eventually.Is(() => group.Connection.MasterEndpoint is not null && (count == 1 || group.Connection.ReplicaEndpoint is not null));
-        return group;
-    }
+    /// <summary>A group of processes with the default timeouts, for tests of failovers.</summary>
+    public static async Task<RaftGroup> CreateAsync(Func<RedisOptions, RedisOptions>? change = null, int count = 3) =>
+        await ConnectAsync(await RaftGroupServers.FormAsync(count), change);
 
     public static RedisOptions OptionsFor(RaftGroupServers servers) => new()
     {
@@ -54,5 +49,14 @@ internal sealed class RaftGroup : IAsyncDisposable
         }
 
         await Servers.DisposeAsync();
+    }
+
+    private static async Task<RaftGroup> ConnectAsync(RaftGroupServers servers, Func<RedisOptions, RedisOptions>? change)
+    {
+        var options = OptionsFor(servers);
+        var connection = RedisConnection.Create(change?.Invoke(options) ?? options);
+        var isAlone = servers.Servers.Count == 1;
+        await Eventually.Is(() => connection.MasterEndpoint is not null && (isAlone || connection.ReplicaEndpoint is not null));
+        return new RaftGroup(servers, connection);
     }
 }
