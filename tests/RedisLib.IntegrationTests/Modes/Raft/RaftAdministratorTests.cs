@@ -1,5 +1,5 @@
-using RaftNode.Tests;
 using Microsoft.Extensions.Logging.Abstractions;
+using RaftNode.Tests;
 using RedisLib.Administration;
 using RedisLib.Modes.Raft;
 using TestServers;
@@ -27,7 +27,7 @@ public sealed class RaftAdministratorTests
     [Fact]
     public async Task Forming_again_changes_nothing_not_even_after_all_were_restarted()
     {
-        await using var servers = await InProcess.StartMembersAsync(3);
+        await using var servers = await RaftGroupServers.StartAsync(3);
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
         await administrator.FormAsync(CancellationToken.None);
         var group = await RaftGroupServers.InfoAsync(servers.Servers[0], "raft_dbid");

@@ -22,7 +22,7 @@ internal sealed class RaftGroup : IAsyncDisposable
     public static async Task<RaftGroup> CreateSteadyAsync(ReadPreference? readFrom = null) => await ConnectAsync(
         await InProcess.FormGroupAsync(3, "--raft.election-timeout", "4000"), options => options.Patiently() with { ReadFrom = readFrom });
 
-    /// <summary>A group of processes with the default timeouts, for tests of failovers.</summary>
+    /// <summary>A group of processes with the default timeouts.</summary>
     public static async Task<RaftGroup> CreateAsync(Func<RedisOptions, RedisOptions>? change = null, int count = 3) =>
         await ConnectAsync(await RaftGroupServers.FormAsync(count), change);
 
