@@ -50,26 +50,26 @@ public abstract class RaftFailoverTests(string client) : IAsyncLifetime
             old.Pause();
         }
 
-        var acknowledged = new List<int>();
+        var numbers = Enumerable.Range(0, 50).ToArray();
         var refused = new List<(HttpStatusCode Status, bool SaysWhen)>();
-        await Eventually.Is(async () =>
+        foreach (var number in numbers)
         {
-            using var response = await WriteAsync(acknowledged.Count);
-            if (response.StatusCode == HttpStatusCode.OK)
+            await Eventually.Is(async () =>
             {
-                acknowledged.Add(acknowledged.Count);
-            }
-            else
-            {
-                refused.Add((response.StatusCode, response.Headers.Contains("Retry-After")));
-            }
+                using var response = await WriteAsync(number);
+                if (response.StatusCode != HttpStatusCode.OK)
+                {
+                    refused.Add((response.StatusCode, response.Headers.Contains("Retry-After")));
+                }
 
-            return acknowledged.Count == 50;
-        });
+                return response.StatusCode == HttpStatusCode.OK;
+            });
+        }
+
         Assert.All(refused, answer => Assert.Equal((HttpStatusCode.ServiceUnavailable, true), answer));
 
         await Eventually.Is(async () => (await Api.GetAsync("/topologies"))[0].GetProperty("health").GetString() == "Degraded");
-        foreach (var number in acknowledged)
+        foreach (var number in numbers)
         {
             var answer = await Api.GetAsync($"/cache?key=k{number}");
             Assert.Equal($"{number}", answer.GetProperty("value").GetString());
