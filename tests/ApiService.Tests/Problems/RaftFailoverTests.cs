@@ -50,26 +50,28 @@ public abstract class RaftFailoverTests(string client) : IAsyncLifetime
             old.Pause();
         }
 
-        var numbers = Enumerable.Range(0, 50).ToArray();
+        const int Writes = 50;
+        var acknowledged = 0;
         var refused = new List<(HttpStatusCode Status, bool SaysWhen)>();
-        foreach (var number in numbers)
+        await Eventually.Is(async () =>
         {
-            await Eventually.Is(async () =>
+            // Only a refusal ends an attempt, since a pause after each write would take a third of the deadline.
+            for (; acknowledged < Writes; acknowledged++)
             {
-                using var response = await WriteAsync(number);
+                using var response = await WriteAsync(acknowledged);
                 if (response.StatusCode != HttpStatusCode.OK)
                 {
                     refused.Add((response.StatusCode, response.Headers.Contains("Retry-After")));
+                    return false;
                 }
+            }
 
-                return response.StatusCode == HttpStatusCode.OK;
-            });
-        }
-
+            return true;
+        });
         Assert.All(refused, answer => Assert.Equal((HttpStatusCode.ServiceUnavailable, true), answer));
 
         await Eventually.Is(async () => (await Api.GetAsync("/topologies"))[0].GetProperty("health").GetString() == "Degraded");
-        foreach (var number in numbers)
+        foreach (var number in Enumerable.Range(0, Writes))
         {
             var answer = await Api.GetAsync($"/cache?key=k{number}");
             Assert.Equal($"{number}", answer.GetProperty("value").GetString());
