@@ -129,8 +129,6 @@ internal sealed class RedisServer : IDisposable
             _server.Sockets.Close(session);
         }
 
-        // The thread of a member's snapshot waits for a commit that no round will report any more.
-        Group.Node?.Snapshots.GiveUp();
         _server.Snapshots.Stop();
         _server.Storage.TryStop();
         CloseParts();

@@ -40,7 +40,7 @@ internal sealed class MemberSnapshots(
     public bool IsTaking => _taking is not null;
 
     /// <summary>Whether the running snapshot waits for its entries to be committed.</summary>
-    public bool IsUndecided => _taking is { IsDecided: false };
+    public bool IsUndecided => _taking is { IsApproved: false };
 
     public long Taken { get; private set; }
 
@@ -108,11 +108,7 @@ internal sealed class MemberSnapshots(
     }
 
     /// <summary>Cancels the running snapshot, since the data is about to be replaced.</summary>
-    public void GiveUp()
-    {
-        _taking?.Decide(isCommitted: false);
-        context.Data.StopSnapshot();
-    }
+    public void GiveUp() => context.Data.StopSnapshot();
 
     public void Dispose()
     {
@@ -155,7 +151,7 @@ internal sealed class MemberSnapshots(
         }
         else if (core.Commit >= file.Position.Index)
         {
-            file.Decide(isCommitted: true);
+            file.Approve();
         }
     }
 

@@ -12,36 +12,20 @@ namespace RaftNode.Consensus.Snapshots;
 internal sealed class SnapshotFile(SnapshotStore store, SnapshotContent content) : ISnapshotTarget
 {
     private readonly Lazy<SnapshotDraft> _draft = new(() => store.Begin(content, isReceived: false));
-    private readonly ManualResetEventSlim _decided = new();
-    private volatile bool _isCommitted;
+    private readonly ManualResetEventSlim _approved = new();
 
     public LogPosition Position => content.Position;
 
-    public bool IsDecided => _decided.IsSet;
+    public bool IsApproved => _approved.IsSet;
 
     public Stream Stream => _draft.Value.Stream;
 
-    /// <summary>Reports once, from the event loop, whether the snapshot's entries were committed or replaced.</summary>
-    public void Decide(bool isCommitted)
-    {
-        if (!_decided.IsSet)
-        {
-            _isCommitted = isCommitted;
-            _decided.Set();
-        }
-    }
+    /// <summary>Reports from the event loop that the snapshot's entries are committed.</summary>
+    public void Approve() => _approved.Set();
 
-    /// <summary>Returns once the file is on the disk and its entries are committed.</summary>
-    /// <exception cref="IOException">The write has failed, or the entries were replaced.</exception>
-    public void Complete()
-    {
-        _draft.Value.Complete();
-        _decided.Wait();
-        if (!_isCommitted)
-        {
-            throw new IOException("The snapshot has entries that were never agreed upon");
-        }
-    }
+    public void Complete() => _draft.Value.Complete();
+
+    public void WaitForApproval(CancellationToken cancellation) => _approved.Wait(cancellation);
 
     public void Commit() => _draft.Value.Commit();
 

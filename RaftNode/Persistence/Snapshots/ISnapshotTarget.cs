@@ -11,6 +11,12 @@ internal interface ISnapshotTarget : IDisposable
     /// <exception cref="IOException">The data may not be on the disk.</exception>
     void Complete();
 
+    /// <summary>Waits after <see cref="Complete"/> until the snapshot may count. Only a member's snapshot has to wait.</summary>
+    /// <exception cref="OperationCanceledException">The snapshot was cancelled first.</exception>
+    void WaitForApproval(CancellationToken cancellation)
+    {
+    }
+
     /// <summary>Lets the snapshot count from now on, after <see cref="Complete"/>.</summary>
     /// <exception cref="IOException">The commit failed, or a power loss may bring the previous snapshot back.</exception>
     void Commit();

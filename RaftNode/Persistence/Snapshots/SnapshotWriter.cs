@@ -30,8 +30,8 @@ internal sealed class SnapshotWriter
     private readonly Action _wake;
     private readonly Action _join;
     private readonly Lock _gate = new();
+    private readonly CancellationTokenSource _cancellation = new();
     private long _pendingBytes;
-    private volatile bool _isCancelled;
     private volatile bool _isDone;
 
     /// <summary>Begins.</summary>
@@ -69,15 +69,13 @@ internal sealed class SnapshotWriter
     /// <summary>All was handed on.</summary>
     public void Complete() => _pieces.CompleteAdding();
 
-    /// <summary>Cancels the snapshot. Unless its file is in its place already, it will not get there.</summary>
+    /// <summary>Cancels the snapshot, and ends every wait of its thread. A file that is not in its place yet will not get there.</summary>
     public void Cancel()
     {
         lock (_gate)
         {
-            _isCancelled = true;
+            _cancellation.Cancel();
         }
-
-        _pieces.CompleteAdding();
     }
 
     /// <summary>Returns when the writing thread has ended.</summary>
@@ -95,44 +93,37 @@ internal sealed class SnapshotWriter
         try
         {
             using var target = _open();
-            WriteTo(target);
+            WriteTo(target, _cancellation.Token);
         }
         catch (IOException problem)
         {
             Problem = problem;
+        }
+        catch (OperationCanceledException)
+        {
+            // The target is disposed of, and leaves nothing behind.
         }
 
         _isDone = true;
         _wake();
     }
 
-    private void WriteTo(ISnapshotTarget target)
+    private void WriteTo(ISnapshotTarget target, CancellationToken cancellation)
     {
         var output = new RdbOutput(target.Stream, _settings.HasChecksum);
-        foreach (var piece in _pieces.GetConsumingEnumerable())
+        foreach (var piece in _pieces.GetConsumingEnumerable(cancellation))
         {
-            if (_isCancelled)
-            {
-                return;
-            }
-
             output.Write(piece);
             Release(piece);
         }
 
-        if (_isCancelled)
-        {
-            return;
-        }
-
         output.WriteChecksum();
         target.Complete();
+        target.WaitForApproval(cancellation);
         lock (_gate)
         {
-            if (!_isCancelled)
-            {
-                target.Commit();
-            }
+            cancellation.ThrowIfCancellationRequested();
+            target.Commit();
         }
     }
 
