@@ -18,7 +18,11 @@ if [ -n "$TEST_ORCHESTRATOR" ]; then
     -out "$TEST_ORCHESTRATOR_TLS.crt" -keyout "$TEST_ORCHESTRATOR_TLS.key" 2>"$TMPDIR/errors" || { cat "$TMPDIR/errors"; exit 1; }
 fi
 
+# A run in which no test begins or ends for so long hangs: it is ended, and its log names the tests that were running.
+hang_limit=10min
+
 dotnet test "$project/bin/Release/net10.0/$name.dll" --nologo "${@:3}" --results-directory "$results" \
+  --blame-hang-timeout "$hang_limit" --blame-hang-dump-type none \
   --logger 'console;verbosity=minimal' --logger "trx;LogFileName=$name.trx" >"$results/$name.log" 2>&1
 status=$?
 printf '\n== %s\n%s\n' "$name" "$(<"$results/$name.log")"

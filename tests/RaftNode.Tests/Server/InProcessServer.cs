@@ -11,6 +11,9 @@ namespace RaftNode.Tests.Server;
 /// <summary>A whole server on a thread of the tests, which starts in a few milliseconds.</summary>
 internal sealed class InProcessServer : IDisposable
 {
+    /// <summary>An orderly end takes milliseconds, or some seconds with data to save. A longer one is a defect.</summary>
+    private static readonly TimeSpan EndDeadline = TimeSpan.FromSeconds(60);
+
     private readonly EmbeddedServer _server;
     private readonly TemporaryDirectory _folder = new();
 
@@ -50,8 +53,10 @@ internal sealed class InProcessServer : IDisposable
     /// <summary>Ends it in order. One that is not ready to end yet is asked again.</summary>
     public void Dispose()
     {
+        var start = TimeProvider.System.GetTimestamp();
         do
         {
+            Assert.True(TimeProvider.System.GetElapsedTime(start) < EndDeadline, $"The server did not end within {EndDeadline}.");
             _server.Stop();
         }
         while (!_server.Ended.Wait(TimeSpan.FromMilliseconds(200)));
