@@ -8,7 +8,7 @@ namespace RaftNode.Persistence.Snapshots;
 [SuppressMessage(
     "Design",
     "CA1001",
-    Justification = "The thread that takes the pieces ends with them, and then nothing waits that would be given back.")]
+    Justification = "The queue and the token source hold no handle or timer, and a caller may cancel after the thread's end.")]
 internal sealed class SnapshotWriter
 {
     /// <summary>The backlog at which the producer pauses: the disk is slower than memory, and pending pieces take memory.</summary>
@@ -69,7 +69,7 @@ internal sealed class SnapshotWriter
     /// <summary>All was handed on.</summary>
     public void Complete() => _pieces.CompleteAdding();
 
-    /// <summary>Cancels the snapshot, and ends every wait of its thread. A file that is not in its place yet will not get there.</summary>
+    /// <summary>Cancels the snapshot, also while it waits for approval. A file that is not in its place yet will not get there.</summary>
     public void Cancel()
     {
         lock (_gate)
@@ -99,7 +99,7 @@ internal sealed class SnapshotWriter
         {
             Problem = problem;
         }
-        catch (OperationCanceledException)
+        catch (OperationCanceledException) when (_cancellation.IsCancellationRequested)
         {
             // The target is disposed of, and leaves nothing behind.
         }

@@ -4,54 +4,67 @@ using static TestServers.RaftGroupServers;
 
 namespace RaftNode.Tests.Server.Features.Group;
 
-/// <summary>A leader's snapshot that is written whole, and waits for a follower that hangs.</summary>
-public sealed class UncommittedSnapshotTests : IAsyncLifetime
+/// <summary>A snapshot that is written whole while its leader is cut off, so that its thread waits for the commit.</summary>
+public sealed class UncommittedSnapshotTests
 {
-    private RaftGroupServers _group = null!;
-    private RaftNodeProcess _leader = null!;
-    private RaftNodeProcess _follower = null!;
-    private TestConnection _client = null!;
-
-    public async Task InitializeAsync()
-    {
-        _group = await InProcess.FormGroupAsync(2, "--raft.election-timeout", "20000");
-        _leader = await _group.LeaderAsync();
-        _follower = _group.Servers.Single(server => server != _leader);
-        _client = new TestConnection(_leader.Endpoint.Port);
-        _follower.Pause();
-        _client.SendAll([Words("SET key uncommitted"), Words("RAFT.SNAPSHOT")]);
-        await Eventually.Is(() => Files("snapshot*.new").Any(HasTheValue));
-    }
-
-    public async Task DisposeAsync()
-    {
-        _client.Dispose();
-        await _group.DisposeAsync();
-    }
+    private const string Drafts = "snapshot*.new";
+    private const string DraftsAndSnapshots = "snapshot*";
 
     [Fact]
     public async Task It_counts_once_the_follower_has_its_entries()
     {
-        var before = await InfoAsync(_leader, "raft_snapshots_created");
-        Assert.Single(Files("snapshot*.new"));
+        await using var group = await InProcess.FormGroupAsync(2, "--raft.election-timeout", "10000");
+        var leader = await group.LeaderAsync();
+        using var client = await BeginSnapshotAsync(group, leader);
 
-        _follower.Resume();
+        await AskTextAsync(leader, "RAFT.DEBUG", "CUTOFF");
 
-        Assert.Equal(("OK", "OK"), ($"{_client.Receive()}", $"{_client.Receive()}"));
-        Assert.NotEqual(before, await InfoAsync(_leader, "raft_snapshots_created"));
-        Assert.Empty(Files("snapshot*.new"));
-        Assert.Contains(Files("snapshot*"), HasTheValue);
+        Assert.All(["CUTOFF", "SET", "RAFT.SNAPSHOT"], _ => Assert.Equal("OK", $"{client.Receive()}"));
+        Assert.Empty(FilesOf(leader, Drafts));
+        Assert.Contains(FilesOf(leader, DraftsAndSnapshots), HasTheValue);
     }
 
     [Fact]
-    public async Task An_embedded_leader_ends_without_it()
+    public async Task It_is_dropped_when_another_leader_replaces_its_entries()
     {
-        await _leader.KillAsync().WaitAsync(Eventually.DefaultDeadline);
+        await using var group = await InProcess.FormGroupAsync(3, "--raft.election-timeout", "1000");
+        var leader = await group.LeaderAsync();
+        using var client = await BeginSnapshotAsync(group, leader);
+        await group.LeaderAsync(except: leader);
 
-        Assert.DoesNotContain(Files("snapshot*"), HasTheValue);
+        await AskTextAsync(leader, "RAFT.DEBUG", "CUTOFF");
+
+        await Eventually.Is(() => FilesOf(leader, Drafts).Length == 0);
+        Assert.DoesNotContain(FilesOf(leader, DraftsAndSnapshots), HasTheValue);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_embedded_leader_ends_without_it(bool isKilled)
+    {
+        await using var group = await InProcess.FormGroupAsync(2);
+        var leader = await group.LeaderAsync();
+        using var client = await BeginSnapshotAsync(group, leader);
+
+        await (isKilled ? leader.KillAsync() : leader.StopAsync()).WaitAsync(Eventually.DefaultDeadline);
+
+        Assert.DoesNotContain(FilesOf(leader, DraftsAndSnapshots), HasTheValue);
+    }
+
+    private static async Task<TestConnection> BeginSnapshotAsync(RaftGroupServers group, RaftNodeProcess leader)
+    {
+        var others = await Task.WhenAll(group.Servers.Except([leader]).Select(server => InfoAsync(server, "raft_node_id")));
+        var client = new TestConnection(leader.Endpoint.Port);
+
+        // One packet lets the write in before the leader can notice that it is alone.
+        client.SendAll([Words($"RAFT.DEBUG CUTOFF {string.Join(' ', others)}"), Words("SET key uncommitted"), Words("RAFT.SNAPSHOT")]);
+        await Eventually.Is(() => FilesOf(leader, Drafts).Any(HasTheValue));
+        return client;
     }
 
     private static bool HasTheValue(string path) => File.ReadAllBytes(path).AsSpan().IndexOf("uncommitted"u8) >= 0;
 
-    private string[] Files(string pattern) => Directory.GetFiles(Path.Combine(_leader.Folder, "raft"), pattern);
+    private static string[] FilesOf(RaftNodeProcess member, string pattern) =>
+        Directory.GetFiles(Path.Combine(member.Folder, "raft"), pattern);
 }
