@@ -67,7 +67,7 @@ public abstract class RaftFailoverTests(string client) : IAsyncLifetime
             }
 
             return true;
-        });
+        }).WaitAsync(Eventually.DefaultDeadline);
         Assert.All(refused, answer => Assert.Equal((HttpStatusCode.ServiceUnavailable, true), answer));
 
         await Eventually.Is(async () => (await Api.GetAsync("/topologies"))[0].GetProperty("health").GetString() == "Degraded");
