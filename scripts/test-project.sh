@@ -18,14 +18,14 @@ if [ -n "$TEST_ORCHESTRATOR" ]; then
     -out "$TEST_ORCHESTRATOR_TLS.crt" -keyout "$TEST_ORCHESTRATOR_TLS.key" 2>"$TMPDIR/errors" || { cat "$TMPDIR/errors"; exit 1; }
 fi
 
-# A run in which no test begins or ends for so long hangs: it is ended, and its log names the tests that were running.
+# A run in which no test begins or ends for so long hangs: it is ended without a dump, and its log names a running test.
 hang_limit=10min
 
 dotnet test "$project/bin/Release/net10.0/$name.dll" --nologo "${@:3}" --results-directory "$results" \
-  --blame-hang-timeout "$hang_limit" --blame-hang-dump-type none \
+  "--Blame:CollectHangDump;HangDumpType=None;TestTimeout=$hang_limit" \
   --logger 'console;verbosity=minimal' --logger "trx;LogFileName=$name.trx" >"$results/$name.log" 2>&1
 status=$?
-printf '\n== %s\n%s\n' "$name" "$(<"$results/$name.log")"
+printf '\n== %s\n%s\n' "$name" "$(grep -av 'Sequence file will not be generated' "$results/$name.log")"
 
 count() { sed -n "s/.*<Counters.* $1=\"\([0-9]*\)\".*/\1/p" "$results/$name.trx" 2>/dev/null; }
 passed=$(count passed) failed=$(count failed)
