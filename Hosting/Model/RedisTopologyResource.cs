@@ -78,6 +78,9 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     /// <summary>The published form of the topology; absent when the application runs.</summary>
     internal Publication? Publication { get; set; }
 
+    /// <summary>The <c>AddRedis</c> resource that this topology replaced, or null if the topology was added directly.</summary>
+    internal RedisResource? UpgradedFrom { get; set; }
+
     /// <summary>The topology on the other side of a migration, or null.</summary>
     internal RedisTopologyResource? MigrationPartner { get; set; }
 
