@@ -9,13 +9,16 @@ internal static class ApiExtensions
     private static readonly string[] Forwarded =
         ["Mode", "Client", "NearCache", "ReadFrom", "ClientName", "ConnectTimeout", "CommandTimeout", "OperationTimeout"];
 
-    public static bool CanStart(this IResourceBuilder<RedisTopologyResource> topology) => topology.Resource.StartProblem is null;
+    /// <summary>Gives the API each topology that runs, and the reason for each one that doesn't.</summary>
+    public static IResourceBuilder<ProjectResource> WithTopologies(this IResourceBuilder<ProjectResource> api, TopologyList topologies)
+    {
+        foreach (var (name, redis, problem) in topologies.All)
+        {
+            _ = problem is null ? api.WithReference(redis!).WaitFor(redis!) : api.WithEnvironment($"NotStarted__{name}", problem);
+        }
 
-    /// <summary>Has the API use a topology, or tells it why this machine can not run that one.</summary>
-    public static IResourceBuilder<ProjectResource> WithTopology(
-        this IResourceBuilder<ProjectResource> api, IResourceBuilder<RedisTopologyResource> topology) => topology.CanStart()
-        ? api.WithReference(topology).WaitFor(topology)
-        : api.WithEnvironment($"NotStarted__{topology.Resource.Name}", topology.Resource.StartProblem);
+        return api;
+    }
 
     /// <summary>Forwards the client's settings, for all topologies (<c>Redis:NearCache</c>) or one (<c>Redis:raft:NearCache</c>).</summary>
     public static IResourceBuilder<ProjectResource> WithRedisSettings(this IResourceBuilder<ProjectResource> api, string defaultMode)

@@ -7,35 +7,27 @@ DeferredRecompilation.Apply();
 try
 {
     var builder = DistributedApplication.CreateBuilder(args);
-    var topologies = builder.Configuration.GetSection("Topologies");
-    Settings.RefuseUnknownTopologies(topologies, "master-replica", "sentinel", "cluster", "raft", "raft-node");
+    var topologies = new TopologyList(builder, "master-replica", "sentinel", "cluster", "raft");
 
-    var masterReplica = builder.AddRedisReplication("master-replica").WithConfiguration(topologies.GetSection("master-replica"));
-    var sentinel = builder.AddRedisSentinel("sentinel").WithConfiguration(topologies.GetSection("sentinel"));
-    var cluster = builder.AddRedisCluster("cluster").WithConfiguration(topologies.GetSection("cluster"));
-    var raft = builder.AddRedisRaft("raft", spareNodes: 2).WithConfiguration(topologies.GetSection("raft"));
-
-    var raftNode = Settings.RunsRaftNode(builder, unlessSet: !sentinel.CanStart())
-        ? builder.AddRaftNodeServer("raft-node").WithConfiguration(topologies.GetSection("raft-node"))
-        : null;
+    // One call turns Aspire's AddRedis into a topology. --Topologies:Enabled=sentinel,raft starts only those two.
+    topologies.Add("master-replica", name => builder.AddRedis(name).WithReplication(topologies.Configure));
+    topologies.Add("sentinel", name => builder.AddRedis(name).WithSentinel(topologies.Configure));
+    topologies.Add("cluster", name => builder.AddRedis(name).WithCluster(topologies.Configure));
+    topologies.Add("raft", name => builder.AddRedis(name).WithRaft(topologies.Configure, spareNodes: 2));
+    if (Settings.RunsRaftNode(builder, unlessSet: topologies.HasStartProblem("sentinel")))
+    {
+        topologies.Add(builder.AddRaftNodeServer(TopologyList.SingleServer));
+    }
 
     // Without a proxy, whose share of each request would be measured as the API's.
-    var api = builder.AddProject<Projects.ApiService>("api", launchProfileName: null)
+    builder.AddProject<Projects.ApiService>("api", launchProfileName: null)
         .WithHttpEndpoint(port: Settings.ApiPort(builder), isProxied: false)
         .WithExternalHttpEndpoints()
         .WithHttpHealthCheck("/health")
         // Milliseconds. The dashboard is on this machine, and one that is gone must not hold up the end of the API for ten seconds.
         .WithEnvironment("OTEL_EXPORTER_OTLP_TIMEOUT", "1000")
-        .WithRedisSettings(defaultMode: sentinel.CanStart() ? "Sentinel" : masterReplica.CanStart() ? "MasterReplica" : "Raft")
-        .WithTopology(masterReplica)
-        .WithTopology(sentinel)
-        .WithTopology(cluster)
-        .WithTopology(raft);
-
-    if (raftNode is not null)
-    {
-        api.WithTopology(raftNode);
-    }
+        .WithRedisSettings(topologies.DefaultMode)
+        .WithTopologies(topologies);
 
     builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = Settings.ShutdownTimeout);
     builder.Services.AddHostedService<Announcements>();

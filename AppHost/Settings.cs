@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net.NetworkInformation;
-using Microsoft.Extensions.Configuration;
 
 namespace AppHost;
 
@@ -42,18 +41,6 @@ internal static class Settings
         return string.IsNullOrEmpty(text) ? unlessSet
             : bool.TryParse(text, out var runs) ? runs
             : throw new DistributedApplicationException($"RaftNode: '{text}' is not a choice; write true or false.");
-    }
-
-    /// <summary>Refuses settings for a topology that this application does not have, such as one whose name is mistyped.</summary>
-    /// <exception cref="DistributedApplicationException">Such settings exist.</exception>
-    public static void RefuseUnknownTopologies(IConfigurationSection topologies, params string[] names)
-    {
-        if (topologies.GetChildren()
-            .FirstOrDefault(section => !names.Append("Defaults").Contains(section.Key, StringComparer.OrdinalIgnoreCase)) is { } unknown)
-        {
-            throw new DistributedApplicationException(
-                $"{unknown.Path}: there is no such topology: write one of {string.Join(", ", names)}, or Defaults for all.");
-        }
     }
 
     private static bool IsInUse(int port) =>

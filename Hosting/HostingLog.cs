@@ -57,6 +57,19 @@ internal static partial class HostingLog
     [LoggerMessage(12, LogLevel.Information, "{Tool}: left out, because {Reason}. It runs as a container only.")]
     public static partial void ToolLeftOut(ILogger logger, string tool, string reason);
 
+    [LoggerMessage(19, LogLevel.Information, "{Topology}: copied the data from {Source}, which is left unchanged.")]
+    public static partial void DataImported(ILogger logger, string topology, object source);
+
+    [LoggerMessage(
+        20, LogLevel.Warning, "{Topology}: starts without the data in the volume {Volume}, if that volume exists, because {Reason}.")]
+    public static partial void VolumeNotChecked(ILogger logger, string topology, string volume, string reason);
+
+    [LoggerMessage(
+        21,
+        LogLevel.Warning,
+        "{Topology}: {Method} applies only while the AppHost runs. Use WithImage or WithRedisConfiguration for published nodes.")]
+    public static partial void NotPublished(ILogger logger, string topology, string method);
+
     [LoggerMessage(15, LogLevel.Information, "Published to {Folder}")]
     public static partial void Published(ILogger logger, string folder);
 

@@ -13,6 +13,22 @@ internal static class CommandFailures
         where T : IResource =>
         resource.WithCommand(name, displayName, context => RunAsync(name, resource.Resource, execute, context), options);
 
+    /// <summary>Adds a second name for a command, unless the name is taken. The CLI and tests can use it; the dashboard hides it.</summary>
+    public static void AddAlias(this IResourceBuilder<IResource> resource, string alias, string command)
+    {
+        var commands = resource.Resource.Annotations.OfType<ResourceCommandAnnotation>().ToArray();
+        if (commands.All(one => one.Name != alias) && Array.Find(commands, one => one.Name == command) is { } original)
+        {
+            resource.WithCommand(alias, original.DisplayName, original.ExecuteCommand, new CommandOptions
+            {
+                Description = original.DisplayDescription,
+                IconName = original.IconName,
+                UpdateState = original.UpdateState,
+                Visibility = ResourceCommandVisibility.Api,
+            });
+        }
+    }
+
     /// <summary>The result, with a message where it is a failure that has none.</summary>
     public static ExecuteCommandResult Explain(ExecuteCommandResult result, string command, IResource resource) =>
         result.Success || !string.IsNullOrWhiteSpace(result.Message)

@@ -21,6 +21,28 @@ internal static class LifecycleCommands
         [KnownResourceStates.Running, .. KnownResourceStates.TerminalStates],
         TimeSpan.FromMinutes(5));
 
+    /// <summary>
+    /// Adds Aspire's <c>start</c>, <c>stop</c> and <c>restart</c>. A topology with an explicit start gets a start button.
+    /// </summary>
+    public static void AddStandardNames(IResourceBuilder<RedisTopologyResource> topology)
+    {
+        if (topology.Resource.HasAnnotationOfType<ExplicitStartupAnnotation>())
+        {
+            topology.AddCommand(KnownResourceCommands.StartCommand, "Start", context => StartAllAsync(context, topology.Resource), new()
+            {
+                Description = "Starts all nodes and waits until the topology is healthy.",
+                IconName = "Play",
+                IsHighlighted = true,
+                UpdateState = context =>
+                    NodeStates.IsRunning(context.ResourceSnapshot.State?.Text) ? ResourceCommandState.Hidden : ResourceCommandState.Enabled,
+            });
+        }
+
+        topology.AddAlias(KnownResourceCommands.StartCommand, TopologyCommands.StartAll);
+        topology.AddAlias(KnownResourceCommands.StopCommand, TopologyCommands.StopAll);
+        topology.AddAlias(KnownResourceCommands.RestartCommand, TopologyCommands.RestartAll);
+    }
+
     /// <summary>Stops the masters last, so that no replica takes over: after a restart the roles are as before.</summary>
     public static async Task<ExecuteCommandResult> StopAllAsync(ExecuteCommandContext context, RedisTopologyResource topology)
     {
@@ -34,6 +56,8 @@ internal static class LifecycleCommands
     /// <summary>Starts the sentinels last: they take a master that is not up within a second for lost.</summary>
     public static async Task<ExecuteCommandResult> StartAllAsync(ExecuteCommandContext context, RedisTopologyResource topology)
     {
+        var controller = context.Services.GetRequiredKeyedService<TopologyController>(topology.Name);
+        await controller.SkipWaitsAsync().ConfigureAwait(false);
         var failure = await OnEachAsync(context, topology.Members.Where(node => !node.IsSentinel), Start).ConfigureAwait(false)
             ?? await OnEachAsync(context, topology.Sentinels, Start).ConfigureAwait(false);
         if (failure is not null)
@@ -41,7 +65,6 @@ internal static class LifecycleCommands
             return failure;
         }
 
-        var controller = context.Services.GetRequiredKeyedService<TopologyController>(topology.Name);
         return await controller.IsReachedAsync(now => now.Health == TopologyHealth.Healthy, HealthyPatience, context.CancellationToken)
             .ConfigureAwait(false)
             ? CommandResults.Success($"All nodes of {topology.Name} run and the topology is healthy")

@@ -56,6 +56,7 @@ internal static class NodeCommands
                 ? WhenRunning(context)
                 : ResourceCommandState.Disabled,
         });
+        node.AddAlias(FailoverCommand.OfRedis.NameOnNode, command.NameOnNode);
     }
 
     private static async Task<ExecuteCommandResult> FailOverAsync(ExecuteCommandContext context, IRedisNodeResource node)

@@ -86,6 +86,7 @@ internal static class TopologyCommands
                 IsHighlighted = true,
                 UpdateState = command.NeedsMaster ? WhenServing : WhenRunning,
             });
+        topology.AddAlias(FailoverCommand.OfRedis.Name, command.Name);
     }
 
     private static void AddLifecycle(IResourceBuilder<RedisTopologyResource> topology)

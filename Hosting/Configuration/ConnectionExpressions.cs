@@ -7,7 +7,25 @@ namespace RedisTopologies.Hosting.Configuration;
 /// </summary>
 internal static class ConnectionExpressions
 {
-    public static ReferenceExpression ConnectionString(RedisTopologyResource topology, TopologyUser? user = null)
+    public static ReferenceExpression ConnectionString(RedisTopologyResource topology, TopologyUser? user = null) =>
+        DeferIfPending(topology, () => BuildConnectionString(topology, user));
+
+    /// <summary>Returns the values that a reference puts into the variables <c>NAME_HOST</c>, <c>NAME_URI</c> and so on.</summary>
+    /// <param name="topology">The topology.</param>
+    /// <param name="user">The user to connect as, or null for the default user.</param>
+    /// <param name="forHandle">Whether the reference is to the topology's <see cref="RedisResource"/>.</param>
+    public static IEnumerable<KeyValuePair<string, ReferenceExpression>> Properties(
+        RedisTopologyResource topology, TopologyUser? user = null, bool forHandle = false) => topology.IsPending
+        ? BuildProperties(topology, user, forHandle).Select(property => KeyValuePair.Create(property.Key, DeferIfPending(
+            topology,
+            () => BuildProperties(topology, user, forHandle).FirstOrDefault(one => one.Key == property.Key).Value
+                ?? ReferenceExpression.Empty)))
+        : BuildProperties(topology, user, forHandle);
+
+    private static ReferenceExpression DeferIfPending(RedisTopologyResource topology, Func<ReferenceExpression> build) =>
+        topology.IsPending ? Expression(new DeferredValue(topology, build(), build)) : build();
+
+    private static ReferenceExpression BuildConnectionString(RedisTopologyResource topology, TopologyUser? user)
     {
         var builder = new ReferenceExpressionBuilder();
         AppendEndpoints(builder, topology.SeedAddresses(topology.AnnouncedEndpointName));
@@ -35,12 +53,16 @@ internal static class ConnectionExpressions
         return builder.Build();
     }
 
-    public static IEnumerable<KeyValuePair<string, ReferenceExpression>> Properties(
-        RedisTopologyResource topology, TopologyUser? user = null)
+    private static IEnumerable<KeyValuePair<string, ReferenceExpression>> BuildProperties(
+        RedisTopologyResource topology, TopologyUser? user, bool forHandle)
     {
         // A program that reads a host and a port does not learn of TLS that came on by itself, so the parts name the clear ports then.
         var servers = topology.SeedAddresses(RedisTopologyResource.EndpointName);
-        var first = servers[0];
+        var primary = PrimaryOf(topology, servers[0]);
+
+        // Released apps that reference AddRedisSentinel expect a sentinel in Host, Port and Uri.
+        var namesSentinel = topology.Shape.Sentinels > 0 && !forHandle && topology.UpgradedFrom is null;
+        var first = namesSentinel ? servers[0] : primary;
         var password = user?.Password ?? topology.PasswordParameter;
         yield return new("Host", Expression(first(EndpointProperty.Host)));
         yield return new("Port", Expression(first(EndpointProperty.Port)));
@@ -55,6 +77,11 @@ internal static class ConnectionExpressions
         }
 
         yield return new("Uri", Uri(topology.Scheme, first, user?.Name, password));
+        if (namesSentinel && topology.Publication is null)
+        {
+            yield return new("PrimaryUri", Uri(topology.Scheme, primary, user?.Name, password));
+        }
+
         yield return new("Endpoints", Endpoints(servers));
         yield return new("Mode", ReferenceExpression.Create($"{ModeNames.Of(topology.Mode)}"));
         if (topology.ServiceName is { } serviceName)
@@ -67,6 +94,10 @@ internal static class ConnectionExpressions
             yield return new("TlsAuthority", tls.Authority);
         }
     }
+
+    /// <summary>Returns the relay's address while the AppHost runs, or the first data node's if there is no relay.</summary>
+    private static SeedAddress PrimaryOf(RedisTopologyResource topology, SeedAddress firstSeed) =>
+        topology.Publication is null && topology.Shape.HasMovingPrimary ? topology.PrimaryReference.Property : firstSeed;
 
     private static ReferenceExpression Endpoints(IReadOnlyList<SeedAddress> servers)
     {

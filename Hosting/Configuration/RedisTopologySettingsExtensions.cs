@@ -6,14 +6,15 @@ namespace Aspire.Hosting;
 
 /// <summary>Settings of a Redis topology.</summary>
 /// <remarks>
-/// A setting may change whether the nodes are containers or processes, so the node resources are made anew after each. Settings
-/// come first, and changes to single nodes after them.
+/// The nodes are created when the application starts. If you read <see cref="RedisTopologyResource.Nodes"/> earlier to customize a node,
+/// apply all settings first: a later setting replaces the nodes.
 /// </remarks>
 public static class RedisTopologySettingsExtensions
 {
     /// <summary>Sets the password of every node. Without this there is a generated one; with null there is none.</summary>
     /// <param name="builder">The topology.</param>
     /// <param name="password">The parameter that holds the password; no commas, spaces or control characters. Null for no password.</param>
+    [AspireExport]
     public static IResourceBuilder<T> WithPassword<T>(this IResourceBuilder<T> builder, IResourceBuilder<ParameterResource>? password)
         where T : RedisTopologyResource
     {
@@ -29,10 +30,12 @@ public static class RedisTopologySettingsExtensions
     /// <remarks>Without this call, TLS comes on beside the clear ports where that certificate is trusted, but not with sentinels.</remarks>
     /// <param name="builder">The topology.</param>
     /// <param name="enabled">False for no TLS on any machine.</param>
+    [AspireExport]
     public static IResourceBuilder<T> WithTls<T>(this IResourceBuilder<T> builder, bool enabled = true)
         where T : RedisTopologyResource => Change(builder, settings => settings.Tls = enabled);
 
     /// <summary>Sets whether the nodes run as containers, as processes, or as this machine allows.</summary>
+    [AspireExport]
     public static IResourceBuilder<T> WithRuntime<T>(this IResourceBuilder<T> builder, RedisRuntime runtime)
         where T : RedisTopologyResource => Change(builder, settings => settings.Runtime = runtime);
 
@@ -40,6 +43,7 @@ public static class RedisTopologySettingsExtensions
     /// <param name="builder">The topology.</param>
     /// <param name="image">The image's name, with its registry where that is not the default one.</param>
     /// <param name="tag">The image's tag.</param>
+    [AspireExport]
     public static IResourceBuilder<T> WithImage<T>(this IResourceBuilder<T> builder, string image, string tag = "latest")
         where T : RedisTopologyResource
     {
@@ -51,6 +55,7 @@ public static class RedisTopologySettingsExtensions
     /// <summary>Runs Valkey instead of Redis: its image, or <c>valkey-server</c> for process nodes.</summary>
     /// <param name="builder">The topology.</param>
     /// <param name="tag">The version of the image.</param>
+    [AspireExport]
     public static IResourceBuilder<T> WithValkeyImage<T>(this IResourceBuilder<T> builder, string tag = "9.1")
         where T : RedisTopologyResource => Change(builder, settings =>
         {
@@ -67,6 +72,7 @@ public static class RedisTopologySettingsExtensions
     /// <param name="builder">The topology.</param>
     /// <param name="enabled">False for Redis on every machine.</param>
     /// <exception cref="DistributedApplicationException">The topology needs the other server, as Sentinel and Cluster do.</exception>
+    [AspireExport]
     public static IResourceBuilder<T> WithRaftNode<T>(this IResourceBuilder<T> builder, bool enabled = true)
         where T : RedisTopologyResource => Change(builder, _ => builder.Resource.ChooseRaftNode(enabled, nameof(WithRaftNode)));
 
@@ -74,6 +80,7 @@ public static class RedisTopologySettingsExtensions
     /// Sets the server's executable: a name on the PATH, or for process nodes the path of a program or of an assembly, which <c>dotnet</c>
     /// runs.
     /// </summary>
+    [AspireExport]
     public static IResourceBuilder<T> WithExecutable<T>(this IResourceBuilder<T> builder, string executable)
         where T : RedisTopologyResource
     {
@@ -85,6 +92,7 @@ public static class RedisTopologySettingsExtensions
     /// Gives the nodes fixed ports: <paramref name="first"/> and those after it, in the order of the nodes' names, and for a
     /// cluster as many more for the bus. Without this the ports are free ones.
     /// </summary>
+    [AspireExport]
     public static IResourceBuilder<T> WithPorts<T>(this IResourceBuilder<T> builder, int first)
         where T : RedisTopologyResource
     {
@@ -97,6 +105,7 @@ public static class RedisTopologySettingsExtensions
     /// <summary>Gives the nodes fixed ports as <see cref="WithPorts"/> does; null gives them free ones again.</summary>
     /// <param name="builder">The topology.</param>
     /// <param name="port">The port of the first node; those of the others follow it.</param>
+    [AspireExport]
     public static IResourceBuilder<T> WithHostPort<T>(this IResourceBuilder<T> builder, int? port)
         where T : RedisTopologyResource =>
         port is { } first ? builder.WithPorts(first) : Change(builder, settings => settings.FirstPort = null);
@@ -105,6 +114,7 @@ public static class RedisTopologySettingsExtensions
     /// Sets the IP address that the nodes announce to each other and to clients. Without this processes announce the loopback
     /// address, and containers one of this machine that containers and programs on it both reach.
     /// </summary>
+    [AspireExport]
     public static IResourceBuilder<T> WithAnnounceAddress<T>(this IResourceBuilder<T> builder, string address)
         where T : RedisTopologyResource
     {
@@ -118,6 +128,7 @@ public static class RedisTopologySettingsExtensions
     /// <param name="builder">The topology.</param>
     /// <param name="key">The name of the setting, such as <c>maxmemory</c>.</param>
     /// <param name="value">The value as it stands in redis.conf, with its quotes where it needs some.</param>
+    [AspireExport]
     public static IResourceBuilder<T> WithRedisConfiguration<T>(this IResourceBuilder<T> builder, string key, string value)
         where T : RedisTopologyResource
     {
@@ -126,6 +137,21 @@ public static class RedisTopologySettingsExtensions
         return SettingsReader.IsOneLine(key) && SettingsReader.IsOneLine(value)
             ? Change(builder, settings => settings.Configuration.Add(new(key, value)))
             : throw new ArgumentException("A setting of redis.conf is one line.", nameof(value));
+    }
+
+    /// <summary>Loads a Redis module on every data node.</summary>
+    /// <param name="builder">The topology. RaftNode doesn't support modules.</param>
+    /// <param name="path">
+    /// The module's absolute path: in the image, such as <see cref="RedisModules.Json"/>, or on this machine for process nodes.
+    /// </param>
+    [AspireExport]
+    public static IResourceBuilder<T> WithModule<T>(this IResourceBuilder<T> builder, string path)
+        where T : RedisTopologyResource
+    {
+        ArgumentException.ThrowIfNullOrEmpty(path);
+        return Path.IsPathRooted(path) && SettingsReader.IsOneLine(path)
+            ? Change(builder, settings => settings.Modules.Add(path))
+            : throw new ArgumentException("The module path must be absolute and must not contain line breaks.", nameof(path));
     }
 
     /// <summary>
@@ -137,6 +163,7 @@ public static class RedisTopologySettingsExtensions
     /// </param>
     /// <param name="interval">The time between two snapshots; a minute unless set.</param>
     /// <param name="keysChangedThreshold">The changes without which none is saved.</param>
+    [AspireExport]
     public static IResourceBuilder<T> WithPersistence<T>(
         this IResourceBuilder<T> builder, TimeSpan? interval = null, long keysChangedThreshold = 1)
         where T : RedisTopologyResource
@@ -152,6 +179,7 @@ public static class RedisTopologySettingsExtensions
     /// <param name="downAfter">Sentinel: how long a node stays silent before a sentinel takes it for down; 1.5 s unless set.</param>
     /// <param name="failoverTimeout">Sentinel: how long a failover may take before another is tried; 5 s unless set.</param>
     /// <param name="clusterNodeTimeout">Cluster: how long a node stays silent before its peers take it for down; 1.5 s unless set.</param>
+    [AspireExport]
     public static IResourceBuilder<T> WithFailoverTimes<T>(
         this IResourceBuilder<T> builder, TimeSpan? downAfter = null, TimeSpan? failoverTimeout = null, TimeSpan? clusterNodeTimeout = null)
         where T : RedisTopologyResource => Change(builder, settings =>
@@ -167,6 +195,7 @@ public static class RedisTopologySettingsExtensions
     /// </summary>
     /// <param name="builder">The topology.</param>
     /// <param name="path">The directory; a relative one starts at the AppHost's. The topology has it for itself.</param>
+    [AspireExport]
     public static IResourceBuilder<T> WithDataDirectory<T>(this IResourceBuilder<T> builder, string path)
         where T : RedisTopologyResource
     {
@@ -183,6 +212,7 @@ public static class RedisTopologySettingsExtensions
     /// <param name="builder">The topology.</param>
     /// <param name="source">The directory; a relative one starts at the AppHost's. The topology has it for itself.</param>
     /// <param name="isReadOnly">Must be false: the nodes keep their roles and their data there.</param>
+    [AspireExport]
     public static IResourceBuilder<T> WithDataBindMount<T>(this IResourceBuilder<T> builder, string source, bool isReadOnly = false)
         where T : RedisTopologyResource
     {
@@ -194,6 +224,7 @@ public static class RedisTopologySettingsExtensions
     /// <param name="builder">The topology.</param>
     /// <param name="name">The beginning of the names of the volumes; the names of the nodes follow it. Null for generated names.</param>
     /// <param name="isReadOnly">Must be false: the nodes keep their roles and their data there.</param>
+    [AspireExport]
     public static IResourceBuilder<T> WithDataVolume<T>(this IResourceBuilder<T> builder, string? name, bool isReadOnly = false)
         where T : RedisTopologyResource
     {
@@ -205,15 +236,12 @@ public static class RedisTopologySettingsExtensions
     /// Keeps the data as <see cref="WithDataDirectory"/> does, in a volume for each container node, and for process nodes in the
     /// directory <c>.aspire/redis</c> beside the AppHost, where the ports and the roles are kept in any case.
     /// </summary>
+    [AspireExportIgnore(Reason = "The overload with a name covers it.")]
     public static IResourceBuilder<T> WithDataVolume<T>(this IResourceBuilder<T> builder)
         where T : RedisTopologyResource
     {
         ArgumentNullException.ThrowIfNull(builder);
-        return Change(builder, settings =>
-        {
-            settings.DataDirectory = Path.Combine(builder.ApplicationBuilder.AppHostDirectory, ".aspire", "redis", builder.Resource.Name);
-            settings.UseDataVolumes = true;
-        });
+        return Change(builder, settings => settings.UseDefaultStorage(builder.ApplicationBuilder.AppHostDirectory, builder.Resource.Name));
     }
 
     /// <summary>
@@ -223,6 +251,7 @@ public static class RedisTopologySettingsExtensions
     /// <param name="builder">The topology.</param>
     /// <param name="section">The topology's section, such as <c>Topologies:sentinel</c>.</param>
     /// <exception cref="DistributedApplicationException">A value is not understood; the message names the setting.</exception>
+    [AspireExport]
     public static IResourceBuilder<T> WithConfiguration<T>(this IResourceBuilder<T> builder, IConfigurationSection section)
         where T : RedisTopologyResource
     {
@@ -269,7 +298,7 @@ public static class RedisTopologySettingsExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         change(builder.Resource.Settings);
-        builder.Resource.NodesInModel?.Remove();
+        builder.Resource.NodesInModel?.Reset();
         return builder;
     }
 }

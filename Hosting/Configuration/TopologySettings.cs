@@ -2,7 +2,7 @@ using System.Net;
 
 namespace RedisTopologies.Hosting.Configuration;
 
-/// <summary>The settings of a topology, which the WithX extensions change. The nodes are made anew after every change.</summary>
+/// <summary>The settings of a topology, which the WithX extensions change.</summary>
 internal sealed class TopologySettings
 {
     public const string RedisExecutable = "redis-server";
@@ -44,6 +44,9 @@ internal sealed class TopologySettings
     /// <summary>The port of the first node; the others follow it. Null for free ports.</summary>
     public int? FirstPort { get; set; }
 
+    /// <summary>The port of the relay that leads to the primary, or null for a free port.</summary>
+    public int? RelayPort { get; set; }
+
     /// <summary>
     /// The port of the managed service that the topology stands for, or null. The first node has it where it is free, and programs get that
     /// node alone.
@@ -70,6 +73,9 @@ internal sealed class TopologySettings
     /// <summary>The interval at which the servers save snapshots beside their append-only file, or null for never.</summary>
     public SnapshotInterval? Snapshots { get; set; }
 
+    /// <summary>The paths of the Redis modules that the data nodes load.</summary>
+    public List<string> Modules { get; } = [];
+
     /// <summary>Further lines of redis.conf for the servers that hold data.</summary>
     public List<KeyValuePair<string, string>> Configuration { get; } = [];
 
@@ -88,7 +94,18 @@ internal sealed class TopologySettings
     /// </summary>
     public TimeSpan ClusterNodeTimeout { get; set; } = TimeSpan.FromMilliseconds(1500);
 
+    /// <summary>The user's lines of redis.conf for the data nodes, including those that load modules.</summary>
+    public IReadOnlyList<KeyValuePair<string, string>> ExtraLines() =>
+    [
+        .. Modules.Distinct(StringComparer.Ordinal).Select(path => KeyValuePair.Create("loadmodule", ConfigurationText.Quote(path))),
+        .. Configuration,
+    ];
+
     public bool KeepsData => DataDirectory is not null;
+
+    /// <summary>Stores the data in volumes, or for process nodes in a directory next to the AppHost.</summary>
+    public void UseDefaultStorage(string appHostDirectory, string topology) =>
+        (DataDirectory, UseDataVolumes) = (Path.Combine(appHostDirectory, ".aspire", "redis", topology), true);
 
     /// <summary>Between machines a silence of a second is no death yet, and a failover costs more than it saves.</summary>
     public void TolerateNetworks()

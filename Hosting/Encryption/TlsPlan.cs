@@ -34,7 +34,9 @@ internal sealed record TlsPlan(KeyPair Server, KeyPair Peer, bool KeepsClearPort
             return null;
         }
 
-        var generated = KeyPair.Generate(announced);
+        var generated = NodeLifetime.IsPersistent(topology)
+            ? PersistentKeys.GetOrCreate(topology.Settings.DataDirectory!, announced)
+            : KeyPair.Generate(announced);
         return new TlsPlan(topology.FindDeveloperCertificate() ?? generated, generated, KeepsClearPorts: topology.Settings.Tls is null);
     }
 

@@ -47,6 +47,10 @@ internal sealed record KeptState(
     /// <summary>The RDB format of the image that the nodes last ran as containers, or null. Files in volumes are out of sight.</summary>
     public int? ContainerFormat { get; init; }
 
+    /// <summary>The port of the relay that leads to the primary, or null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? RelayPort { get; init; }
+
     public string ToJson() => JsonSerializer.Serialize(this, Json);
 
     /// <summary>Reads what <see cref="ToJson"/> wrote.</summary>

@@ -83,6 +83,7 @@ internal sealed class MasterMemory(RedisTopologyResource topology, TopologyPlan 
                 Members = plan.Membership.Members,
                 Departures = plan.Membership.Departures,
                 ContainerFormat = _containerFormat,
+                RelayPort = topology.Settings.RelayPort is null ? plan.RelayPort : null,
             });
             _isTold = false;
         }

@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using System.Text;
 using Microsoft.Extensions.Logging;
 using RedisTopologies.Hosting.Configuration;
 using RedisTopologies.Hosting.Files;
@@ -62,10 +64,17 @@ internal sealed class NodePreparation(RedisTopologyResource topology, TopologyPl
             Snapshots = topology.Settings.Snapshots,
             EndsUnsaved = !plan.Directory.IsKept && plan.Server is not null,
             Extra = topology.IsRetired && (master ?? node.Name) == node.Name
-                ? [.. topology.Settings.Configuration, new("replicaof", "127.0.0.1 0")]
-                : topology.Settings.Configuration,
+                ? [.. topology.Settings.ExtraLines(), new("replicaof", "127.0.0.1 0")]
+                : topology.Settings.ExtraLines(),
         };
         return topology.ConfigurationOf(node, configuration);
+    }
+
+    /// <summary>Returns a hash of everything in a node's files except its role.</summary>
+    public async Task<string> FingerprintAsync(IRedisNodeResource node, CancellationToken cancellationToken)
+    {
+        var text = await TextAsync(node, master: null, cancellationToken).ConfigureAwait(false);
+        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text + string.Concat(topology.TlsFiles.Values))));
     }
 
     /// <summary>
@@ -89,6 +98,12 @@ internal sealed class NodePreparation(RedisTopologyResource topology, TopologyPl
     /// <exception cref="DistributedApplicationException">Another process keeps one of them.</exception>
     public async Task WaitForPortsAsync(IRedisNodeResource node, CancellationToken cancellationToken)
     {
+        // A persistent node from an earlier run may hold its own ports.
+        if (plan.IsPersistent)
+        {
+            return;
+        }
+
         var address = AddressOf(node);
         foreach (var port in new[] { address.Port, address.BusPort, address.ClearPort }.Where(port => port != 0))
         {

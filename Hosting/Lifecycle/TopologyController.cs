@@ -1,3 +1,6 @@
+using System.Net.Sockets;
+using Aspire.Hosting.Eventing;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using RedisLib;
 using RedisLib.Administration;
@@ -6,6 +9,7 @@ using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Figures;
 using RedisTopologies.Hosting.Files;
 using RedisTopologies.Hosting.Planning;
+using RedisTopologies.Hosting.Relay;
 using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Lifecycle;
@@ -31,6 +35,7 @@ internal sealed class TopologyController : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _ending = new();
+    private readonly PrimaryRelay? _relay;
     private ITopologyAdministrator? _administrator;
     private TopologyWatcher? _watcher;
     private Task _life = Task.CompletedTask;
@@ -51,7 +56,14 @@ internal sealed class TopologyController : IAsyncDisposable
         _publisher = new TopologyPublisher(topology, notifications, time);
         _memory = new MasterMemory(topology, plan, _logger, time);
         _preparation = new NodePreparation(topology, plan, _logger, time);
+        if (plan.RelayPort is not null)
+        {
+            _relay = new PrimaryRelay(new PrimaryLocator(topology, () => Description, LookAsync, ConnectAsync), time);
+        }
     }
+
+    /// <summary>The gate that each node passes before it starts.</summary>
+    public StartGate StartGate { get; } = new();
 
     /// <summary>The topology as the watcher saw it last, or null before it is formed.</summary>
     public TopologyDescription? Description => Volatile.Read(ref _watcher)?.Description;
@@ -120,12 +132,24 @@ internal sealed class TopologyController : IAsyncDisposable
     public Task<FailoverResult> FailOverAsync(string? node, CancellationToken cancellationToken)
     {
         var replica = node is null ? (RedisEndpoint?)null : _publisher.EndpointOf(node);
-        return Formed.FailOverAsync(replica, cancellationToken);
+        return WithClientsPausedAsync(watcher => watcher.FailOverAsync(replica, cancellationToken), cancellationToken);
     }
 
     /// <summary>Removes a member from its group and returns when that has agreed and it is shown. The node still runs.</summary>
     /// <exception cref="RedisException">The group can not do without it, or did not agree.</exception>
-    public Task RemoveMemberAsync(string node, CancellationToken cancellationToken) => Formed.RemoveMemberAsync(node, cancellationToken);
+    public Task RemoveMemberAsync(string node, CancellationToken cancellationToken) =>
+        WithClientsPausedAsync(watcher => watcher.RemoveMemberAsync(node, cancellationToken), cancellationToken);
+
+    /// <summary>Lets a topology that is waiting for other resources start now, as Aspire's start command does for any resource.</summary>
+    public Task SkipWaitsAsync() => _notifications.PublishUpdateAsync(
+        _topology,
+        snapshot => snapshot.State?.Text == KnownResourceStates.Waiting
+            ? snapshot with { State = KnownResourceStates.Starting }
+            : snapshot);
+
+    /// <inheritdoc cref="NodePreparation.FingerprintAsync"/>
+    public Task<string> FingerprintAsync(IRedisNodeResource node, CancellationToken cancellationToken) =>
+        _preparation.FingerprintAsync(node, cancellationToken);
 
     /// <summary>Waits until the watcher sees the wanted state. Returns false on a timeout.</summary>
     public async Task<bool> IsReachedAsync(Func<TopologyDescription, bool> isWanted, TimeSpan patience, CancellationToken cancellationToken)
@@ -201,6 +225,11 @@ internal sealed class TopologyController : IAsyncDisposable
     {
         await _ending.CancelAsync().ConfigureAwait(false);
         await _life.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (_relay is not null)
+        {
+            await _relay.DisposeAsync().ConfigureAwait(false);
+        }
+
         _watcher?.Dispose();
         if (_administrator is { } administrator)
         {
@@ -234,14 +263,44 @@ internal sealed class TopologyController : IAsyncDisposable
         }
         catch (Exception failure)
         {
-            HostingLog.Failed(_logger, _topology.Name, failure.Message);
-            await _publisher.StateAsync(KnownResourceStates.FailedToStart, failure.Message).ConfigureAwait(false);
+            await ShowFailureAsync(failure).ConfigureAwait(false);
+            StartGate.Close(failure);
+        }
+    }
+
+    private Task ShowFailureAsync(Exception failure)
+    {
+        HostingLog.Failed(_logger, _topology.Name, failure.Message);
+        return _publisher.StateAsync(KnownResourceStates.FailedToStart, failure.Message);
+    }
+
+    private Task<T> WithClientsPausedAsync<T>(Func<TopologyWatcher, Task<T>> change, CancellationToken cancellationToken)
+    {
+        var watcher = Formed;
+        return _relay?.PauseDuringAsync(() => change(watcher), cancellationToken) ?? change(watcher);
+    }
+
+    private Task<TopologyDescription> LookAsync(CancellationToken cancellationToken) => Formed.LookAsync(cancellationToken);
+
+    /// <summary>Starts the relay, if the topology has one.</summary>
+    /// <exception cref="DistributedApplicationException">The relay's port is in use.</exception>
+    private void StartRelay(CancellationToken cancellationToken)
+    {
+        var primary = _topology.Primary!;
+        try
+        {
+            _relay?.Start(primary.Port, primary.ContainerAddress, cancellationToken);
+        }
+        catch (SocketException failure)
+        {
+            throw new DistributedApplicationException(
+                $"can't listen on port {primary.Port} ({failure.Message}). Stop the process that uses it, or change WithHostPort.",
+                failure);
         }
     }
 
     private async Task BeginAsync(InitializeResourceEvent initialized, CancellationToken cancellationToken)
     {
-        await _publisher.StateAsync(KnownResourceStates.Waiting, "waiting for the nodes").ConfigureAwait(false);
         if (_plan.Decision.Problem is { } problem)
         {
             throw new DistributedApplicationException(problem);
@@ -257,14 +316,26 @@ internal sealed class TopologyController : IAsyncDisposable
             HostingLog.Encrypted(_logger, _topology.Name, tls.ToString());
         }
 
-        // The value is there as soon as the endpoints of all nodes are allocated.
-        await _topology.ConnectionStringExpression.GetValueAsync(cancellationToken).ConfigureAwait(false);
-        await initialized.Eventing.PublishAsync(new ConnectionStringAvailableEvent(_topology, initialized.Services), cancellationToken)
-            .ConfigureAwait(false);
-        await initialized.Eventing.PublishAsync(new BeforeResourceStartedEvent(_topology, initialized.Services), cancellationToken)
-            .ConfigureAwait(false);
+        StartRelay(cancellationToken);
         _publisher.Know(_topology.Nodes.ToDictionary(node => node.Name, EndpointOf, StringComparer.Ordinal));
-        _memory.Keep();
+        var (eventing, services) = (initialized.Eventing, initialized.Services);
+        await _publisher.PublishUrlsAsync(eventing, services, cancellationToken).ConfigureAwait(false);
+
+        // Aspire's handler waits until the endpoints of all nodes are allocated.
+        await eventing.PublishAsync(new ConnectionStringAvailableEvent(_topology, services), cancellationToken).ConfigureAwait(false);
+        if (!_topology.HasAnnotationOfType<ExplicitStartupAnnotation>())
+        {
+            StartGate.Request();
+        }
+
+        await StartGate.OpenAsync(PrepareAsync, ShowFailureAsync, cancellationToken).ConfigureAwait(false);
+
+        async Task PrepareAsync()
+        {
+            await _publisher.StateAsync(KnownResourceStates.Waiting, "waiting for the nodes").ConfigureAwait(false);
+            await eventing.PublishAsync(new BeforeResourceStartedEvent(_topology, services), cancellationToken).ConfigureAwait(false);
+            _memory.Keep();
+        }
     }
 
     private async Task FormAndWatchAsync(IServiceProvider services, CancellationToken cancellationToken)
@@ -279,6 +350,8 @@ internal sealed class TopologyController : IAsyncDisposable
         {
             var watcher = new TopologyWatcher(
                 _topology, administrator, _publisher, _memory, () => figures.Latest, _notifications, _logger, _time);
+            _publisher.Stopped = stopped => services.GetRequiredService<IDistributedApplicationEventing>()
+                .PublishAsync(new ResourceStoppedEvent(_topology, services, stopped), cancellationToken);
             Volatile.Write(ref _watcher, watcher);
             await Task.WhenAll(
                 watcher.RunAsync(cancellationToken),
@@ -290,6 +363,13 @@ internal sealed class TopologyController : IAsyncDisposable
 
     private async Task<NodeConnection> ConnectAsync(string node, CancellationToken cancellationToken) =>
         new(await ConnectionOptionsAsync(node, FigurePatience, cancellationToken).ConfigureAwait(false));
+
+    /// <summary>Connects by address, because the primary of a Raft group can be a server that isn't in the model.</summary>
+    private async Task<NodeConnection> ConnectAsync(RedisEndpoint node, CancellationToken cancellationToken) =>
+        new(await ConnectionOptionsAsync(_topology.Members[0].Name, FigurePatience, cancellationToken).ConfigureAwait(false) with
+        {
+            Endpoint = node,
+        });
 
     /// <summary>The node that a starting node is to replicate, by the nodes' own reports where possible, or null.</summary>
     private async Task<string?> MasterToCopyAsync(IRedisNodeResource node, CancellationToken cancellationToken)

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using Aspire.Hosting.Eventing;
 using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Dashboard;
@@ -24,6 +25,9 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
 
     /// <summary>The names of the nodes by where they are.</summary>
     public IReadOnlyDictionary<RedisEndpoint, string> Names { get; private set; } = new Dictionary<RedisEndpoint, string>();
+
+    /// <summary>The callback that runs each time the last node has exited.</summary>
+    public Func<ResourceEvent, Task>? Stopped { get; set; }
 
     /// <summary>Learns where the nodes are.</summary>
     public void Know(Dictionary<string, RedisEndpoint> endpoints)
@@ -58,7 +62,32 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
     public Task RunningAsync() => ShowStateAsync(KnownResourceStates.Running, style: null);
 
     /// <summary>Shows that nothing of the topology runs, which is neither health nor a fault.</summary>
-    public Task StoppedAsync() => ShowStateAsync(StoppedState, KnownResourceStateStyles.Info);
+    public async Task StoppedAsync()
+    {
+        var wasStopped = _shown.GetValueOrDefault(StateKey) == StoppedState;
+        await ShowStateAsync(StoppedState, KnownResourceStateStyles.Info).ConfigureAwait(false);
+        if (!wasStopped && Stopped is { } raise && notifications.TryGetCurrentState(topology.Name, out var stopped))
+        {
+            await raise(stopped).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Shows the primary's address and the URLs that the AppHost has added. Aspire evaluates them on the event.</summary>
+    public async Task PublishUrlsAsync(
+        IDistributedApplicationEventing eventing, IServiceProvider services, CancellationToken cancellationToken)
+    {
+        var primary = topology.PrimaryReference;
+        topology.Annotations.Add(new ResourceUrlAnnotation
+        {
+            Url = primary.Url,
+            Endpoint = primary,
+            DisplayLocation = topology.Shape.HasMovingPrimary ? UrlDisplayLocation.SummaryAndDetails : UrlDisplayLocation.DetailsOnly,
+        });
+        await eventing.PublishAsync(new ResourceEndpointsAllocatedEvent(topology, services), cancellationToken).ConfigureAwait(false);
+        await notifications.PublishUpdateAsync(
+            topology, snapshot => snapshot with { Urls = [.. snapshot.Urls.Select(url => url with { IsInactive = false })] })
+            .ConfigureAwait(false);
+    }
 
     public Task SummaryAsync(string summary) => ShowStatusAsync([new(NodeStatus.TopologyProperty, summary)]);
 

@@ -84,7 +84,7 @@ internal sealed class TopologyWatcher(
 
     /// <summary>Removes a member of a Raft group, while nothing else is done to it, and shows the remaining ones.</summary>
     /// <exception cref="RedisException">The group can not do without it, or did not agree.</exception>
-    public Task RemoveMemberAsync(string node, CancellationToken cancellationToken) => ChangeAsync(
+    public Task<string> RemoveMemberAsync(string node, CancellationToken cancellationToken) => ChangeAsync(
         async () =>
         {
             await ((IGroupAdministrator)administrator).RemoveAsync(publisher.EndpointOf(node)!.Value, cancellationToken)

@@ -4,31 +4,35 @@ using RedisLib;
 using RedisLib.Administration.Migration;
 using RedisTopologies.Hosting.Encryption;
 using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Handles;
 
 namespace RedisTopologies.Hosting.Migration;
 
 /// <summary>Runs <see cref="RedisMigration"/> between two resources, and keeps the AppHost from reviving the retired one.</summary>
-internal sealed class HostedMigration(IResourceWithConnectionString source, RedisTopologyResource target) : IResourceAnnotation
+internal sealed class HostedMigration(IResourceWithConnectionString origin, RedisTopologyResource target) : IResourceAnnotation
 {
     /// <summary>The name of this machine in containers.</summary>
     private const string ContainerHost = "host.docker.internal";
 
     private bool _isRunning;
 
+    /// <summary>The old side. An <c>AddRedis</c> resource can become a topology after the migration is declared.</summary>
+    private IResourceWithConnectionString Source => RedisHandle.TopologyOf(origin) ?? origin;
+
     /// <summary>This file says that the source is retired. It lies beside the target's data, so it lasts as long as that data.</summary>
-    private string RecordPath => Path.Combine(target.Plan!.Directory.Path, $"migrated-from-{source.Name}");
+    private string RecordPath => Path.Combine(target.Plan!.Directory.Path, $"migrated-from-{Source.Name}");
 
-    public Task<ExecuteCommandResult> MoveInAsync(ExecuteCommandContext context) => ExecuteAsync(context, source, target);
+    public Task<ExecuteCommandResult> MoveInAsync(ExecuteCommandContext context) => ExecuteAsync(context, Source, target);
 
-    public Task<ExecuteCommandResult> MoveBackAsync(ExecuteCommandContext context) => ExecuteAsync(context, target, source);
+    public Task<ExecuteCommandResult> MoveBackAsync(ExecuteCommandContext context) => ExecuteAsync(context, target, Source);
 
     /// <summary>Retires a source again that has started as a master. Programs that wait for it start afterwards.</summary>
     public async Task KeepRetiredAsync(CancellationToken cancellationToken)
     {
         if (File.Exists(RecordPath) && !Volatile.Read(ref _isRunning))
         {
-            Record(source, isRetired: true);
-            await RedisMigration.RetireAsync(await OptionsAsync(source, cancellationToken).ConfigureAwait(false), cancellationToken)
+            Record(Source, isRetired: true);
+            await RedisMigration.RetireAsync(await OptionsAsync(Source, cancellationToken).ConfigureAwait(false), cancellationToken)
                 .ConfigureAwait(false);
         }
     }
@@ -78,7 +82,7 @@ internal sealed class HostedMigration(IResourceWithConnectionString source, Redi
     private async Task<SwitchResult> MoveAsync(RedisMigration migration, IResource from, IResource to, CancellationToken cancellationToken)
     {
         var phase = await migration.ReadPhaseAsync(cancellationToken).ConfigureAwait(false);
-        if (phase is MigrationPhase.Apart or MigrationPhase.TargetRetired && to == source && !File.Exists(RecordPath))
+        if (phase is MigrationPhase.Apart or MigrationPhase.TargetRetired && to == Source && !File.Exists(RecordPath))
         {
             // A target without a data directory starts empty, and the source then has the only copy.
             throw new RedisAdministrationException(
@@ -115,12 +119,12 @@ internal sealed class HostedMigration(IResourceWithConnectionString source, Redi
             topology.IsRetired = isRetired;
         }
 
-        if (side == source && isRetired)
+        if (side == Source && isRetired)
         {
             PrivateFiles.CreateDirectory(target.Plan!.Directory.Path);
-            PrivateFiles.Write(RecordPath, $"The AppHost keeps {source.Name} read-only while this file exists.\n");
+            PrivateFiles.Write(RecordPath, $"The AppHost keeps {Source.Name} read-only while this file exists.\n");
         }
-        else if (side == source && File.Exists(RecordPath))
+        else if (side == Source && File.Exists(RecordPath))
         {
             File.Delete(RecordPath);
         }

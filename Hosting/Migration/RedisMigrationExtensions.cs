@@ -1,4 +1,5 @@
 using RedisTopologies.Hosting.Commands;
+using RedisTopologies.Hosting.Handles;
 using RedisTopologies.Hosting.Migration;
 
 namespace Aspire.Hosting;
@@ -14,6 +15,7 @@ public static class RedisMigrationExtensions
     /// <param name="builder">The new side, such as a Raft group.</param>
     /// <param name="source">The old side: a topology, Aspire's own Redis resource, or a connection string.</param>
     /// <exception cref="DistributedApplicationException">The topology is its own source, or has a source already.</exception>
+    [AspireExport]
     public static IResourceBuilder<T> WithMigrationFrom<T>(
         this IResourceBuilder<T> builder, IResourceBuilder<IResourceWithConnectionString> source)
         where T : RedisTopologyResource
@@ -38,8 +40,12 @@ public static class RedisMigrationExtensions
         }
 
         var migration = new HostedMigration(source.Resource, builder.Resource);
-        builder.Resource.MigrationPartner = source.Resource as RedisTopologyResource;
-        builder.Resource.MigrationPartner?.MigrationPartner = builder.Resource;
+        application.OnBeforeStart((_, _) =>
+        {
+            builder.Resource.MigrationPartner = RedisHandle.TopologyOf(source.Resource);
+            builder.Resource.MigrationPartner?.MigrationPartner = builder.Resource;
+            return Task.CompletedTask;
+        });
         source.OnResourceReady((_, _, cancellationToken) => migration.KeepRetiredAsync(cancellationToken));
         builder.AddCommand("migrate-in", $"Migrate from {from}", migration.MoveInAsync, Options(from, to, "ArrowImport"));
         builder.AddCommand("migrate-back", $"Migrate back to {from}", migration.MoveBackAsync, Options(to, from, "ArrowExport"));

@@ -21,18 +21,22 @@ public static partial class RedisTopologyBuilderExtensions
     private static IResourceBuilder<T> Add<T>(IDistributedApplicationBuilder builder, T topology)
         where T : RedisTopologyResource
     {
-        if (builder.ExecutionContext.IsPublishMode)
-        {
-            return TopologyPublishing.Add(builder, topology);
-        }
+        builder.Services.TryAddEventingSubscriber<TopologyPreparation>();
+        var resource = builder.ExecutionContext.IsPublishMode ? TopologyPublishing.Add(builder, topology) : AddForRun(builder, topology);
+        OrleansProvider.SetToRedis(resource);
+        return resource;
+    }
 
+    private static IResourceBuilder<T> AddForRun<T>(IDistributedApplicationBuilder builder, T topology)
+        where T : RedisTopologyResource
+    {
         // The next start would otherwise run a second server on the data of one that is still ending.
         builder.Configuration[WaitForCleanup] ??= "true";
         topology.PasswordParameter =
             ParameterResourceBuilderExtensions.CreateDefaultPasswordParameter(builder, $"{topology.Name}-password", special: false);
         builder.Services.AddKeyedSingleton(topology.Name, (services, _) => new TopologyController(
             topology,
-            topology.Plan!,
+            topology.NodesInModel!.Create().Plan,
             services.GetRequiredService<ResourceNotificationService>(),
             services.GetRequiredService<ResourceLoggerService>(),
             services.GetRequiredService<ILoggerFactory>(),
@@ -40,7 +44,6 @@ public static partial class RedisTopologyBuilderExtensions
         topology.FindDeveloperCertificate = () => DeveloperCertificate.Find(builder);
         topology.NodesInModel = new TopologyNodes(builder, topology);
         builder.Services.TryAddEventingSubscriber<SecondStart>();
-        builder.Services.TryAddEventingSubscriber<NodePlacement>();
         RuntimeAnnouncement.AddOnce(builder);
         TopologyHealthChecks.AddChecks(builder, topology);
         var resource = builder.AddResource(topology)

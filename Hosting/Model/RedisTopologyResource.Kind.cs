@@ -60,6 +60,12 @@ public abstract partial class RedisTopologyResource
     /// <summary>A setting that means nothing to this kind of topology, and what to do instead, as a sentence; or null.</summary>
     internal virtual string? SettingsProblem => null;
 
+    /// <summary>Whether the nodes write every change to disk before they reply, and take snapshots without being configured to.</summary>
+    internal virtual bool PersistsEveryWrite => false;
+
+    /// <summary>The way to move the data of a single server into this topology, or null if its files can simply be copied.</summary>
+    internal virtual string? ImportAdvice => null;
+
     /// <summary>The arguments of a node's server after its configuration file.</summary>
     internal virtual IReadOnlyList<string> ArgumentsOf(IRedisNodeResource node) => [];
 

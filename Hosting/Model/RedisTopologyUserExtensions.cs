@@ -15,6 +15,7 @@ public static class RedisTopologyUserExtensions
     /// <param name="rules">The user's rights as for <c>ACL SETUSER</c>, such as <c>~orders:* +@read +@write -@dangerous</c>.</param>
     /// <param name="password">The parameter that holds its password; null for a generated <c>{topology}-{name}-user-password</c>.</param>
     /// <exception cref="DistributedApplicationException">The name is taken or not such a name, or a rule is about passwords.</exception>
+    [AspireExport]
     public static IResourceBuilder<T> WithUser<T>(
         this IResourceBuilder<T> builder, string name, string rules, IResourceBuilder<ParameterResource>? password = null)
         where T : RedisTopologyResource
@@ -41,6 +42,7 @@ public static class RedisTopologyUserExtensions
     /// <param name="builder">The topology.</param>
     /// <param name="name">A user that <see cref="WithUser"/> has added.</param>
     /// <exception cref="DistributedApplicationException">The topology has no such user.</exception>
+    [AspireExport]
     public static IResourceBuilder<IResourceWithConnectionString> AsUser(this IResourceBuilder<RedisTopologyResource> builder, string name)
     {
         ArgumentNullException.ThrowIfNull(builder);

@@ -2,46 +2,103 @@ using Microsoft.Extensions.DependencyInjection;
 using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Configuration;
 using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Handles;
 using RedisTopologies.Hosting.Lifecycle;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Model;
 
-/// <summary>
-/// The nodes of a topology in the application model. They are added on first use, at the latest before the application starts, and anew
-/// after a setting has changed. They depend on all settings and on the machine, and probing the machine takes time.
-/// </summary>
+/// <summary>Creates the nodes of a topology and adds them to the application model.</summary>
 /// <remarks>
 /// Nodes hang under their topology by relationship. <see cref="IResourceWithParent"/> would make a node inherit the health
 /// checks of the topology, which is not healthy before its nodes are: neither would ever start.
 /// </remarks>
 internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, RedisTopologyResource topology)
 {
-    private PlacedNodes? _placed;
+    /// <summary>The variable that makes Aspire restart a persistent node when the node's configuration has changed.</summary>
+    private const string FingerprintVariable = "REDIS_TOPOLOGIES_CONFIGURATION";
 
-    /// <summary>Puts the nodes into the model unless they are there.</summary>
-    public PlacedNodes Place()
+    private readonly List<Action<IResourceBuilder<IRedisNodeResource>>> _customizations = [];
+    private RuntimePlan? _runtime;
+
+    /// <summary>The nodes, or null before they are created.</summary>
+    public PlacedNodes? Created { get; private set; }
+
+    /// <summary>The way this machine runs the nodes with the current settings. Reading it can probe the machine.</summary>
+    public RuntimePlan Runtime
     {
-        if (_placed is null)
+        get
         {
-            var plan = TopologyPlan.Make(topology);
-            var names = topology.Shape.NodeNames(topology.Name);
-            _placed = new PlacedNodes(plan, [.. names.Select((name, index) => Add(plan, name, index))]);
-        }
+            if (Created is null)
+            {
+                topology.Handle?.ApplyChanges();
+                if (NodeLifetime.IsPersistent(topology) && !topology.Settings.KeepsData)
+                {
+                    topology.Settings.UseDefaultStorage(builder.AppHostDirectory, topology.Name);
+                }
+            }
 
-        return _placed;
+            return _runtime ??= RuntimePlan.Make(topology);
+        }
     }
 
-    /// <summary>Takes the nodes out of the model, because a setting has changed of which they were made.</summary>
-    public void Remove()
+    /// <summary>Creates the nodes, unless the AppHost has already asked for them.</summary>
+    public PlacedNodes Create()
     {
-        foreach (var node in _placed?.All ?? [])
+        if (Created is null)
+        {
+            var plan = TopologyPlan.Make(topology, Runtime);
+            var names = topology.Shape.NodeNames(topology.Name);
+            Created = new PlacedNodes(plan, [.. names.Select((name, index) => Add(plan, name, index))]);
+        }
+
+        return Created;
+    }
+
+    /// <summary>Registers a change that <see cref="Complete"/> applies to each node.</summary>
+    public void Configure(Action<IResourceBuilder<IRedisNodeResource>> customize) => _customizations.Add(customize);
+
+    /// <summary>Creates the nodes and applies everything that they inherit from the topology. Called once, before the start.</summary>
+    public void Complete()
+    {
+        // Aspire's own methods can change the lifetime without resetting the plan.
+        if (_runtime is not null && _runtime.IsPersistent != NodeLifetime.IsPersistent(topology))
+        {
+            Reset();
+        }
+
+        if (topology.Settings is { RaftNode: true, Modules.Count: > 0 })
+        {
+            throw new DistributedApplicationException(
+                $"{topology.Name}: WithModule requires Redis or Valkey, but the nodes run RaftNode. Remove the call, or use Sentinel.");
+        }
+
+        var inherited = topology.Annotations
+            .Where(annotation => annotation is ExplicitStartupAnnotation or HiddenAnnotation { Behavior: HiddenBehavior.Always }
+                || AnnotationRules.NameOf(annotation) == "ExcludeFromMcp" || annotation == NodeLifetime.AnnotationOf(topology))
+            .ToList();
+        foreach (var node in Create().All)
+        {
+            inherited.ForEach(node.Annotations.Add);
+            _customizations.ForEach(customize => customize(builder.CreateResourceBuilder(node)));
+        }
+
+        LifecycleCommands.AddStandardNames(builder.CreateResourceBuilder(topology));
+    }
+
+    /// <summary>Discards the plan unless nodes have been created from it.</summary>
+    public void ResetPlan() => _runtime = Created is null ? null : _runtime;
+
+    /// <summary>Discards the plan, and any nodes that the AppHost asked for early, because a setting has changed.</summary>
+    public void Reset()
+    {
+        foreach (var node in Created?.All ?? [])
         {
             builder.Resources.Remove(node);
         }
 
-        _placed = null;
+        (Created, _runtime) = (null, null);
     }
 
     private IRedisNodeResource Add(TopologyPlan plan, string name, int index)
@@ -60,7 +117,8 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
         var resource = builder.AddResource(node);
         Describe(resource, plan, plan.AnnounceAddress.ToString());
         resource.WithArgs([.. CommandLineOf(plan)[1..], plan.Directory.ConfigurationOf(node.Name)]);
-        if (topology.Settings.RaftNode == true || plan.Decision.Substitute is not null)
+        // The dashboard's address changes between runs, and a changed variable would restart a persistent node.
+        if (!plan.IsPersistent && (topology.Settings.RaftNode == true || plan.Decision.Substitute is not null))
         {
             resource.WithOtlpExporter();
         }
@@ -75,7 +133,7 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
     {
         // A node without an image is never started, but the model needs a name.
         var image = topology.Settings.PublishedImage;
-        var resource = builder.AddResource(node).WithImage(image.Name, image.Tag);
+        var resource = builder.AddResource(node).WithImage($"{image}");
         Describe(resource, plan, AnnounceAddresses.PublishedOn(plan.AnnounceAddress));
         resource.WithArgs($"{NodeConfiguration.ContainerConfigurationDirectory}/{TopologyDirectory.ConfigurationFile}");
         resource.WithArgs([.. topology.ArgumentsOf(node)]);
@@ -102,12 +160,20 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
 
     /// <summary>Adds the annotations that process nodes and container nodes share.</summary>
     private void Describe<T>(IResourceBuilder<T> node, TopologyPlan plan, string host)
-        where T : class, IRedisNodeResource
+        where T : class, IRedisNodeResource, IResourceWithEnvironment
     {
         var ports = plan.PortsOf(node.Resource.Name);
         node.WithParentRelationship(topology)
             .WithIconName(node.Resource.IsSentinel ? "Eye" : "Database")
-            .WithHealthCheck(TopologyHealthChecks.NodeKey(node.Resource.Name));
+            .WithHealthCheck(TopologyHealthChecks.NodeKey(node.Resource.Name))
+            .OnBeforeResourceStarted((_, e, cancellationToken) => Controller(e.Services).StartGate.PassAsync(cancellationToken));
+        if (plan.IsPersistent)
+        {
+            node.WithEnvironment(async context => context.EnvironmentVariables[FingerprintVariable] =
+                await Controller(context.ExecutionContext.Services).FingerprintAsync(node.Resource, context.CancellationToken)
+                    .ConfigureAwait(false));
+        }
+
         WithPort(node, RedisTopologyResource.EndpointName, topology.Scheme, ports.Port, host);
         if (plan.Tls is { KeepsClearPorts: true })
         {

@@ -53,42 +53,25 @@ internal sealed class TopologyPlan
     /// <summary>The encryption, or null for none.</summary>
     public TlsPlan? Tls { get; private init; }
 
-    /// <summary>The directory of the keys of processes. It is never kept, since people copy kept data and hand it on.</summary>
+    /// <summary>The directory for the TLS keys of process nodes. It is outside the data directory, which people copy and share.</summary>
     public required TopologyDirectory KeyDirectory { get; init; }
 
-    /// <summary>Decides about the nodes from the settings, the kept state and the programs of this machine.</summary>
-    /// <exception cref="DistributedApplicationException">The settings do not fit together, or not to what is kept.</exception>
-    public static TopologyPlan Make(RedisTopologyResource topology)
+    /// <summary>The port of the relay that leads to the primary, or null if the topology has no relay.</summary>
+    public int? RelayPort { get; private init; }
+
+    /// <summary>Whether the nodes keep running after the AppHost exits.</summary>
+    public bool IsPersistent { get; private init; }
+
+    /// <summary>Completes a runtime plan by reserving ports.</summary>
+    /// <exception cref="DistributedApplicationException">The settings conflict with the stored data.</exception>
+    public static TopologyPlan Make(RedisTopologyResource topology, RuntimePlan runtime)
     {
         var settings = topology.Settings;
-        if (topology.SettingsProblem is { } problem)
-        {
-            throw new DistributedApplicationException($"{topology.Name}: {problem}");
-        }
-
-        var directory = new TopologyDirectory(settings.DataDirectory ?? topology.TemporaryPath, topology.Name, settings.KeepsData);
-        var kept = directory.ReadState(topology.Mode);
-        var decision = RuntimeDecision.Decide(settings, kept?.Runtime);
-        if (topology.RunsOnEitherServer)
-        {
-            decision = decision.OrRaftNode(settings, program => Machine.ServerProgram(program).Problem);
-        }
-
-        var announced = settings.AnnounceAddress
-            ?? (decision.IsContainer ? AnnounceAddresses.ForContainers() : AnnounceAddresses.ForProcesses);
-        if (decision is { IsContainer: true, Problem: null } && settings.AnnounceAddress is null
-            && IPAddress.IsLoopback(announced) && topology.Shape.Nodes > 1)
-        {
-            decision = decision with
-            {
-                Problem = "this machine has no address at which containers reach each other: join a network, or set AnnounceAddress",
-            };
-        }
-
+        var (decision, directory, kept, announced, _) = runtime;
         var server = decision.IsContainer
             ? ServerRelease.OfImage(settings.Image)
             : Machine.ServerProgram(decision.ExecutableOf(settings)).Release;
-        var tls = TlsPlan.Decide(topology, decision, announced);
+        var tls = runtime.Tls.Value;
         var ports = Ports(topology, directory, kept, decision);
         var plan = new TopologyPlan(
             decision,
@@ -101,7 +84,11 @@ internal sealed class TopologyPlan
         {
             Server = server,
             Tls = tls,
-            KeyDirectory = directory.IsKept && tls is not null ? new(topology.TemporaryPath, topology.Name, isKept: false) : directory,
+            RelayPort = topology.Shape.HasMovingPrimary ? settings.RelayPort ?? RelayPortOf(kept, ports) : null,
+            IsPersistent = runtime.IsPersistent,
+            KeyDirectory = runtime.IsPersistent ? new(PersistentKeys.DirectoryOf(directory.Path), topology.Name, isKept: true)
+                : directory.IsKept && tls is not null ? new(topology.TemporaryPath, topology.Name, isKept: false)
+                : directory,
         };
         return plan.FormatProblem(settings) is { } unfit ? throw new DistributedApplicationException($"{topology.Name}: {unfit}") : plan;
     }
@@ -119,6 +106,28 @@ internal sealed class TopologyPlan
 
     /// <summary>A volume that is removed with this process.</summary>
     public string TemporaryVolumeOf(string node) => TemporaryVolumes.NameOf(Directory.Path, node);
+
+    /// <summary>Writes the certificates that a local client must trust, and returns their directory.</summary>
+    public string WriteAuthority(RedisTopologyResource topology)
+    {
+        KeyDirectory.Hold();
+        Remover.Shared.RemoveDirectoryAtExit(KeyDirectory);
+        PrivateFiles.Write(Path.Combine(KeyDirectory.Path, TlsFiles.Authority), topology.TlsFiles[TlsFiles.Authority]);
+        return KeyDirectory.Path;
+    }
+
+    /// <summary>Returns the relay's port of the previous run if it is still free, so that persistent apps keep their address.</summary>
+    private static int RelayPortOf(KeptState? kept, Dictionary<string, NodePorts> nodes)
+    {
+        int[] taken = [.. nodes.Values.SelectMany(node => node.All)];
+        FreePorts.LeaveOut(taken);
+        var port = kept?.RelayPort is > 0 and <= IPEndPoint.MaxPort and var previous && !taken.Contains(previous)
+            && FreePorts.IsFree(previous)
+            ? previous
+            : FreePorts.Take(1)[0];
+        FreePorts.LeaveOut([port]);
+        return port;
+    }
 
     /// <summary>Adds kept or free ports for TLS. Those behind fixed ports may belong to the next topology.</summary>
     private static Dictionary<string, NodePorts> WithTlsPorts(Dictionary<string, NodePorts> ports, KeptState? kept)

@@ -20,6 +20,9 @@ internal sealed record TopologyShape(int DataNodes, int Sentinels, int Masters, 
     /// <summary>Whether there is a replica that could take over.</summary>
     public bool HasReplicas => DataNodes > Masters;
 
+    /// <summary>Whether one node accepts all writes and another node can take over that role.</summary>
+    public bool HasMovingPrimary => Masters == 1 && HasReplicas;
+
     /// <summary>The number of ports that the nodes need in all.</summary>
     public int Ports => HasBus ? Nodes + DataNodes : Nodes;
 

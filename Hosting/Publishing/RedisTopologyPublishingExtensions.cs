@@ -8,6 +8,7 @@ public static class RedisTopologyPublishingExtensions
     /// parameter <c>{name}-connectionstring</c>.
     /// </summary>
     /// <param name="builder">The topology.</param>
+    [AspireExport]
     public static IResourceBuilder<T> PublishAsConnectionString<T>(this IResourceBuilder<T> builder)
         where T : RedisTopologyResource
     {
@@ -21,6 +22,7 @@ public static class RedisTopologyPublishingExtensions
     /// have them in any case, and so does a Raft group in Azure. A Redis Cluster can not run there.
     /// </summary>
     /// <param name="builder">The topology.</param>
+    [AspireExport]
     public static IResourceBuilder<T> PublishAsContainer<T>(this IResourceBuilder<T> builder)
         where T : RedisTopologyResource => ChooseOnAzure(builder, hasOwnServers: true);
 
@@ -30,6 +32,7 @@ public static class RedisTopologyPublishingExtensions
     /// </summary>
     /// <param name="builder">The topology.</param>
     /// <exception cref="DistributedApplicationException">No managed Redis does what the topology does.</exception>
+    [AspireExport]
     public static IResourceBuilder<T> PublishAsAzureManagedRedis<T>(this IResourceBuilder<T> builder)
         where T : RedisTopologyResource
     {

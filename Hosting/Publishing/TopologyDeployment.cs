@@ -80,7 +80,7 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
             PeerSecret = topology.PeerSecret is null ? null : "$peer_secret",
             Master = node.IsSentinel ? null : new NodeAddress("$(believed_master)", idlePort),
             Snapshots = topology.Settings.Snapshots,
-            Extra = [.. topology.Settings.Configuration.Select(
+            Extra = [.. topology.Settings.ExtraLines().Select(
                 line => KeyValuePair.Create(NodeScript.Literal(line.Key), NodeScript.Literal(line.Value)))],
         };
         var script = topology.ScriptOf(node);

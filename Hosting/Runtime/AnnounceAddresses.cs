@@ -20,6 +20,10 @@ internal static class AnnounceAddresses
     /// <summary>The address for containers: the gateway of Docker's bridge on Linux, else this machine's address in its network.</summary>
     public static IPAddress ForContainers() => ForContainers(Adapters(), Platform.HasNativeContainers);
 
+    /// <summary>The address of this machine on Docker's bridge, or null if there is no bridge.</summary>
+    public static IPAddress? OfBridge() =>
+        Platform.HasNativeContainers ? Array.Find(Adapters(), adapter => adapter.Name == DockerBridge)?.Address : null;
+
     /// <summary>The same among given adapters; the loopback address where none will do.</summary>
     /// <remarks>
     /// A VPN often drops the traffic of containers, the switches of virtual machines have no gateway, and an adapter without a network

@@ -14,7 +14,16 @@ internal static class KeptFormats
     /// <param name="settings">The settings of the topology.</param>
     /// <param name="files">The directories of the nodes; none where the data is in volumes.</param>
     /// <param name="noted">The format that the last run noted for containers, whose files may be out of sight.</param>
-    public static string? ProblemOf(ServerRelease server, TopologySettings settings, IEnumerable<string> files, int? noted)
+    public static string? ProblemOf(ServerRelease server, TopologySettings settings, IEnumerable<string> files, int? noted) =>
+        RefusedFormat(server, settings, files, noted) is { } format
+            ? $"the kept data has RDB format {format}, which {server} does not open. Run {ServerRelease.NeededFor(format)} (the settings "
+                + $"Image, Tag and Executable). To begin without the data, delete {settings.DataDirectory}"
+                + (settings.UseDataVolumes ? " and the volumes of the nodes." : ".")
+            : null;
+
+    /// <summary>Returns the newest RDB format in the data that the server can't load, or null.</summary>
+    /// <inheritdoc cref="ProblemOf" path="/param"/>
+    public static int? RefusedFormat(ServerRelease server, TopologySettings settings, IEnumerable<string> files, int? noted)
     {
         // With this setting Valkey tries files of any version.
         var lines = settings.Configuration.Select(line => $"{line.Key} {line.Value}");
@@ -24,14 +33,7 @@ internal static class KeptFormats
         }
 
         var seen = files.SelectMany(FormatsIn).ToArray();
-        if ((seen.Length > 0 ? seen : [noted]).Where(one => one is { } known && server.Refuses(known)).Max() is not { } format)
-        {
-            return null;
-        }
-
-        return $"the kept data has RDB format {format}, which {server} does not open. Run {ServerRelease.NeededFor(format)} (the settings "
-            + $"Image, Tag and Executable). To begin without the data, delete {settings.DataDirectory}"
-            + (settings.UseDataVolumes ? " and the volumes of the nodes." : ".");
+        return (seen.Length > 0 ? seen : [noted]).Where(one => one is { } known && server.Refuses(known)).Max();
     }
 
     /// <summary>The formats of the bases of a node's append-only file, which is the one that a node starts from.</summary>

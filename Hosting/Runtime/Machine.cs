@@ -34,6 +34,11 @@ internal static class Machine
     /// <summary>Whether a server was built with TLS, which Redis's own build leaves out unless asked.</summary>
     public static bool HasTls(string command) => TlsOfPrograms.GetOrAdd(command, ProbeTls);
 
+    /// <summary>Whether a command is on the PATH.</summary>
+    public static bool IsInstalled(string command) => (Environment.GetEnvironmentVariable("PATH") ?? string.Empty)
+        .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
+        .Any(directory => File.Exists(Path.Combine(directory, OperatingSystem.IsWindows() ? $"{command}.exe" : command)));
+
     /// <summary>Returns the command line that starts an executable: itself, or dotnet when it is an assembly.</summary>
     public static string[] CommandLineOf(string executable) =>
         executable.EndsWith(".dll", StringComparison.OrdinalIgnoreCase) ? ["dotnet", "exec", Path.GetFullPath(executable)] : [executable];
@@ -58,7 +63,7 @@ internal static class Machine
             problems.Add(problem);
         }
 
-        return new ContainerRuntime(candidates[0], string.Join(" and ", problems));
+        return new ContainerRuntime(candidates[0], string.Join(" and ", problems)) { IsInstalled = candidates.Any(IsInstalled) };
     }
 
     private static string? ProbeImage(ContainerRuntime runtime, string image)
@@ -93,7 +98,11 @@ internal static class Machine
 /// <summary>A container runtime's command line.</summary>
 /// <param name="Command">Such as <c>docker</c>.</param>
 /// <param name="Problem">Why it can not be used, or null.</param>
-internal sealed record ContainerRuntime(string Command, string? Problem);
+internal sealed record ContainerRuntime(string Command, string? Problem)
+{
+    /// <summary>Whether the command exists, even if its engine isn't running.</summary>
+    public bool IsInstalled { get; init; } = true;
+}
 
 /// <summary>A Redis server that is installed on this machine.</summary>
 /// <param name="Command">Such as <c>redis-server</c>.</param>

@@ -53,6 +53,7 @@ internal static class RaftNodeServer
         settings.RaftNode = false;
     }
 
-    private static bool IsOfRedis(string path) => Path.GetFileNameWithoutExtension(path)
+    /// <summary>Whether an executable or an image is the stock one of Redis or Valkey.</summary>
+    public static bool IsOfRedis(string path) => Path.GetFileNameWithoutExtension(path)
         is "redis" or "valkey" or TopologySettings.RedisExecutable or TopologySettings.ValkeyExecutable;
 }

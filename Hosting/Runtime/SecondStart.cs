@@ -15,7 +15,7 @@ internal sealed class SecondStart(DistributedApplicationOptions options, IConfig
     private const string UrlsSetting = "ASPNETCORE_URLS";
 
     /// <summary>Aspire's setting that replaces all fixed ports by free ones, as in tests.</summary>
-    private const string RandomPortsSetting = "DcpPublisher:RandomizePorts";
+    public const string RandomPortsSetting = "DcpPublisher:RandomizePorts";
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 

@@ -16,6 +16,7 @@ public static class RedisTopologyToolExtensions
     /// <param name="builder">The topology.</param>
     /// <param name="configureContainer">Configures the container.</param>
     /// <param name="containerName">The name of the resource, where <c>redis-insight</c> is taken.</param>
+    [AspireExport(RunSyncOnBackgroundThread = true)]
     public static IResourceBuilder<T> WithRedisInsight<T>(
         this IResourceBuilder<T> builder,
         Action<IResourceBuilder<RedisTopologyToolResource>>? configureContainer = null,
@@ -32,6 +33,7 @@ public static class RedisTopologyToolExtensions
     /// <param name="builder">The topology.</param>
     /// <param name="configureContainer">Configures the container.</param>
     /// <param name="containerName">The name of the resource, where <c>redis-commander</c> is taken.</param>
+    [AspireExport(RunSyncOnBackgroundThread = true)]
     public static IResourceBuilder<T> WithRedisCommander<T>(
         this IResourceBuilder<T> builder,
         Action<IResourceBuilder<RedisTopologyToolResource>>? configureContainer = null,
@@ -44,6 +46,7 @@ public static class RedisTopologyToolExtensions
             configureContainer);
 
     /// <summary>Sets the port of this machine at which the tool is reached; null for a free one.</summary>
+    [AspireExport("withToolHostPort", MethodName = "withHostPort")]
     public static IResourceBuilder<RedisTopologyToolResource> WithHostPort(
         this IResourceBuilder<RedisTopologyToolResource> builder, int? port)
     {

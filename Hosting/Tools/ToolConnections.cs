@@ -6,11 +6,15 @@ namespace RedisTopologies.Hosting.Tools;
 internal static class ToolConnections
 {
     /// <summary>RedisInsight reads numbered variables, from 1 on.</summary>
-    public static void OfRedisInsight(IDictionary<string, object> variables, IEnumerable<RedisTopologyResource> topologies)
+    public static void OfRedisInsight(IDictionary<string, object> variables, IEnumerable<RedisTopologyResource> topologies) =>
+        OfRedisInsight(variables, topologies, firstNumber: 1);
+
+    /// <summary>Numbers the servers after those that RedisInsight already has.</summary>
+    public static void OfRedisInsight(IDictionary<string, object> variables, IEnumerable<RedisTopologyResource> topologies, int firstNumber)
     {
         foreach (var (index, server) in Servers(topologies).Index())
         {
-            var number = (index + 1).ToString(CultureInfo.InvariantCulture);
+            var number = (index + firstNumber).ToString(CultureInfo.InvariantCulture);
             var endpoint = server.GetEndpoint(RedisTopologyResource.EndpointName);
             variables[$"RI_REDIS_HOST{number}"] = endpoint.Property(EndpointProperty.Host);
             variables[$"RI_REDIS_PORT{number}"] = endpoint.Property(EndpointProperty.Port);

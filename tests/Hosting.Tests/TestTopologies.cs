@@ -16,6 +16,19 @@ internal static class TestTopologies
         _ => builder.AddRedisReplication(name),
     };
 
+    /// <summary>Upgrades an <c>AddRedis</c> resource to a topology whose nodes are processes.</summary>
+    public static IResourceBuilder<RedisResource> Upgrade(IResourceBuilder<RedisResource> redis, RedisMode mode)
+    {
+        static void AsProcesses(IResourceBuilder<RedisTopologyResource> topology) => topology.WithRuntime(RedisRuntime.Process);
+        return mode switch
+        {
+            RedisMode.Sentinel => redis.WithSentinel(AsProcesses),
+            RedisMode.Cluster => redis.WithCluster(AsProcesses),
+            RedisMode.Raft => redis.WithRaft(AsProcesses),
+            _ => redis.WithReplication(AsProcesses),
+        };
+    }
+
     /// <summary>The node that leads a Raft group, as the dashboard shows it; waits until there is one.</summary>
     public static async Task<string> LeaderAsync(TestApplication application, string group = "cache")
     {

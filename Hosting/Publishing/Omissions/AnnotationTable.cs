@@ -75,7 +75,7 @@ internal static class AnnotationTable
     {
         var names = AspireNamesOf(annotation.GetType()).ToArray();
         var type = annotation.GetType().Name;
-        return annotation is IProjectMetadata || names.Any(Applied.Contains)
+        return annotation is IProjectMetadata || type == "OrleansProviderTypeAnnotation" || names.Any(Applied.Contains)
             ? null
             : names.Where(Rows.ContainsKey).Select(name => Rows[name]).FirstOrDefault(new AnnotationRow(type, type, Targets.None, Unknown));
     }

@@ -16,6 +16,7 @@ public static partial class RedisTopologyBuilderExtensions
     /// The clustering policy. <c>EnterpriseCluster</c> is stricter here: the service takes DEL, EXISTS, MGET, MSET, TOUCH and UNLINK across
     /// slots.
     /// </param>
+    [AspireExport]
     public static IResourceBuilder<RedisTopologyResource> AddAzureManagedRedisEmulator(
         this IDistributedApplicationBuilder builder,
         [ResourceName] string name,

@@ -36,6 +36,10 @@ public sealed class RedisClusterResource(string name, int masters, int replicasP
         configuration.Server(text =>
             ClusterConfiguration.AddTo(configuration.AddReplication(text), configuration, Settings.ClusterNodeTimeout));
 
+    internal override string ImportAdvice =>
+        "A cluster can't load those files because it spreads keys over several nodes. To copy the keys, mount that storage in a second "
+        + "AddRedis resource with another name, and run 'redis-cli --cluster import' against it.";
+
     internal override ManagedRedis ManagedRedis => Service;
 
     internal ManagedRedis Service { get; init; } = new("OSSCluster", RedisMode.Cluster);

@@ -32,9 +32,7 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
 
     internal override RoleNames RoleNames { get; } = new("leader", "follower");
 
-    /// <summary>
-    /// The command that transfers leadership. A group fails over by itself faster than a user clicks, so that needs no command.
-    /// </summary>
+    /// <summary>The command that transfers leadership. The CLI also accepts <c>fail-over</c>, as for the other topologies.</summary>
     internal override FailoverCommand Failover { get; } =
         new("transfer-leader", "Transfer leader", "follows it", "No write is lost: the new leader has all of them.");
 
@@ -49,6 +47,12 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
     internal override bool SettlesByItself => false;
 
     internal override string LossInCrash => "Nothing that was acknowledged is lost.";
+
+    internal override bool PersistsEveryWrite => true;
+
+    internal override string ImportAdvice =>
+        "A Raft group can't load those files. To migrate them, mount that storage in a second AddRedis resource with another name, pass "
+        + "it to WithMigrationFrom on this topology, and run the migrate-in command.";
 
     internal override string? SettingsProblem => Settings.Snapshots is null
         ? null

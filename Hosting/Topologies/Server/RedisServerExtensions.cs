@@ -11,6 +11,7 @@ public static partial class RedisTopologyBuilderExtensions
     /// </summary>
     /// <param name="builder">The application's builder.</param>
     /// <param name="name">The name of the resource; its one node is named <c>{name}-1</c>.</param>
+    [AspireExport]
     public static IResourceBuilder<RedisServerResource> AddRedisServer(
         this IDistributedApplicationBuilder builder, [ResourceName] string name)
     {
@@ -24,6 +25,7 @@ public static partial class RedisTopologyBuilderExtensions
     /// </summary>
     /// <param name="builder">The application's builder.</param>
     /// <param name="name">The name of the resource; its one node is named <c>{name}-1</c>.</param>
+    [AspireExport]
     public static IResourceBuilder<RaftNodeServerResource> AddRaftNodeServer(
         this IDistributedApplicationBuilder builder, [ResourceName] string name)
     {

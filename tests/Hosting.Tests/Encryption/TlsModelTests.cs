@@ -14,6 +14,7 @@ public sealed class TlsModelTests
     public void With_a_developer_certificate_the_connection_string_has_tls_and_its_parts_keep_the_clear_port()
     {
         var cache = Server("cache").WithPorts(7500).WithPassword(null).Resource;
+        cache.CreatePlan();
         Assert.Equal(
             "{cache-1.bindings.tls.host}:{cache-1.bindings.tls.port},ssl=true,sslHost=localhost",
             cache.ConnectionStringExpression.ValueExpression);
@@ -52,7 +53,7 @@ public sealed class TlsModelTests
         var cache = Server("cache").WithTls().WithUser("shop", "+get");
         var shop = _builder.AddContainer("shop", "shop").WithReference(cache.AsUser("shop"));
         _builder.AddContainer("other", "other");
-        ProgramTrust.Add(new DistributedApplicationModel(_builder.Resources), "cache", cache.Resource.Plan!.Tls!.Server);
+        ProgramTrust.Add(new DistributedApplicationModel(_builder.Resources), "cache", cache.Resource.CreatePlan().Tls!.Server);
         Assert.Equal([shop.Resource], _builder.Resources.Where(one => one.HasAnnotationOfType<CertificateAuthorityCollectionAnnotation>()));
     }
 

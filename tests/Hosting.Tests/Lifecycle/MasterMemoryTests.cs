@@ -20,7 +20,7 @@ public sealed class MasterMemoryTests
         var topology = mode == RedisMode.Sentinel
             ? Placed(builder.AddRedisSentinel("cache", replicas: 1).WithRuntime(RedisRuntime.Process).Resource)
             : Placed(builder.AddRedisReplication("cache", replicas: 1).WithRuntime(RedisRuntime.Process).Resource);
-        var memory = new MasterMemory(topology, topology.Plan!, NullLogger.Instance, TimeProvider.System);
+        var memory = new MasterMemory(topology, topology.CreatePlan(), NullLogger.Instance, TimeProvider.System);
 
         memory.Learn(
             new TopologyDescription(mode, TopologyHealth.Degraded, [], [Second], [], [Master(First), Master(Second)]),

@@ -24,7 +24,7 @@ public sealed class TopologyWatcherTests : IDisposable
         await using var application = builder.Build();
         var publisher = new TopologyPublisher(topology, application.ResourceNotifications, TimeProvider.System);
         publisher.Know(new() { ["cache-1"] = First, ["cache-2"] = Second });
-        var memory = new MasterMemory(topology, topology.Plan!, NullLogger.Instance, TimeProvider.System);
+        var memory = new MasterMemory(topology, topology.CreatePlan(), NullLogger.Instance, TimeProvider.System);
         var answers = new Answers();
         using var watcher = new TopologyWatcher(
             topology,
@@ -58,7 +58,7 @@ public sealed class TopologyWatcherTests : IDisposable
         await using var application = builder.Build();
         var publisher = new TopologyPublisher(topology, application.ResourceNotifications, TimeProvider.System);
         publisher.Know(new() { ["cache-1"] = First, ["cache-2"] = Second });
-        var memory = new MasterMemory(topology, topology.Plan!, NullLogger.Instance, TimeProvider.System);
+        var memory = new MasterMemory(topology, topology.CreatePlan(), NullLogger.Instance, TimeProvider.System);
         var endless = new Endless
         {
             Description = Describe(First) with { Health = isCommand ? TopologyHealth.Healthy : TopologyHealth.Degraded },
@@ -85,7 +85,7 @@ public sealed class TopologyWatcherTests : IDisposable
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => watching);
         await command.ContinueWith(_ => { }, TaskScheduler.Default);
 
-        bool IsWritten(string master) => topology.Plan!.Directory.ReadState(RedisMode.MasterReplica)?.Master == master;
+        bool IsWritten(string master) => topology.CreatePlan().Directory.ReadState(RedisMode.MasterReplica)?.Master == master;
     }
 
     public void Dispose() => TemporaryRoot.Remove(_path);

@@ -80,13 +80,15 @@ public sealed class ModelTests
     }
 
     [Fact]
-    public void The_lead_of_a_raft_group_is_transferred_rather_than_failed_over()
+    public void A_raft_group_accepts_both_transfer_leader_and_fail_over()
     {
         var group = TestApplication.NewBuilder().AddRedisRaft("cache").Resource;
         Assert.Equal(
-            ["transfer-leader", "add-node", "take-snapshot", "fill", "show-raft", "stop-all", "start-all", "restart-all"], Commands(group));
+            ["transfer-leader", "fail-over", "add-node", "take-snapshot", "fill", "show-raft", "stop-all", "start-all", "restart-all"],
+            Commands(group));
         Assert.Equal(
-            ["transfer-leader-to-this", "partition", "heal", "remove-node", "kill", "pause", "resume"], Commands(group.DataNodes[0]));
+            ["transfer-leader-to-this", "fail-over-to-this", "partition", "heal", "remove-node", "kill", "pause", "resume"],
+            Commands(group.DataNodes[0]));
         Assert.DoesNotContain("transfer-leader", Commands(TestApplication.NewBuilder().AddRedisRaft("alone", nodes: 1).Resource));
 
         static IEnumerable<string> Commands(IResource resource) =>
@@ -196,7 +198,7 @@ public sealed class ModelTests
         IResourceWithConnectionString topology = TestApplication.NewBuilder().AddRedisSentinel("cache", sentinels: 1).Resource;
         var properties = topology.GetConnectionProperties()
             .ToDictionary(property => property.Key, property => property.Value.ValueExpression);
-        Assert.Equal(["Endpoints", "Host", "Mode", "Password", "Port", "ServiceName", "Uri"], properties.Keys.Order());
+        Assert.Equal(["Endpoints", "Host", "Mode", "Password", "Port", "PrimaryUri", "ServiceName", "Uri"], properties.Keys.Order());
         Assert.Equal("sentinel", properties["Mode"]);
         Assert.Equal("{cache-sentinel-1.bindings.tcp.host}", properties["Host"]);
         Assert.Equal("mymaster", properties["ServiceName"]);

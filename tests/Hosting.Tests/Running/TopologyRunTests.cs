@@ -137,7 +137,7 @@ public sealed class TopologyRunTests
         await application.ExecuteAsync("cache", TopologyCommands.StopAll);
         var stopped = await application.WaitForStateAsync("cache", "Stopped");
         Assert.Equal(
-            [TopologyCommands.StartAll],
+            [TopologyCommands.StartAll, KnownResourceCommands.StartCommand],
             stopped.Commands.Where(command => command.State == ResourceCommandState.Enabled).Select(command => command.Name));
         await application.ExecuteAsync("cache", TopologyCommands.StartAll);
         await application.WaitUntilHealthyAsync("cache");

@@ -61,7 +61,7 @@ public sealed class KeptFormatsTests : IDisposable
     public void Data_that_is_out_of_sight_has_the_format_of_the_last_image_that_ran()
     {
         var first = Containers("redis", "8.6").Resource;
-        var memory = new MasterMemory(first, first.Plan!, NullLogger.Instance, TimeProvider.System);
+        var memory = new MasterMemory(first, first.CreatePlan(), NullLogger.Instance, TimeProvider.System);
         memory.Keep();
         Assert.NotEmpty(Containers("redis", "7.4").Resource.Nodes);
 
@@ -82,7 +82,7 @@ public sealed class KeptFormatsTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     private static string RefusalOf(IResourceBuilder<RedisServerResource> topology) =>
-        Assert.Throws<DistributedApplicationException>(() => topology.Resource.Plan).Message;
+        Assert.Throws<DistributedApplicationException>(() => topology.Resource.CreatePlan()).Message;
 
     private IResourceBuilder<RedisServerResource> Containers(string image, string tag) => TestApplication.NewBuilder()
         .AddRedisServer("cache").WithDataDirectory(_folder.Path).WithRuntime(RedisRuntime.Container).WithImage(image, tag);

@@ -1,0 +1,94 @@
+using Microsoft.Extensions.DependencyInjection;
+using RedisTopologies.Hosting.Configuration;
+using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Runtime;
+
+// Aspire marks its terminals as experimental. This is the only file that uses them.
+#pragma warning disable ASPIRETERMINAL001
+
+namespace RedisTopologies.Hosting.Commands;
+
+/// <summary>Opens redis-cli in the dashboard's terminal, already connected and authenticated.</summary>
+internal static class ReplCommand
+{
+    /// <summary>The name that Aspire's <c>WithRepl</c> gives its command.</summary>
+    public const string Name = "repl";
+
+    private const string PasswordVariable = "REDISCLI_AUTH";
+
+    private static readonly string[] Clients = ["redis-cli", "valkey-cli"];
+
+    public static void Add(IResourceBuilder<RedisTopologyResource> topology) =>
+        Add(topology, "Opens redis-cli on the current primary.", context => PrimaryOf(topology.Resource, context.Services));
+
+    public static void Add(IResourceBuilder<IRedisNodeResource> node) => Add(node, "Opens redis-cli on this node.", _ => node.Resource);
+
+    /// <summary>Returns the command that starts a client for a node.</summary>
+    /// <exception cref="DistributedApplicationException">No client is available.</exception>
+    internal static async Task<TerminalLaunchOptions> LaunchOptionsAsync(
+        IRedisNodeResource node, IServiceProvider services, CancellationToken cancellationToken)
+    {
+        var (topology, plan) = (node.Topology, node.Topology.Plan!);
+        var containerId = services.GetRequiredService<ResourceNotificationService>().TryGetCurrentState(node.Name, out var state)
+            && topology.Settings.RaftNode != true
+                ? NodeCommands.Property(state.Snapshot, "container.id")
+                : null;
+        string[] command = containerId is null
+            ? [LocalClient()]
+            : [Machine.ContainerRuntime.Command, "exec", "-it", "--env", PasswordVariable, containerId, Clients[0]];
+
+        // -c follows the redirections of a cluster or of a Raft follower.
+        List<string> arguments = [.. command[1..], "-c", "-h", $"{plan.AnnounceAddress}", "-p", $"{plan.PortsOf(node.Name).Port}"];
+        if (topology.Settings.Tls == true)
+        {
+            var directory = containerId is null ? plan.WriteAuthority(topology) : NodeConfiguration.ContainerConfigurationDirectory;
+            arguments.AddRange(["--tls", "--cacert", $"{directory}/{TlsFiles.Authority}"]);
+        }
+
+        var options = new TerminalLaunchOptions { Title = $"redis-cli ({node.Name})", Executable = command[0], Arguments = arguments };
+        if (topology.PasswordParameter is { } password)
+        {
+            options.EnvironmentVariables[PasswordVariable] = await password.GetValueAsync(cancellationToken).ConfigureAwait(false) ?? "";
+        }
+
+        return options;
+    }
+
+    private static void Add(
+        IResourceBuilder<IResource> resource, string description, Func<ExecuteCommandContext, IRedisNodeResource> nodeOf)
+    {
+        async Task<ExecuteCommandResult> OpenAsync(ExecuteCommandContext context)
+        {
+            try
+            {
+                var options = await LaunchOptionsAsync(nodeOf(context), context.Services, context.CancellationToken).ConfigureAwait(false);
+                var terminal = context.Services.GetRequiredService<TerminalService>().CreateTerminal(options);
+                terminal.Start();
+                terminal.Show();
+                return CommandResults.Success();
+            }
+            catch (DistributedApplicationException failure)
+            {
+                return CommandResults.Failure(failure.Message);
+            }
+        }
+
+        resource.AddCommand(Name, "REPL", OpenAsync, new CommandOptions
+        {
+            Description = description,
+            IconName = "WindowConsole",
+            UpdateState = NodeCommands.WhenRunning,
+        });
+    }
+
+    private static IRedisNodeResource PrimaryOf(RedisTopologyResource topology, IServiceProvider services)
+    {
+        var controller = services.GetRequiredKeyedService<TopologyController>(topology.Name);
+        var primaries = (controller.Description?.Masters ?? []).Select(controller.NameOf);
+        return topology.Members.FirstOrDefault(node => primaries.Contains(node.Name, StringComparer.Ordinal))
+            ?? throw new DistributedApplicationException($"{topology.Name} has no primary right now. Open the REPL on one of its nodes.");
+    }
+
+    private static string LocalClient() => Array.Find(Clients, Machine.IsInstalled) ?? throw new DistributedApplicationException(
+        "redis-cli isn't on the PATH. Install it (the package is redis-tools on Debian and Ubuntu) and try again.");
+}

@@ -1,0 +1,21 @@
+namespace RedisTopologies.Hosting.Configuration;
+
+/// <summary>A value that depends on nodes that haven't been created yet. It is built when Aspire evaluates it.</summary>
+/// <param name="topology">The topology.</param>
+/// <param name="expected">The expression that the current settings lead to. Only its text is used.</param>
+/// <param name="build">Builds the expression after the nodes exist.</param>
+internal sealed class DeferredValue(RedisTopologyResource topology, ReferenceExpression expected, Func<ReferenceExpression> build)
+    : IValueProvider, IManifestExpressionProvider, IValueWithReferences
+{
+    public string ValueExpression => expected.ValueExpression;
+
+    public IEnumerable<object> References => topology.Plan is null ? [topology] : [build()];
+
+    public ValueTask<string?> GetValueAsync(CancellationToken cancellationToken = default) => GetValueAsync(new(), cancellationToken);
+
+    public ValueTask<string?> GetValueAsync(ValueProviderContext context, CancellationToken cancellationToken = default)
+    {
+        topology.NodesInModel?.Create();
+        return build().GetValueAsync(context, cancellationToken);
+    }
+}

@@ -1,0 +1,32 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
+using RedisTopologies.Hosting.Files;
+
+namespace RedisTopologies.Hosting.Encryption;
+
+/// <summary>Stores the generated certificate of a persistent topology, whose nodes keep using it after the AppHost exits.</summary>
+internal static class PersistentKeys
+{
+    /// <summary>Half of a certificate's validity. A new certificate restarts the nodes.</summary>
+    private static readonly TimeSpan RenewalAge = TimeSpan.FromDays(180);
+
+    /// <summary>Returns the private directory for the keys that belong to a data directory.</summary>
+    public static string DirectoryOf(string dataDirectory) =>
+        Path.Combine(UserState.Find("keys"), Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(dataDirectory)), 0, 8));
+
+    public static KeyPair GetOrCreate(string dataDirectory, IPAddress address)
+    {
+        var path = Path.Combine(DirectoryOf(dataDirectory), $"{Convert.ToHexStringLower(address.GetAddressBytes())}.pem");
+        if (File.Exists(path) && TimeProvider.System.GetUtcNow().UtcDateTime - File.GetLastWriteTimeUtc(path) < RenewalAge
+            && File.ReadAllText(path).Split("\n\n") is [var certificate, var key])
+        {
+            return new KeyPair(certificate, key);
+        }
+
+        var generated = KeyPair.Generate(address);
+        PrivateFiles.CreateDirectory(DirectoryOf(dataDirectory));
+        PrivateFiles.Write(path, $"{generated.Certificate}\n\n{generated.Key}");
+        return generated;
+    }
+}

@@ -1,0 +1,217 @@
+using Microsoft.Extensions.Logging;
+using RedisTopologies.Hosting.Configuration;
+using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Planning;
+using RedisTopologies.Hosting.Runtime;
+
+namespace RedisTopologies.Hosting.Handles;
+
+/// <summary>
+/// Copies the data of an <c>AddRedis</c> resource to the first node before the topology's first start. The source is never modified. If
+/// the data can't be carried over, the AppHost stops with instructions.
+/// </summary>
+/// <param name="topology">The topology. Its nodes must exist.</param>
+/// <param name="source">The volume or directory of the <c>AddRedis</c> resource.</param>
+/// <param name="image">The image of the <c>AddRedis</c> resource, which is used to read its volume.</param>
+/// <param name="logger">The logger.</param>
+internal sealed class DataImport(RedisTopologyResource topology, DataMount source, ContainerImage image, ILogger logger)
+{
+    /// <summary>The file that records which version of the source was imported. Its first line is the format version.</summary>
+    private const string RecordFile = "imported-from-addredis";
+    private const string RecordHeader = "version 1\n";
+
+    private const string Snapshot = "dump.rdb";
+    private const string AofDirectory = "appendonlydir";
+
+    private TopologyPlan Plan => topology.Plan!;
+
+    private string RecordPath => Path.Combine(Plan.Directory.Path, RecordFile);
+
+    /// <summary>Whether the server was started with <c>--appendonly yes</c>, so that it loaded that file and not the snapshot.</summary>
+    private bool IsAofEnabled => topology.Settings.Configuration
+        .Exists(line => string.Equals($"{line.Key} {line.Value}", "appendonly yes", StringComparison.OrdinalIgnoreCase));
+
+    private string SkipAdvice =>
+        $"To start the topology without that data, move the {source.Method} call into the callback that configures the topology.";
+
+    /// <summary>Imports the data if there is any and the topology has none yet.</summary>
+    /// <exception cref="DistributedApplicationException">The source has data that can't be imported.</exception>
+    public void Run()
+    {
+        try
+        {
+            if (Plan.Decision.Problem is null && CanReadSource() && ListSource() is { Length: > 0 } files)
+            {
+                Import(files);
+            }
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw Stop($"Importing it failed: {failure.Message.TrimEnd('.')}. Fix that and start again.");
+        }
+    }
+
+    private bool CanReadSource()
+    {
+        if (!source.IsVolume || Machine.ContainerRuntime.Problem is not { } problem)
+        {
+            return true;
+        }
+
+        // Without an installed runtime, there can be no volume. After the first start, the volume is checked whenever that is possible.
+        if (Plan.Kept is not null || !Machine.ContainerRuntime.IsInstalled)
+        {
+            return false;
+        }
+
+        if (topology.Settings.Runtime != RedisRuntime.Process)
+        {
+            throw Stop($"The volume can't be read because {problem}. Start the container runtime.");
+        }
+
+        HostingLog.VolumeNotChecked(logger, topology.Name, source.Source, problem);
+        return false;
+    }
+
+    /// <summary>Returns one line with the name, size and modification time of each data file.</summary>
+    private string ListSource()
+    {
+        if (source.IsVolume)
+        {
+            return ContainerVolume.Exists(source.Source) ? Volume(source.Source).List($"{Snapshot} {AofDirectory}/*") : string.Empty;
+        }
+
+        var aof = new DirectoryInfo(Path.Combine(source.Source, AofDirectory));
+        return string.Join('\n', (aof.Exists ? aof.GetFiles() : []).Append(new FileInfo(Path.Combine(source.Source, Snapshot)))
+            .Where(file => file.Exists)
+            .Select(file => FormattableString.Invariant($"{file.Name} {file.Length} {file.LastWriteTimeUtc:O}"))
+            .Order(StringComparer.Ordinal));
+    }
+
+    private void Import(string files)
+    {
+        var record = $"{RecordHeader}{files}\n";
+        if (Plan.Kept is not null)
+        {
+            // The topology has run before, so it has data of its own.
+            if (!File.Exists(RecordPath) || File.ReadAllText(RecordPath).ReplaceLineEndings("\n") != record)
+            {
+                throw Stop("The topology already has different data of its own. To replace the topology's data, delete "
+                    + $"{StateOfTopology()}.");
+            }
+
+            return;
+        }
+
+        if (topology.ImportAdvice is { } advice)
+        {
+            throw Stop(advice);
+        }
+
+        if (source.IsVolume && ContainerVolume.IsInUse(source.Source))
+        {
+            throw Stop("A running container still uses the volume. Stop that container so that it saves its data.");
+        }
+
+        Plan.Directory.Hold();
+        var staging = Path.Combine(Plan.Directory.Path, "import");
+        try
+        {
+            Stage(staging);
+            CopyToFirstNode(Path.Combine(staging, AofDirectory));
+        }
+        finally
+        {
+            DeleteDirectory(staging);
+        }
+
+        PrivateFiles.Write(RecordPath, record);
+        HostingLog.DataImported(logger, topology.Name, source);
+    }
+
+    /// <summary>
+    /// Copies the source into a directory and converts it to an append-only file, which is the only file that nodes load.
+    /// </summary>
+    private void Stage(string staging)
+    {
+        DeleteDirectory(staging);
+        PrivateFiles.CreateDirectory(staging);
+        if (source.IsVolume)
+        {
+            Volume(source.Source).CopyTo(staging);
+        }
+
+        var from = source.IsVolume ? staging : source.Source;
+        var aof = Path.Combine(staging, AofDirectory);
+        var usesAof = Directory.Exists(Path.Combine(from, AofDirectory)) && (IsAofEnabled || !File.Exists(Path.Combine(from, Snapshot)));
+        if (!usesAof)
+        {
+            const string baseFile = "appendonly.aof.1.base.rdb";
+            DeleteDirectory(aof);
+            Directory.CreateDirectory(aof);
+            File.Copy(Path.Combine(from, Snapshot), Path.Combine(aof, baseFile));
+            File.WriteAllText(Path.Combine(aof, "appendonly.aof.manifest"), $"file {baseFile} seq 1 type b\n");
+        }
+        else if (from != staging)
+        {
+            Directory.CreateDirectory(aof);
+            foreach (var file in Directory.GetFiles(Path.Combine(from, AofDirectory)))
+            {
+                File.Copy(file, Path.Combine(aof, Path.GetFileName(file)));
+            }
+        }
+
+        if (Plan.Server is { } server && KeptFormats.RefusedFormat(server, topology.Settings, [staging], noted: null) is { } format)
+        {
+            throw Stop($"{server} can't load its RDB format {format}. Run the topology on {ServerRelease.NeededFor(format)}.");
+        }
+    }
+
+    private void CopyToFirstNode(string aof)
+    {
+        var node = topology.DataNodes[0];
+        if (node.Annotations.OfType<ContainerMountAnnotation>().FirstOrDefault(DataMount.IsData) is { Type: ContainerMountType.Volume } own)
+        {
+            if (ContainerVolume.Exists(own.Source!) && Volume(own.Source!).List($"{AofDirectory}/*").Length > 0)
+            {
+                throw Stop($"The topology already has data of its own. To replace it, delete {StateOfTopology()}.");
+            }
+
+            Volume(own.Source!).CopyFrom(aof);
+            return;
+        }
+
+        var destination = Path.Combine(Plan.Directory.OfNode(node.Name), AofDirectory);
+        if (Directory.Exists(destination))
+        {
+            throw Stop($"The topology already has data of its own. To replace it, delete {StateOfTopology()}.");
+        }
+
+        PrivateFiles.CreateDirectory(Plan.Directory.OfNode(node.Name));
+        Directory.Move(aof, destination);
+    }
+
+    /// <summary>
+    /// Names the topology's own files. A bind mount's directory also holds the source, so it must not be deleted as a whole.
+    /// </summary>
+    private string StateOfTopology()
+    {
+        var volumes = topology.Nodes.SelectMany(node => node.Annotations.OfType<ContainerMountAnnotation>())
+            .Where(mount => mount.Type == ContainerMountType.Volume && DataMount.IsData(mount)).Select(mount => mount.Source).ToArray();
+        return $"{TopologyDirectory.StateFile} and the {topology.Name}-* directories in {Plan.Directory.Path}"
+            + (volumes.Length > 0 ? $", and the volumes {string.Join(", ", volumes)}" : string.Empty);
+    }
+
+    private static void DeleteDirectory(string path)
+    {
+        if (Directory.Exists(path))
+        {
+            Directory.Delete(path, recursive: true);
+        }
+    }
+
+    private ContainerVolume Volume(string name) => new(name, image);
+
+    private DistributedApplicationException Stop(string reason) =>
+        new($"{topology.Name} used {source} before it became a topology. {reason} {SkipAdvice}");
+}

@@ -1,0 +1,44 @@
+using RedisTopologies.Hosting.Configuration;
+
+namespace RedisTopologies.Hosting.Handles;
+
+/// <summary>The volume or bind mount in which an <c>AddRedis</c> resource stores its data.</summary>
+/// <param name="Source">The volume's name or the directory's path.</param>
+/// <param name="IsVolume">Whether the source is a volume.</param>
+/// <param name="IsNameGenerated">Whether <c>WithDataVolume</c> was called without a name.</param>
+/// <param name="IsReadOnly">Whether the mount is read-only.</param>
+internal sealed record DataMount(string Source, bool IsVolume, bool IsNameGenerated, bool IsReadOnly)
+{
+    /// <summary>The method that adds such a mount.</summary>
+    public string Method => IsVolume ? "WithDataVolume" : "WithDataBindMount";
+
+    public static bool IsData(ContainerMountAnnotation mount) => mount.Target.TrimEnd('/') == NodeConfiguration.ContainerDataDirectory;
+
+    /// <summary>Returns the resource's data mount, or null if its data doesn't outlive the container.</summary>
+    public static DataMount? Of(IResourceBuilder<RedisResource> redis) =>
+        redis.Resource.Annotations.OfType<ContainerMountAnnotation>().LastOrDefault(IsData) is { Source: { } source } mount
+            ? new(source, mount.Type == ContainerMountType.Volume, source == VolumeNameGenerator.Generate(redis, "data"), mount.IsReadOnly)
+            : null;
+
+    /// <summary>Gives the topology the equivalent setting.</summary>
+    public void ApplyTo(IResourceBuilder<RedisTopologyResource> topology) => _ = IsVolume
+        ? topology.WithDataVolume(IsNameGenerated ? null : Source, IsReadOnly)
+        : topology.WithDataBindMount(Source, IsReadOnly);
+
+    /// <summary>Stops a publication that could replace a deployed server and its data with empty nodes.</summary>
+    /// <exception cref="DistributedApplicationException">The AppHost doesn't say which servers to use.</exception>
+    public void RequirePublishChoice(RedisTopologyResource topology)
+    {
+        var publication = topology.Publication!;
+        publication.KeepExisting();
+        if (publication.Existing is null && publication.HasOwnServersOnAzure is null)
+        {
+            throw new DistributedApplicationException(
+                $"{topology.Name} stores its data in {this}, but published nodes start with new, empty volumes. If {topology.Name} has "
+                + "never been deployed, or its data can be discarded, add PublishAsContainer() or PublishAsAzureManagedRedis(). To keep "
+                + "the data, leave the deployed server as a plain AddRedis, publish the topology under another name, and migrate to it.");
+        }
+    }
+
+    public override string ToString() => IsVolume ? $"the volume {Source}" : $"the directory {Source}";
+}

@@ -1,0 +1,129 @@
+using Microsoft.Extensions.Configuration;
+using RedisTopologies.Hosting.Configuration;
+using RedisTopologies.Hosting.Runtime;
+
+// Aspire marks the certificate annotation as experimental.
+#pragma warning disable ASPIRECERTIFICATES001
+
+namespace RedisTopologies.Hosting.Handles;
+
+/// <summary>The settings of a <see cref="RedisResource"/> that determine how the nodes are created.</summary>
+/// <param name="Image">The image.</param>
+/// <param name="Password">The password.</param>
+/// <param name="Port">The host port.</param>
+/// <param name="Data">The volume or directory that holds the data.</param>
+/// <param name="Tls">Whether TLS was turned on or off, or null if neither.</param>
+/// <param name="Lifetime">The annotation that sets the lifetime.</param>
+/// <param name="ContainerMethod">A method that was called and that only works on containers.</param>
+internal sealed record HandleSettings(
+    ContainerImage? Image,
+    ParameterResource? Password,
+    int? Port,
+    DataMount? Data,
+    bool? Tls,
+    IResourceAnnotation? Lifetime,
+    string? ContainerMethod)
+{
+    public static readonly HandleSettings None = new(null, null, null, null, null, null, null);
+
+    public static HandleSettings Read(IResourceBuilder<RedisResource> builder, IReadOnlyList<IResourceAnnotation> annotations)
+    {
+        var redis = builder.Resource;
+        var certificate = annotations.OfType<HttpsCertificateAnnotation>().LastOrDefault();
+        if (certificate?.Certificate is not null)
+        {
+            throw AnnotationRules.Unsupported(
+                redis, "WithHttpsCertificate", "Use WithTls() on the topology, which uses the developer certificate or generates one.");
+        }
+
+        return new(
+            ImageOf(redis),
+            redis.PasswordParameter,
+            redis.PrimaryEndpoint.EndpointAnnotation.Port is > 0 and var port ? port : null,
+            DataMount.Of(builder),
+            certificate?.UseDeveloperCertificate,
+            NodeLifetime.AnnotationOf(redis),
+            annotations.Select(AnnotationRules.Find).FirstOrDefault(rule => rule.Target == AnnotationTarget.ContainerNodes)?.Methods);
+    }
+
+    /// <summary>Applies each setting that differs from <paramref name="previous"/>.</summary>
+    public void ApplyTo(IResourceBuilder<RedisTopologyResource> topology, HandleSettings previous)
+    {
+        if (Image != previous.Image)
+        {
+            ApplyImage(topology, isUpgrade: previous.Image is null);
+        }
+
+        if (Password != previous.Password)
+        {
+            topology.Resource.PasswordParameter = Password;
+        }
+
+        if (Port != previous.Port)
+        {
+            ApplyPort(topology);
+        }
+
+        if (Data != previous.Data)
+        {
+            Data?.ApplyTo(topology);
+        }
+
+        if (Tls != previous.Tls && Tls is { } tls)
+        {
+            topology.WithTls(tls);
+        }
+
+        if (Lifetime != previous.Lifetime && Lifetime is not null)
+        {
+            topology.Resource.Annotations.Add(Lifetime);
+            topology.Resource.NodesInModel?.Reset();
+        }
+
+        if (ContainerMethod != previous.ContainerMethod && topology.Resource is { Publication: null, Settings.Runtime: RedisRuntime.Auto })
+        {
+            topology.WithRuntime(RedisRuntime.Container);
+        }
+    }
+
+    private static ContainerImage ImageOf(RedisResource redis)
+    {
+        var image = redis.Annotations.OfType<ContainerImageAnnotation>().Last();
+        var name = image switch
+        {
+            { Registry: null or "docker.io", Image: "library/redis" } => TopologySettings.RedisImage.Name,
+            { Registry: null } => image.Image,
+            _ => $"{image.Registry}/{image.Image}",
+        };
+        return image.SHA256 is { } digest ? new($"{name}@sha256", digest) : new(name, image.Tag ?? "latest");
+    }
+
+    private void ApplyImage(IResourceBuilder<RedisTopologyResource> topology, bool isUpgrade)
+    {
+        if (topology.Resource.Settings.RaftNode != true || Image!.Name.Contains("raftnode", StringComparison.OrdinalIgnoreCase))
+        {
+            topology.WithImage(Image!.Name, Image.Tag);
+        }
+        else if (!isUpgrade || !RaftNodeServer.IsOfRedis(Image.Name))
+        {
+            // The upgrade itself replaces a stock Redis image. Any other image was chosen for something that RaftNode doesn't have.
+            throw new DistributedApplicationException(
+                $"{topology.Resource.Name} runs RaftNode, so it can't use the image {Image}. Remove the call that sets the image. "
+                + "To run an image of RaftNode, call WithImage on the topology.");
+        }
+    }
+
+    private void ApplyPort(IResourceBuilder<RedisTopologyResource> topology)
+    {
+        // Test hosts replace fixed ports with free ones, as they do for AddRedis.
+        var port = topology.ApplicationBuilder.Configuration.GetValue<bool>(SecondStart.RandomPortsSetting) ? null : Port;
+        if (topology.Resource.Shape.HasMovingPrimary)
+        {
+            topology.Resource.Settings.RelayPort = port;
+        }
+        else
+        {
+            topology.WithHostPort(port);
+        }
+    }
+}

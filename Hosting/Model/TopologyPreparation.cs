@@ -1,0 +1,76 @@
+using Aspire.Hosting.Eventing;
+using Aspire.Hosting.Lifecycle;
+using Microsoft.Extensions.Logging;
+using RedisTopologies.Hosting.Encryption;
+using RedisTopologies.Hosting.Handles;
+using RedisTopologies.Hosting.Relay;
+using RedisTopologies.Hosting.Tools;
+
+namespace RedisTopologies.Hosting.Model;
+
+/// <summary>
+/// The step that completes the application model: it applies the calls that were made on <c>AddRedis</c> resources and creates the nodes.
+/// Aspire runs subscribers after the AppHost's code has finished and before anything else reads the model.
+/// </summary>
+internal sealed class TopologyPreparation(DistributedApplicationModel model, ILoggerFactory loggers)
+    : IDistributedApplicationEventingSubscriber
+{
+    public async Task SubscribeAsync(
+        IDistributedApplicationEventing eventing,
+        DistributedApplicationExecutionContext executionContext,
+        CancellationToken cancellationToken)
+    {
+        var logger = loggers.CreateLogger(HostingLog.Category);
+        var topologies = model.Resources.OfType<RedisTopologyResource>().ToArray();
+        foreach (var topology in topologies)
+        {
+            await (topology.Handle?.CompleteAsync(model, logger, cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
+            AnnotationRules.RejectUnsupported(topology, executionContext);
+        }
+
+        if (executionContext.IsPublishMode)
+        {
+            return;
+        }
+
+        foreach (var topology in topologies)
+        {
+            topology.NodesInModel!.Complete();
+            topology.Handle?.ImportData(logger);
+            if (topology.Plan!.Tls is { IsGenerated: true } tls)
+            {
+                ProgramTrust.Add(model, topology.Name, tls.Server);
+            }
+        }
+
+        RejectSharedPorts(topologies);
+        var hasContainers = model.Resources.Any(resource => resource.IsContainer() && resource is not IRedisNodeResource);
+        foreach (var topology in topologies)
+        {
+            // AddRedis changes its endpoint in a BeforeStartEvent handler if a developer certificate is trusted. This handler runs later.
+            eventing.Subscribe<BeforeStartEvent>((_, _) =>
+            {
+                topology.Primary = PrimaryEndpoint.Allocate(topology, topology.Handle?.Resource, hasContainers);
+                topology.Handle?.AddConnectionProperties();
+                return Task.CompletedTask;
+            });
+        }
+
+        AspireTools.Connect(model, eventing, [.. topologies.Where(topology => topology.Handle is not null)]);
+    }
+
+    /// <summary>Two servers on the same port would each wait for the other to exit.</summary>
+    private static void RejectSharedPorts(IEnumerable<RedisTopologyResource> topologies)
+    {
+        var ports = topologies.Where(topology => topology.StartProblem is null).SelectMany(topology => topology.Members
+            .SelectMany(node => node.Annotations.OfType<EndpointAnnotation>().Select(endpoint => (endpoint.Port, node.Name)))
+            .Append((Port: topology.Plan!.RelayPort, topology.Name)));
+        if (ports.GroupBy(one => one.Port, one => one.Name).FirstOrDefault(port => port.Key is not null && port.Count() > 1) is { } shared)
+        {
+            throw new DistributedApplicationException(
+                $"{string.Join(" and ", shared)} have the same port {shared.Key}: "
+                + "leave more room between the first ports of their topologies (WithPorts, WithHostPort or FirstPort), "
+                + "or start again where both are free ones.");
+        }
+    }
+}

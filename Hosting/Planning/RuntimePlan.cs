@@ -1,0 +1,62 @@
+using System.Net;
+using RedisTopologies.Hosting.Configuration;
+using RedisTopologies.Hosting.Encryption;
+using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Runtime;
+
+namespace RedisTopologies.Hosting.Planning;
+
+/// <summary>The way this machine would run a topology. Creating it probes the machine, but adds no resources and takes no ports.</summary>
+/// <param name="Decision">Whether the nodes are containers or processes.</param>
+/// <param name="Directory">The topology's directory.</param>
+/// <param name="Kept">The state that the previous run saved, or null.</param>
+/// <param name="AnnounceAddress">The address that the nodes announce to each other and to clients.</param>
+/// <param name="Tls">The TLS configuration, or null without TLS. It is lazy because deciding it can start a server.</param>
+internal sealed record RuntimePlan(
+    RuntimeDecision Decision, TopologyDirectory Directory, KeptState? Kept, IPAddress AnnounceAddress, Lazy<TlsPlan?> Tls)
+{
+    /// <summary>Whether the nodes keep running after the AppHost exits.</summary>
+    public bool IsPersistent { get; private init; }
+
+    /// <summary>Creates the plan from the current settings.</summary>
+    /// <exception cref="DistributedApplicationException">The settings conflict with each other or with the saved state.</exception>
+    public static RuntimePlan Make(RedisTopologyResource topology)
+    {
+        var settings = topology.Settings;
+        if (topology.SettingsProblem is { } problem)
+        {
+            throw new DistributedApplicationException($"{topology.Name}: {problem}");
+        }
+
+        var directory = new TopologyDirectory(settings.DataDirectory ?? topology.TemporaryPath, topology.Name, settings.KeepsData);
+        var kept = directory.ReadState(topology.Mode);
+        var decision = RuntimeDecision.Decide(settings, kept?.Runtime);
+        if (topology.RunsOnEitherServer && settings.Modules.Count == 0)
+        {
+            decision = decision.OrRaftNode(settings, program => Machine.ServerProgram(program).Problem);
+        }
+
+        var announced = settings.AnnounceAddress
+            ?? (decision.IsContainer ? AnnounceAddresses.ForContainers() : AnnounceAddresses.ForProcesses);
+        decision = decision with { Problem = decision.Problem ?? ProblemOf(topology, decision, announced) };
+        return new RuntimePlan(decision, directory, kept, announced, new(() => TlsPlan.Decide(topology, decision, announced)))
+        {
+            IsPersistent = NodeLifetime.IsPersistent(topology),
+        };
+    }
+
+    private static string? ProblemOf(RedisTopologyResource topology, RuntimeDecision decision, IPAddress announced)
+    {
+        if (decision.IsContainer)
+        {
+            return topology.Settings.AnnounceAddress is null && IPAddress.IsLoopback(announced) && topology.Shape.Nodes > 1
+                ? "this machine has no address at which containers reach each other: join a network, or set AnnounceAddress"
+                : null;
+        }
+
+        return topology.Settings.Modules.Find(module => !File.Exists(module)) is { } missing
+            ? $"the module {missing} doesn't exist on this machine, and the nodes run as processes. Install the module, or start a "
+                + "container runtime and use an image that includes it"
+            : null;
+    }
+}

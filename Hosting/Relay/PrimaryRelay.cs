@@ -1,0 +1,127 @@
+using System.Net;
+using System.Net.Sockets;
+using RedisLib;
+
+namespace RedisTopologies.Hosting.Relay;
+
+/// <summary>
+/// Gives a topology one address that always leads to its primary, for clients that know nothing about topologies. When the primary
+/// changes, the relay closes their connections, and they reach the new primary by reconnecting.
+/// </summary>
+internal sealed class PrimaryRelay : IAsyncDisposable
+{
+    /// <summary>The interval at which the primary is checked while clients are connected.</summary>
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>The longest time that a new client waits for a primary. Failovers take less than five seconds.</summary>
+    private static readonly TimeSpan PrimaryTimeout = TimeSpan.FromSeconds(15);
+
+    private readonly TcpRelay _relay;
+    private readonly PrimaryLocator _locator;
+    private readonly TimeProvider _time;
+    private readonly SemaphoreSlim _checking = new(1, 1);
+    private long _checksStarted;
+
+    public PrimaryRelay(PrimaryLocator locator, TimeProvider time)
+    {
+        _relay = new TcpRelay(FindPrimaryAsync);
+        _locator = locator;
+        _time = time;
+    }
+
+    /// <summary>Listens on the loopback addresses and, for containers, on one more address. Runs until the token is canceled.</summary>
+    /// <exception cref="SocketException">The port is in use.</exception>
+    public void Start(int port, IPAddress? containerAddress, CancellationToken cancellationToken)
+    {
+        _relay.Listen(new IPEndPoint(IPAddress.Loopback, port), cancellationToken);
+        if (containerAddress is not null)
+        {
+            _relay.Listen(new IPEndPoint(containerAddress, port), cancellationToken);
+        }
+
+        try
+        {
+            // Some clients resolve localhost to ::1 and don't fall back to IPv4.
+            _relay.Listen(new IPEndPoint(IPAddress.IPv6Loopback, port), cancellationToken);
+        }
+        catch (SocketException failure) when (failure.SocketErrorCode != SocketError.AddressAlreadyInUse)
+        {
+            // IPv6 is disabled on this machine.
+        }
+
+        _ = MonitorAsync(cancellationToken);
+    }
+
+    /// <summary>
+    /// Holds back requests while a planned failover runs. They never reach the old primary, so clients get no <c>READONLY</c> or
+    /// <c>MOVED</c> errors, and a request that is sent again after the reconnect runs only once.
+    /// </summary>
+    public async Task<T> PauseDuringAsync<T>(Func<Task<T>> failover, CancellationToken cancellationToken)
+    {
+        await CheckAsync(cancellationToken).ConfigureAwait(false);
+        _relay.Update(route => route with { IsPaused = true });
+        try
+        {
+            var result = await failover().ConfigureAwait(false);
+            await CheckAsync(cancellationToken).ConfigureAwait(false);
+            return result;
+        }
+        finally
+        {
+            _relay.Update(route => route with { IsPaused = false });
+        }
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _relay.Dispose();
+        return _locator.DisposeAsync();
+    }
+
+    private async Task MonitorAsync(CancellationToken cancellationToken)
+    {
+        using var timer = new PeriodicTimer(CheckInterval, _time);
+        while (await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false))
+        {
+            if (_relay.HasClients)
+            {
+                await CheckAsync(cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private async Task<RedisEndpoint?> FindPrimaryAsync(CancellationToken cancellationToken)
+    {
+        var start = _time.GetTimestamp();
+        await CheckAsync(cancellationToken).ConfigureAwait(false);
+        while (_time.GetElapsedTime(start) < PrimaryTimeout)
+        {
+            if (_relay.Route is { AcceptsClients: true } route)
+            {
+                return route.Target;
+            }
+
+            await Task.Delay(CheckInterval, _time, cancellationToken).ConfigureAwait(false);
+        }
+
+        return null;
+    }
+
+    /// <summary>Updates the route from a check that starts after this call. Concurrent callers share one check.</summary>
+    private async Task CheckAsync(CancellationToken cancellationToken)
+    {
+        var startedBefore = Volatile.Read(ref _checksStarted);
+        await _checking.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            if (Interlocked.CompareExchange(ref _checksStarted, startedBefore + 1, startedBefore) == startedBefore)
+            {
+                _relay.Update(await _locator.LocateAsync(cancellationToken).ConfigureAwait(false));
+            }
+        }
+        finally
+        {
+            _checking.Release();
+        }
+    }
+}

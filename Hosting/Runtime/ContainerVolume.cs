@@ -1,0 +1,57 @@
+using RedisTopologies.Hosting.Configuration;
+
+namespace RedisTopologies.Hosting.Runtime;
+
+/// <summary>Reads and writes the files in a volume through a short-lived container.</summary>
+/// <param name="name">The name of the volume.</param>
+/// <param name="image">An image that has a shell.</param>
+internal sealed class ContainerVolume(string name, ContainerImage image)
+{
+    private const string MountPath = NodeConfiguration.ContainerDataDirectory;
+
+    /// <summary>Long enough to pull the image or to copy several gigabytes.</summary>
+    private static readonly TimeSpan CommandTimeout = TimeSpan.FromMinutes(10);
+
+    /// <summary>Whether the volume exists.</summary>
+    /// <exception cref="IOException">The container runtime reported an error.</exception>
+    public static bool Exists(string name) =>
+        Run("volume", "ls", "--quiet").Split('\n', StringSplitOptions.TrimEntries).Contains(name, StringComparer.Ordinal);
+
+    /// <summary>Whether a running container has the volume mounted.</summary>
+    /// <inheritdoc cref="Exists"/>
+    public static bool IsInUse(string name) => Run("ps", "--quiet", "--filter", $"volume={name}").Length > 0;
+
+    /// <summary>Returns one line with the name, size and modification time of each file that matches the shell patterns.</summary>
+    /// <inheritdoc cref="Exists"/>
+    public string List(string patterns) => Run(
+        "run", "--rm", "--network", "none", "--volume", $"{name}:{MountPath}:ro", "--entrypoint", "/bin/sh", $"{image}",
+        "-c", $"cd {MountPath} && for file in {patterns}; do [ ! -f \"$file\" ] || stat -c '%n %s %Y' \"$file\" || exit; done");
+
+    /// <summary>Copies all files of the volume into a directory.</summary>
+    /// <inheritdoc cref="Exists"/>
+    public void CopyTo(string directory) => WithContainer(container => Run("cp", $"{container}:{MountPath}/.", directory));
+
+    /// <summary>Copies a directory into the volume, and creates the volume if necessary.</summary>
+    /// <inheritdoc cref="Exists"/>
+    public void CopyFrom(string directory) => WithContainer(container => Run("cp", directory, $"{container}:{MountPath}"));
+
+    private static string Run(params string[] arguments)
+    {
+        var command = Machine.ContainerRuntime.Command;
+        var result = BoundedProcess.Run(CommandTimeout, command, arguments);
+        return result.Succeeded ? result.Output : throw new IOException($"'{command} {arguments[0]}' failed: {result.Problem}");
+    }
+
+    private void WithContainer(Action<string> use)
+    {
+        var container = Run("create", "--volume", $"{name}:{MountPath}", "--entrypoint", "/bin/sh", $"{image}");
+        try
+        {
+            use(container);
+        }
+        finally
+        {
+            Run("rm", container);
+        }
+    }
+}

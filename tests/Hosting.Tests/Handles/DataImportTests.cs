@@ -1,0 +1,95 @@
+using RedisLib;
+using TestServers;
+
+namespace Hosting.Tests.Handles;
+
+public sealed class DataImportTests : IDisposable
+{
+    private readonly TemporaryDirectory _directory = new();
+
+    private string Snapshot => Path.Combine(_directory.Path, "dump.rdb");
+
+    [Fact]
+    public async Task The_snapshot_of_a_bind_mount_is_imported_once_and_left_unchanged()
+    {
+        await SaveAsync("first");
+        var original = await File.ReadAllBytesAsync(Snapshot);
+        foreach (var expected in (string[])["first", "second"])
+        {
+            await using var application = await TestApplication.BeginAsync(builder => Add(builder, RedisMode.MasterReplica));
+            await application.WaitUntilHealthyAsync("cache");
+            Assert.Equal(expected, (await application.RunAsync("cache-3", "GET", "key")).AsString());
+            await application.RunAsync("cache-1", "SET", "key", "second");
+        }
+
+        Assert.Equal(original, await File.ReadAllBytesAsync(Snapshot));
+
+        // The AppHost went back to a plain AddRedis, which wrote more data.
+        await SaveAsync("third");
+        Assert.Contains("already has different data of its own", await FailureAsync(RedisMode.MasterReplica), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(RedisMode.Raft, "WithMigrationFrom")]
+    [InlineData(RedisMode.Cluster, "redis-cli --cluster import")]
+    public async Task A_topology_that_cannot_load_the_files_stops_with_instructions(RedisMode mode, string instructions)
+    {
+        await SaveAsync("first");
+        Assert.Contains(instructions, await FailureAsync(mode), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_snapshot_from_a_newer_server_is_rejected_before_it_is_copied()
+    {
+        await File.WriteAllTextAsync(Snapshot, "REDIS0079");
+        Assert.Contains("can't load its RDB format 79", await FailureAsync(RedisMode.Sentinel), StringComparison.Ordinal);
+        Assert.Empty(Directory.GetDirectories(_directory.Path));
+    }
+
+    [ContainerTheory]
+    [InlineData(RedisRuntime.Container)]
+    [InlineData(RedisRuntime.Process)]
+    public async Task The_data_in_a_volume_is_imported(RedisRuntime runtime)
+    {
+        var volume = $"import-{Guid.NewGuid():N}";
+        var image = $"{ContainerEngine.Image}:{ContainerEngine.Tag}";
+        await ContainerEngine.RunAsync(
+            "run", "--rm", "--volume", $"{volume}:/data", image, "sh", "-c",
+            "redis-server --daemonize yes; until redis-cli set key kept; do :; done; redis-cli shutdown save");
+        try
+        {
+            for (var run = 0; run < 2; run++)
+            {
+                await using var application = await TestApplication.BeginAsync(builder => builder.AddRedis("cache")
+                    .WithImage(ContainerEngine.Image, ContainerEngine.Tag).WithDataVolume(volume)
+                    .WithReplication(
+                        topology => topology.WithRuntime(runtime).Resource.Settings.DataDirectory = _directory.Path, replicas: 1));
+                await application.WaitUntilHealthyAsync("cache");
+                Assert.Equal("kept", (await application.RunAsync("cache-2", "GET", "key")).AsString());
+            }
+        }
+        finally
+        {
+            await ContainerEngine.RunAsync("volume", "rm", "--force", volume, $"{volume}-cache-1", $"{volume}-cache-2");
+        }
+    }
+
+    public void Dispose() => _directory.Dispose();
+
+    private void Add(IDistributedApplicationBuilder builder, RedisMode mode) =>
+        TestTopologies.Upgrade(builder.AddRedis("cache").WithDataBindMount(_directory.Path), mode);
+
+    private async Task<string> FailureAsync(RedisMode mode)
+    {
+        var builder = TestApplication.NewBuilder();
+        Add(builder, mode);
+        return (await Assert.ThrowsAsync<DistributedApplicationException>(builder.PrepareAsync)).Message;
+    }
+
+    private async Task SaveAsync(string value)
+    {
+        await using var server = await RedisProcess.StartAsync("repl-diskless-sync-delay 0");
+        await Tool.RunAsync("redis-cli", ["-p", $"{server.Endpoint.Port}", "set", "key", value]);
+        await Tool.RunAsync("redis-cli", ["-p", $"{server.Endpoint.Port}", "--rdb", Snapshot]);
+    }
+}

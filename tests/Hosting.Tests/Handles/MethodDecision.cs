@@ -1,0 +1,49 @@
+namespace Hosting.Tests.Handles;
+
+/// <summary>The expected outcome of one of Aspire's extension methods on a topology.</summary>
+/// <param name="OnRedis">Calls the method on an <c>AddRedis</c> resource.</param>
+/// <param name="OnTopology">Calls it on a topology, or null if it doesn't compile there.</param>
+internal sealed record MethodDecision(
+    Action<IResourceBuilder<RedisResource>> OnRedis, Action<IResourceBuilder<RedisTopologyResource>>? OnTopology = null)
+{
+    /// <summary>Checks that the call took effect, or null if the call must fail.</summary>
+    public Func<PreparedTopology, Task<bool>>? Effect { get; private init; }
+
+    /// <summary>The advice that the error must contain, or null if the call must work.</summary>
+    public string? Message { get; private init; }
+
+    public bool IsForPublishing { get; private init; }
+
+    public MethodDecision Works(Func<PreparedTopology, bool> effect) => WorksAsync(prepared => Task.FromResult(effect(prepared)));
+
+    public MethodDecision WorksAsync(Func<PreparedTopology, Task<bool>> effect) => this with { Effect = effect };
+
+    public MethodDecision Fails(string message) => this with { Message = message };
+
+    public MethodDecision WhenPublished() => this with { IsForPublishing = true };
+}
+
+/// <summary>A topology whose application is about to start.</summary>
+internal sealed record PreparedTopology(RedisTopologyResource Topology, IDistributedApplicationBuilder Builder, IServiceProvider Services)
+{
+    /// <summary>Whether a callback has called <see cref="MethodDecisions.Mark"/>.</summary>
+    public bool IsMarked => Builder.Configuration[nameof(IsMarked)] is not null;
+
+    public bool Has<T>(Func<T, bool>? matches = null) => Topology.Annotations.OfType<T>().Any(matches ?? (_ => true));
+
+    public bool DataNodesHave<T>(Func<T, bool>? matches = null) =>
+        Topology.DataNodes.All(node => node.Annotations.OfType<T>().Any(matches ?? (_ => true)));
+
+    public bool HasCommand(string name) => Has<ResourceCommandAnnotation>(command => command.Name == name);
+
+    public Task<Dictionary<string, object>> VariablesOfAsync(string resource) =>
+        Builder.Resources.Single(one => one.Name == resource).VariablesAsync(Builder.ExecutionContext);
+
+    /// <summary>Raises an event of the topology and returns whether the AppHost's handler ran.</summary>
+    public async Task<bool> HandlesAsync<T>(T raised)
+        where T : Aspire.Hosting.Eventing.IDistributedApplicationEvent
+    {
+        await Builder.Eventing.PublishAsync(raised).WaitAsync(TimeSpan.FromSeconds(30));
+        return IsMarked;
+    }
+}

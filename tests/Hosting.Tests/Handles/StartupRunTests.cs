@@ -1,0 +1,121 @@
+using System.Collections.Concurrent;
+using RedisLib;
+using RedisTopologies.Hosting.Commands;
+using TestServers;
+
+// The tests cover Aspire's experimental lifetimes and terminals.
+#pragma warning disable ASPIREPERSISTENCE001, ASPIRETERMINAL001
+
+namespace Hosting.Tests.Handles;
+
+public sealed class StartupRunTests
+{
+    [Fact]
+    public async Task Nodes_start_only_when_the_topology_may_and_events_reach_the_handle()
+    {
+        var events = new ConcurrentQueue<string>();
+        Task Record(string name)
+        {
+            events.Enqueue(name);
+            return Task.CompletedTask;
+        }
+
+        await using var application = await TestApplication.BeginAsync(builder =>
+        {
+            builder.AddRedisServer("usual").WithRuntime(RedisRuntime.Process);
+            builder.AddRedisServer("manual").WithRuntime(RedisRuntime.Process).WithExplicitStart();
+            var seed = builder.AddExecutable("seed", "true", ".").WithExplicitStart();
+            TestTopologies.Upgrade(builder.AddRedis("seeded").WaitForCompletion(seed), RedisMode.MasterReplica)
+                .WithUrl($"http://localhost/{builder.AddParameter("page", "own")}")
+                .OnConnectionStringAvailable((_, _, _) => Record("connection string"))
+                .OnBeforeResourceStarted((_, _, _) => Record("starting"))
+                .OnResourceReady((_, _, _) => Record("ready"))
+                .OnResourceStopped((_, _, _) => Record("stopped"));
+        });
+
+        await application.WaitUntilHealthyAsync("usual");
+        Assert.Equal(KnownResourceStates.NotStarted, await application.StateAsync("manual"));
+        Assert.Equal(KnownResourceStates.Waiting, await application.StateAsync("seeded"));
+        await Assert.ThrowsAnyAsync<RedisException>(() => application.RunAsync("manual-1", "PING"));
+        await Assert.ThrowsAnyAsync<RedisException>(() => application.RunAsync("seeded-1", "PING"));
+
+        await application.ExecuteAsync("seed", KnownResourceCommands.StartCommand);
+        await application.ExecuteAsync("manual", KnownResourceCommands.StartCommand);
+        await application.WaitUntilHealthyAsync("seeded");
+        await application.WaitForAsync("seeded", row => row.Urls.Any(url => url is { Url: "http://localhost/own", IsInactive: false }));
+        await application.ExecuteAsync("seeded", KnownResourceCommands.StopCommand);
+        await Eventually.Is(() => events.Count == 4);
+        Assert.Equal(["connection string", "starting", "ready", "stopped"], events);
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task A_topology_whose_dependency_failed_can_be_started_after_the_fix()
+    {
+        using var directory = new TemporaryDirectory();
+        await using var application = await TestApplication.BeginAsync(builder => builder.AddRedisServer("cache")
+            .WithRuntime(RedisRuntime.Process).WaitForCompletion(builder.AddExecutable("seed", "test", directory.Path, "-e", "fixed")));
+        await application.WaitForStateAsync("cache-1", KnownResourceStates.FailedToStart);
+
+        await File.WriteAllTextAsync(Path.Combine(directory.Path, "fixed"), "");
+        await application.ExecuteAsync("seed", KnownResourceCommands.StartCommand);
+        await application.WaitForAsync("seed", row => row.ExitCode == 0);
+        await application.ExecuteAsync("cache", KnownResourceCommands.StartCommand);
+    }
+
+    [Theory]
+    [Trait("Duration", "Long")]
+    [InlineData(RedisMode.Sentinel)]
+    [InlineData(RedisMode.Raft)]
+    public async Task Persistent_nodes_outlive_the_AppHost_and_restart_when_a_setting_changes(RedisMode mode)
+    {
+        using var directory = new TemporaryDirectory();
+        var name = $"c{Guid.NewGuid():N}"[..12];
+        var runs = new List<int[]>();
+        try
+        {
+            foreach (var memory in (string[])["100mb", "100mb", "200mb"])
+            {
+                await using var application = await TestApplication.BeginAsync(builder => TestTopologies
+                    .Upgrade(builder.AddRedis(name, password: builder.AddParameter("password", TestApplication.Password)), mode)
+                    .WithPersistentLifetime().WithArgs("--maxmemory", memory).AsTopology().WithTls().WithDataDirectory(directory.Path));
+                await application.WaitUntilHealthyAsync(name);
+                var topology = application.Resource<RedisTopologyResource>(name);
+                runs.Add(
+                    await Task.WhenAll(topology.DataNodes.Concat(topology.Sentinels).Select(node => ProcessIdAsync(application, node))));
+                await using var client = await Relay.PlainClient.ConnectAsync(topology);
+                Assert.Equal(runs.Count, (await client.ExecuteAsync(RedisCommand.Create("INCR", "runs"))).AsInt64());
+                await application.ExecuteAsync(name, "fail-over");
+            }
+
+            Assert.Equal(runs[0], runs[1]);
+            Assert.Empty(runs[2][..3].Intersect(runs[1]));
+        }
+        finally
+        {
+            foreach (var id in runs.SelectMany(ids => ids).Distinct().Where(id => Directory.Exists($"/proc/{id}")))
+            {
+                Signals.Send(id, Signals.Kill);
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_repl_command_line_connects_and_authenticates(bool tls)
+    {
+        await using var application = await TestApplication.StartAsync(builder => builder.AddRedisServer("cache").WithTls(tls).WithRepl());
+        var options = await ReplCommand.LaunchOptionsAsync(
+            application.Resource<IRedisNodeResource>("cache-1"), application.Services, application.Deadline);
+
+        string[] variables = [.. options.EnvironmentVariables.Select(variable => $"{variable.Key}={variable.Value}")];
+        Assert.Equal(
+            "OK", (await Tool.RunAsync("env", [.. variables, options.Executable, .. options.Arguments], input: "set a b\n")).Trim());
+        await application.ExecuteAsync("cache", "repl");
+    }
+
+    private static async Task<int> ProcessIdAsync(TestApplication application, IRedisNodeResource node) => int.Parse(
+        RedisTopologies.Hosting.Figures.ReplyFields.OfInfo(await application.RunAsync(node.Name, "INFO", "server"))["process_id"],
+        System.Globalization.CultureInfo.InvariantCulture);
+}

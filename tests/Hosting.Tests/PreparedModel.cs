@@ -1,0 +1,43 @@
+using Aspire.Hosting.Lifecycle;
+using Microsoft.Extensions.DependencyInjection;
+using RedisTopologies.Hosting.Planning;
+
+namespace Hosting.Tests;
+
+/// <summary>Takes an application through the steps that precede its start, without starting the orchestrator.</summary>
+internal static class PreparedModel
+{
+    public static async Task<DistributedApplication> PrepareAsync(this IDistributedApplicationBuilder builder)
+    {
+        var application = builder.Build();
+        foreach (var subscriber in application.Services.GetServices<IDistributedApplicationEventingSubscriber>()
+            .Where(subscriber => subscriber.GetType().Assembly == typeof(RedisTopologyResource).Assembly))
+        {
+            await subscriber.SubscribeAsync(builder.Eventing, builder.ExecutionContext, CancellationToken.None);
+        }
+
+        var model = application.Services.GetRequiredService<DistributedApplicationModel>();
+        await builder.Eventing.PublishAsync(new BeforeStartEvent(application.Services, model));
+        return application;
+    }
+
+    /// <summary>Creates the nodes and returns their plan.</summary>
+    public static TopologyPlan CreatePlan(this RedisTopologyResource topology) => topology.NodesInModel!.Create().Plan;
+
+    /// <summary>Runs the resource's environment callbacks and returns the values unresolved.</summary>
+    public static async Task<Dictionary<string, object>> VariablesAsync(
+        this IResource resource, DistributedApplicationExecutionContext mode)
+    {
+        var context = new EnvironmentCallbackContext(mode, resource);
+        foreach (var annotation in resource.Annotations.OfType<EnvironmentCallbackAnnotation>())
+        {
+            await annotation.Callback(context);
+        }
+
+        return context.EnvironmentVariables;
+    }
+
+    /// <summary>Returns the value of one variable as a process on this machine would get it.</summary>
+    public static async Task<string?> ValueAsync(this Dictionary<string, object> variables, string name) =>
+        variables[name] as string ?? await ((IValueProvider)variables[name]).GetValueAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(30));
+}
