@@ -7,81 +7,58 @@ using RedisTopologies.Hosting.Publishing.Omissions;
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
 /// <summary>
-/// Writes the entries of azd's manifest, and the Bicep files beside it. Where all topologies are managed or existing ones, azd makes the
-/// environment of the programs. Servers of the application's own need one with a network, which is made here then, and all programs run in
-/// it.
+/// Writes the manifest entries and Bicep files that azd deploys. If every topology is a managed Redis or an existing server, azd generates
+/// the Container Apps environment. If a topology has its own nodes, the nodes and all apps run in an <see cref="AzureEnvironment"/>.
 /// </summary>
 internal static class AzureManifest
 {
-    private const string BicepType = "azure.bicep.v0";
     private const string ManagedFile = "managed-redis.bicep";
 
-    public static async Task WriteAsync(RedisTopologyResource topology, ManifestPublishingContext context)
+    /// <summary>Writes a topology's manifest entry.</summary>
+    public static Task WriteAsync(RedisTopologyResource topology, ManifestPublishingContext context)
     {
         var publication = topology.Publication!;
-        if (publication.Existing is not null)
+        var hasOwnEnvironment = NeedsOwnEnvironment(context.ExecutionContext.Services.GetRequiredService<DistributedApplicationModel>());
+        if (publication.Managed is { } managed)
         {
-            context.Writer.WriteString("type", "value.v0");
-            context.WriteConnectionString(topology);
+            return WriteManagedAsync(topology, managed, hasVault: !hasOwnEnvironment, context);
         }
-        else if (publication.Managed is { } managed)
-        {
-            var hasVault = !HasOwnServers(context.ExecutionContext.Services);
-            await WriteFileAsync(context, ManagedFile, BicepText.Read(ManagedFile)).ConfigureAwait(false);
-            WriteEntry(
-                context,
-                ManagedFile,
-                hasVault
-                    ? topology.ConnectionStringExpression.ValueExpression
-                    : $"{new ManagedRedisValue(topology, ManagedRedisValue.HostName).ValueExpression}:{ManagedRedis.Port},ssl=true",
-                [
-                    new("topology", topology.Name),
-                    new("clusteringPolicy", managed.ClusteringPolicy),
-                    .. hasVault
-                        ? [new KeyValuePair<string, string>("keyVaultName", string.Empty)]
-                        : Array.Empty<KeyValuePair<string, string>>(),
-                ]);
-        }
-        else
-        {
-            var deployment = TopologyDeployment.Of(topology);
-            var parameters = new BicepParameters();
-            await WriteFileAsync(context, $"{topology.Name}.bicep", NodeApps.Write(deployment, parameters)).ConfigureAwait(false);
-            foreach (var secret in deployment.Secrets.Values)
-            {
-                context.TryAddDependentResources(secret);
-            }
 
-            if (topology.Settings.Image is null)
-            {
-                context.TryAddDependentResources(NodeApps.ImageParameterOf(topology));
-            }
-
-            WriteEntry(context, $"{topology.Name}.bicep", topology.ConnectionStringExpression.ValueExpression, parameters.Values);
+        if (publication.HasOwnServers && hasOwnEnvironment)
+        {
+            return WriteNodesAsync(topology, context);
         }
+
+        // The servers already exist, or a compute environment publishes the nodes.
+        context.Writer.WriteString("type", "value.v0");
+        context.WriteConnectionString(topology);
+        return Task.CompletedTask;
     }
 
-    /// <summary>Gives the programs of an application with servers of its own the environment in which those are.</summary>
-    /// <exception cref="DistributedApplicationException">A topology can not be had as container apps.</exception>
+    /// <summary>Adds the environment that the nodes need, and deploys all apps to it.</summary>
+    /// <remarks>
+    /// All checks belong here. If an exception is thrown while the manifest is being written, the AppHost still exits with 0, and azd
+    /// reports invalid JSON instead of the error.
+    /// </remarks>
+    /// <exception cref="DistributedApplicationException">A topology or an app can't run in Azure Container Apps.</exception>
     public static async Task PrepareAsync(BeforeStartEvent starting, CancellationToken cancellationToken)
     {
-        var log = new PublicationLog(
-            starting.Services.GetRequiredService<ILoggerFactory>().CreateLogger(HostingLog.Category),
-            HasOwnServers(starting.Services) ? PublishingTargets.ContainerApps : PublishingTargets.Azd);
-
-        // An environment of Aspire's publishes the programs by its own rules.
-        if (!starting.Model.Resources.OfType<IComputeEnvironmentResource>().Any())
+        var model = starting.Model;
+        if (HasComputeEnvironment(model))
         {
-            ResourceOmissions.Report(starting.Model, log);
+            return;
         }
 
+        var log = new PublicationLog(
+            starting.Services.GetRequiredService<ILoggerFactory>().CreateLogger(HostingLog.Category),
+            NeedsOwnEnvironment(model) ? PublishingTargets.ContainerApps : PublishingTargets.Azd);
+        ResourceOmissions.Report(model, log);
         if (log.Target == PublishingTargets.Azd)
         {
             return;
         }
 
-        foreach (var topology in starting.Model.Resources.OfType<RedisTopologyResource>()
-            .Where(topology => topology.Publication!.HasOwnServers))
+        foreach (var topology in TopologiesWithNodes(model))
         {
             if (topology.ContainerAppsProblem is { } problem)
             {
@@ -89,28 +66,83 @@ internal static class AzureManifest
             }
 
             DemandNames(TopologyDeployment.Of(topology).Groups.SelectMany(group => group.Nodes));
+            RaftNodeImage.Validate(topology, starting.Services);
         }
 
-        var environment = new AzureEnvironment();
-        environment.Annotations.Add(new ManifestPublishingCallbackAnnotation(async context =>
-        {
-            await WriteFileAsync(context, AzureEnvironment.File, BicepText.Read(AzureEnvironment.File)).ConfigureAwait(false);
-            WriteEntry(context, AzureEnvironment.File, connectionString: null, [new("userPrincipalId", string.Empty)]);
-        }));
-        var services = await new ProgramReader(starting.Services, log).ReadAsync(starting.Model, cancellationToken).ConfigureAwait(false);
+        var services = await new ProgramReader(starting.Services, log).ReadAsync(model, cancellationToken).ConfigureAwait(false);
         DemandNames(services.Select(service => service.HostName));
         foreach (var service in services)
         {
-            var annotations = starting.Model.Resources.Single(resource => resource.Name == service.Name).Annotations;
+            var annotations = model.Resources.Single(resource => resource.Name == service.Name).Annotations;
             annotations.Add(new DeploymentTargetAnnotation(TargetOf(service, log)));
             annotations.Add(new EnvironmentCallbackAnnotation(context => RemoveVaultSecrets(context.EnvironmentVariables)));
         }
 
-        starting.Model.Resources.Add(environment);
+        AzureEnvironment.AddTo(model, log);
+    }
+
+    private static bool HasComputeEnvironment(DistributedApplicationModel model) =>
+        model.Resources.OfType<IComputeEnvironmentResource>().Any();
+
+    private static bool NeedsOwnEnvironment(DistributedApplicationModel model) =>
+        !HasComputeEnvironment(model) && TopologiesWithNodes(model).Any();
+
+    private static IEnumerable<RedisTopologyResource> TopologiesWithNodes(DistributedApplicationModel model) =>
+        model.Resources.OfType<RedisTopologyResource>().Where(topology => topology.Publication!.HasOwnServers);
+
+    /// <summary>For an empty <c>keyVaultName</c>, azd creates a vault, but only along with its own environment.</summary>
+    private static Task WriteManagedAsync(
+        RedisTopologyResource topology, ManagedRedis managed, bool hasVault, ManifestPublishingContext context)
+    {
+        List<KeyValuePair<string, string>> parameters = [new("topology", topology.Name), new("clusteringPolicy", managed.ClusteringPolicy)];
+        if (hasVault)
+        {
+            parameters.Add(new("keyVaultName", string.Empty));
+        }
+
+        var connectionString = hasVault
+            ? topology.ConnectionStringExpression.ValueExpression
+            : $"{new ManagedRedisValue(topology, ManagedRedisValue.HostName).ValueExpression}:{ManagedRedis.Port},ssl=true";
+        return BicepEntry.WriteAsync(context, ManagedFile, BicepText.Read(ManagedFile), parameters, connectionString);
     }
 
     /// <summary>
-    /// This environment has no key vault for the manifest to refer to. The program gets these variables from its Bicep file.
+    /// Nodes with a prebuilt image are infrastructure, which <c>azd provision</c> updates. azd builds images only for services, so
+    /// otherwise the topology is a service, which <c>azd deploy</c> updates. Both create the same Azure resources.
+    /// </summary>
+    private static async Task WriteNodesAsync(RedisTopologyResource topology, ManifestPublishingContext context)
+    {
+        var isBuilt = RaftNodeImage.IsBuiltFor(topology, context.ExecutionContext.Services);
+        var deployment = TopologyDeployment.Of(topology);
+        var parameters = new BicepParameters();
+        var (file, text) = ($"{topology.Name}.bicep", NodeApps.Write(deployment, isBuilt, parameters));
+        var connectionString = topology.ConnectionStringExpression.ValueExpression;
+        foreach (var secret in deployment.Secrets.Values)
+        {
+            context.TryAddDependentResources(secret);
+        }
+
+        if (isBuilt)
+        {
+            context.Writer.WriteString("type", "container.v1");
+            context.Writer.WriteString("connectionString", connectionString);
+            await RaftNodeImage.WriteBuildAsync(context).ConfigureAwait(false);
+            context.Writer.WriteStartObject("deployment");
+            await BicepEntry.WriteAsync(context, file, text, parameters.Values).ConfigureAwait(false);
+            context.Writer.WriteEndObject();
+            return;
+        }
+
+        if (topology.Settings.Image is null)
+        {
+            context.TryAddDependentResources(RaftNodeImage.ParameterOf(topology));
+        }
+
+        await BicepEntry.WriteAsync(context, file, text, parameters.Values, connectionString).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Removes the variables that refer to azd's key vault, which doesn't exist in this environment. The app's Bicep file sets them.
     /// </summary>
     private static void RemoveVaultSecrets(Dictionary<string, object> variables)
     {
@@ -133,44 +165,14 @@ internal static class AzureManifest
 
     private static AzureProgram TargetOf(PublishedService service, PublicationLog log)
     {
+        var parameters = new BicepParameters();
+        var text = ProgramApp.Write(service, parameters, log);
         var target = new AzureProgram($"{service.Name}-app");
-        target.Annotations.Add(new ManifestPublishingCallbackAnnotation(async context =>
-        {
-            var parameters = new BicepParameters();
-            var text = ProgramApp.Write(service, parameters, log);
-            await WriteFileAsync(context, $"{service.Name}.bicep", text).ConfigureAwait(false);
-            WriteEntry(context, $"{service.Name}.bicep", connectionString: null, parameters.Values);
-        }));
+        target.Annotations.Add(new ManifestPublishingCallbackAnnotation(
+            context => BicepEntry.WriteAsync(context, $"{service.Name}.bicep", text, parameters.Values)));
         return target;
     }
 
-    private static bool HasOwnServers(IServiceProvider services) =>
-        services.GetRequiredService<DistributedApplicationModel>().Resources.OfType<RedisTopologyResource>()
-            .Any(topology => topology.Publication!.HasOwnServers);
-
-    private static void WriteEntry(
-        ManifestPublishingContext context, string file, string? connectionString, IEnumerable<KeyValuePair<string, string>> parameters)
-    {
-        context.Writer.WriteString("type", BicepType);
-        if (connectionString is not null)
-        {
-            context.Writer.WriteString("connectionString", connectionString);
-        }
-
-        context.Writer.WriteString("path", file);
-        context.Writer.WriteStartObject("params");
-        foreach (var (name, value) in parameters)
-        {
-            context.Writer.WriteString(name, value);
-        }
-
-        context.Writer.WriteEndObject();
-    }
-
-    private static Task WriteFileAsync(ManifestPublishingContext context, string name, string text) =>
-        File.WriteAllTextAsync(
-            Path.Combine(Path.GetDirectoryName(Path.GetFullPath(context.ManifestPath))!, name), text, context.CancellationToken);
-
-    /// <summary>The deployment of a program.</summary>
+    /// <summary>The deployment target of an app.</summary>
     private sealed class AzureProgram(string name) : Resource(name);
 }

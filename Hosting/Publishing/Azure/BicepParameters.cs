@@ -2,19 +2,25 @@ using System.Text;
 
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
-/// <summary>The parameters of a Bicep file, and what the manifest has azd fill in for them.</summary>
+/// <summary>The parameters of a Bicep file, and the manifest expressions from which azd takes their values.</summary>
 internal sealed class BicepParameters
 {
-    private readonly SortedDictionary<string, (string Expression, bool IsSecret)> _parameters = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, Parameter> _parameters = new(StringComparer.Ordinal);
 
     public IEnumerable<KeyValuePair<string, string>> Values =>
         _parameters.Select(parameter => KeyValuePair.Create(parameter.Key, parameter.Value.Expression));
 
-    /// <summary>The name of the parameter that has the value of an expression of the manifest.</summary>
-    public string Of(string expression, bool isSecret = false)
+    /// <summary>Declares a parameter for a manifest expression and returns its name.</summary>
+    /// <param name="expression">The manifest expression, such as <c>{cache-password.value}</c>.</param>
+    /// <param name="isSecret">Whether Azure must keep the value out of the deployment history.</param>
+    /// <param name="defaultValue">
+    /// A Bicep expression, or null for a required parameter. azd may combine a new Bicep file with a parameter file that
+    /// <c>azd infra gen</c> saved earlier, so a parameter that this package adds to every app needs a default.
+    /// </param>
+    public string Of(string expression, bool isSecret = false, string? defaultValue = null)
     {
         var name = BicepText.Identifier(expression);
-        _parameters[name] = (expression, isSecret || (_parameters.TryGetValue(name, out var known) && known.IsSecret));
+        _parameters[name] = new(expression, isSecret || _parameters.GetValueOrDefault(name) is { IsSecret: true }, defaultValue);
         return name;
     }
 
@@ -22,11 +28,14 @@ internal sealed class BicepParameters
     public override string ToString()
     {
         var text = new StringBuilder("param location string = resourceGroup().location\n");
-        foreach (var (name, (_, isSecret)) in _parameters)
+        foreach (var (name, (_, isSecret, defaultValue)) in _parameters)
         {
-            text.Append(isSecret ? "@secure()\n" : string.Empty).Append("param ").Append(name).Append(" string\n");
+            text.Append(isSecret ? "@secure()\n" : string.Empty).Append("param ").Append(name).Append(" string")
+                .Append(defaultValue is null ? "\n" : $" = {defaultValue}\n");
         }
 
         return text.ToString();
     }
+
+    private sealed record Parameter(string Expression, bool IsSecret, string? DefaultValue);
 }

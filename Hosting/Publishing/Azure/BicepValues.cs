@@ -5,6 +5,12 @@ namespace RedisTopologies.Hosting.Publishing.Azure;
 /// <summary>Writes the values of one program as expressions of Bicep, and collects the declarations that they need.</summary>
 internal sealed class BicepValues(BicepParameters parameters)
 {
+    /// <summary>
+    /// azd resolves a parameter that is only a Key Vault reference to the secret's URL. It reads the secret's value when the reference is
+    /// part of a longer string, so this prefix is added in the manifest and removed in Bicep.
+    /// </summary>
+    private const string VaultValuePrefix = "value:";
+
     private readonly SortedSet<string> _caches = new(StringComparer.Ordinal);
 
     /// <summary>The managed caches whose access keys the expressions ask of Azure, so that the keys stand in no file.</summary>
@@ -13,6 +19,19 @@ internal sealed class BicepValues(BicepParameters parameters)
     public static bool IsSecret(PublishedValue value) => value.Parts.Any(IsSecret);
 
     public string Write(PublishedValue value) => value.Parts is [not string and var only] ? Write(only) : $"'{Interpolate(value.Parts)}'";
+
+    /// <summary>Returns the properties that give a container app secret its value.</summary>
+    /// <param name="value">The value.</param>
+    /// <param name="identity">The Bicep expression for the identity that reads from Key Vault.</param>
+    public string WriteSecret(PublishedValue value, string identity) => value.Parts is [var only] && VaultReferenceOf(only) is { } reference
+        ? $"keyVaultUrl: {parameters.Of(reference)}, identity: {identity}"
+        : $"value: {Write(value)}";
+
+    /// <summary>Returns the manifest expression of a Key Vault secret, such as <c>{vault.secrets.key}</c>, or null.</summary>
+    private static string? VaultReferenceOf(object part) =>
+        part is IManifestExpressionProvider { ValueExpression: var expression } && expression.Split('.') is [_, "secrets", _]
+            ? expression
+            : null;
 
     /// <summary>A value of an unknown kind, such as one from a key vault, counts as a secret.</summary>
     private static bool IsSecret(object part) => part is UriPart encoded
@@ -34,6 +53,8 @@ internal sealed class BicepValues(BicepParameters parameters)
         UriPart encoded => $"uriComponent({Write(encoded.Part)})",
         IngressDomain => parameters.Of(AzureEnvironment.Domain),
         ManagedRedisValue { IsSecret: true } secret => Write(secret),
+        _ when VaultReferenceOf(part) is { } reference =>
+            $"skip({parameters.Of(VaultValuePrefix + reference, isSecret: true)}, {VaultValuePrefix.Length})",
         _ => parameters.Of(((IManifestExpressionProvider)part).ValueExpression, IsSecret(part)),
     };
 

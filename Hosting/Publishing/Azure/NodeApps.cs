@@ -3,31 +3,45 @@ using RedisTopologies.Hosting.Configuration;
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
 /// <summary>
-/// Writes the container apps of a group of nodes: one for each, since replicas of one app have neither names nor folders of their own.
+/// Writes the Bicep file for a topology's nodes. Each node is a separate container app, because the replicas of one app have neither stable
+/// names nor their own storage. Deployed data is found by the names of the shares, so those names must never change.
 /// </summary>
 internal static class NodeApps
 {
-    /// <summary>A container app has the names of its secrets in small letters.</summary>
+    /// <summary>Returns the name of the secret behind an environment variable. Secret names must be lowercase.</summary>
     private static string SecretOf(string variable) => variable.ToLowerInvariant().Replace('_', '-');
 
-    /// <summary>The parameter by which azd asks for the image of servers that have no public one.</summary>
-    public static ParameterResource ImageParameterOf(RedisTopologyResource topology) =>
-        new($"{topology.Name}-image", _ => topology.Settings.PublishedImage.ToString());
+    private static string ImageOf(RedisTopologyResource topology, bool isBuilt, BicepParameters parameters) =>
+        isBuilt ? parameters.Of($"{{{topology.Name}.containerImage}}")
+        : topology.Settings.Image is null ? parameters.Of(RaftNodeImage.ParameterOf(topology).ValueExpression)
+        : BicepText.Quote(topology.Settings.PublishedImage.ToString());
 
-    /// <summary>The apps of one group; the names of what is declared begin with that of the group.</summary>
-    private static string Write(TopologyDeployment topology, NodeGroup group, BicepParameters parameters)
+    /// <summary>Returns the lines that let an app pull from the environment's registry: its identity, and its configuration.</summary>
+    private static (string Identity, string Configuration) RegistryAccess(BicepParameters parameters)
+    {
+        var (registry, identity) = (parameters.Of(AzureEnvironment.Registry), parameters.Of(AzureEnvironment.IdentityId));
+        return (
+            $"  identity: {{ type: 'UserAssigned', userAssignedIdentities: {{ '${{{identity}}}': {{}} }} }}\n",
+            $"      registries: [{{ server: {registry}, identity: {identity} }}]\n"
+            + "      // The identity only pulls the image. The node can't use the roles that the apps have.\n"
+            + $"      identitySettings: [{{ identity: {identity}, lifecycle: 'None' }}]\n");
+    }
+
+    /// <summary>Writes the apps of one group. Every Bicep identifier starts with the group's name.</summary>
+    private static string Write(TopologyDeployment topology, NodeGroup group, bool isBuilt, BicepParameters parameters)
     {
         var name = BicepText.Identifier(group.Name);
         var secrets = topology.Secrets.Select(secret =>
             (Variable: secret.Key, Value: parameters.Of(secret.Value.ValueExpression, isSecret: true))).ToArray();
         var ports = group.Ports;
+        var image = ImageOf(topology.Topology, isBuilt, parameters);
+        var (identityLine, registryLines) = isBuilt ? RegistryAccess(parameters) : (string.Empty, string.Empty);
+        var secretLines = string.Concat(secrets.Select(secret => $"  {{ name: '{SecretOf(secret.Variable)}', value: {secret.Value} }}\n"));
 
-        // An image that its operator builds is in a registry that only azd knows.
-        var image = topology.Topology.Settings.Image is null
-            ? parameters.Of($"{{{ImageParameterOf(topology.Topology).Name}.value}}")
-            : BicepText.Quote(group.Image);
-        var secretLines = string.Concat(
-            secrets.Select(secret => $"        {{ name: '{SecretOf(secret.Variable)}', value: {secret.Value} }}\n"));
+        // RaftNode exports to the OTLP endpoint that the environment provides. redis-server has no exporter.
+        var telemetryLine = topology.Topology.Settings.RaftNode == true
+            ? "            { name: 'OTEL_SERVICE_NAME', value: node }\n"
+            : string.Empty;
         var busLine = ports.BusPort is { } bus
             ? $"        additionalPortMappings: [{{ external: false, targetPort: {bus}, exposedPort: {bus} }}]\n"
             : string.Empty;
@@ -39,6 +53,9 @@ internal static class NodeApps
 
             var {{name}}_nodes = [{{string.Join(", ", group.Nodes.Select(BicepText.Quote))}}]
             var {{name}}_script = {{BicepText.QuoteLines(group.Script)}}
+            var {{name}}_secrets = [
+            {{secretLines}}  { name: 'script', value: {{name}}_script }
+            ]
 
             resource {{name}}_shares 'Microsoft.Storage/storageAccounts/fileServices/shares@2024-01-01' = [for node in {{name}}_nodes: {
               parent: files
@@ -46,7 +63,7 @@ internal static class NodeApps
               properties: {
                 enabledProtocols: 'NFS'
                 rootSquash: 'NoRootSquash'
-                // The least that a premium share can have, in GiB.
+                // The minimum size of a premium share, in GiB.
                 shareQuota: 100
               }
             }]
@@ -66,18 +83,16 @@ internal static class NodeApps
               ]
             }]
 
-            // One after the other: each hands over to those that run.
+            // Update one node at a time, so that each can hand over to the others.
             @batchSize(1)
             resource {{name}}_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index) in {{name}}_nodes: {
               name: node
               location: location
-              properties: {
+            {{identityLine}}  properties: {
                 environmentId: environment.id
                 configuration: {
                   activeRevisionsMode: 'Single'
-                  secrets: [
-            {{secretLines}}        { name: 'script', value: {{name}}_script }
-                  ]
+            {{registryLines}}      secrets: {{name}}_secrets
                   ingress: {
                     external: false
                     transport: 'tcp'
@@ -87,7 +102,7 @@ internal static class NodeApps
                 }
                 template: {
                   terminationGracePeriodSeconds: 60
-                  // Never two: they would have the same data.
+                  // A second replica would write to the same share.
                   scale: { minReplicas: 1, maxReplicas: 1 }
                   initContainers: [
                     {
@@ -106,7 +121,8 @@ internal static class NodeApps
                       command: [{{string.Join(", ", group.Command().Select(BicepText.Quote))}}]
                       env: [
                         { name: '{{NodeGroup.NameVariable}}', value: node }
-            {{variableLines}}          ]
+                        {{SecretsDigest.VariableOf($"{name}_secrets", parameters)}}
+            {{telemetryLine}}{{variableLines}}          ]
                       resources: { cpu: json('0.5'), memory: '1Gi' }
                       volumeMounts: [
                         { volumeName: 'data', mountPath: '{{NodeConfiguration.ContainerDataDirectory}}' }
@@ -128,12 +144,15 @@ internal static class NodeApps
             """;
     }
 
-    /// <summary>The whole file of a topology.</summary>
-    public static string Write(TopologyDeployment topology, BicepParameters parameters)
+    /// <summary>Writes the whole file for a topology.</summary>
+    /// <param name="topology">The topology.</param>
+    /// <param name="isBuilt">Whether azd builds the image and pushes it to the environment's registry.</param>
+    /// <param name="parameters">Collects the file's parameters.</param>
+    public static string Write(TopologyDeployment topology, bool isBuilt, BicepParameters parameters)
     {
         var environment = parameters.Of(AzureEnvironment.EnvironmentName);
         var storage = parameters.Of(AzureEnvironment.StorageName);
-        var groups = string.Concat(topology.Groups.Select(group => Write(topology, group, parameters)));
+        var groups = string.Concat(topology.Groups.Select(group => Write(topology, group, isBuilt, parameters)));
         return $$"""
             // The nodes of {{topology.Topology.Name}}: a container app with a file share for each.
             {{parameters}}

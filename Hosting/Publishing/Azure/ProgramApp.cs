@@ -2,11 +2,17 @@ using RedisTopologies.Hosting.Publishing.Application;
 
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
-/// <summary>Writes the container app of a program of the application, beside its own servers.</summary>
+/// <summary>Writes the Bicep file for a project or container that runs in an <see cref="AzureEnvironment"/>.</summary>
 internal static class ProgramApp
 {
     /// <summary>The number of replicas up to which Azure scales an app by default.</summary>
     private const int MostReplicas = 10;
+
+    /// <summary>Data protection (<c>runtime.dotnet</c>) is available only in preview versions. Aspire uses this one too.</summary>
+    private const string ApiVersion = "2025-10-02-preview";
+
+    /// <summary>The variable that tells the Azure SDKs which user-assigned identity to use.</summary>
+    private const string ClientIdVariable = "AZURE_CLIENT_ID";
 
     public static string Write(PublishedService service, BicepParameters parameters, PublicationLog log)
     {
@@ -19,29 +25,45 @@ internal static class ProgramApp
 
         ReportOmissions(service, log);
         var values = new BicepValues(parameters);
+        var (registry, identity) = (parameters.Of(AzureEnvironment.Registry), parameters.Of(AzureEnvironment.IdentityId));
 
         // Secrets are numbered, and the running revision reads them too. These two come last, so that the others keep their numbers.
         var variables = service.Environment
             .OrderBy(one => one.Value.Parts is [ManagedRedisValue { Output: ManagedRedisValue.Password or ManagedRedisValue.Uri }])
             .Select((one, index) =>
-                (one.Key, Value: values.Write(one.Value), Secret: BicepValues.IsSecret(one.Value) ? $"value-{index}" : null))
+                (Name: BicepText.Quote(one.Key), one.Value, Secret: BicepValues.IsSecret(one.Value) ? $"value-{index}" : null))
             .ToArray();
+        var secrets = variables.Where(variable => variable.Secret is not null)
+            .Select(variable => $"{{ name: '{variable.Secret}', {values.WriteSecret(variable.Value, identity)} }}").ToArray();
+        var environment = variables.Select(variable => variable.Secret is { } secret
+            ? $"{{ name: {variable.Name}, secretRef: '{secret}' }}"
+            : $"{{ name: {variable.Name}, value: {values.Write(variable.Value)} }}").ToList();
+        if (!service.Environment.ContainsKey(ClientIdVariable))
+        {
+            environment.Add($"{{ name: '{ClientIdVariable}', value: {parameters.Of(AzureEnvironment.ClientId, defaultValue: "''")} }}");
+        }
+
+        if (secrets.Length > 0)
+        {
+            environment.Add(SecretsDigest.VariableOf("secrets", parameters));
+        }
+
         var arguments = string.Join(", ", service.Arguments.Select(values.Write));
         var image = service.IsBuilt ? parameters.Of($"{{{service.Name}.containerImage}}") : BicepText.Quote(service.Image);
         var id = parameters.Of(AzureEnvironment.Id);
-        var (registry, identity) = (parameters.Of(AzureEnvironment.Registry), parameters.Of(AzureEnvironment.RegistryIdentity));
-        var secretLines = string.Concat(variables.Where(variable => variable.Secret is not null)
-            .Select(variable => $"        {{ name: '{variable.Secret}', value: {variable.Value} }}\n"));
+        var secretLines = string.Concat(secrets.Select(secret => $"  {secret}\n"));
         var commandLine = service.Entrypoint is { } entrypoint ? $"          command: [{BicepText.Quote(entrypoint)}]\n" : string.Empty;
-        var variableLines = string.Concat(variables.Select(variable => variable.Secret is { } secret
-            ? $"            {{ name: {BicepText.Quote(variable.Key)}, secretRef: '{secret}' }}\n"
-            : $"            {{ name: {BicepText.Quote(variable.Key)}, value: {variable.Value} }}\n"));
+        var variableLines = string.Concat(environment.Select(variable => $"            {variable}\n"));
         return $$"""
             // The container app of {{service.Name}}.
             {{parameters}}{{values.Declarations}}
-            resource app 'Microsoft.App/containerApps@2025-07-01' = {
+            var secrets = [
+            {{secretLines}}]
+
+            resource app 'Microsoft.App/containerApps@{{ApiVersion}}' = {
               name: {{BicepText.Quote(service.HostName)}}
               location: location
+              tags: { 'azd-service-name': {{BicepText.Quote(service.Name)}}, 'aspire-resource-name': {{BicepText.Quote(service.Name)}} }
               identity: {
                 type: 'UserAssigned'
                 userAssignedIdentities: { '${{{identity}}}': {} }
@@ -51,8 +73,9 @@ internal static class ProgramApp
                 configuration: {
                   activeRevisionsMode: 'Single'
                   registries: [{ server: {{registry}}, identity: {{identity}} }]
-                  secrets: [
-            {{secretLines}}      ]
+                  // All replicas share the ASP.NET Core data protection keys.
+                  runtime: { dotnet: { autoConfigureDataProtection: true } }
+                  secrets: secrets
             {{IngressOf(service)}}    }
                 template: {
                   scale: { minReplicas: {{service.Replicas}}, maxReplicas: {{Math.Max(service.Replicas, MostReplicas)}} }
@@ -81,7 +104,7 @@ internal static class ProgramApp
 
         if (service.Arguments.Any(BicepValues.IsSecret))
         {
-            log.Warn(service.Name, "Azure shows a secret in WithArgs to all readers of the app. Pass it by WithEnvironment.");
+            log.Warn(service.Name, "Azure shows a secret in WithArgs to all readers, so azd rejects it. Use WithEnvironment instead.");
         }
 
         var main = PublishedEndpoint.MainOf(service.Endpoints);

@@ -1,8 +1,8 @@
-// The environment of an application with Redis servers of its own: container apps in a network of theirs, with file shares that keep the
-// data.
+// The Container Apps environment for an application that has its own Redis nodes. Unlike the one that azd generates, it has a virtual
+// network, which NFS shares require. Don't rename these resources: a storage account with a new name would be empty.
 param location string = resourceGroup().location
 
-@description('azd sees by it that the environment is made here, and makes none.')
+@description('Unused. Its presence tells azd not to generate an environment.')
 #disable-next-line no-unused-params
 param userPrincipalId string = ''
 
@@ -42,7 +42,7 @@ resource network 'Microsoft.Network/virtualNetworks@2024-05-01' = {
   }
 }
 
-// NFS shares exist in premium accounts only. They know no passwords: the network controls access.
+// NFS shares require a premium account. They have no authentication, so network rules control access.
 resource storage 'Microsoft.Storage/storageAccounts@2024-01-01' = {
   name: 'files${token}'
   location: location
@@ -101,6 +101,15 @@ resource environment 'Microsoft.App/managedEnvironments@2025-07-01' = {
   }
 }
 
+// Hosts the Aspire dashboard and provides the OTLP endpoint for the apps in the environment.
+resource dashboard 'Microsoft.App/managedEnvironments/dotNetComponents@2025-10-02-preview' = {
+  parent: environment
+  name: 'aspire-dashboard'
+  properties: {
+    componentType: 'AspireDashboard'
+  }
+}
+
 resource registry 'Microsoft.ContainerRegistry/registries@2025-04-01' = {
   name: 'acr${token}'
   location: location
@@ -129,6 +138,10 @@ resource mayPull 'Microsoft.Authorization/roleAssignments@2022-04-01' = {
 }
 
 output STORAGE_NAME string = storage.name
+output MANAGED_IDENTITY_NAME string = identity.name
+output MANAGED_IDENTITY_CLIENT_ID string = identity.properties.clientId
+output MANAGED_IDENTITY_PRINCIPAL_ID string = identity.properties.principalId
+output AZURE_LOG_ANALYTICS_WORKSPACE_ID string = logs.id
 output AZURE_CONTAINER_REGISTRY_ENDPOINT string = registry.properties.loginServer
 output AZURE_CONTAINER_REGISTRY_MANAGED_IDENTITY_ID string = identity.id
 output AZURE_CONTAINER_APPS_ENVIRONMENT_NAME string = environment.name

@@ -6,10 +6,21 @@ param own_password_value string
 param redisenvironment_outputs_azure_container_apps_environment_id string
 param redisenvironment_outputs_azure_container_registry_endpoint string
 param redisenvironment_outputs_azure_container_registry_managed_identity_id string
+param redisenvironment_outputs_managed_identity_client_id string = ''
+@secure()
+param redisenvironment_salt_value string = newGuid()
 
-resource app 'Microsoft.App/containerApps@2025-07-01' = {
+var secrets = [
+  { name: 'value-5', value: 'pair-1:6379,pair-2:6379,password=${own_password_value}' }
+  { name: 'value-6', value: 'pair-1:6379,pair-2:6379,password=${own_password_value}' }
+  { name: 'value-9', value: own_password_value }
+  { name: 'value-10', value: 'redis://:${uriComponent(own_password_value)}@pair-1:6379' }
+]
+
+resource app 'Microsoft.App/containerApps@2025-10-02-preview' = {
   name: 'api'
   location: location
+  tags: { 'azd-service-name': 'api', 'aspire-resource-name': 'api' }
   identity: {
     type: 'UserAssigned'
     userAssignedIdentities: { '${redisenvironment_outputs_azure_container_registry_managed_identity_id}': {} }
@@ -19,12 +30,9 @@ resource app 'Microsoft.App/containerApps@2025-07-01' = {
     configuration: {
       activeRevisionsMode: 'Single'
       registries: [{ server: redisenvironment_outputs_azure_container_registry_endpoint, identity: redisenvironment_outputs_azure_container_registry_managed_identity_id }]
-      secrets: [
-        { name: 'value-5', value: 'pair-1:6379,pair-2:6379,password=${own_password_value}' }
-        { name: 'value-6', value: 'pair-1:6379,pair-2:6379,password=${own_password_value}' }
-        { name: 'value-9', value: own_password_value }
-        { name: 'value-10', value: 'redis://:${uriComponent(own_password_value)}@pair-1:6379' }
-      ]
+      // All replicas share the ASP.NET Core data protection keys.
+      runtime: { dotnet: { autoConfigureDataProtection: true } }
+      secrets: secrets
       ingress: { external: true, transport: 'http', allowInsecure: false, targetPort: 15181, additionalPortMappings: [{ external: false, targetPort: 8080, exposedPort: 8080 }] }
     }
     template: {
@@ -49,6 +57,8 @@ resource app 'Microsoft.App/containerApps@2025-07-01' = {
             { name: 'MASTER_REPLICA_ENDPOINTS', value: 'pair-1:6379,pair-2:6379' }
             { name: 'MASTER_REPLICA_MODE', value: 'master-replica' }
             { name: 'MASTER_REPLICA_REGION', value: 'north' }
+            { name: 'AZURE_CLIENT_ID', value: redisenvironment_outputs_managed_identity_client_id }
+            { name: 'SECRETS_DIGEST', value: guid(redisenvironment_salt_value, string(secrets)) }
           ]
           probes: [
             { type: 'Startup', httpGet: { path: '/alive', port: 15181, scheme: 'HTTP' }, initialDelaySeconds: 5, periodSeconds: 5, timeoutSeconds: 1, failureThreshold: 3, successThreshold: 1 }

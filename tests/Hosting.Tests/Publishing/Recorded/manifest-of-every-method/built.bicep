@@ -4,10 +4,15 @@ param built_containerimage string
 param redisenvironment_outputs_azure_container_apps_environment_id string
 param redisenvironment_outputs_azure_container_registry_endpoint string
 param redisenvironment_outputs_azure_container_registry_managed_identity_id string
+param redisenvironment_outputs_managed_identity_client_id string = ''
 
-resource app 'Microsoft.App/containerApps@2025-07-01' = {
+var secrets = [
+]
+
+resource app 'Microsoft.App/containerApps@2025-10-02-preview' = {
   name: 'built'
   location: location
+  tags: { 'azd-service-name': 'built', 'aspire-resource-name': 'built' }
   identity: {
     type: 'UserAssigned'
     userAssignedIdentities: { '${redisenvironment_outputs_azure_container_registry_managed_identity_id}': {} }
@@ -17,8 +22,9 @@ resource app 'Microsoft.App/containerApps@2025-07-01' = {
     configuration: {
       activeRevisionsMode: 'Single'
       registries: [{ server: redisenvironment_outputs_azure_container_registry_endpoint, identity: redisenvironment_outputs_azure_container_registry_managed_identity_id }]
-      secrets: [
-      ]
+      // All replicas share the ASP.NET Core data protection keys.
+      runtime: { dotnet: { autoConfigureDataProtection: true } }
+      secrets: secrets
     }
     template: {
       scale: { minReplicas: 1, maxReplicas: 10 }
@@ -29,6 +35,7 @@ resource app 'Microsoft.App/containerApps@2025-07-01' = {
           command: ['/bin/sh']
           args: ['-c', 'exec redis-server']
           env: [
+            { name: 'AZURE_CLIENT_ID', value: redisenvironment_outputs_managed_identity_client_id }
           ]
         }
       ]

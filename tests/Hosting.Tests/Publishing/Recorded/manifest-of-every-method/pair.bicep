@@ -4,6 +4,8 @@ param location string = resourceGroup().location
 param own_password_value string
 param redisenvironment_outputs_azure_container_apps_environment_name string
 param redisenvironment_outputs_storage_name string
+@secure()
+param redisenvironment_salt_value string = newGuid()
 
 resource environment 'Microsoft.App/managedEnvironments@2025-07-01' existing = {
   name: redisenvironment_outputs_azure_container_apps_environment_name
@@ -276,6 +278,10 @@ hand_over() {
 
 run "$@"
 '''
+var pair_secrets = [
+  { name: 'redis-password', value: own_password_value }
+  { name: 'script', value: pair_script }
+]
 
 resource pair_shares 'Microsoft.Storage/storageAccounts/fileServices/shares@2024-01-01' = [for node in pair_nodes: {
   parent: files
@@ -283,7 +289,7 @@ resource pair_shares 'Microsoft.Storage/storageAccounts/fileServices/shares@2024
   properties: {
     enabledProtocols: 'NFS'
     rootSquash: 'NoRootSquash'
-    // The least that a premium share can have, in GiB.
+    // The minimum size of a premium share, in GiB.
     shareQuota: 100
   }
 }]
@@ -303,7 +309,7 @@ resource pair_storages 'Microsoft.App/managedEnvironments/storages@2025-07-01' =
   ]
 }]
 
-// One after the other: each hands over to those that run.
+// Update one node at a time, so that each can hand over to the others.
 @batchSize(1)
 resource pair_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index) in pair_nodes: {
   name: node
@@ -312,10 +318,7 @@ resource pair_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index)
     environmentId: environment.id
     configuration: {
       activeRevisionsMode: 'Single'
-      secrets: [
-        { name: 'redis-password', value: own_password_value }
-        { name: 'script', value: pair_script }
-      ]
+      secrets: pair_secrets
       ingress: {
         external: false
         transport: 'tcp'
@@ -325,7 +328,7 @@ resource pair_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index)
     }
     template: {
       terminationGracePeriodSeconds: 60
-      // Never two: they would have the same data.
+      // A second replica would write to the same share.
       scale: { minReplicas: 1, maxReplicas: 1 }
       initContainers: [
         {
@@ -344,6 +347,7 @@ resource pair_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index)
           command: ['/bin/sh', '/topology/pair.sh']
           env: [
             { name: 'NODE', value: node }
+            { name: 'SECRETS_DIGEST', value: guid(redisenvironment_salt_value, string(pair_secrets)) }
             { name: 'REDIS_PASSWORD', secretRef: 'redis-password' }
           ]
           resources: { cpu: json('0.5'), memory: '1Gi' }

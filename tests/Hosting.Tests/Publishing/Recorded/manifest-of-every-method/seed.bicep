@@ -3,10 +3,15 @@ param location string = resourceGroup().location
 param redisenvironment_outputs_azure_container_apps_environment_id string
 param redisenvironment_outputs_azure_container_registry_endpoint string
 param redisenvironment_outputs_azure_container_registry_managed_identity_id string
+param redisenvironment_outputs_managed_identity_client_id string = ''
 
-resource app 'Microsoft.App/containerApps@2025-07-01' = {
+var secrets = [
+]
+
+resource app 'Microsoft.App/containerApps@2025-10-02-preview' = {
   name: 'seed'
   location: location
+  tags: { 'azd-service-name': 'seed', 'aspire-resource-name': 'seed' }
   identity: {
     type: 'UserAssigned'
     userAssignedIdentities: { '${redisenvironment_outputs_azure_container_registry_managed_identity_id}': {} }
@@ -16,8 +21,9 @@ resource app 'Microsoft.App/containerApps@2025-07-01' = {
     configuration: {
       activeRevisionsMode: 'Single'
       registries: [{ server: redisenvironment_outputs_azure_container_registry_endpoint, identity: redisenvironment_outputs_azure_container_registry_managed_identity_id }]
-      secrets: [
-      ]
+      // All replicas share the ASP.NET Core data protection keys.
+      runtime: { dotnet: { autoConfigureDataProtection: true } }
+      secrets: secrets
     }
     template: {
       scale: { minReplicas: 1, maxReplicas: 10 }
@@ -28,6 +34,7 @@ resource app 'Microsoft.App/containerApps@2025-07-01' = {
           command: ['/bin/sh']
           args: ['-c', 'echo seeded >/shared/note']
           env: [
+            { name: 'AZURE_CLIENT_ID', value: redisenvironment_outputs_managed_identity_client_id }
           ]
         }
       ]

@@ -6,14 +6,23 @@ param orders_connectionstring string
 param redisenvironment_outputs_azure_container_apps_environment_id string
 param redisenvironment_outputs_azure_container_registry_endpoint string
 param redisenvironment_outputs_azure_container_registry_managed_identity_id string
+param redisenvironment_outputs_managed_identity_client_id string = ''
+@secure()
+param redisenvironment_salt_value string = newGuid()
 param suffix_value string
 @secure()
 param token_value string
 param user_value string
 
-resource app 'Microsoft.App/containerApps@2025-07-01' = {
+var secrets = [
+  { name: 'value-4', value: token_value }
+  { name: 'value-7', value: orders_connectionstring }
+]
+
+resource app 'Microsoft.App/containerApps@2025-10-02-preview' = {
   name: 'store'
   location: location
+  tags: { 'azd-service-name': 'store', 'aspire-resource-name': 'store' }
   identity: {
     type: 'UserAssigned'
     userAssignedIdentities: { '${redisenvironment_outputs_azure_container_registry_managed_identity_id}': {} }
@@ -23,10 +32,9 @@ resource app 'Microsoft.App/containerApps@2025-07-01' = {
     configuration: {
       activeRevisionsMode: 'Single'
       registries: [{ server: redisenvironment_outputs_azure_container_registry_endpoint, identity: redisenvironment_outputs_azure_container_registry_managed_identity_id }]
-      secrets: [
-        { name: 'value-4', value: token_value }
-        { name: 'value-7', value: orders_connectionstring }
-      ]
+      // All replicas share the ASP.NET Core data protection keys.
+      runtime: { dotnet: { autoConfigureDataProtection: true } }
+      secrets: secrets
       ingress: { external: false, transport: 'tcp', exposedPort: 6400, targetPort: 6400, additionalPortMappings: [] }
     }
     template: {
@@ -49,6 +57,8 @@ resource app 'Microsoft.App/containerApps@2025-07-01' = {
             { name: 'ConnectionStrings__banner', value: 'text=${greeting_value}' }
             { name: 'API_TLS', value: 'True' }
             { name: 'API_ADMIN', value: 'http://api:8080' }
+            { name: 'AZURE_CLIENT_ID', value: redisenvironment_outputs_managed_identity_client_id }
+            { name: 'SECRETS_DIGEST', value: guid(redisenvironment_salt_value, string(secrets)) }
           ]
         }
       ]

@@ -6,11 +6,22 @@ param redisenvironment_outputs_azure_container_apps_environment_default_domain s
 param redisenvironment_outputs_azure_container_apps_environment_id string
 param redisenvironment_outputs_azure_container_registry_endpoint string
 param redisenvironment_outputs_azure_container_registry_managed_identity_id string
+param redisenvironment_outputs_managed_identity_client_id string = ''
+@secure()
+param redisenvironment_salt_value string = newGuid()
 param web_containerimage string
 
-resource app 'Microsoft.App/containerApps@2025-07-01' = {
+var secrets = [
+  { name: 'value-3', value: 'pair-1:6379,pair-2:6379,password=${own_password_value}' }
+  { name: 'value-4', value: 'pair-1:6379,pair-2:6379,password=${own_password_value}' }
+  { name: 'value-7', value: own_password_value }
+  { name: 'value-8', value: 'redis://:${uriComponent(own_password_value)}@pair-1:6379' }
+]
+
+resource app 'Microsoft.App/containerApps@2025-10-02-preview' = {
   name: 'web'
   location: location
+  tags: { 'azd-service-name': 'web', 'aspire-resource-name': 'web' }
   identity: {
     type: 'UserAssigned'
     userAssignedIdentities: { '${redisenvironment_outputs_azure_container_registry_managed_identity_id}': {} }
@@ -20,12 +31,9 @@ resource app 'Microsoft.App/containerApps@2025-07-01' = {
     configuration: {
       activeRevisionsMode: 'Single'
       registries: [{ server: redisenvironment_outputs_azure_container_registry_endpoint, identity: redisenvironment_outputs_azure_container_registry_managed_identity_id }]
-      secrets: [
-        { name: 'value-3', value: 'pair-1:6379,pair-2:6379,password=${own_password_value}' }
-        { name: 'value-4', value: 'pair-1:6379,pair-2:6379,password=${own_password_value}' }
-        { name: 'value-7', value: own_password_value }
-        { name: 'value-8', value: 'redis://:${uriComponent(own_password_value)}@pair-1:6379' }
-      ]
+      // All replicas share the ASP.NET Core data protection keys.
+      runtime: { dotnet: { autoConfigureDataProtection: true } }
+      secrets: secrets
       ingress: { external: true, transport: 'http2', allowInsecure: false, targetPort: 15181, additionalPortMappings: [] }
     }
     template: {
@@ -60,6 +68,8 @@ resource app 'Microsoft.App/containerApps@2025-07-01' = {
             { name: 'docs', value: 'https://docs.example/' }
             { name: 'PAY', value: 'https://pay.example/' }
             { name: 'services__pay__https__0', value: 'https://pay.example/' }
+            { name: 'AZURE_CLIENT_ID', value: redisenvironment_outputs_managed_identity_client_id }
+            { name: 'SECRETS_DIGEST', value: guid(redisenvironment_salt_value, string(secrets)) }
           ]
         }
       ]

@@ -14,6 +14,9 @@ param pair_outputs_name string
 param redisenvironment_outputs_azure_container_apps_environment_id string
 param redisenvironment_outputs_azure_container_registry_endpoint string
 param redisenvironment_outputs_azure_container_registry_managed_identity_id string
+param redisenvironment_outputs_managed_identity_client_id string = ''
+@secure()
+param redisenvironment_salt_value string = newGuid()
 param single_outputs_hostname string
 param single_outputs_name string
 param watched_outputs_hostname string
@@ -51,9 +54,30 @@ resource watched_redis 'Microsoft.Cache/redisEnterprise@2025-07-01' existing = {
   }
 }
 
-resource app 'Microsoft.App/containerApps@2025-07-01' = {
+var secrets = [
+  { name: 'value-3', value: greeting_value }
+  { name: 'value-4', value: '${single_redis.properties.hostName}:10000,ssl=true,password=${single_redis::database.listKeys().primaryKey}' }
+  { name: 'value-9', value: '${pair_redis.properties.hostName}:10000,ssl=true,password=${pair_redis::database.listKeys().primaryKey}' }
+  { name: 'value-14', value: '${watched_redis.properties.hostName}:10000,ssl=true,password=${watched_redis::database.listKeys().primaryKey}' }
+  { name: 'value-19', value: '${cluster_redis.properties.hostName}:10000,ssl=true,password=${cluster_redis::database.listKeys().primaryKey}' }
+  { name: 'value-24', value: 'group-1:6379,group-2:6379,group-3:6379,password=${group_password_value}' }
+  { name: 'value-27', value: group_password_value }
+  { name: 'value-28', value: 'redis://:${uriComponent(group_password_value)}@group-1:6379' }
+  { name: 'value-31', value: existing_connectionstring_value }
+  { name: 'value-32', value: single_redis::database.listKeys().primaryKey }
+  { name: 'value-33', value: 'rediss://:${uriComponent(single_redis::database.listKeys().primaryKey)}@${single_redis.properties.hostName}:10000' }
+  { name: 'value-34', value: pair_redis::database.listKeys().primaryKey }
+  { name: 'value-35', value: 'rediss://:${uriComponent(pair_redis::database.listKeys().primaryKey)}@${pair_redis.properties.hostName}:10000' }
+  { name: 'value-36', value: watched_redis::database.listKeys().primaryKey }
+  { name: 'value-37', value: 'rediss://:${uriComponent(watched_redis::database.listKeys().primaryKey)}@${watched_redis.properties.hostName}:10000' }
+  { name: 'value-38', value: cluster_redis::database.listKeys().primaryKey }
+  { name: 'value-39', value: 'rediss://:${uriComponent(cluster_redis::database.listKeys().primaryKey)}@${cluster_redis.properties.hostName}:10000' }
+]
+
+resource app 'Microsoft.App/containerApps@2025-10-02-preview' = {
   name: 'api'
   location: location
+  tags: { 'azd-service-name': 'api', 'aspire-resource-name': 'api' }
   identity: {
     type: 'UserAssigned'
     userAssignedIdentities: { '${redisenvironment_outputs_azure_container_registry_managed_identity_id}': {} }
@@ -63,25 +87,9 @@ resource app 'Microsoft.App/containerApps@2025-07-01' = {
     configuration: {
       activeRevisionsMode: 'Single'
       registries: [{ server: redisenvironment_outputs_azure_container_registry_endpoint, identity: redisenvironment_outputs_azure_container_registry_managed_identity_id }]
-      secrets: [
-        { name: 'value-3', value: greeting_value }
-        { name: 'value-4', value: '${single_redis.properties.hostName}:10000,ssl=true,password=${single_redis::database.listKeys().primaryKey}' }
-        { name: 'value-9', value: '${pair_redis.properties.hostName}:10000,ssl=true,password=${pair_redis::database.listKeys().primaryKey}' }
-        { name: 'value-14', value: '${watched_redis.properties.hostName}:10000,ssl=true,password=${watched_redis::database.listKeys().primaryKey}' }
-        { name: 'value-19', value: '${cluster_redis.properties.hostName}:10000,ssl=true,password=${cluster_redis::database.listKeys().primaryKey}' }
-        { name: 'value-24', value: 'group-1:6379,group-2:6379,group-3:6379,password=${group_password_value}' }
-        { name: 'value-27', value: group_password_value }
-        { name: 'value-28', value: 'redis://:${uriComponent(group_password_value)}@group-1:6379' }
-        { name: 'value-31', value: existing_connectionstring_value }
-        { name: 'value-32', value: single_redis::database.listKeys().primaryKey }
-        { name: 'value-33', value: 'rediss://:${uriComponent(single_redis::database.listKeys().primaryKey)}@${single_redis.properties.hostName}:10000' }
-        { name: 'value-34', value: pair_redis::database.listKeys().primaryKey }
-        { name: 'value-35', value: 'rediss://:${uriComponent(pair_redis::database.listKeys().primaryKey)}@${pair_redis.properties.hostName}:10000' }
-        { name: 'value-36', value: watched_redis::database.listKeys().primaryKey }
-        { name: 'value-37', value: 'rediss://:${uriComponent(watched_redis::database.listKeys().primaryKey)}@${watched_redis.properties.hostName}:10000' }
-        { name: 'value-38', value: cluster_redis::database.listKeys().primaryKey }
-        { name: 'value-39', value: 'rediss://:${uriComponent(cluster_redis::database.listKeys().primaryKey)}@${cluster_redis.properties.hostName}:10000' }
-      ]
+      // All replicas share the ASP.NET Core data protection keys.
+      runtime: { dotnet: { autoConfigureDataProtection: true } }
+      secrets: secrets
       ingress: { external: true, transport: 'http', allowInsecure: false, targetPort: 5180, additionalPortMappings: [] }
     }
     template: {
@@ -132,6 +140,8 @@ resource app 'Microsoft.App/containerApps@2025-07-01' = {
             { name: 'WATCHED_URI', secretRef: 'value-37' }
             { name: 'CLUSTER_PASSWORD', secretRef: 'value-38' }
             { name: 'CLUSTER_URI', secretRef: 'value-39' }
+            { name: 'AZURE_CLIENT_ID', value: redisenvironment_outputs_managed_identity_client_id }
+            { name: 'SECRETS_DIGEST', value: guid(redisenvironment_salt_value, string(secrets)) }
           ]
         }
       ]

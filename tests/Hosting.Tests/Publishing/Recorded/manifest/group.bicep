@@ -6,6 +6,8 @@ param group_password_value string
 param group_raft_secret_value string
 param redisenvironment_outputs_azure_container_apps_environment_name string
 param redisenvironment_outputs_storage_name string
+@secure()
+param redisenvironment_salt_value string = newGuid()
 
 resource environment 'Microsoft.App/managedEnvironments@2025-07-01' existing = {
   name: redisenvironment_outputs_azure_container_apps_environment_name
@@ -251,6 +253,11 @@ hand_over() { [ "$(info 127.0.0.1 | field raft_role)" != leader ] || (answer_sec
 
 run "$@"
 '''
+var group_secrets = [
+  { name: 'redis-password', value: group_password_value }
+  { name: 'peer-secret', value: group_raft_secret_value }
+  { name: 'script', value: group_script }
+]
 
 resource group_shares 'Microsoft.Storage/storageAccounts/fileServices/shares@2024-01-01' = [for node in group_nodes: {
   parent: files
@@ -258,7 +265,7 @@ resource group_shares 'Microsoft.Storage/storageAccounts/fileServices/shares@202
   properties: {
     enabledProtocols: 'NFS'
     rootSquash: 'NoRootSquash'
-    // The least that a premium share can have, in GiB.
+    // The minimum size of a premium share, in GiB.
     shareQuota: 100
   }
 }]
@@ -278,7 +285,7 @@ resource group_storages 'Microsoft.App/managedEnvironments/storages@2025-07-01' 
   ]
 }]
 
-// One after the other: each hands over to those that run.
+// Update one node at a time, so that each can hand over to the others.
 @batchSize(1)
 resource group_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index) in group_nodes: {
   name: node
@@ -287,11 +294,7 @@ resource group_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index
     environmentId: environment.id
     configuration: {
       activeRevisionsMode: 'Single'
-      secrets: [
-        { name: 'redis-password', value: group_password_value }
-        { name: 'peer-secret', value: group_raft_secret_value }
-        { name: 'script', value: group_script }
-      ]
+      secrets: group_secrets
       ingress: {
         external: false
         transport: 'tcp'
@@ -302,7 +305,7 @@ resource group_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index
     }
     template: {
       terminationGracePeriodSeconds: 60
-      // Never two: they would have the same data.
+      // A second replica would write to the same share.
       scale: { minReplicas: 1, maxReplicas: 1 }
       initContainers: [
         {
@@ -321,6 +324,8 @@ resource group_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index
           command: ['/bin/sh', '/topology/group.sh']
           env: [
             { name: 'NODE', value: node }
+            { name: 'SECRETS_DIGEST', value: guid(redisenvironment_salt_value, string(group_secrets)) }
+            { name: 'OTEL_SERVICE_NAME', value: node }
             { name: 'REDIS_PASSWORD', secretRef: 'redis-password' }
             { name: 'PEER_SECRET', secretRef: 'peer-secret' }
           ]

@@ -1,0 +1,58 @@
+using System.Text.Json;
+using Aspire.Hosting.Publishing;
+
+namespace RedisTopologies.Hosting.Publishing.Azure;
+
+/// <summary>
+/// Fills in the well-known parameters of other Azure resources, such as the principal of a role assignment. Aspire leaves them empty for
+/// azd, but azd fills them in only when it generates the environment itself.
+/// </summary>
+internal static class KnownParameters
+{
+    private const string KeyVaultName = "keyVaultName";
+
+    private static readonly Dictionary<string, string> Values = new(StringComparer.Ordinal)
+    {
+        ["principalId"] = AzureEnvironment.PrincipalId,
+        ["principalName"] = AzureEnvironment.IdentityName,
+        ["principalType"] = "ServicePrincipal",
+        ["logAnalyticsWorkspaceId"] = AzureEnvironment.WorkspaceId,
+        ["containerAppEnvironmentName"] = AzureEnvironment.EnvironmentName,
+        ["containerAppEnvironmentId"] = AzureEnvironment.Id,
+    };
+
+    public static async Task FillAsync(DistributedApplicationModel model, ManifestPublishingContext context, PublicationLog log)
+    {
+        foreach (var resource in model.Resources.OfType<IResourceWithParameters>())
+        {
+            if (resource.Annotations.OfType<ManifestPublishingCallbackAnnotation>().LastOrDefault()?.Callback is not { } write)
+            {
+                continue;
+            }
+
+            await DiscoverParametersAsync(write, context).ConfigureAwait(false);
+            foreach (var (name, _) in resource.Parameters.Where(parameter => parameter.Value is null or "").ToArray())
+            {
+                if (Values.TryGetValue(name, out var value))
+                {
+                    resource.Parameters[name] = value;
+                }
+                else if (name == KeyVaultName)
+                {
+                    log.Warn(
+                        resource.Name,
+                        $"azd creates no key vault for the parameter {name} in an application that has its own Redis nodes. "
+                        + "Add a vault with AddAzureKeyVault and pass its name.");
+                }
+            }
+        }
+    }
+
+    /// <summary>Writes a resource's entry and discards it. Aspire adds the well-known parameters while it generates the template.</summary>
+    private static async Task DiscoverParametersAsync(Func<ManifestPublishingContext, Task> write, ManifestPublishingContext context)
+    {
+        using var discarded = new Utf8JsonWriter(Stream.Null);
+        discarded.WriteStartObject();
+        await write(new(context.ExecutionContext, context.ManifestPath, discarded, context.CancellationToken)).ConfigureAwait(false);
+    }
+}
