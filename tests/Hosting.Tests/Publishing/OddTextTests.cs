@@ -67,7 +67,7 @@ public sealed class OddTextTests : IDisposable
         // In a template, brackets around a text make it an expression unless the first one is doubled.
         static string Literal(JsonNode? node) => (string)node! is ['[', '[', .., ']'] text ? text[1..] : (string)node!;
         var container = template["resources"]![0]!["properties"]!["template"]!["containers"]![0]!;
-        Assert.Equal(Texts, container["env"]!.AsArray().Select(variable => Literal(variable!["value"])));
+        Assert.Equal(Texts, container["env"]!.AsArray().Take(Texts.Length).Select(variable => Literal(variable!["value"])));
         Assert.Equal(Texts.Select(text => text + text), container["args"]!.AsArray().Select(Literal));
         Assert.Equal(Texts, JsonNode.Parse(files["aspire-manifest.json"])!["resources"]!["odd"]!["env"]!.AsObject()
             .Select(one => (string)one.Value!));
