@@ -44,6 +44,7 @@ internal static class PublishingSteps
         }
 
         builder.OnBeforeStart((starting, _) => ExistingServers.PrepareAsync(starting));
+        builder.OnBeforeStart((starting, _) => AspireEnvironments.RejectManagedRedisAsync(starting));
         if (WriteManifest(builder))
         {
             builder.OnBeforeStart(AzureManifest.PrepareAsync);
