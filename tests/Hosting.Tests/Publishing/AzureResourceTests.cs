@@ -1,0 +1,173 @@
+using System.Text.Json.Nodes;
+
+namespace Hosting.Tests.Publishing;
+
+/// <summary>Tests the Azure resources that the published Bicep files evaluate to.</summary>
+public sealed class AzureResourceTests : IDisposable
+{
+    /// <summary>The result of <c>uniqueString</c> for the resource group in <see cref="AzdProject"/>.</summary>
+    private const string Token = "bbgjgjhmd2odg";
+
+    private const string Identity = $"userAssignedIdentities/mi-{Token}";
+
+    private readonly AzdProject _project = new();
+
+    public void Dispose() => _project.Dispose();
+
+    [Fact]
+    public async Task A_raft_group_and_its_app_get_a_built_image_the_dashboard_and_shared_keys()
+    {
+        await _project.PublishAsync(builder => builder.AddProject("api", "../../ApiService/ApiService.csproj", launchProfileName: null)
+            .WithReference(builder.AddRedisRaft("raft")).WithReference(builder.AddRedisCluster("cluster")));
+
+        var resources = await _project.EvaluateAsync();
+
+        AssertStableNames(resources);
+        var dashboard = resources[$"Microsoft.App/managedEnvironments/cae-{Token}/dotNetComponents/aspire-dashboard"];
+        Assert.Equal("AspireDashboard", (string?)dashboard["properties"]!["componentType"]);
+        Assert.True((bool?)AppOf(resources, "api")["configuration"]!["runtime"]?["dotnet"]!["autoConfigureDataProtection"]);
+        Assert.Matches($@"{Identity}'.*\.clientId", VariableOf(AppOf(resources, "api"), "AZURE_CLIENT_ID"));
+
+        var node = AppOf(resources, "raft-2");
+        Assert.Equal("built.example/raft", (string?)node["template"]!["containers"]![0]!["image"]);
+        Assert.EndsWith(Identity, (string?)node["configuration"]!["registries"]![0]!["identity"], StringComparison.Ordinal);
+        Assert.Equal("None", (string?)node["configuration"]!["identitySettings"]![0]!["lifecycle"]);
+        Assert.Equal("raft-2", VariableOf(node, "OTEL_SERVICE_NAME"));
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task A_prebuilt_image_gets_the_same_resources_as_a_built_one()
+    {
+        await _project.PublishAsync(builder =>
+        {
+            builder.Configuration["AZURE_RAFT_IMAGE"] = _project.Parameters["raft-image"] = "registry.example/raftnode:1.0";
+            builder.AddRedisRaft("raft");
+            builder.AddRedisCluster("cluster");
+        });
+
+        var resources = await _project.EvaluateAsync();
+
+        AssertStableNames(resources);
+        Assert.Equal("registry.example/raftnode:1.0", (string?)AppOf(resources, "raft-1")["template"]!["containers"]![0]!["image"]);
+    }
+
+    /// <summary>Azure creates a revision when the template of an app changes.</summary>
+    [Theory]
+    [Trait("Duration", "Long")]
+    [InlineData("raft-password", "raft-1 shop")]
+    [InlineData("raft-raft-secret", "raft-1")]
+    [InlineData("key", "shop")]
+    [InlineData("redisenvironment-salt", "raft-1 pair-1 shop")]
+    public async Task A_changed_secret_creates_a_revision_of_exactly_the_apps_that_use_it(string parameter, string expected)
+    {
+        await _project.PublishAsync(builder => AddNodesAndApp(builder, maxMemory: "100mb"));
+        var before = await _project.EvaluateAsync();
+
+        _project.Parameters[parameter] = "changed-value";
+        var after = await _project.EvaluateAsync();
+
+        Assert.Equal(expected, ChangedApps(before, after));
+        Assert.All(
+            expected.Split(' '),
+            app => Assert.DoesNotContain("changed-value", AppOf(after, app)["template"]!.ToJsonString(), StringComparison.Ordinal));
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task A_changed_setting_creates_a_revision_of_the_nodes_of_its_topology()
+    {
+        using var changed = new AzdProject();
+        await _project.PublishAsync(builder => AddNodesAndApp(builder, maxMemory: "100mb"));
+        await changed.PublishAsync(builder => AddNodesAndApp(builder, maxMemory: "200mb"));
+
+        Assert.Equal("pair-1", ChangedApps(await _project.EvaluateAsync(), await changed.EvaluateAsync()));
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task Other_azure_resources_grant_their_roles_and_secrets_to_the_identity_of_the_apps()
+    {
+        const string assignment = """
+            resource role 'Microsoft.Authorization/roleAssignments@2022-04-01' = {
+              name: guid('storage')
+              properties: { principalId: principalId, principalType: principalType, description: principalName, roleDefinitionId: 'role' }
+            }
+            """;
+        await _project.PublishAsync(builder =>
+        {
+            builder.AddResource(new BicepStandIn("vault", string.Empty));
+            builder.AddContainer("shop", "shop").WithReference(builder.AddRedisRaft("raft"))
+                .WithEnvironment("WHOLE", ReferenceExpression.Create($"{new VaultSecretStandIn("whole")}"))
+                .WithEnvironment("PART", ReferenceExpression.Create($"key={new VaultSecretStandIn("part")};"));
+            builder.AddContainer("custom", "custom").WithEnvironment("AZURE_CLIENT_ID", "chosen");
+
+            // Aspire adds its role assignments after this package has prepared the model.
+            builder.OnBeforeStart((starting, _) =>
+            {
+                starting.Model.Resources.Add(new BicepStandIn("roles", assignment, "principalId", "principalType", "principalName"));
+                return Task.CompletedTask;
+            });
+        });
+
+        var resources = await _project.EvaluateAsync();
+
+        var role = resources.Single(one => one.Key.StartsWith("Microsoft.Authorization/", StringComparison.Ordinal)).Value["properties"]!;
+        Assert.Matches($@"{Identity}'.*\.principalId", (string?)role["principalId"]);
+        Assert.Equal(("ServicePrincipal", $"mi-{Token}"), ((string?)role["principalType"], (string?)role["description"]));
+        var shop = AppOf(resources, "shop");
+        Assert.Equal("https://vault.example/secrets/whole", (string?)SecretOf(shop, "WHOLE")["keyVaultUrl"]);
+        Assert.EndsWith(Identity, (string?)SecretOf(shop, "WHOLE")["identity"], StringComparison.Ordinal);
+        Assert.Equal("key=value-of-part;", (string?)SecretOf(shop, "PART")["value"]);
+        Assert.Equal("chosen", VariableOf(AppOf(resources, "custom"), "AZURE_CLIENT_ID"));
+    }
+
+    /// <summary>azd prefers a parameter file that <c>azd infra gen</c> saved to the parameters in the manifest.</summary>
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task An_app_deploys_with_a_saved_parameter_file_that_lacks_the_salt_and_the_client_id()
+    {
+        await _project.PublishAsync(builder => AddNodesAndApp(builder, maxMemory: "100mb"));
+        var parameters = _project.Entries["shop"]!["deployment"]!["params"]!.AsObject();
+        Assert.True(parameters.Remove("redisenvironment_salt_value"));
+        Assert.True(parameters.Remove("redisenvironment_outputs_managed_identity_client_id"));
+
+        Assert.Contains("Microsoft.App/containerApps/shop", await _project.EvaluateAsync());
+    }
+
+    private static void AddNodesAndApp(IDistributedApplicationBuilder builder, string maxMemory)
+    {
+        builder.AddRedisReplication("pair").PublishAsContainer().WithRedisConfiguration("maxmemory", maxMemory);
+        builder.AddContainer("shop", "shop").WithReference(builder.AddRedisRaft("raft"))
+            .WithEnvironment("KEY", builder.AddParameter("key", "unused", secret: true));
+    }
+
+    /// <summary>Existing deployments have their data under these names.</summary>
+    private static void AssertStableNames(IReadOnlyDictionary<string, JsonNode> resources)
+    {
+        Assert.Contains($"Microsoft.Network/virtualNetworks/vnet-{Token}", resources);
+        Assert.Contains($"Microsoft.Cache/redisEnterprise/cluster-{Token}", resources);
+        Assert.All(["raft-1", "raft-2", "raft-3"], node =>
+        {
+            Assert.Contains($"Microsoft.Storage/storageAccounts/files{Token}/fileServices/default/shares/{node}", resources);
+            var storage = resources[$"Microsoft.App/managedEnvironments/cae-{Token}/storages/{node}"]["properties"]!;
+            Assert.Equal($"/files{Token}/{node}", (string?)storage["nfsAzureFile"]!["shareName"]);
+            Assert.Equal(node, (string?)AppOf(resources, node)["template"]!["volumes"]![0]!["storageName"]);
+        });
+    }
+
+    private static string ChangedApps(IReadOnlyDictionary<string, JsonNode> before, IReadOnlyDictionary<string, JsonNode> after) =>
+        string.Join(' ', ((string[])["raft-1", "pair-1", "shop"])
+            .Where(app => !JsonNode.DeepEquals(AppOf(before, app)["template"], AppOf(after, app)["template"])));
+
+    private static JsonNode AppOf(IReadOnlyDictionary<string, JsonNode> resources, string name) =>
+        resources[$"Microsoft.App/containerApps/{name}"]["properties"]!;
+
+    private static JsonNode Named(JsonNode? list, string? name) => list!.AsArray().Single(item => (string?)item!["name"] == name)!;
+
+    private static string? VariableOf(JsonNode app, string name) =>
+        (string?)Named(app["template"]!["containers"]![0]!["env"], name)["value"];
+
+    private static JsonNode SecretOf(JsonNode app, string variable) =>
+        Named(app["configuration"]!["secrets"], (string?)Named(app["template"]!["containers"]![0]!["env"], variable)["secretRef"]);
+}
