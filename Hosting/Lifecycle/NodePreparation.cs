@@ -26,7 +26,7 @@ internal sealed class NodePreparation(RedisTopologyResource topology, TopologyPl
     /// <exception cref="DistributedApplicationException">Another process holds one of the node's ports.</exception>
     public async Task PrepareProcessAsync(IRedisNodeResource node, string? master, CancellationToken cancellationToken)
     {
-        await WaitForPortsAsync(node, cancellationToken).ConfigureAwait(false);
+        await WaitForPortsUnlessPersistentAsync(node, cancellationToken).ConfigureAwait(false);
 
         // A sentinel records its peers in its file. The record of a former run is stale; that of this run is valid.
         var keepsFile = node.IsSentinel && !_startedSentinels.TryAdd(node.Name, value: true);
@@ -94,16 +94,14 @@ internal sealed class NodePreparation(RedisTopologyResource topology, TopologyPl
     public async Task<string?> PasswordAsync(CancellationToken cancellationToken) =>
         topology.PasswordParameter is { } parameter ? await ValueAsync(parameter, cancellationToken).ConfigureAwait(false) : null;
 
+    /// <summary>A persistent node from an earlier run can be holding its own ports.</summary>
+    public Task WaitForPortsUnlessPersistentAsync(IRedisNodeResource node, CancellationToken cancellationToken) =>
+        plan.IsPersistent ? Task.CompletedTask : WaitForPortsAsync(node, cancellationToken);
+
     /// <summary>Waits until the node's ports are free.</summary>
     /// <exception cref="DistributedApplicationException">Another process keeps one of them.</exception>
     public async Task WaitForPortsAsync(IRedisNodeResource node, CancellationToken cancellationToken)
     {
-        // A persistent node from an earlier run may hold its own ports.
-        if (plan.IsPersistent)
-        {
-            return;
-        }
-
         var address = AddressOf(node);
         foreach (var port in new[] { address.Port, address.BusPort, address.ClearPort }.Where(port => port != 0))
         {

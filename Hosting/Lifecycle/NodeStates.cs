@@ -103,6 +103,6 @@ internal static class NodeStates
     /// <summary>
     /// Whether a node does not run. Aspire does not count a container whose runtime is gone as ended, but nothing serves there.
     /// </summary>
-    private static bool HasEnded(string? state) =>
+    public static bool HasEnded(string? state) =>
         state == KnownResourceStates.RuntimeUnhealthy || KnownResourceStates.TerminalStates.Contains(state);
 }

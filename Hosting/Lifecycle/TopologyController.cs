@@ -120,7 +120,7 @@ internal sealed class TopologyController : IAsyncDisposable
         }
 
         await ShowUnhinderedAsync(node).ConfigureAwait(false);
-        await _preparation.WaitForPortsAsync(node, cancellationToken).ConfigureAwait(false);
+        await _preparation.WaitForPortsUnlessPersistentAsync(node, cancellationToken).ConfigureAwait(false);
         var master = await MasterToCopyAsync(node, cancellationToken).ConfigureAwait(false);
         return await _preparation.TextAsync(node, master, cancellationToken).ConfigureAwait(false);
     }
@@ -343,8 +343,10 @@ internal sealed class TopologyController : IAsyncDisposable
         // Its connections fail while a server is starting. The descriptions report the failures that matter.
         var administrator = TopologyAdministrator.Create(await SpecificationAsync(cancellationToken).ConfigureAwait(false));
         _administrator = administrator;
-        await new TopologyFormation(_topology, administrator, _publisher, _notifications, _logger, _time).RunAsync(cancellationToken)
-            .ConfigureAwait(false);
+        var restarts =
+            new PersistentRestarts(_topology, _preparation, _notifications, services.GetRequiredService<ResourceCommandService>());
+        await new TopologyFormation(_topology, administrator, _publisher, _notifications, restarts, _logger, _time)
+            .RunAsync(cancellationToken).ConfigureAwait(false);
         var figures = new FigureReader(_topology, ConnectAsync, _time);
         await using (figures.ConfigureAwait(false))
         {

@@ -11,6 +11,7 @@ internal sealed class TopologyFormation(
     ITopologyAdministrator administrator,
     TopologyPublisher publisher,
     ResourceNotificationService notifications,
+    PersistentRestarts restarts,
     ILogger logger,
     TimeProvider time)
 {
@@ -25,7 +26,8 @@ internal sealed class TopologyFormation(
         var lastProblem = string.Empty;
         while (true)
         {
-            await NodeStates.WaitUntilAllRunAsync(notifications, topology, NodeEndedAsync, cancellationToken).ConfigureAwait(false);
+            await NodeStates.WaitUntilAllRunAsync(
+                notifications, topology, reason => NodeEndedAsync(reason, cancellationToken), cancellationToken).ConfigureAwait(false);
             try
             {
                 await publisher.StateAsync(FormingState, "forming").ConfigureAwait(false);
@@ -63,12 +65,17 @@ internal sealed class TopologyFormation(
         await attempt.CancelAsync().ConfigureAwait(false);
         await Task.WhenAll(forming, ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
-        await (isFormed ? forming : NodeEndedAsync(await ended.ConfigureAwait(false))).ConfigureAwait(false);
+        await (isFormed ? forming : NodeEndedAsync(await ended.ConfigureAwait(false), cancellationToken)).ConfigureAwait(false);
         return isFormed;
     }
 
-    private async Task NodeEndedAsync(string reason)
+    private async Task NodeEndedAsync(string reason, CancellationToken cancellationToken)
     {
+        if (await restarts.TryRestartAsync(cancellationToken).ConfigureAwait(false))
+        {
+            return;
+        }
+
         HostingLog.Failed(logger, topology.Name, reason);
         await publisher.StateAsync(KnownResourceStates.FailedToStart, reason).ConfigureAwait(false);
     }

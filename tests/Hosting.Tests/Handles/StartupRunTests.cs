@@ -76,9 +76,14 @@ public sealed class StartupRunTests
         {
             foreach (var memory in (string[])["100mb", "100mb", "200mb"])
             {
-                await using var application = await TestApplication.BeginAsync(builder => TestTopologies
-                    .Upgrade(builder.AddRedis(name, password: builder.AddParameter("password", TestApplication.Password)), mode)
-                    .WithPersistentLifetime().WithArgs("--maxmemory", memory).AsTopology().WithTls().WithDataDirectory(directory.Path));
+                await using var application = await TestApplication.BeginAsync(builder =>
+                {
+                    // An AppHost keeps generated secrets in its user secrets. A test has none.
+                    builder.Configuration[$"Parameters:{name}-password"] = TestApplication.Password;
+                    builder.Configuration[$"Parameters:{name}-raft-secret"] = TestApplication.Password;
+                    TestTopologies.Upgrade(builder.AddRedis(name), mode).WithPersistentLifetime().WithArgs("--maxmemory", memory)
+                        .AsTopology().WithTls().WithDataDirectory(directory.Path);
+                });
                 await application.WaitUntilHealthyAsync(name);
                 var topology = application.Resource<RedisTopologyResource>(name);
                 runs.Add(

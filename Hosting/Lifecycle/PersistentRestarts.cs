@@ -1,0 +1,36 @@
+namespace RedisTopologies.Hosting.Lifecycle;
+
+/// <summary>
+/// Gives each persistent node a second start. When a node's configuration has changed, the orchestrator starts the new server without
+/// waiting for the old one to exit, so the first start can find its port in use.
+/// </summary>
+internal sealed class PersistentRestarts(
+    RedisTopologyResource topology, NodePreparation preparation, ResourceNotificationService notifications, ResourceCommandService commands)
+{
+    private readonly HashSet<IRedisNodeResource> _restarted = [];
+
+    /// <summary>
+    /// Restarts the nodes that have exited. Returns false if they aren't persistent or have already had their second start.
+    /// </summary>
+    public async Task<bool> TryRestartAsync(CancellationToken cancellationToken)
+    {
+        var exited = topology.Members.Where(node => notifications.TryGetCurrentState(node.Name, out var state)
+            && NodeStates.HasEnded(state.Snapshot.State?.Text)).ToArray();
+        if (!topology.Plan!.IsPersistent || !exited.All(_restarted.Add))
+        {
+            return false;
+        }
+
+        foreach (var node in exited)
+        {
+            await preparation.WaitForPortsAsync(node, cancellationToken).ConfigureAwait(false);
+            if (!(await commands.ExecuteCommandAsync(node, KnownResourceCommands.StartCommand, cancellationToken).ConfigureAwait(false))
+                .Success)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+}
