@@ -38,6 +38,9 @@ internal sealed record NodeScript(params string[] Parts)
     /// <summary>The values that the functions read, by their names in the shell.</summary>
     public IReadOnlyDictionary<string, string> Variables { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
+    /// <summary>The shell variables that the script reads from the container's environment, with the variable that holds each.</summary>
+    public IReadOnlyDictionary<string, string> Imports { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
+
     /// <summary>The whole script of one sort of nodes.</summary>
     /// <param name="remark">The first line.</param>
     /// <param name="variables">The values that all kinds of nodes have.</param>
@@ -47,7 +50,10 @@ internal sealed record NodeScript(params string[] Parts)
         var text = new StringBuilder($"#!/bin/sh\n# {remark}\n{LineEndRepair}\n\n");
         foreach (var (name, value) in variables.Concat(Variables))
         {
-            text.Append(CultureInfo.InvariantCulture, $"{name}='{value.Replace("'", @"'\''", StringComparison.Ordinal)}'\n");
+            var word = Imports.TryGetValue(name, out var variable)
+                ? $"${variable}"
+                : $"'{value.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+            text.Append(CultureInfo.InvariantCulture, $"{name}={word}\n");
         }
 
         text.Append('\n').Append(Read(Common));

@@ -25,7 +25,7 @@ internal sealed record PublishedApplication(
         DistributedApplicationModel model, IServiceProvider services, PublicationLog log, CancellationToken cancellationToken)
     {
         var topologies = model.Resources.OfType<RedisTopologyResource>().Where(one => one.Publication!.HasOwnServers)
-            .Select(TopologyDeployment.Of);
+            .Select(topology => TopologyDeployment.Of(topology));
         var mounts = model.Resources.Where(ProgramReader.IsProgram)
             .SelectMany(program => program.Annotations.OfType<ContainerMountAnnotation>());
         var application = new PublishedApplication(

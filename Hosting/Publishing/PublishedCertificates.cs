@@ -3,7 +3,7 @@ using RedisTopologies.Hosting.Configuration;
 namespace RedisTopologies.Hosting.Publishing;
 
 /// <summary>The parameters that hold the PEM files of published nodes. Base64 fits each on one line of a .env file.</summary>
-internal sealed class PublishedCertificates(string topology)
+internal sealed class PublishedCertificates(IDistributedApplicationBuilder builder, string topology)
 {
     /// <summary>The directory into which tls.sh writes the files.</summary>
     public const string Directory = "/tmp/tls";
@@ -13,15 +13,19 @@ internal sealed class PublishedCertificates(string topology)
     /// <summary>The parameters by the variables in which nodes find them.</summary>
     public Dictionary<string, ParameterResource> Secrets { get; } = new(StringComparer.Ordinal)
     {
-        ["TLS_CERTIFICATE"] = Parameter($"{topology}-tls-certificate", $"The nodes' certificate, for the name {HostOf(topology)}"),
-        ["TLS_KEY"] = Parameter($"{topology}-tls-key", "The key of the nodes' certificate"),
-        [AuthorityVariable] = Parameter($"{topology}-tls-authority", "The authorities that nodes and programs trust"),
+        ["TLS_CERTIFICATE"] = Parameter(builder, $"{topology}-tls-certificate", $"The nodes' certificate, for the name {HostOf(topology)}"),
+        ["TLS_KEY"] = Parameter(builder, $"{topology}-tls-key", "The key of the nodes' certificate"),
+        [AuthorityVariable] = Parameter(builder, $"{topology}-tls-authority", "The authorities that nodes and programs trust"),
     };
 
     public ClientTls Client => new(HostOf(topology), ReferenceExpression.Create($"{Secrets[AuthorityVariable]}"));
 
     private static string HostOf(string topology) => topology.ToLowerInvariant();
 
-    private static ParameterResource Parameter(string name, string description) =>
-        new(name, _ => string.Empty, secret: true) { Description = $"{description}: a PEM file in Base64, on one line." };
+    private static ParameterResource Parameter(IDistributedApplicationBuilder builder, string name, string description)
+    {
+        var parameter = SecretParameter.Create(builder, name);
+        parameter.Description = $"{description}: a PEM file in Base64, on one line.";
+        return parameter;
+    }
 }

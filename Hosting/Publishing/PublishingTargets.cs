@@ -15,4 +15,7 @@ internal enum PublishingTargets
     Azd = 8,
     Azure = ContainerApps | Azd,
     All = Compose | Kubernetes | Azure,
+
+    /// <summary>A compute environment publishes the apps, and this package only adds the nodes.</summary>
+    Environment = 16,
 }

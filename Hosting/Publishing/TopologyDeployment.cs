@@ -32,13 +32,24 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
     private const string PasswordVariable = "REDIS_PASSWORD";
     private const string PeerSecretVariable = "PEER_SECRET";
 
+    /// <summary>The script variables that list host names, with the environment variable that can provide each.</summary>
+    private static readonly Dictionary<string, string> PeerVariables = new(StringComparer.Ordinal)
+    {
+        ["nodes"] = NodeGroup.PeersVariable,
+        ["servers"] = NodeGroup.ServersVariable,
+        ["sentinels"] = NodeGroup.SentinelsVariable,
+    };
+
     /// <summary>The secrets of every node, by the variables of the environment that hold them.</summary>
     public IReadOnlyDictionary<string, ParameterResource> Secrets { get; } = SecretsOf(Topology);
 
     /// <summary>The servers in the connection string.</summary>
     public NodeGroup Seeds => Groups[^1];
 
-    public static TopologyDeployment Of(RedisTopologyResource topology)
+    /// <summary>Describes the published nodes of a topology.</summary>
+    /// <param name="topology">The topology.</param>
+    /// <param name="readsPeersFromVariables">Whether the scripts read the nodes' host names from environment variables.</param>
+    public static TopologyDeployment Of(RedisTopologyResource topology, bool readsPeersFromVariables = false)
     {
         var shape = topology.Shape;
 
@@ -51,8 +62,8 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
         {
             var node = new RedisNodeContainerResource(nodes[0], topology.Settings.CommandInContainer, topology, isSentinel);
             var ports = new NodePorts(isSentinel ? SentinelPort : ServerPort, shape.HasBus && !isSentinel ? ServerPort + BusOffset : null);
-            return new NodeGroup(
-                group, nodes, ports, topology.Settings.PublishedImage.ToString(), User, ScriptOf(node, nodes, ports, servers, sentinels));
+            var script = ScriptOf(node, nodes, ports, servers, sentinels, readsPeersFromVariables);
+            return new NodeGroup(group, nodes, ports, topology.Settings.PublishedImage.ToString(), User, script);
         }
 
         return new TopologyDeployment(
@@ -62,7 +73,8 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
                 : [Group(name, servers, isSentinel: false), Group($"{name}-sentinel", sentinels, isSentinel: true)]);
     }
 
-    private static string ScriptOf(RedisNodeContainerResource node, string[] nodes, NodePorts ports, string[] servers, string[] sentinels)
+    private static string ScriptOf(
+        RedisNodeContainerResource node, string[] nodes, NodePorts ports, string[] servers, string[] sentinels, bool importsPeers)
     {
         var topology = node.Topology;
         var idlePort = topology.Settings.Tls == true ? IdleTlsPort : ServerPort;
@@ -83,7 +95,7 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
             Extra = [.. topology.Settings.Configuration.Select(
                 line => KeyValuePair.Create(NodeScript.Literal(line.Key), NodeScript.Literal(line.Value)))],
         };
-        var script = topology.ScriptOf(node);
+        var script = importsPeers ? topology.ScriptOf(node) with { Imports = PeerVariables } : topology.ScriptOf(node);
         string[] server = topology.Settings.RaftNode == true ? [NodeScript.RaftNode] : [];
         string[] tls = configuration.TlsDirectory is null ? [] : [NodeScript.Tls];
         return (script with { Parts = [.. server, .. script.Parts, .. tls] }).Write(
@@ -136,6 +148,11 @@ internal sealed record NodeGroup(string Name, IReadOnlyList<string> Nodes, NodeP
 {
     /// <summary>The variable of the environment in which a node finds its own name.</summary>
     public const string NameVariable = "NODE";
+
+    /// <summary>The variables that list the hosts of the node's group, of the data nodes, and of the sentinels.</summary>
+    public const string PeersVariable = "NODE_GROUP";
+    public const string ServersVariable = "NODE_SERVERS";
+    public const string SentinelsVariable = "NODE_SENTINELS";
 
     /// <summary>The file name of the script, and its folder in the container.</summary>
     public const string ScriptDirectory = "/topology";

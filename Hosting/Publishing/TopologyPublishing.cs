@@ -1,11 +1,10 @@
+using Aspire.Hosting.Lifecycle;
+using Microsoft.Extensions.DependencyInjection;
 using RedisTopologies.Hosting.Publishing.Azure;
 
 namespace RedisTopologies.Hosting.Publishing;
 
-/// <summary>
-/// Adds topologies to an application that is published rather than run: without nodes in the model, since no orchestrator of Aspire's
-/// starts them.
-/// </summary>
+/// <summary>Adds topologies to an application in publish mode. Their nodes join the model only if an environment publishes them.</summary>
 internal static class TopologyPublishing
 {
     public static IResourceBuilder<T> Add<T>(IDistributedApplicationBuilder builder, T topology)
@@ -15,8 +14,10 @@ internal static class TopologyPublishing
             ParameterResourceBuilderExtensions.CreateDefaultPasswordParameter(builder, $"{topology.Name}-password", special: false);
         topology.Settings.TolerateNetworks();
         topology.Publication = new Publication(builder, topology);
-        topology.Publication.KeepExisting();
-        PublishingSteps.AddOnce(builder);
+        topology.Publication.UpdateParameter();
+        builder.Services.AddSingleton<IDistributedApplicationEventingSubscriber>(
+            services => ActivatorUtilities.CreateInstance<PublicationCompletion>(services, builder, topology));
+        PublishingSteps.Add(builder, topology);
         return builder.AddResource(topology).WithManifestPublishingCallback(context => AzureManifest.WriteAsync(topology, context));
     }
 }

@@ -5,11 +5,14 @@ namespace RedisTopologies.Hosting.Publishing.Omissions;
 /// <summary>Names the resources and the annotations that a target does not get.</summary>
 internal static class ResourceOmissions
 {
-    public static void Report(DistributedApplicationModel model, PublicationLog log)
+    public static void Report(DistributedApplicationModel model, PublicationLog log) => Report(model.Resources, log);
+
+    public static void Report(IEnumerable<IResource> resources, PublicationLog log)
     {
-        foreach (var resource in model.Resources)
+        foreach (var resource in resources)
         {
-            if (resource is RedisTopologyResource && resource.IsExcludedFromPublish() && !PublishingTargets.Azure.HasFlag(log.Target))
+            if (resource is RedisTopologyResource && resource.IsExcludedFromPublish()
+                && log.Target is PublishingTargets.Compose or PublishingTargets.Kubernetes)
             {
                 log.Warn(
                     resource.Name,

@@ -1,0 +1,74 @@
+namespace RedisTopologies.Hosting.Publishing.Environments;
+
+/// <summary>Selects the compute environment for the nodes of a topology, and rejects environments that can't run them safely.</summary>
+internal static class ComputeEnvironments
+{
+    private const string UseExistingServers = "call PublishAsConnectionString() to use existing servers";
+
+    private const string KubernetesProblem =
+        "Aspire's Kubernetes publisher gives each node its own workload, with temporary storage by default, and an update restarts all "
+        + "nodes at once. Remove the environment so that this package publishes StatefulSets with persistent disks and rolling updates, "
+        + $"or {UseExistingServers}.";
+
+    private const string AzureAlternatives =
+        $"Remove the environment and deploy with azd, use Aspire's AddAzureManagedRedis instead of the topology, or {UseExistingServers}.";
+
+    /// <summary>The known unsafe environments by type name, because this package doesn't reference their packages.</summary>
+    private static readonly Dictionary<string, string> Problems = new(StringComparer.Ordinal)
+    {
+        ["KubernetesEnvironmentResource"] = KubernetesProblem,
+        ["AzureKubernetesEnvironmentResource"] = KubernetesProblem,
+        ["AzureContainerAppEnvironmentResource"] =
+            $"Container Apps would store their data on SMB shares, and could run several replicas of one node. {AzureAlternatives}",
+        ["AzureAppServiceEnvironmentResource"] = $"App Service runs only HTTP apps. {AzureAlternatives}",
+        ["RadiusEnvironmentResource"] = $"Aspire's Radius publisher ignores volumes. Use another environment, or {UseExistingServers}.",
+    };
+
+    public static IReadOnlyList<IComputeEnvironmentResource> Of(IDistributedApplicationBuilder builder) =>
+        [.. builder.Resources.OfType<IComputeEnvironmentResource>()];
+
+    /// <summary>Returns the environment that runs the nodes of a topology.</summary>
+    /// <exception cref="DistributedApplicationException">The choice is ambiguous, or the nodes can't work there.</exception>
+    public static IComputeEnvironmentResource Choose(
+        IDistributedApplicationBuilder builder, RedisTopologyResource topology, PublicationLog log)
+    {
+        var all = Of(builder);
+        var environment = topology.Publication!.Environment ?? topology.UpgradedFrom?.GetComputeEnvironment()
+            ?? (all is [var only] ? only : throw new DistributedApplicationException(
+                $"{topology.Name}: the application has several compute environments ({string.Join(", ", all.Select(one => one.Name))}). "
+                + "Call WithComputeEnvironment on the topology to choose where its nodes run."));
+        if (FindProblem(environment.GetType()) is { } problem)
+        {
+            throw new DistributedApplicationException(
+                $"{topology.Name}: the nodes can't run in the environment '{environment.Name}'. {problem}");
+        }
+
+        if (builder.Resources.FirstOrDefault(app => IsInAnother(app, environment) && References(app, topology)) is { } outsider)
+        {
+            throw new DistributedApplicationException(
+                $"{outsider.Name} references {topology.Name}, whose nodes are reachable only inside the environment '{environment.Name}'. "
+                + $"Assign both to the same environment with WithComputeEnvironment, or {UseExistingServers}.");
+        }
+
+        if (PublishingSteps.WriteManifest(builder))
+        {
+            log.Warn(topology.Name, "The manifest lists the nodes as plain containers, which azd can't run safely. Don't use it with azd.");
+        }
+        else if (environment is not IComputeEnvironmentWithVolumeMounts)
+        {
+            log.Warn(topology.Name, $"'{environment.Name}' doesn't declare support for volumes. Check that it persists each node's /data.");
+        }
+
+        return environment;
+    }
+
+    private static string? FindProblem(Type? type) =>
+        type is null ? null : Problems.GetValueOrDefault(type.Name) ?? FindProblem(type.BaseType);
+
+    private static bool IsInAnother(IResource app, IComputeEnvironmentResource environment) =>
+        !app.IsExcludedFromPublish() && app.GetComputeEnvironment() is { } own && own != environment;
+
+    /// <summary>Compares names, because an app can reference the topology through one of its users or its AddRedis resource.</summary>
+    private static bool References(IResource app, RedisTopologyResource topology) =>
+        app.Annotations.OfType<ResourceRelationshipAnnotation>().Any(one => one.Type == "Reference" && one.Resource.Name == topology.Name);
+}

@@ -1,0 +1,95 @@
+using System.Text;
+using RedisTopologies.Hosting.Configuration;
+
+namespace RedisTopologies.Hosting.Publishing.Environments;
+
+/// <summary>Adds the nodes of a topology to the model as ordinary containers, which a compute environment then publishes.</summary>
+internal static class EnvironmentNodes
+{
+    /// <summary>
+    /// The variable that holds a node's script. It's Base64 because environments treat <c>$</c> and braces in values differently.
+    /// </summary>
+    private const string ScriptVariable = "NODE_SCRIPT";
+
+    private const string ScriptPath = "/tmp/node.sh";
+
+    /// <summary>The shell command that starts a node. It contains no <c>$</c> for an environment to expand.</summary>
+    private const string StartCommand = $"printenv {ScriptVariable} | base64 -d >{ScriptPath} && exec /bin/sh {ScriptPath}";
+
+    /// <summary>Adds the nodes and returns them by name.</summary>
+    public static IReadOnlyDictionary<string, ContainerResource> Add(
+        IDistributedApplicationBuilder builder, RedisTopologyResource topology, IComputeEnvironmentResource environment)
+    {
+        var deployment = TopologyDeployment.Of(topology, readsPeersFromVariables: true);
+        var nodes = deployment.Groups.SelectMany((group, index) => group.Nodes.Select(name => AddNode(
+            builder, new RedisNodeContainerResource(name, "/bin/sh", topology, isSentinel: index > 0), group))).ToArray();
+        var servers = HostsOf(nodes.Where(node => !node.Resource.IsSentinel));
+        var sentinels = HostsOf(nodes.Where(node => node.Resource.IsSentinel));
+        foreach (var node in nodes)
+        {
+            node.WithComputeEnvironment(builder.CreateResourceBuilder(environment))
+                .WithEnvironment(NodeGroup.NameVariable, HostsOf([node]))
+                .WithEnvironment(NodeGroup.PeersVariable, node.Resource.IsSentinel ? sentinels : servers)
+                .WithEnvironment(NodeGroup.ServersVariable, servers);
+            if (topology.Shape.Sentinels > 0)
+            {
+                node.WithEnvironment(NodeGroup.SentinelsVariable, sentinels);
+            }
+
+            foreach (var (variable, secret) in deployment.Secrets)
+            {
+                node.WithEnvironment(variable, builder.CreateResourceBuilder(secret));
+            }
+        }
+
+        return nodes.ToDictionary(node => node.Resource.Name, ContainerResource (node) => node.Resource, StringComparer.Ordinal);
+    }
+
+    /// <summary>
+    /// Replaces each wait for the topology with waits for its nodes, if it has any. Environments can wait only for what they publish.
+    /// </summary>
+    public static void RedirectWaits(
+        IDistributedApplicationBuilder builder, RedisTopologyResource topology, IReadOnlyList<ContainerResource> nodes)
+    {
+        foreach (var app in builder.Resources)
+        {
+            // An app can also wait for one of the topology's users or for its AddRedis resource. Both have the topology's name.
+            foreach (var wait in app.Annotations.OfType<WaitAnnotation>().Where(wait => wait.Resource.Name == topology.Name).ToArray())
+            {
+                app.Annotations.Remove(wait);
+                foreach (var node in nodes)
+                {
+                    app.Annotations.Add(new WaitAnnotation(node, wait.WaitType, wait.ExitCode));
+                }
+            }
+        }
+    }
+
+    private static IResourceBuilder<RedisNodeContainerResource> AddNode(
+        IDistributedApplicationBuilder builder, RedisNodeContainerResource resource, NodeGroup group)
+    {
+        var topology = resource.Topology;
+        var image = topology.Settings.PublishedImage;
+        var node = builder.AddResource(resource)
+            .WithImage(image.Name, image.Tag)
+            .WithParentRelationship(topology)
+            .WithArgs("-c", StartCommand)
+            .WithEnvironment(ScriptVariable, Convert.ToBase64String(Encoding.UTF8.GetBytes(group.Script)))
+            .WithVolume($"{resource.Name}-data", NodeConfiguration.ContainerDataDirectory)
+            .WithEndpoint(port: group.Ports.Port, targetPort: group.Ports.Port, topology.Scheme, RedisTopologyResource.EndpointName);
+        return group.Ports.BusPort is { } bus ? node.WithEndpoint(port: bus, targetPort: bus, "tcp", topology.BusEndpointName) : node;
+    }
+
+    /// <summary>The host names of nodes, separated by spaces. Each environment has its own naming scheme.</summary>
+    private static ReferenceExpression HostsOf(IEnumerable<IResourceBuilder<RedisNodeContainerResource>> nodes)
+    {
+        var hosts = new ReferenceExpressionBuilder();
+        foreach (var (index, node) in nodes.Index())
+        {
+            hosts.AppendLiteral(index == 0 ? string.Empty : " ");
+            hosts.AppendFormatted(node.GetEndpoint(RedisTopologyResource.EndpointName).Property(EndpointProperty.Host));
+        }
+
+        return hosts.Build();
+    }
+}

@@ -1,0 +1,20 @@
+using Microsoft.Extensions.Configuration;
+
+namespace RedisTopologies.Hosting.Publishing;
+
+/// <summary>Creates secret parameters that read the AppHost's configuration, without adding them to the model.</summary>
+internal static class SecretParameter
+{
+    public static ParameterResource Create(IDistributedApplicationBuilder builder, string name) => new(
+        name,
+        _ => FindValue(builder.Configuration, name)
+            ?? throw new MissingParameterValueException($"The parameter {name} has no value. Set Parameters:{name}."),
+        secret: true);
+
+    /// <summary>The configuration keys of a parameter. Most shells don't allow hyphens in variable names, hence the second key.</summary>
+    public static string[] KeysOf(string name) => [$"Parameters:{name}", $"Parameters:{name.Replace('-', '_')}"];
+
+    /// <summary>Returns the configured value of a parameter, or null if it's missing or empty.</summary>
+    public static string? FindValue(IConfiguration configuration, string name) =>
+        KeysOf(name).Select(key => configuration[key]).FirstOrDefault(value => !string.IsNullOrEmpty(value));
+}
