@@ -9,6 +9,9 @@ internal sealed partial class PublicationLog(ILogger logger, PublishingTargets t
 
     public PublishingTargets Target => target;
 
+    /// <summary>Whether the files are written for <c>aspire deploy</c>, which builds the images.</summary>
+    public bool IsDeployment { get; init; }
+
     /// <summary>Names a setting of a resource that the target does not get, and what follows from that.</summary>
     public void LeftOut(string resource, string setting, string advice) => Warn(resource, $"{setting} is left out. {advice}");
 

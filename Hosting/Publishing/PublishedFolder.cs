@@ -8,7 +8,7 @@ namespace RedisTopologies.Hosting.Publishing;
 internal static class PublishedFolder
 {
     /// <summary>The end of the names of files of which each line is <c>NAME=value</c>, and the values are people's.</summary>
-    private const string SettingsEnding = ".env";
+    public const string SettingsEnding = ".env";
 
     /// <summary>Nodes read their scripts as another user, whatever the umask of the shell that publishes is.</summary>
     private const UnixFileMode ScriptMode = PrivateFiles.FileMode | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
@@ -31,6 +31,14 @@ internal static class PublishedFolder
                 SetMode(path, ScriptMode);
             }
         }
+    }
+
+    /// <summary>Replaces the text of a settings file atomically, following a symbolic link.</summary>
+    public static void ReplaceSettings(string path, string text)
+    {
+        var file = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
+        PrivateFiles.Write($"{file}.new", text);
+        File.Move($"{file}.new", file, overwrite: true);
     }
 
     /// <summary>
@@ -77,9 +85,7 @@ internal static class PublishedFolder
         // A file in mixed encodings does not survive the round trip. Converting it would destroy characters of its secrets.
         if (encodings.Any(one => bytes.AsSpan().SequenceEqual([.. one.Preamble, .. one.GetBytes(text)])))
         {
-            var file = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
-            PrivateFiles.Write($"{file}.utf8", text);
-            File.Move($"{file}.utf8", file, overwrite: true);
+            ReplaceSettings(path, text);
         }
     }
 

@@ -1,6 +1,7 @@
 using Aspire.Hosting.Lifecycle;
 using Microsoft.Extensions.DependencyInjection;
 using RedisTopologies.Hosting.Publishing.Azure;
+using RedisTopologies.Hosting.Publishing.Deployment;
 
 namespace RedisTopologies.Hosting.Publishing;
 
@@ -18,6 +19,7 @@ internal static class TopologyPublishing
         builder.Services.AddSingleton<IDistributedApplicationEventingSubscriber>(
             services => ActivatorUtilities.CreateInstance<PublicationCompletion>(services, builder, topology));
         PublishingSteps.Add(builder, topology);
+        DeploymentSteps.Add(builder, topology);
         return builder.AddResource(topology).WithManifestPublishingCallback(context => AzureManifest.WriteAsync(topology, context));
     }
 }

@@ -22,6 +22,13 @@ internal sealed class ProgramReader(IServiceProvider services, PublicationLog lo
         && Last<DockerfileBuildAnnotation>(resource) is not { HasEntrypoint: false }
         && (IsBuilt(resource) || resource.TryGetContainerImageName(out _));
 
+    /// <summary>The setting that names the image of a project or Dockerfile resource.</summary>
+    public static string ImageSettingOf(IResource resource) => $"Images:{resource.Name}";
+
+    /// <summary>Projects have other types in other versions of Aspire, but always this annotation.</summary>
+    public static bool IsBuilt(IResource resource) =>
+        resource.Annotations.Any(one => one is IProjectMetadata or DockerfileBuildAnnotation);
+
     public async Task<IReadOnlyList<PublishedService>> ReadAsync(DistributedApplicationModel model, CancellationToken cancellationToken)
     {
         var jobs = model.Resources.SelectMany(WaitsOf).Where(IsForCompletion).Select(wait => wait.Resource).ToHashSet();
@@ -52,10 +59,6 @@ internal sealed class ProgramReader(IServiceProvider services, PublicationLog lo
 
     private static T? Last<T>(IResource resource) => resource.Annotations.OfType<T>().LastOrDefault();
 
-    /// <summary>Projects have other types in other versions of Aspire, but always this annotation.</summary>
-    private static bool IsBuilt(IResource resource) =>
-        resource.Annotations.Any(one => one is IProjectMetadata or DockerfileBuildAnnotation);
-
     private static IEnumerable<WaitAnnotation> WaitsOf(IResource resource) => resource.Annotations.OfType<WaitAnnotation>();
 
     private static bool IsForCompletion(WaitAnnotation wait) => wait.WaitType == WaitType.WaitForCompletion;
@@ -68,12 +71,13 @@ internal sealed class ProgramReader(IServiceProvider services, PublicationLog lo
 
     private string ImageOf(IResource resource) => !IsBuilt(resource) && resource.TryGetContainerImageName(out var name)
         ? name
-        : services.GetRequiredService<IConfiguration>()[$"Images:{resource.Name}"] ?? $"{PublishedName.Of(resource.Name)}:latest";
+        : services.GetRequiredService<IConfiguration>()[ImageSettingOf(resource)] ?? $"{PublishedName.Of(resource.Name)}:latest";
 
-    /// <summary>Only azd builds images.</summary>
+    /// <summary>Names the inputs of an image that the user has to build. azd and <c>aspire deploy</c> build it themselves.</summary>
     private void ReportBuild(IResource resource)
     {
-        if (log.Target != PublishingTargets.ContainerApps && Last<DockerfileBuildAnnotation>(resource) is { } build)
+        if (log is { Target: not PublishingTargets.ContainerApps, IsDeployment: false }
+            && Last<DockerfileBuildAnnotation>(resource) is { } build)
         {
             string?[] inputs =
             [

@@ -6,7 +6,9 @@ namespace RedisTopologies.Hosting.Publishing.Compose;
 /// <summary>Writes an application for Docker Compose: its services, the scripts of its nodes, and a file for the secrets.</summary>
 internal static class ComposeWriter
 {
-    private const string SettingsFile = ".env";
+    public const string SettingsFile = ".env";
+    public const string ServicesFile = "docker-compose.yaml";
+    public const string ProjectVariable = "COMPOSE_PROJECT_NAME";
 
     /// <summary>The time that a node has to hand over, to send its replicas the rest, and to end.</summary>
     private const string StopTime = "40s";
@@ -38,7 +40,7 @@ internal static class ComposeWriter
         var volumes = groups.SelectMany(one => one.Group.Nodes).Concat(application.Services.SelectMany(service => service.KeptVolumes))
             .Distinct(StringComparer.Ordinal);
         var files = groups.ToDictionary(one => one.Group.ScriptFile, one => one.Group.Script, StringComparer.Ordinal);
-        files.Add("docker-compose.yaml", Remark + Yaml.Write(Yaml.Map(
+        files.Add(ServicesFile, Remark + Yaml.Write(Yaml.Map(
             ("services", Yaml.Map(services, service => service)),
             ("volumes", Yaml.Map(volumes, volume => (volume, Yaml.Empty))))));
         files.Add(SettingsFile, SettingsOf(application, log));
@@ -89,6 +91,6 @@ internal static class ComposeWriter
     [
         ParameterFile.Write("Docker Compose reads this file.", application.Parameters, log),
         // Compose 1 takes no name in its own file.
-        $"COMPOSE_PROJECT_NAME={application.Name}\n",
+        $"{ProjectVariable}={application.Name}\n",
     ]);
 }

@@ -15,14 +15,17 @@ internal static class ParameterFile
     public static string? DefaultOf(ParameterResource parameter) =>
         parameter is { Secret: false, Default: { } value and not GenerateParameterDefault } ? value.GetDefaultValue() : null;
 
+    /// <summary>Returns a value as the target's file must spell it, or null if the file can't represent it reliably.</summary>
+    public static string? Format(string value, PublishingTargets target) =>
+        value.Any(char.IsControl) ? null : target == PublishingTargets.Kubernetes ? value : Quote(value);
+
     private static string CommentOf(string? description) => string.Concat(
         (description ?? string.Empty).ReplaceLineEndings("\n").Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Select(line => $"# {line}\n"));
 
     private static string? ValueOf(ParameterResource parameter, PublicationLog log)
     {
-        var value = DefaultOf(parameter) ?? string.Empty;
-        var written = value.Any(char.IsControl) ? null : log.Target == PublishingTargets.Kubernetes ? value : Quote(value);
+        var written = Format(DefaultOf(parameter) ?? string.Empty, log.Target);
         if (written is null)
         {
             log.LeftOut(parameter.Name, "The default value", "Readers of .env files do not agree on its characters. Fill it in yourself.");

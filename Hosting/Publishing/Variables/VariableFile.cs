@@ -34,6 +34,29 @@ internal sealed partial class VariableFile(string text, bool hasQuotes)
         return text.Contains("\r\n", StringComparison.Ordinal) ? lines.Replace("\n", "\r\n", StringComparison.Ordinal) : lines;
     }
 
+    /// <summary>Returns the value of a variable as it's written, including any quotes, or null if it's missing or empty.</summary>
+    public string? WrittenValueOf(string name) =>
+        LastEntryOf(name) is { } entry && !IsEmpty(entry) ? entry.Groups["value"].Value.TrimEnd('\r') : null;
+
+    /// <summary>Returns the value of a variable without its quotes or comment, or null. Variables in the value aren't expanded.</summary>
+    public string? ValueOf(string name) => WrittenValueOf(name) switch
+    {
+        null => null,
+        var value when !hasQuotes => value,
+        ['\'', .. var quoted, '\''] => quoted,
+        ['"', .. var quoted, '"'] => quoted.Replace("\\\"", "\"", StringComparison.Ordinal).Replace(@"\\", @"\", StringComparison.Ordinal),
+        var value => value.Split(" #")[0].Trim(),
+    };
+
+    /// <summary>Returns the file's text with a new value for a variable that it already assigns.</summary>
+    public string WithValue(string name, string written)
+    {
+        var old = LastEntryOf(name)!.Groups["value"];
+        return text.Remove(old.Index, old.Value.TrimEnd('\r').Length).Insert(old.Index, written);
+    }
+
+    private Match? LastEntryOf(string name) => _entries.LastOrDefault(entry => NameOf(entry) == name);
+
     private static string NameOf(Match entry) => entry.Groups["name"].Value;
 
     private static bool IsEmpty(Match entry) =>

@@ -1,0 +1,163 @@
+using Microsoft.Extensions.Logging;
+using RedisTopologies.Hosting.Publishing.Compose;
+using RedisTopologies.Hosting.Publishing.Variables;
+
+namespace RedisTopologies.Hosting.Publishing.Deployment;
+
+/// <summary>Deploys to Docker Compose, replacing at most one healthy node of each topology at a time.</summary>
+internal sealed partial class ComposeTarget(DeploymentContext context, ComposeProject project) : DeploymentTarget(context, Name)
+{
+    public const string Name = "compose";
+
+    /// <summary>The commands that start Docker Compose, in order of preference.</summary>
+    private static readonly string[][] Commands = [["docker", "compose"], ["docker-compose"]];
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long apps must run without a restart. An app that crashes at startup also runs for a moment.</summary>
+    private static readonly TimeSpan AppStableTime = TimeSpan.FromSeconds(5);
+
+    public override PublishingTargets Kind => PublishingTargets.Compose;
+
+    public override string Description => $"Docker Compose project '{project.Name}'";
+
+    /// <summary>Finds the installed Docker Compose and the name of the project.</summary>
+    /// <exception cref="DistributedApplicationException">Docker Compose isn't installed.</exception>
+    public static async Task<DeploymentTarget> CreateAsync(DeploymentContext context)
+    {
+        foreach (var command in Commands)
+        {
+            if ((await context.Tools.TryAsync([.. command, "version"]).ConfigureAwait(false)).Succeeded)
+            {
+                var folder = context.FolderOf(Name);
+                var name = FindProjectName(Path.Combine(folder, ComposeWriter.SettingsFile)) ?? context.ApplicationName;
+                return new ComposeTarget(context, new ComposeProject(context.Tools, command, name.ToLowerInvariant(), folder));
+            }
+        }
+
+        throw new DistributedApplicationException("Neither 'docker compose' nor 'docker-compose' works. Install Docker Compose.");
+    }
+
+    public override IReadOnlyDictionary<string, string> Write(PublishedApplication application, PublicationLog log) =>
+        ComposeWriter.Write(application with { Name = project.Name }, log);
+
+    public override async Task<IEnumerable<TopologyDeployment>> FindDeployedAsync(PublishedApplication application)
+    {
+        var containers = await project.ListAsync().ConfigureAwait(false);
+        return application.Topologies.Where(topology => containers.Any(container => NodesOf(topology).Contains(container.Service)));
+    }
+
+    public override async Task DeployAsync(PublishedApplication application)
+    {
+        var containers = await project.ListAsync().ConfigureAwait(false);
+        var nodes = application.Topologies.SelectMany(NodesOf).ToArray();
+        var apps = application.Services.Select(service => service.HostName).ToArray();
+        var healthy = containers.Where(container => container.IsHealthy).Select(container => container.Service).ToHashSet();
+
+        // Missing and unhealthy nodes start together, because a topology can't form until all its nodes are up.
+        await UpdateNodesAsync("Starting", [.. nodes.Where(node => !healthy.Contains(node))], nodes).ConfigureAwait(false);
+        foreach (var batch in application.Topologies.SelectMany(topology => NodesOf(topology).Where(healthy.Contains).Index())
+            .GroupBy(node => node.Index, node => node.Item))
+        {
+            await UpdateNodesAsync("Updating", [.. batch], nodes).ConfigureAwait(false);
+        }
+
+        if (apps.Length > 0)
+        {
+            await Context.ReportAsync($"Starting {string.Join(", ", apps)}", async () =>
+            {
+                await project.RunAsync(Context.Settings.Timeout, ["up", "--detach", .. apps]).ConfigureAwait(false);
+                var jobs = application.Services.Where(service => service.IsJob).Select(service => service.HostName).ToArray();
+                var running = application.Services.Where(service => service.Replicas > 0).Select(service => service.HostName);
+                await WaitAsync([.. nodes, .. running], jobs, AppStableTime).ConfigureAwait(false);
+            }).ConfigureAwait(false);
+        }
+
+        WarnOfLeftovers(containers.Select(container => container.Service).Except([.. nodes, .. apps], StringComparer.Ordinal));
+    }
+
+    public override async Task<IReadOnlyList<string>> FindRemovableAsync() =>
+        [.. (await project.ListAsync().ConfigureAwait(false)).Select(container => container.Service).Distinct(StringComparer.Ordinal)];
+
+    public override async Task RemoveAsync(IReadOnlyList<string> names)
+    {
+        await project.RunAsync(Context.Settings.Timeout, "down").ConfigureAwait(false);
+        WarnOfLeftovers(await FindRemovableAsync().ConfigureAwait(false));
+    }
+
+    /// <summary>Returns the project name that Compose would use: the shell's variable takes precedence over the file.</summary>
+    private static string? FindProjectName(string path) =>
+        Environment.GetEnvironmentVariable(ComposeWriter.ProjectVariable) is { Length: > 0 } name ? name
+        : File.Exists(path) ? new VariableFile(File.ReadAllText(path), hasQuotes: true).ValueOf(ComposeWriter.ProjectVariable)
+        : null;
+
+    private static IEnumerable<string> NodesOf(TopologyDeployment topology) => topology.Groups.SelectMany(group => group.Nodes);
+
+    /// <summary>Compose recreates a node only if it has changed. The old container hands over its role before it exits.</summary>
+    private Task UpdateNodesAsync(string verb, string[] batch, string[] allNodes) => batch.Length == 0
+        ? Task.CompletedTask
+        : Context.ReportAsync($"{verb} {string.Join(", ", batch)}", async () =>
+        {
+            await project.RunAsync(Context.Settings.Timeout, ["up", "--detach", "--no-deps", .. batch]).ConfigureAwait(false);
+            await WaitAsync(allNodes, jobs: [], stableTime: TimeSpan.Zero).ConfigureAwait(false);
+        });
+
+    /// <summary>Waits until jobs have completed, and the other services have been healthy without a restart for some time.</summary>
+    private async Task WaitAsync(string[] services, string[] jobs, TimeSpan stableTime)
+    {
+        var time = Context.Time;
+        var start = time.GetTimestamp();
+        var lastChange = start;
+        ComposeContainer[] previous = [];
+        while (true)
+        {
+            var containers = (await project.ListAsync().ConfigureAwait(false)).Where(one => services.Contains(one.Service)).ToArray();
+            var pending = containers.Where(one => jobs.Contains(one.Service) ? !one.HasCompleted : !one.IsHealthy).ToArray();
+            lastChange = containers.SequenceEqual(previous) ? lastChange : time.GetTimestamp();
+            if (services.Except(containers.Select(one => one.Service), StringComparer.Ordinal).FirstOrDefault() is { } missing)
+            {
+                throw new DistributedApplicationException($"{missing} has no container in {Description}. Deploy again.");
+            }
+
+            if (pending.Length == 0 && time.GetElapsedTime(lastChange) >= stableTime)
+            {
+                return;
+            }
+
+            if (Array.Find(pending, one => one.IsCrashLooping) is { } crashing)
+            {
+                throw await FailureAsync($"{crashing.Service} keeps exiting. Fix the cause and deploy again.", crashing)
+                    .ConfigureAwait(false);
+            }
+
+            // Containers that are healthy, but were different in the last poll, have just restarted.
+            var unsettled = pending.Length > 0 ? pending : [.. containers.Except(previous)];
+            if (unsettled.Length > 0 && time.GetElapsedTime(start) >= Context.Settings.Timeout)
+            {
+                throw await FailureAsync(
+                    $"{string.Join(", ", unsettled.Select(one => one.Service).Order(StringComparer.Ordinal))} didn't become healthy within "
+                    + $"{Context.Settings.Timeout}. Fix the cause, or increase {DeploymentSettings.TimeoutKey}, and deploy again.",
+                    unsettled[0]).ConfigureAwait(false);
+            }
+
+            previous = containers;
+            await Task.Delay(PollInterval, time, Context.CancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<DistributedApplicationException> FailureAsync(string message, ComposeContainer container) =>
+        new($"{message} The log of {container.Service} ends with:\n{await project.ReadLogAsync(container).ConfigureAwait(false)}");
+
+    /// <summary>Leftover containers aren't removed, because they can hold data or belong to another application with this name.</summary>
+    private void WarnOfLeftovers(IEnumerable<string> services)
+    {
+        if (string.Join(", ", services) is { Length: > 0 } names)
+        {
+            LogLeftovers(Context.Logger, names, Folder);
+        }
+    }
+
+    [LoggerMessage(110, LogLevel.Warning, "The project still has containers that aren't part of the application: {Services}. "
+        + "To remove them, run Docker Compose with --remove-orphans in {Folder}.")]
+    private static partial void LogLeftovers(ILogger logger, string services, string folder);
+}

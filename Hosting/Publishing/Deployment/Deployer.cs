@@ -1,0 +1,97 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using RedisTopologies.Hosting.Publishing.Omissions;
+
+namespace RedisTopologies.Hosting.Publishing.Deployment;
+
+/// <summary>The actions of <c>aspire deploy</c> and <c>aspire destroy</c> for an application without a compute environment.</summary>
+internal static class Deployer
+{
+    /// <summary>Keeps secrets out of source control, because the default output folder is inside the AppHost's project.</summary>
+    private const string IgnoreFile = ".gitignore";
+    private const string IgnoredFiles = "*.env\n.filled\n";
+
+    /// <summary>Chooses the target and checks everything that can be checked before parameters are resolved and images are built.</summary>
+    public static async Task PrepareAsync(DeploymentContext context)
+    {
+        _ = context.Settings.Timeout;
+        var target = await DeploymentTarget.ChooseAsync(context).ConfigureAwait(false);
+        await context.ReportAsync($"Checking {target.Description}", async () =>
+        {
+            var log = SilentLog(target);
+            var application = await ReadAsync(context, log).ConfigureAwait(false);
+            if (application is { Topologies: [], Services: [] })
+            {
+                throw new DistributedApplicationException("There is nothing to deploy: the application publishes no nodes and no apps.");
+            }
+
+            var values = new DeploymentValues(context, target, application, target.Write(application, log));
+            values.LoadIntoConfiguration();
+            values.RequireKnownSecrets(await target.FindDeployedAsync(application).ConfigureAwait(false));
+            await new DeploymentImages(context, target).CheckAsync(application).ConfigureAwait(false);
+        }).ConfigureAwait(false);
+    }
+
+    /// <summary>Writes the files, fills in their values, and brings the application up.</summary>
+    public static async Task DeployAsync(DeploymentContext context)
+    {
+        var target = await DeploymentTarget.ChooseAsync(context).ConfigureAwait(false);
+        await new DeploymentImages(context, target).DeliverAsync().ConfigureAwait(false);
+
+        var log = new PublicationLog(context.Logger, target.Kind) { IsDeployment = true };
+        ResourceOmissions.Report(context.Model, log);
+        var application = await ReadAsync(context, log).ConfigureAwait(false);
+        var files = target.Write(application, log);
+        await context.ReportAsync($"Writing {target.Folder}", async () =>
+        {
+            // The first pass creates the empty variables. The second one reports what is still wrong with the files.
+            PublishedFolder.Write(target.Folder, files, SilentLog(target));
+            if (Path.Combine(target.Folder, IgnoreFile) is var ignoreFile && !File.Exists(ignoreFile))
+            {
+                await File.WriteAllTextAsync(ignoreFile, IgnoredFiles, context.CancellationToken).ConfigureAwait(false);
+            }
+
+            await new DeploymentValues(context, target, application, files).FillAsync(log).ConfigureAwait(false);
+            PublishedFolder.Write(target.Folder, files, log);
+        }).ConfigureAwait(false);
+
+        await target.DeployAsync(application).ConfigureAwait(false);
+        context.Summarize("Target", target.Description);
+        context.Summarize("Files", target.Folder);
+        foreach (var topology in application.Topologies)
+        {
+            context.Summarize(topology.Topology.Name, $"healthy, nodes: {topology.Groups.Sum(group => group.Nodes.Count)}");
+        }
+    }
+
+    /// <summary>Removes the deployed application after confirmation. Volumes and .env files remain.</summary>
+    public static async Task DestroyAsync(DeploymentContext context)
+    {
+        var target = await DeploymentTarget.ChooseAsync(context).ConfigureAwait(false);
+        if (!Directory.Exists(target.Folder))
+        {
+            throw new DistributedApplicationException(
+                $"Nothing was destroyed: {target.Folder} doesn't exist. Use the deployment's --output-path and --environment.");
+        }
+
+        var names = await target.FindRemovableAsync().ConfigureAwait(false);
+        if (names.Count == 0)
+        {
+            throw new DistributedApplicationException($"Nothing was destroyed: the application isn't deployed to {target.Description}.");
+        }
+
+        if (!await context.ConfirmAsync($"Remove the application from {target.Description}? Its volumes are kept.").ConfigureAwait(false))
+        {
+            throw new DistributedApplicationException("Nothing was destroyed: confirm the prompt, or pass --yes.");
+        }
+
+        await context.ReportAsync($"Removing the application from {target.Description}", () => target.RemoveAsync(names))
+            .ConfigureAwait(false);
+        context.Summarize("Removed from", target.Description);
+        context.Summarize("Kept", $"all volumes, and the passwords in {target.Folder}");
+    }
+
+    private static PublicationLog SilentLog(DeploymentTarget target) => new(NullLogger.Instance, target.Kind);
+
+    private static Task<PublishedApplication> ReadAsync(DeploymentContext context, PublicationLog log) =>
+        PublishedApplication.ReadAsync(context.Model, context.Services, log, context.CancellationToken);
+}

@@ -1,0 +1,145 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Unicode;
+using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Publishing.Variables;
+
+namespace RedisTopologies.Hosting.Publishing.Deployment;
+
+/// <summary>
+/// Fills in the parameter values in a target's .env files. A value that the user entered there never changes, and neither does a generated
+/// password. Any other value follows the AppHost's configuration.
+/// </summary>
+/// <param name="context">The running step.</param>
+/// <param name="target">The target, whose folder holds the files.</param>
+/// <param name="application">The application.</param>
+/// <param name="files">The published files by name, which show which .env file holds which parameter.</param>
+internal sealed class DeploymentValues(
+    DeploymentContext context, DeploymentTarget target, PublishedApplication application, IReadOnlyDictionary<string, string> files)
+{
+    /// <summary>The file with a hash of each line that a deployment filled in, which distinguishes those from the user's lines.</summary>
+    private const string FilledFile = ".filled";
+
+    /// <summary>
+    /// Copies values from the files into the configuration, where it has none. Aspire then neither prompts for them nor generates new ones.
+    /// </summary>
+    public void LoadIntoConfiguration()
+    {
+        foreach (var parameter in application.Parameters.Where(one => !IsConfigured(one) && ParameterFile.DefaultOf(one) is null))
+        {
+            if (Read(PathOf(parameter)).ValueOf(VariableOf(parameter)) is { Length: > 0 } value)
+            {
+                context.Configuration[KeyOf(parameter)] = value;
+            }
+        }
+    }
+
+    /// <summary>Fails if a deployed topology would get a newly generated password, because its current one is unknown here.</summary>
+    public void RequireKnownSecrets(IEnumerable<TopologyDeployment> deployed)
+    {
+        foreach (var topology in deployed.Select(one => one.Topology))
+        {
+            ParameterResource?[] secrets = [topology.PasswordParameter, topology.PeerSecret];
+            if (Array.Find(secrets, one => one is { Default: GenerateParameterDefault } && !IsConfigured(one)) is { } secret)
+            {
+                throw new DistributedApplicationException(
+                    $"{topology.Name} is already deployed to {target.Description}, but the value of {secret.Name} isn't known here. "
+                    + $"Restore {PathOf(secret)}, or set {KeyOf(secret)} to the deployed value.");
+            }
+        }
+    }
+
+    /// <summary>Writes the AppHost's values into the files, which must exist.</summary>
+    /// <exception cref="DistributedApplicationException">A parameter has no value, or one that the file can't hold.</exception>
+    public async Task FillAsync(PublicationLog log)
+    {
+        var record = Path.Combine(target.Folder, FilledFile);
+        var filled = File.Exists(record) ? await File.ReadAllLinesAsync(record, context.CancellationToken).ConfigureAwait(false) : [];
+        var hashes = new List<string>();
+        var missing = new List<string>();
+        foreach (var parameter in application.Parameters)
+        {
+            var (path, variable) = (PathOf(parameter), VariableOf(parameter));
+            var file = Read(path);
+            var current = file.WrittenValueOf(variable);
+            var value = await FindValueAsync(parameter).ConfigureAwait(false);
+            var wanted = value is null ? null : ParameterFile.Format(value, target.Kind);
+            var isDefault = ParameterFile.DefaultOf(parameter) is { } initial && initial == file.ValueOf(variable);
+            var canChange = current is null
+                || (parameter.Default is not GenerateParameterDefault && (isDefault || filled.Contains(HashOf(variable, current))));
+            if (canChange && wanted is not null && (wanted.Length > 0 || ParameterFile.DefaultOf(parameter) is ""))
+            {
+                Write(path, file.WithValue(variable, wanted));
+                hashes.Add(HashOf(variable, wanted));
+            }
+            else if (current is null)
+            {
+                missing.Add(wanted is null && value is not null
+                    ? $"{parameter.Name} has characters that can't be quoted reliably. Fill in {variable} in {path} yourself."
+                    : $"{parameter.Name} has no value. Set {KeyOf(parameter)}, or fill in {variable} in {path}.");
+            }
+            else if (value is not null && value != file.ValueOf(variable))
+            {
+                log.Warn(parameter.Name, $"The value in {path} overrides the AppHost's value. To change it, edit the file.");
+            }
+
+            if (parameter.Secret && Read(path).ValueOf(variable) is { Length: > 0 } secret)
+            {
+                context.Tools.AddSecret(secret);
+            }
+        }
+
+        PrivateFiles.Write(record, string.Join('\n', hashes));
+        if (missing.Count > 0)
+        {
+            throw new DistributedApplicationException(string.Join('\n', missing));
+        }
+    }
+
+    private static string VariableOf(ParameterResource parameter) => PublishedApplication.VariableOf(parameter.Name);
+
+    private static string KeyOf(ParameterResource parameter) =>
+        parameter.IsConnectionString ? $"ConnectionStrings:{parameter.Name}" : SecretParameter.KeysOf(parameter.Name)[0];
+
+    private static string HashOf(string variable, string written) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{variable}={written}")));
+
+    private static void Write(string path, string text)
+    {
+        if (text == File.ReadAllText(path))
+        {
+            return;
+        }
+
+        // Rewriting a file in another encoding would corrupt the secrets in it.
+        if (!Utf8.IsValid(File.ReadAllBytes(path)))
+        {
+            throw new DistributedApplicationException($"{path} isn't encoded in UTF-8. Save it in that encoding and deploy again.");
+        }
+
+        PublishedFolder.ReplaceSettings(path, text);
+    }
+
+    private bool IsConfigured(ParameterResource parameter) => !string.IsNullOrEmpty(context.Configuration[KeyOf(parameter)])
+        || SecretParameter.FindValue(context.Configuration, parameter.Name) is not null;
+
+    private string PathOf(ParameterResource parameter) => Path.Combine(target.Folder, files.First(file =>
+        file.Key.EndsWith(PublishedFolder.SettingsEnding, StringComparison.Ordinal)
+        && Parse(file.Value).Names.Contains(VariableOf(parameter), StringComparer.Ordinal)).Key);
+
+    private VariableFile Read(string path) => Parse(File.Exists(path) ? File.ReadAllText(path) : string.Empty);
+
+    private VariableFile Parse(string text) => new(text, hasQuotes: target.Kind == PublishingTargets.Compose);
+
+    private async Task<string?> FindValueAsync(ParameterResource parameter)
+    {
+        try
+        {
+            return await parameter.GetValueAsync(context.CancellationToken).ConfigureAwait(false);
+        }
+        catch (MissingParameterValueException)
+        {
+            return null;
+        }
+    }
+}

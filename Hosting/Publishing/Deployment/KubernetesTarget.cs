@@ -1,0 +1,95 @@
+using RedisTopologies.Hosting.Publishing.Kubernetes;
+
+namespace RedisTopologies.Hosting.Publishing.Deployment;
+
+/// <summary>Deploys to one Kubernetes context with kubectl. StatefulSets replace their nodes one at a time.</summary>
+/// <param name="context">The running step.</param>
+/// <param name="cluster">The name of the Kubernetes context, which every command names explicitly.</param>
+internal sealed class KubernetesTarget(DeploymentContext context, string cluster) : DeploymentTarget(context, Name)
+{
+    public const string Name = "kubernetes";
+
+    public override PublishingTargets Kind => PublishingTargets.Kubernetes;
+
+    public override string Description => $"Kubernetes context '{cluster}'";
+
+    /// <summary>
+    /// Returns the configured context, or else the current one, or null. The result is remembered, so that switching the current context
+    /// during a deployment doesn't redirect it.
+    /// </summary>
+    public static async Task<string?> FindContextAsync(DeploymentContext context)
+    {
+        if (context.Settings.KubernetesContext is null
+            && await context.Tools.TryAsync(["kubectl", "config", "current-context"]).ConfigureAwait(false) is { Succeeded: true } current)
+        {
+            context.Configuration[DeploymentSettings.ContextKey] = current.Output;
+        }
+
+        return context.Settings.KubernetesContext;
+    }
+
+    /// <summary>Creates the target for the configured or current context.</summary>
+    /// <exception cref="DistributedApplicationException">There is no context.</exception>
+    public static async Task<DeploymentTarget> CreateAsync(DeploymentContext context) => new KubernetesTarget(
+        context,
+        await FindContextAsync(context).ConfigureAwait(false) ?? throw new DistributedApplicationException(
+            "kubectl isn't installed or has no current context. "
+            + $"Select one with 'kubectl config use-context NAME', or set {DeploymentSettings.ContextKey}."));
+
+    public override IReadOnlyDictionary<string, string> Write(PublishedApplication application, PublicationLog log) =>
+        KubernetesWriter.Write(application, log);
+
+    public override async Task<IEnumerable<TopologyDeployment>> FindDeployedAsync(PublishedApplication application)
+    {
+        var sets = await Context.Tools.RunAsync(Kubectl("get", "statefulsets", "--output=name")).ConfigureAwait(false);
+        return application.Topologies.Where(topology => sets.Contains($"statefulset.apps/{topology.Groups[0].Name}"));
+    }
+
+    public override async Task DeployAsync(PublishedApplication application)
+    {
+        await Context.ReportAsync(
+            $"Applying {Folder} to {Description}",
+            () => Context.Tools.RunAsync(Kubectl("apply", "--kustomize", Folder), Context.Settings.Timeout)).ConfigureAwait(false);
+
+        // The waits run concurrently, because Kubernetes deletes a job soon after it completes.
+        await Task.WhenAll(
+        [
+            .. application.Topologies.SelectMany(topology => topology.Groups)
+                .Select(group => WaitAsync(group.Name, "rollout", "status", $"statefulset/{group.Name}")),
+            .. application.Services.Select(app => app.IsJob
+                ? WaitAsync(app.HostName, "wait", "--for=condition=complete", $"job/{app.HostName}")
+                : WaitAsync(app.HostName, "rollout", "status", $"deployment/{app.HostName}")),
+        ]).ConfigureAwait(false);
+    }
+
+    public override async Task<IReadOnlyList<string>> FindRemovableAsync()
+    {
+        var objects = await Context.Tools.RunAsync(Kubectl("get", "--kustomize", Folder, "--ignore-not-found", "--output=name"))
+            .ConfigureAwait(false);
+        return [.. objects.Where(name => !name.StartsWith("persistentvolumeclaim/", StringComparison.Ordinal))];
+    }
+
+    /// <summary>Foreground deletion makes kubectl wait for the pods too.</summary>
+    public override Task RemoveAsync(IReadOnlyList<string> names) =>
+        Context.Tools.RunAsync(Kubectl(["delete", "--ignore-not-found", "--cascade=foreground", .. names]), Context.Settings.Timeout);
+
+    private string[] Kubectl(params string[] arguments) => ["kubectl", $"--context={cluster}", .. arguments];
+
+    private Task WaitAsync(string workload, params string[] wait) => Context.ReportAsync($"Waiting for {workload}", async () =>
+    {
+        // kubectl gets extra time to report its own timeout.
+        var timeout = Context.Settings.Timeout;
+        var result = await Context.Tools.TryAsync(
+            Kubectl([.. wait, $"--timeout={(long)Math.Ceiling(timeout.TotalSeconds)}s"]), timeout + DeploymentTools.QueryTimeout)
+            .ConfigureAwait(false);
+        if (!result.Succeeded)
+        {
+            var pods = await Context.Tools.TryAsync(Kubectl("get", "pods", $"--selector=app.kubernetes.io/name={workload}"))
+                .ConfigureAwait(false);
+            throw new DistributedApplicationException(
+                $"{workload} didn't become healthy in {Description}. Check its pods with 'kubectl describe' and 'kubectl logs', "
+                + $"or increase {DeploymentSettings.TimeoutKey} ({timeout}), and deploy again.\n"
+                + $"{Context.Tools.Quote(result with { Output = string.Empty })}\n{Context.Tools.Quote(pods)}");
+        }
+    });
+}

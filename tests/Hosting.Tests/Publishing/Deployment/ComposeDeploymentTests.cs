@@ -1,0 +1,103 @@
+namespace Hosting.Tests.Publishing.Deployment;
+
+/// <summary>Deployments to a simulated Docker Compose. tests/containers/check-deploy.sh uses the real one.</summary>
+public sealed class ComposeDeploymentTests : DeploymentTest
+{
+    [Fact]
+    public async Task New_nodes_start_together_and_running_nodes_are_replaced_one_per_topology()
+    {
+        Application += builder => builder.AddRedisReplication("other", replicas: 2);
+
+        Assert.Empty(await DeployAsync(Compose));
+        Assert.Equal(["cache-1 cache-2 other-1 other-2 other-3", "app"], Tools.Started);
+
+        Tools.Containers["other-2"] = "exited none 1 0";
+        Tools.Containers["removed"] = "running none 0 0";
+        Assert.Empty(await DeployAsync(Compose));
+        Assert.Equal(["other-2", "cache-1 other-1", "cache-2 other-3", "app"], Tools.Started);
+        AssertContains("aren't part of the application: removed.", Run.Log);
+    }
+
+    [Theory]
+    [InlineData("running starting 0 0", "cache-1 didn't become healthy within 00:00:30")]
+    [InlineData("restarting unhealthy 1 8", "cache-1 keeps exiting")]
+    public async Task A_broken_node_stops_the_update_and_its_log_is_quoted_without_secrets(string state, string expected)
+    {
+        Assert.Empty(await DeployAsync(Compose, "--Parameters:cache-password=TopSecret"));
+        Tools.StateAfterStart = _ => state;
+        Tools.Replies["docker logs"] = FakeTools.Success("Bad directive after TopSecret");
+
+        var error = await DeployAsync(Compose, "--Deployment:Timeout=00:00:30");
+
+        AssertContains(expected, error);
+        AssertContains("Bad directive after ***", error);
+        Assert.Equal(["cache-1"], Tools.Started);
+        Assert.DoesNotContain("TopSecret", Run.Log + string.Concat(Tools.Commands), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("exited none 0 0", true)]
+    [InlineData("restarting none 1 8", false)]
+    public async Task A_job_must_complete(string state, bool succeeds)
+    {
+        Application += builder => builder.AddContainer("web", "web").WaitForCompletion(builder.AddContainer("job", "job"));
+        Tools.StateAfterStart = service => service == "job" ? state : "running none 0 0";
+
+        Assert.Equal(succeeds, await DeployAsync(Compose) is "");
+    }
+
+    [Fact]
+    public async Task The_standalone_compose_is_used_if_the_plugin_is_missing()
+    {
+        Tools.Replies["docker compose"] = FakeTools.Failure();
+        Assert.Empty(await DeployAsync(Compose));
+
+        Tools.Replies["docker-compose"] = FakeTools.Failure();
+        AssertContains("Install Docker Compose", await DeployAsync(Compose));
+    }
+
+    [Fact]
+    public async Task Projects_are_built_unless_an_image_is_configured()
+    {
+        Application += builder => AddProject(builder, "Built");
+        Application += builder => AddProject(builder, "given");
+
+        Assert.Empty(await DeployAsync(Compose, "--Images:given=given:1.0"));
+
+        var services = await File.ReadAllTextAsync(Run.PathOf("compose/docker-compose.yaml"));
+        Assert.Equal(["build Built"], Tools.Commands.Where(command => command.StartsWith("build", StringComparison.Ordinal)));
+        AssertContains("built:latest", services);
+        AssertContains("given:1.0", services);
+    }
+
+    [Fact]
+    public async Task A_missing_raftnode_image_is_never_pulled()
+    {
+        Application = builder => builder.AddRedisRaft("group");
+        Tools.Replies["image inspect raftnode:latest"] = FakeTools.Failure();
+
+        AssertContains("docker build -f RaftNode/Dockerfile", await DeployAsync(Compose));
+        Assert.Empty(Tools.Started);
+    }
+
+    [Fact]
+    public async Task Another_environment_has_its_own_folder_and_project()
+    {
+        Assert.Empty(await DeployAsync(Compose, "--environment=Staging"));
+
+        Assert.EndsWith("-staging\n", await File.ReadAllTextAsync(Run.PathOf("compose-staging/.env")), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Destroy_needs_a_deployment_and_a_confirmation_and_keeps_volumes()
+    {
+        AssertContains("doesn't exist", await RunAsync("destroy", Compose, "--yes=true"));
+        Assert.Empty(await DeployAsync(Compose));
+        AssertContains("pass --yes", await RunAsync("destroy", Compose));
+        Assert.NotEmpty(Tools.Containers);
+
+        Assert.Empty(await RunAsync("destroy", Compose, "--yes=true"));
+        Assert.Single(Tools.Commands, command => command.EndsWith(" down", StringComparison.Ordinal));
+        AssertContains("isn't deployed", await RunAsync("destroy", Compose, "--yes=true"));
+    }
+}

@@ -1,0 +1,74 @@
+namespace Hosting.Tests.Publishing.Deployment;
+
+/// <summary>The parameter values that <c>aspire deploy</c> writes into .env files.</summary>
+public sealed class DeploymentValueTests : DeploymentTest
+{
+    private string EnvFile => Run.PathOf("compose/.env");
+
+    [Fact]
+    public async Task Generated_secrets_survive_the_loss_of_either_copy_and_are_never_regenerated()
+    {
+        Application = builder => builder.AddRedisRaft("group");
+        Assert.Empty(await DeployAsync(Compose));
+        var first = await File.ReadAllTextAsync(EnvFile);
+        Assert.Matches("GROUP_PASSWORD=[A-Za-z0-9]{20,}\nGROUP_RAFT_SECRET=[A-Za-z0-9]{20,}\n", first);
+        AssertContains("*.env", await File.ReadAllTextAsync(Run.PathOf("compose/.gitignore")));
+
+        Run.ForgetState();
+        Assert.Empty(await DeployAsync(Compose));
+        Assert.Equal(first, await File.ReadAllTextAsync(EnvFile));
+
+        File.Delete(EnvFile);
+        Assert.Empty(await DeployAsync(Compose));
+        Assert.Equal(first, await File.ReadAllTextAsync(EnvFile));
+
+        Run.ForgetState();
+        Assert.Empty(await DeployAsync(Compose, "--Parameters:group-password=Another"));
+        Assert.Equal(first, await File.ReadAllTextAsync(EnvFile));
+
+        Run.ForgetState();
+        File.Delete(EnvFile);
+        AssertContains("group is already deployed", await DeployAsync(Compose));
+        Assert.Empty(Tools.Started);
+    }
+
+    [Fact]
+    public async Task The_users_lines_stay_and_filled_lines_follow_the_configuration()
+    {
+        const string own = "# Mine\r\nexport OWN='a b'\r\nCACHE_PASSWORD=Mine\r\n";
+        Application += builder => builder.AddContainer("web", "web")
+            .WithEnvironment("OWN", builder.AddParameter("own")).WithEnvironment("KEY", builder.AddParameter("key", secret: true));
+        Directory.CreateDirectory(Run.PathOf("compose"));
+        await File.WriteAllTextAsync(EnvFile, $"{own}KEY=\"\"\r\n");
+
+        Assert.Empty(await DeployAsync(Compose, "--Parameters:key=first", "--Parameters:cache-password=Other"));
+        Assert.StartsWith($"{own}KEY=first\r\n", await File.ReadAllTextAsync(EnvFile), StringComparison.Ordinal);
+        AssertContains("overrides the AppHost's value", Run.Log);
+
+        Assert.Empty(await DeployAsync(Compose, "--clear-cache=true", "--Parameters:key=$5 each", "--Parameters:own=other"));
+        Assert.StartsWith($"{own}KEY='$5 each'\r\n", await File.ReadAllTextAsync(EnvFile), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("--Other=", "key has no value. Set Parameters:key, or fill in KEY in")]
+    [InlineData("--Parameters:key=two\nlines", "key has characters that can't be quoted reliably")]
+    public async Task An_unusable_value_fails_before_anything_starts(string setting, string expected)
+    {
+        Application += builder => builder.AddContainer("web", "web").WithEnvironment("KEY", builder.AddParameter("key"));
+
+        AssertContains(expected, await DeployAsync(Compose, setting));
+        Assert.Empty(Tools.Started);
+    }
+
+    [Fact]
+    public async Task Certificates_come_from_the_configuration()
+    {
+        Application = builder => builder.AddRedisServer("cache").WithTls();
+
+        var error = await DeployAsync(Compose, "--Parameters:cache-tls-key=a2V5", "--Parameters:cache_tls_authority=Y2E=");
+
+        AssertContains("cache-tls-certificate has no value", error);
+        AssertContains("CACHE_TLS_KEY=a2V5\n", await File.ReadAllTextAsync(EnvFile));
+        AssertContains("CACHE_TLS_AUTHORITY='Y2E='\n", await File.ReadAllTextAsync(EnvFile));
+    }
+}

@@ -1,0 +1,82 @@
+using System.Collections.Concurrent;
+using Aspire.Hosting.Publishing;
+using RedisTopologies.Hosting.Publishing.Deployment;
+
+#pragma warning disable ASPIREPIPELINES003
+
+namespace Hosting.Tests.Publishing.Deployment;
+
+/// <summary>Stands in for docker, Docker Compose, kubectl and Aspire's image builder, and records each call.</summary>
+internal sealed class FakeTools : CommandRunner, IResourceContainerImageManager
+{
+    private readonly ConcurrentQueue<string> _commands = [];
+
+    /// <summary>The state of each container by service, as <c>docker inspect</c> prints it.</summary>
+    public Dictionary<string, string> Containers { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Returns the state in which a service ends up when it's started.</summary>
+    public Func<string, string> StateAfterStart { get; set; } = _ => "running healthy 0 0";
+
+    /// <summary>Results for the commands that contain a text. They take precedence over the simulation.</summary>
+    public Dictionary<string, CommandResult> Replies { get; } = new(StringComparer.Ordinal);
+
+    public IReadOnlyCollection<string> Commands => _commands;
+
+    /// <summary>The services of each <c>up</c> command.</summary>
+    public IEnumerable<string> Started => Commands.Where(command => command.Contains(" up ", StringComparison.Ordinal))
+        .Select(command => string.Join(' ', ServicesOf(command)));
+
+    public static CommandResult Success(string output = "") => new(true, output, string.Empty);
+
+    public static CommandResult Failure(string error = "") => new(false, string.Empty, error);
+
+    public void ClearCommands() => _commands.Clear();
+
+    public override Task<CommandResult> RunAsync(
+        IReadOnlyList<string> command, string? directory, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var line = string.Join(' ', command);
+        _commands.Enqueue(line);
+        return Task.FromResult(Replies.FirstOrDefault(reply => line.Contains(reply.Key, StringComparison.Ordinal)).Value ?? Simulate(line));
+    }
+
+    public Task BuildImageAsync(IResource resource, CancellationToken cancellationToken = default)
+    {
+        _commands.Enqueue($"build {resource.Name}");
+        return Task.CompletedTask;
+    }
+
+    public Task BuildImagesAsync(IEnumerable<IResource> resources, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
+    public Task PushImageAsync(IResource resource, CancellationToken cancellationToken) => throw new NotSupportedException();
+
+    private static IEnumerable<string> ServicesOf(string up) => up.Split(" up ")[1].Split(' ').Where(word => word[0] != '-');
+
+    private CommandResult Simulate(string line)
+    {
+        switch (line.Split(' '))
+        {
+            case ["docker", "ps", ..]:
+                return Success(string.Join('\n', Containers.Keys));
+            case ["docker", "inspect", ..]:
+                return Success(string.Join('\n', Containers.Select(one => $"id-{one.Key} {one.Key} {one.Value}")));
+            case ["docker", "image", "inspect", ..]:
+                return Success($"sha256:{new string('a', 64)}");
+            case ["kubectl", "config", "current-context"]:
+                return Success("current");
+            case [.., "down"]:
+                Containers.Clear();
+                break;
+            case var words when words.Contains("up"):
+                foreach (var service in ServicesOf(line))
+                {
+                    Containers[service] = StateAfterStart(service);
+                }
+
+                break;
+        }
+
+        return Success();
+    }
+}

@@ -1,0 +1,88 @@
+namespace Hosting.Tests.Publishing.Deployment;
+
+/// <summary>Deployments through a simulated kubectl.</summary>
+public sealed class KubernetesDeploymentTests : DeploymentTest
+{
+    [Theory]
+    [InlineData("", "current")]
+    [InlineData("chosen", "chosen")]
+    public async Task Every_workload_is_awaited_in_one_named_context(string configured, string context)
+    {
+        Application = builder =>
+            builder.AddContainer("app", "app").WithReference(builder.AddRedisSentinel("cache"))
+                .WaitForCompletion(builder.AddContainer("job", "job"));
+
+        Assert.Empty(await DeployAsync(Kubernetes, $"--Deployment:KubernetesContext={configured}"));
+
+        string[] expected =
+        [
+            "get statefulsets --output=name",
+            $"apply --kustomize {Run.PathOf("kubernetes")}",
+            "rollout status statefulset/cache --timeout=600s",
+            "rollout status statefulset/cache-sentinel --timeout=600s",
+            "rollout status deployment/app --timeout=600s",
+            "wait --for=condition=complete job/job --timeout=600s",
+        ];
+        Assert.Equivalent(
+            expected.Select(command => $"kubectl --context={context} {command}"),
+            Tools.Commands.Where(command => command != "kubectl config current-context"),
+            strict: true);
+        Assert.Matches("CACHE_PASSWORD=[A-Za-z0-9]{20}", await File.ReadAllTextAsync(Run.PathOf("kubernetes/cache.env")));
+    }
+
+    [Theory]
+    [InlineData("current-context", "has no current context")]
+    [InlineData("get statefulsets", "get statefulsets --output=name' failed")]
+    [InlineData("apply", "the cause is ***")]
+    [InlineData("statefulset/cache", "cache didn't become healthy in Kubernetes context 'current'")]
+    public async Task A_failed_command_fails_the_deployment(string command, string expected)
+    {
+        Tools.Replies[command] = FakeTools.Failure($"the cause is {Convert.ToBase64String("TopSecret"u8)}");
+
+        AssertContains(expected, await DeployAsync(Kubernetes, "--Parameters:cache-password=TopSecret"));
+    }
+
+    [Fact]
+    public async Task A_built_image_needs_a_registry_and_is_tagged_with_its_id()
+    {
+        const string image = "registry.example/team/api:aaaaaaaaaaaa";
+        Application += builder => AddProject(builder, "api");
+
+        AssertContains("Set Deployment:Registry", await DeployAsync(Kubernetes));
+        Assert.DoesNotContain("build api", Tools.Commands);
+
+        Assert.Empty(await DeployAsync(Kubernetes, "--Deployment:Registry=registry.example/team/"));
+        Assert.Equal(
+            ["build api", "docker image inspect --format {{.Id}} api:latest", $"docker tag api:latest {image}", $"docker push {image}"],
+            Tools.Commands.Where(command => !command.StartsWith("kubectl", StringComparison.Ordinal)));
+        AssertContains(image, await File.ReadAllTextAsync(Run.PathOf("kubernetes/api.yaml")));
+    }
+
+    [Fact]
+    public async Task Raftnode_needs_a_named_image()
+    {
+        Application = builder => builder.AddRedisRaft("group");
+
+        AssertContains("push it to a registry", await DeployAsync(Kubernetes));
+    }
+
+    [Fact]
+    public async Task A_deployed_topology_never_gets_a_generated_password()
+    {
+        Tools.Replies["get statefulsets"] = FakeTools.Success("statefulset.apps/cache");
+
+        AssertContains("cache is already deployed", await DeployAsync(Kubernetes));
+    }
+
+    [Fact]
+    public async Task Destroy_keeps_volume_claims()
+    {
+        Assert.Empty(await DeployAsync(Kubernetes));
+        Tools.Replies["get --kustomize"] = FakeTools.Success("persistentvolumeclaim/files\nstatefulset.apps/cache");
+
+        Assert.Empty(await RunAsync("destroy", Kubernetes, "--yes=true"));
+
+        Assert.Equal(
+            "kubectl --context=current delete --ignore-not-found --cascade=foreground statefulset.apps/cache", Tools.Commands.Last());
+    }
+}
