@@ -69,7 +69,13 @@ expect "the user's password is kept" grep --quiet --line-regexp SENTINEL_PASSWOR
 cp "$work/compose/.env" "$work/first.env"
 
 rm -r "$ASPIRE_HOME/deployments"
+# A container without a health check, as a resource leaves it behind when it's removed from the AppHost.
+leftover=$(docker create --label "com.docker.compose.project=$COMPOSE_PROJECT_NAME" --label com.docker.compose.oneoff=False \
+  --label com.docker.compose.service=leftover redis-topologies-test:7.0)
+trap 'docker rm "$leftover" >/dev/null 2>&1 || true; clean_up' EXIT
 expect 'a changed setting is deployed without the saved state' aspire deploy $target $changed
+expect 'a leftover container is reported' grep --quiet leftover "$work/log"
+expect 'and is not removed' docker rm "$leftover"
 expect 'all nodes are healthy again' has_healthy_nodes 18
 expect 'the nodes have the setting' has_changed_setting cluster-6
 check 'each topology has its data' all reads first

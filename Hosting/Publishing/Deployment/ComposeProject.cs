@@ -11,8 +11,9 @@ namespace RedisTopologies.Hosting.Publishing.Deployment;
 /// <param name="folder">The folder with the project's files.</param>
 internal sealed class ComposeProject(DeploymentTools tools, string[] compose, string name, string folder)
 {
+    /// <summary>A container without a health check has no <c>Health</c> key, which only <c>index</c> tolerates.</summary>
     private const string InspectFormat = "{{.Id}} {{index .Config.Labels \"com.docker.compose.service\"}} {{.State.Status}} "
-        + "{{if .State.Health}}{{.State.Health.Status}}{{else}}none{{end}} {{.State.ExitCode}} {{.RestartCount}}";
+        + "{{with index .State \"Health\"}}{{.Status}}{{else}}none{{end}} {{.State.ExitCode}} {{.RestartCount}}";
 
     public string Name => name;
 

@@ -15,6 +15,9 @@ internal static class Deployer
     {
         _ = context.Settings.Timeout;
         var target = await DeploymentTarget.ChooseAsync(context).ConfigureAwait(false);
+
+        // Later steps of Aspire add annotations of their own, which the report would attribute to the user.
+        ResourceOmissions.Report(context.Model, new PublicationLog(context.Logger, target.Kind));
         await context.ReportAsync($"Checking {target.Description}", async () =>
         {
             var log = SilentLog(target);
@@ -38,7 +41,6 @@ internal static class Deployer
         await new DeploymentImages(context, target).DeliverAsync().ConfigureAwait(false);
 
         var log = new PublicationLog(context.Logger, target.Kind) { IsDeployment = true };
-        ResourceOmissions.Report(context.Model, log);
         var application = await ReadAsync(context, log).ConfigureAwait(false);
         var files = target.Write(application, log);
         await context.ReportAsync($"Writing {target.Folder}", async () =>
