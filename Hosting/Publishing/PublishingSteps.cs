@@ -50,6 +50,7 @@ internal static class PublishingSteps
             builder.Configuration[StepSetting] ??= StepOf(publisher);
         }
 
+        builder.OnBeforeStart((starting, _) => AspireEnvironments.RejectManagedRedisAsync(starting));
         if (WriteManifest(builder))
         {
             builder.OnBeforeStart(AzureManifest.PrepareAsync);
