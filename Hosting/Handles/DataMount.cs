@@ -30,7 +30,6 @@ internal sealed record DataMount(string Source, bool IsVolume, bool IsNameGenera
     public void RequirePublishChoice(RedisTopologyResource topology)
     {
         var publication = topology.Publication!;
-        publication.KeepExisting();
         if (publication.Existing is null && publication.HasOwnServersOnAzure is null)
         {
             throw new DistributedApplicationException(
