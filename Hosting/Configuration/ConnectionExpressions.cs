@@ -97,7 +97,7 @@ internal static class ConnectionExpressions
 
     /// <summary>Returns the relay's address while the AppHost runs, or the first data node's if there is no relay.</summary>
     private static SeedAddress PrimaryOf(RedisTopologyResource topology, SeedAddress firstSeed) =>
-        topology.Publication is null && topology.Shape.HasMovingPrimary ? topology.PrimaryReference.Property : firstSeed;
+        topology.Publication?.FirstServerAddress ?? (topology.Shape.HasMovingPrimary ? topology.PrimaryReference.Property : firstSeed);
 
     private static ReferenceExpression Endpoints(IReadOnlyList<SeedAddress> servers)
     {
