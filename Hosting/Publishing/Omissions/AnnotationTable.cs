@@ -68,6 +68,7 @@ internal static class AnnotationTable
         "ReferenceEnvironmentInjection", "VolumeMountBinding", "ExcludeLaunchProfile", "ProjectLaunchDefaults", "DotnetProgramPublishing",
         "DcpInstances", "Executable", "ExecutableLaunchRecipe", "ManifestPublishingCallback", "NameValidationPolicy",
         "PipelineConfiguration", "PipelineStep", "RegistryTarget", "ResourceRelationship", "ResourceSnapshot", "SupportsDebugging",
+        "ComputeEnvironment",
     };
 
     /// <summary>The row of an annotation, or null for one that leaves nothing to publish.</summary>
