@@ -13,6 +13,7 @@ internal static class Deployer
     /// <summary>Chooses the target and checks everything that can be checked before parameters are resolved and images are built.</summary>
     public static async Task PrepareAsync(DeploymentContext context)
     {
+        // Reading the timeout validates it.
         _ = context.Settings.Timeout;
         var target = await DeploymentTarget.ChooseAsync(context).ConfigureAwait(false);
 

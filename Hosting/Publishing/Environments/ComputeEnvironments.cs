@@ -33,7 +33,7 @@ internal static class ComputeEnvironments
         IDistributedApplicationBuilder builder, RedisTopologyResource topology, PublicationLog log)
     {
         var all = Of(builder);
-        var environment = topology.Publication!.Environment ?? topology.UpgradedFrom?.GetComputeEnvironment()
+        var environment = topology.Publication!.Environment ?? topology.GetComputeEnvironment()
             ?? (all is [var only] ? only : throw new DistributedApplicationException(
                 $"{topology.Name}: the application has several compute environments ({string.Join(", ", all.Select(one => one.Name))}). "
                 + "Call WithComputeEnvironment on the topology to choose where its nodes run."));

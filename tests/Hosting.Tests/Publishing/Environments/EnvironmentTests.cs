@@ -101,7 +101,7 @@ public sealed class EnvironmentTests : IDisposable
 
     [Theory]
     [InlineData(false, null, "<cache-connectionstring>")]
-    [InlineData(true, null, "cache-1-service:6379,password=<cache-password>")]
+    [InlineData(true, null, "cache-1-service:6379,cache-2-service:6379,password=<cache-password>")]
     [InlineData(true, "redis.example:6379", "<cache-connectionstring>")]
     public async Task Only_an_upgraded_topology_without_known_servers_gets_nodes_by_default(bool isUpgraded, string? known, string expected)
     {
@@ -112,12 +112,15 @@ public sealed class EnvironmentTests : IDisposable
             resources = builder.Resources;
             builder.Configuration["Parameters:cache-connectionstring"] = known;
             builder.AddResource(_environment);
-            AddApp(builder.AddRedisServer("cache")).Resource.UpgradedFrom = isUpgraded ? new RedisResource("cache") : null;
+            IResourceBuilder<IResourceWithConnectionString> cache = isUpgraded
+                ? builder.AddRedis("cache").WithReplication(replicas: 1)
+                : builder.AddRedisReplication("cache", replicas: 1);
+            builder.AddContainer("app", "app").WithReference(cache).WaitFor(cache);
         }));
 
         var hasNodes = expected.StartsWith("cache-1", StringComparison.Ordinal);
         Assert.Equal(expected, _environment.Workloads["app"].Variables["ConnectionStrings__cache"]);
-        Assert.Equal(hasNodes ? ["cache-1"] : [], _environment.Workloads["app"].Waits);
+        Assert.Equal(hasNodes ? ["cache-1", "cache-2"] : [], _environment.Workloads["app"].Waits);
         Assert.Equal(hasNodes, !resources!.OfType<ParameterResource>().Any());
     }
 
@@ -158,6 +161,19 @@ public sealed class EnvironmentTests : IDisposable
 
         Assert.Equal(expected, error.Split('.')[0]);
         Assert.Equal(expected.Length == 0, _environment.Workloads.ContainsKey("cache-1"));
+    }
+
+    [Fact]
+    public async Task An_upgraded_topology_uses_the_environment_of_its_redis_resource()
+    {
+        await PublishAsync(builder =>
+        {
+            builder.AddResource(new KubernetesEnvironmentResource());
+            builder.AddRedis("cache").WithComputeEnvironment(builder.CreateResourceBuilder(_environment)).WithRaft();
+        });
+
+        Assert.Equal(["cache-1", "cache-2", "cache-3"], _environment.Workloads.Keys);
+        Assert.DoesNotContain("is left out", _run.Log, StringComparison.Ordinal);
     }
 
     [Theory]

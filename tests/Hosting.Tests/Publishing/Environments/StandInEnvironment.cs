@@ -9,7 +9,7 @@ namespace Hosting.Tests.Publishing.Environments;
 internal class StandInEnvironment : Resource, IComputeEnvironmentResource
 {
     public StandInEnvironment(string name)
-        : base(name) => Annotations.Add(new PipelineStepAnnotation(_ => new PipelineStep
+        : base(name) => base.Annotations.Add(new PipelineStepAnnotation(_ => new PipelineStep
         {
             Name = $"publish-{name}",
             Action = PublishAsync,
