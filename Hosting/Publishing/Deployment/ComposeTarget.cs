@@ -14,7 +14,7 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long apps must run without a restart. An app that crashes at startup also runs for a moment.</summary>
+    /// <summary>The time that apps must run without a restart. An app that crashes at startup also runs for a moment.</summary>
     private static readonly TimeSpan AppStableTime = TimeSpan.FromSeconds(5);
 
     public override PublishingTargets Kind => PublishingTargets.Compose;
