@@ -7,27 +7,43 @@ internal static class RaftNodeServer
 {
     public const string Installation = "install it with 'dotnet tool install --global RaftNode', or name the program with WithExecutable";
 
-    /// <summary>
-    /// The place of the program beside an AppHost that references this library, which puts it there. It is one build for all systems, which
-    /// dotnet runs.
-    /// </summary>
-    private const string ProgramOfLibrary = "raftnode-server/RaftNode.dll";
+    /// <summary>The build of RaftNode that comes with this library. It runs on all systems through <c>dotnet</c>.</summary>
+    private const string PackagedAssembly = "RaftNode.dll";
 
     /// <summary>The program as it is published, and the command of the .NET tool.</summary>
     private static readonly string[] Names = ["RaftNode", "raftnode"];
 
-    public static readonly string Found = Find(AppContext.BaseDirectory, Environment.GetEnvironmentVariable("PATH") ?? "");
+    /// <summary>The directory of the RaftNode build that comes with this library.</summary>
+    public static readonly string PackagedDirectory =
+        FindPackagedDirectory(AppContext.BaseDirectory, typeof(RaftNodeServer).Assembly.Location);
+
+    public static readonly string Found =
+        Find(AppContext.BaseDirectory, PackagedDirectory, Environment.GetEnvironmentVariable("PATH") ?? "");
+
+    /// <summary>
+    /// Returns the directory into which the build of a C# AppHost copies RaftNode. A TypeScript AppHost has no such build: it loads this
+    /// library from the extracted NuGet package, so the package's <c>tools</c> directory is used.
+    /// </summary>
+    /// <param name="folder">The folder of the AppHost's program.</param>
+    /// <param name="library">The path of this assembly, which is empty in a single-file app.</param>
+    internal static string FindPackagedDirectory(string folder, string library)
+    {
+        var copied = Path.Combine(folder, "raftnode-server");
+        string[] candidates = [copied, Path.GetFullPath(Path.Combine(Path.GetDirectoryName(library) ?? folder, "../../tools"))];
+        return candidates.FirstOrDefault(directory => File.Exists(Path.Combine(directory, PackagedAssembly))) ?? copied;
+    }
 
     /// <summary>
     /// The program that an AppHost has beside it when it references RaftNode, else the one of this library, whose version fits, else the
     /// one on the PATH.
     /// </summary>
     /// <param name="folder">The folder of the AppHost's program.</param>
+    /// <param name="packaged">The directory of the build that comes with this library.</param>
     /// <param name="path">The folders in which the system looks for programs.</param>
-    internal static string Find(string folder, string path)
+    internal static string Find(string folder, string packaged, string path)
     {
         var ending = OperatingSystem.IsWindows() ? ".exe" : "";
-        string[] beside = [Path.Combine(folder, Names[0] + ending), Path.Combine(folder, ProgramOfLibrary)];
+        string[] beside = [Path.Combine(folder, Names[0] + ending), Path.Combine(packaged, PackagedAssembly)];
         var folders = path.Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries);
         return beside.FirstOrDefault(File.Exists)
             ?? Names.FirstOrDefault(name => folders.Any(one => File.Exists(Path.Combine(one, name + ending))))

@@ -26,8 +26,8 @@ internal static class RaftNodeImage
 
         """;
 
-    /// <summary>The directory into which this package copies RaftNode when the AppHost is built.</summary>
-    private static string PackagedDirectory => Path.Combine(AppContext.BaseDirectory, "raftnode-server");
+    /// <summary>The directory of the RaftNode build that comes with this package.</summary>
+    private static string PackagedDirectory => Runtime.RaftNodeServer.PackagedDirectory;
 
     /// <summary>The optional azd parameter that names a prebuilt image.</summary>
     public static ParameterResource ParameterOf(RedisTopologyResource topology) =>

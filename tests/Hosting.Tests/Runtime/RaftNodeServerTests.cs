@@ -21,7 +21,19 @@ public sealed class RaftNodeServerTests : IDisposable
         var beside = Touch("RaftNode");
         Assert.Equal(beside, Find());
 
-        string Find() => RaftNodeServer.Find(_folder.FullName, $"/no/such/folder{Path.PathSeparator}{installed}");
+        string Find() => RaftNodeServer.Find(
+            _folder.FullName,
+            RaftNodeServer.FindPackagedDirectory(_folder.FullName, library: ""),
+            $"/no/such/folder{Path.PathSeparator}{installed}");
+    }
+
+    [Fact]
+    public void A_library_loaded_from_its_NuGet_package_uses_the_server_in_that_package()
+    {
+        var library = Path.Combine(_folder.FullName, "lib", "net10.0", "RedisTopologies.Hosting.dll");
+        var packaged = Touch("tools/RaftNode.dll");
+
+        Assert.Equal(Path.GetDirectoryName(packaged), RaftNodeServer.FindPackagedDirectory("/no/such/folder", library));
     }
 
     [Fact]
