@@ -143,7 +143,7 @@ internal sealed class RedisHandle : IResourceAnnotation
     /// <summary><c>AddRedis</c> adds the first annotation of each of these types. Later calls replace the last two kinds.</summary>
     private static IEnumerable<IResourceAnnotation> BuiltInAnnotations(RedisResource redis) => redis.Annotations
         .Where(annotation => AnnotationRules.NameOf(annotation) is "Endpoint" or "HealthCheck" or "EnvironmentCallback"
-            or "HttpsCertificateConfigurationCallback" or "ResourceTypeDisplayName"
+            or "HttpsCertificateConfigurationCallback"
             || annotation is ResourceIconAnnotation { IconName: "Database" }
             || (annotation as CertificateTrustConfigurationCallbackAnnotation)?.Callback.Method.Module == typeof(RedisResource).Module)
         .DistinctBy(annotation => annotation.GetType());
