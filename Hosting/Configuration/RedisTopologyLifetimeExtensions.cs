@@ -16,13 +16,13 @@ public static class RedisTopologyLifetimeExtensions
     /// is stored as with <c>WithDataVolume()</c>.
     /// </summary>
     /// <param name="builder">The topology.</param>
-    [AspireExport]
+    [AspireExportIgnore(Reason = "Aspire's export with the same name takes precedence. Use withLifetime.")]
     public static IResourceBuilder<T> WithPersistentLifetime<T>(this IResourceBuilder<T> builder)
         where T : RedisTopologyResource => With(builder, NodeLifetime.Of(isPersistent: true));
 
     /// <summary>Stops the nodes when the AppHost exits. This is the default.</summary>
     /// <param name="builder">The topology.</param>
-    [AspireExport]
+    [AspireExportIgnore(Reason = "Aspire's export with the same name takes precedence. Use withLifetime.")]
     public static IResourceBuilder<T> WithSessionLifetime<T>(this IResourceBuilder<T> builder)
         where T : RedisTopologyResource => With(builder, NodeLifetime.Of(isPersistent: false));
 

@@ -224,7 +224,7 @@ public static class RedisTopologySettingsExtensions
     /// <param name="builder">The topology.</param>
     /// <param name="name">The beginning of the names of the volumes; the names of the nodes follow it. Null for generated names.</param>
     /// <param name="isReadOnly">Must be false: the nodes keep their roles and their data there.</param>
-    [AspireExport]
+    [AspireExportIgnore(Reason = "WithDataVolumeExport covers both overloads.")]
     public static IResourceBuilder<T> WithDataVolume<T>(this IResourceBuilder<T> builder, string? name, bool isReadOnly = false)
         where T : RedisTopologyResource
     {
@@ -236,13 +236,20 @@ public static class RedisTopologySettingsExtensions
     /// Keeps the data as <see cref="WithDataDirectory"/> does, in a volume for each container node, and for process nodes in the
     /// directory <c>.aspire/redis</c> beside the AppHost, where the ports and the roles are kept in any case.
     /// </summary>
-    [AspireExportIgnore(Reason = "The overload with a name covers it.")]
+    [AspireExportIgnore(Reason = "WithDataVolumeExport covers both overloads.")]
     public static IResourceBuilder<T> WithDataVolume<T>(this IResourceBuilder<T> builder)
         where T : RedisTopologyResource
     {
         ArgumentNullException.ThrowIfNull(builder);
         return Change(builder, settings => settings.UseDefaultStorage(builder.ApplicationBuilder.AppHostDirectory, builder.Resource.Name));
     }
+
+    /// <summary>Stores the data of each node in a volume, or in a directory if the nodes run as processes.</summary>
+    /// <param name="builder">The topology.</param>
+    /// <param name="name">The prefix of the volume names. By default, the names are generated.</param>
+    [AspireExport("withDataVolume")]
+    internal static IResourceBuilder<T> WithDataVolumeExport<T>(this IResourceBuilder<T> builder, string? name = null)
+        where T : RedisTopologyResource => name is null ? builder.WithDataVolume() : builder.WithDataVolume(name);
 
     /// <summary>
     /// Reads the settings of the topology from the AppHost's configuration. A section <c>Defaults</c> beside the topology's own supplies
