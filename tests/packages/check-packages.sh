@@ -2,7 +2,7 @@
 # Uses the packages as people do who never work in this repository. The programs that the READMEs of the packages show run in new solutions
 # elsewhere: an AppHost starts a Sentinel topology, a cluster and a Raft group, and an API writes to them and reads. A test kills the master that
 # the API writes to. The packages come from a folder, once for each version of Aspire; at last the solution has this repository as a submodule,
-# with what is committed.
+# with what is committed. For each version of Aspire, check-upgrade.sh also moves an existing solution to each topology.
 #   tests/packages/check-packages.sh [ASPIRE_VERSION...]      all supported versions unless named
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -196,16 +196,15 @@ tests/packages/check-in-process.sh "$work/in-process" "<PackageReference Include
 
 for aspire in "$@"; do
   name="The packages with Aspire $aspire"
-  if [ "${aspire%%.*}" -ge 17 ]; then
-    # It builds only where its own command line tool is.
-    dotnet tool install Aspire.Cli --version "$aspire" --tool-path "$work/tools" --verbosity quiet
-    export PATH="$work/tools:$PATH"
-  fi
+  # Aspire 17 builds an AppHost only if its CLI is on the PATH, and check-upgrade.sh uses the CLI of each version.
+  dotnet tool install Aspire.Cli --version "$aspire" --tool-path "$work/cli-$aspire" --verbosity quiet
+  export PATH="$work/cli-$aspire:$PATH"
   new_solution "$work/$aspire" "$aspire" \
     "<PackageReference Include=\"RedisLib\" Version=\"$version\" />" \
     "<PackageReference Include=\"RedisTopologies.Hosting\" Version=\"$version\" />" \
     "<PackageReference Include=\"RedisTopologies.Testing\" Version=\"$version\" />"
   check_solution "$work/$aspire"
+  tests/packages/check-upgrade.sh "$feed" "$version" "$aspire"
 done
 
 name='This repository as a submodule'

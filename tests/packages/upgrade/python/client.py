@@ -1,0 +1,4 @@
+import os
+import redis
+
+cache = redis.from_url(os.environ["CACHE_URI"])
