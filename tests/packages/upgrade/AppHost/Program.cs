@@ -13,11 +13,12 @@ builder.AddProject("silo", "../Silo/Silo.csproj")
     .WithEnvironment("Orleans__Endpoints__AdvertisedIPAddress", "127.0.0.1")
     .WithReference(orleans).WaitFor(cache);
 
-builder.AddExecutable("ioredis", "node", "../node", "app.mjs", "./ioredis.mjs")
+// Aspire passes trusted certificates to executables in SSL_CERT_DIR, which Node.js reads only with this flag.
+builder.AddExecutable("ioredis", "node", "../node", "--use-openssl-ca", "app.mjs", "./ioredis.mjs")
     .WithHttpEndpoint(env: "PORT")
     .WithReference(cache).WaitFor(cache);
 
-builder.AddExecutable("node-redis", "node", "../node", "app.mjs", "./node-redis.mjs")
+builder.AddExecutable("node-redis", "node", "../node", "--use-openssl-ca", "app.mjs", "./node-redis.mjs")
     .WithHttpEndpoint(env: "PORT")
     .WithReference(cache).WaitFor(cache);
 
