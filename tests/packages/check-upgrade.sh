@@ -18,9 +18,7 @@ install curl curl
 install jq jq
 install npm nodejs npm
 /usr/bin/python3 -c 'import redis' 2>/dev/null || install 'the Python package redis' python3-redis
-# In the Development environment, ASP.NET Core puts the exception into the response, so the results name the errors.
-export ASPNETCORE_ENVIRONMENT=Development NO_COLOR=1
-export ASPIRE_CLI_TELEMETRY_OPTOUT=1 ASPIRE_VERSION_CHECK_DISABLED=true features__updateNotificationsEnabled=false
+export NO_COLOR=1 ASPIRE_CLI_TELEMETRY_OPTOUT=1 ASPIRE_VERSION_CHECK_DISABLED=true features__updateNotificationsEnabled=false
 
 # The time allowed for a topology and its apps to start, in seconds. Aspire 17 builds the apps during this time.
 start_timeout=300
@@ -146,7 +144,7 @@ keep_writing() {
       last=$((last + gap)) longest=$((gap > longest ? gap : longest))
       [ $is_over = no ] || break
     else
-      errors=$((errors + 1)) first_error=${first_error:-$(grep -v '^curl: (22)' <<<"$reply" | sed -n 1p | cut -c 1-150)}
+      errors=$((errors + 1)) first_error=${first_error:-$(head -n 2 <<<"${reply:0:200}" | tr '\n' ' ')}
     fi
     if [ $(($(now) - last)) -gt $((max_outage * 1000)) ]; then
       printf 'no successful write for %s s: %s\n' $max_outage "${reply:0:500}"
