@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Configuration;
-using RedisLib;
 
 namespace AppHost;
 
@@ -42,11 +41,9 @@ internal sealed class TopologyList
 
     public IReadOnlyList<Entry> All => _entries;
 
-    /// <summary>
-    /// The mode of the API's routes that name no topology: Sentinel if it runs, otherwise that of the first topology that does.
-    /// </summary>
-    public string DefaultMode => _entries.Where(entry => entry.Problem is null).Select(entry => entry.Redis!.AsTopology().Resource.Mode)
-        .OrderBy(mode => mode != RedisMode.Sentinel).FirstOrDefault(RedisMode.Raft).ToString();
+    /// <summary>The mode of the API's routes that name no topology: Sentinel if it runs, otherwise the first topology that does.</summary>
+    public string DefaultMode => _entries.Where(entry => entry.Problem is null).OrderBy(entry => entry.Name != "sentinel")
+        .Select(entry => entry.Redis!.AsTopology().Resource.Mode).FirstOrDefault().ToString();
 
     /// <summary>Whether the topology is enabled, but this machine can't run it.</summary>
     public bool HasStartProblem(string name) =>

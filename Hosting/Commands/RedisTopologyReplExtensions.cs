@@ -5,11 +5,8 @@ namespace Aspire.Hosting;
 /// <summary>Adds a redis-cli prompt to a Redis topology.</summary>
 public static class RedisTopologyReplExtensions
 {
-    /// <summary>
-    /// Adds the <c>repl</c> command to the topology and to each node. It opens redis-cli in the dashboard's terminal, already
-    /// authenticated.
-    /// </summary>
-    /// <remarks>Everyone who can run dashboard commands gets full access to the data. The command exists in run mode only.</remarks>
+    /// <summary>Adds the <c>repl</c> command to the topology and to each node. It opens redis-cli in the dashboard's terminal.</summary>
+    /// <remarks>The prompt is authenticated, so every dashboard user gets full access to the data. It exists in run mode only.</remarks>
     /// <param name="builder">The topology.</param>
     [AspireExport]
     public static IResourceBuilder<T> WithRepl<T>(this IResourceBuilder<T> builder)

@@ -18,8 +18,8 @@ public static class RedisTopologyPublishingExtensions
     }
 
     /// <summary>
-    /// Publishes the application's own servers to Azure too: a container app with a file share for each node. Docker Compose and Kubernetes
-    /// have them in any case, and so does a Raft group in Azure. A Redis Cluster can not run there.
+    /// Publishes the topology's own nodes where that isn't the default: to Azure, as a container app with a file share for each node, and
+    /// to a compute environment, where the <c>AddRedisX</c> methods otherwise ask for a connection string. A cluster can't run in Azure.
     /// </summary>
     /// <param name="builder">The topology.</param>
     [AspireExport]

@@ -69,9 +69,8 @@ internal static class EnvironmentNodes
         IDistributedApplicationBuilder builder, RedisNodeContainerResource resource, NodeGroup group)
     {
         var topology = resource.Topology;
-        var image = topology.Settings.PublishedImage;
         var node = builder.AddResource(resource)
-            .WithImage(image.Name, image.Tag)
+            .WithImage($"{topology.Settings.PublishedImage}")
             .WithParentRelationship(topology)
             .WithArgs("-c", StartCommand)
             .WithEnvironment(ScriptVariable, Convert.ToBase64String(Encoding.UTF8.GetBytes(group.Script)))

@@ -9,6 +9,7 @@ public static class RedisTopologyEnvironmentExtensions
     /// </summary>
     /// <param name="builder">The topology.</param>
     /// <param name="environment">The environment. Apps that reference the topology must run in the same one.</param>
+    [AspireExportIgnore(Reason = "Aspire exports a method with this name. Call it on the result of asRedis().")]
     public static IResourceBuilder<T> WithComputeEnvironment<T>(
         this IResourceBuilder<T> builder, IResourceBuilder<IComputeEnvironmentResource> environment)
         where T : RedisTopologyResource
