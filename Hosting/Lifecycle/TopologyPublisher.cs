@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Aspire.Hosting.Eventing;
+using Microsoft.Extensions.DependencyInjection;
 using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Dashboard;
@@ -72,7 +73,7 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
         }
     }
 
-    /// <summary>Shows the primary's address and the URLs that the AppHost has added. Aspire evaluates them on the event.</summary>
+    /// <summary>Shows the primary's address and the URLs that the AppHost has added. Aspire 13 evaluates them on the event.</summary>
     public async Task PublishUrlsAsync(
         IDistributedApplicationEventing eventing, IServiceProvider services, CancellationToken cancellationToken)
     {
@@ -84,9 +85,31 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
             DisplayLocation = topology.Shape.HasMovingPrimary ? UrlDisplayLocation.SummaryAndDetails : UrlDisplayLocation.DetailsOnly,
         });
         await eventing.PublishAsync(new ResourceEndpointsAllocatedEvent(topology, services), cancellationToken).ConfigureAwait(false);
+        var isEvaluated = notifications.TryGetCurrentState(topology.Name, out var current) && current.Snapshot.Urls.Any(IsAddress);
+        var urls = isEvaluated ? null : await EvaluateUrlsAsync(services, cancellationToken).ConfigureAwait(false);
         await notifications.PublishUpdateAsync(
-            topology, snapshot => snapshot with { Urls = [.. snapshot.Urls.Select(url => url with { IsInactive = false })] })
+            topology, snapshot => snapshot with { Urls = [.. urls ?? snapshot.Urls.Select(url => url with { IsInactive = false })] })
             .ConfigureAwait(false);
+    }
+
+    /// <summary>Runs the topology's URL callbacks. Aspire 17 does this only for resources whose endpoints it allocates itself.</summary>
+    private async Task<IEnumerable<UrlSnapshot>> EvaluateUrlsAsync(IServiceProvider services, CancellationToken cancellationToken)
+    {
+        var context = new ResourceUrlsCallbackContext(
+            services.GetRequiredService<DistributedApplicationExecutionContext>(),
+            topology,
+            [.. topology.Annotations.OfType<ResourceUrlAnnotation>()],
+            cancellationToken);
+        foreach (var annotation in topology.Annotations.OfType<ResourceUrlsCallbackAnnotation>().ToArray())
+        {
+            await annotation.Callback(context).ConfigureAwait(false);
+        }
+
+        return context.Urls.Select(url =>
+            new UrlSnapshot(url.Endpoint?.EndpointName, url.Url, url.DisplayLocation == UrlDisplayLocation.DetailsOnly)
+            {
+                DisplayProperties = new(url.DisplayText ?? string.Empty),
+            });
     }
 
     public Task SummaryAsync(string summary) => ShowStatusAsync([new(NodeStatus.TopologyProperty, summary)]);
