@@ -214,7 +214,7 @@ check_display() {
   local calls='WithDisplayOrder(7).WithResourceTypeDisplayName("Session store").WithTags("hot").WithTrait("team", "web")' expression
   for expression in "$calls.WithRaft()" "WithRaft().$calls"; do
     start "AddRedis(\"cache\").$expression"
-    wait_for 30 'the display settings' query '.[] | select(.displayName == "cache") | [.. | scalars | tostring] as $values
+    wait_for 15 'the display settings' query '.[] | select(.displayName == "cache") | [.. | scalars | tostring] as $values
       | ["7", "Session store", "hot", "web"] - $values == []'
     stop_processes
   done
