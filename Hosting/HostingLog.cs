@@ -70,6 +70,12 @@ internal static partial class HostingLog
         "{Topology}: {Method} applies only while the AppHost runs. Use WithImage or WithRedisConfiguration for published nodes.")]
     public static partial void NotPublished(ILogger logger, string topology, string method);
 
+    [LoggerMessage(
+        22,
+        LogLevel.Warning,
+        "{Topology}: starts empty. If its persistent AddRedis container holds data, that data stays in the container and isn't imported.")]
+    public static partial void ContainerNotImported(ILogger logger, string topology);
+
     [LoggerMessage(15, LogLevel.Information, "Published to {Folder}")]
     public static partial void Published(ILogger logger, string folder);
 

@@ -49,6 +49,7 @@ public static class RedisTopologyLifetimeExtensions
         where T : RedisTopologyResource
     {
         ArgumentNullException.ThrowIfNull(builder);
+        builder.Resource.Handle?.ApplyChanges();
         builder.Resource.Annotations.Add(lifetime);
         builder.Resource.NodesInModel?.Reset();
         return builder;

@@ -19,6 +19,7 @@ public static class RedisTopologySettingsExtensions
         where T : RedisTopologyResource
     {
         ArgumentNullException.ThrowIfNull(builder);
+        builder.Resource.Handle?.ApplyChanges();
         builder.Resource.PasswordParameter = password?.Resource;
         return builder;
     }
@@ -304,6 +305,7 @@ public static class RedisTopologySettingsExtensions
         where T : RedisTopologyResource
     {
         ArgumentNullException.ThrowIfNull(builder);
+        builder.Resource.Handle?.ApplyChanges();
         change(builder.Resource.Settings);
         builder.Resource.NodesInModel?.Reset();
         return builder;

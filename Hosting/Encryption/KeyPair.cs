@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Encryption;
 
@@ -22,7 +23,14 @@ internal sealed record KeyPair(string Certificate, string Key)
         var request = new CertificateRequest($"CN=Redis topology {Guid.NewGuid():N}", key, HashAlgorithmName.SHA256);
         var names = new SubjectAlternativeNameBuilder();
         names.AddDnsName(Host);
-        names.AddIpAddress(address);
+
+        // Containers reach the relay by this name, or by the second address.
+        names.AddDnsName(AnnounceAddresses.ContainerHost);
+        foreach (var one in new[] { address, AnnounceAddresses.ForContainers() }.Distinct())
+        {
+            names.AddIpAddress(one);
+        }
+
         request.CertificateExtensions.Add(names.Build());
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForEndEntity(critical: true));
         Oid server = new("1.3.6.1.5.5.7.3.1"), client = new("1.3.6.1.5.5.7.3.2");

@@ -21,6 +21,7 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
     private const string RecordHeader = "version 1\n";
 
     private const string Snapshot = "dump.rdb";
+    private const string LegacyAof = "appendonly.aof";
     private const string AofDirectory = "appendonlydir";
 
     private TopologyPlan Plan => topology.Plan!;
@@ -28,8 +29,13 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
     private string RecordPath => Path.Combine(Plan.Directory.Path, RecordFile);
 
     /// <summary>Whether the server was started with <c>--appendonly yes</c>, so that it loaded that file and not the snapshot.</summary>
-    private bool IsAofEnabled => topology.Settings.Configuration
-        .Exists(line => string.Equals($"{line.Key} {line.Value}", "appendonly yes", StringComparison.OrdinalIgnoreCase));
+    private bool IsAofEnabled => Setting("appendonly") == "yes";
+
+    private string FirstNodeDirectory => Plan.Directory.OfNode(topology.DataNodes[0].Name);
+
+    /// <summary>The volume of the first node, or null if the node stores its data in <see cref="FirstNodeDirectory"/>.</summary>
+    private string? FirstNodeVolume => topology.DataNodes[0].Annotations.OfType<ContainerMountAnnotation>()
+        .FirstOrDefault(mount => DataMount.IsData(mount) && mount.Type == ContainerMountType.Volume)?.Source;
 
     private string SkipAdvice =>
         $"To start the topology without that data, move the {source.Method} call into the callback that configures the topology.";
@@ -40,7 +46,18 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
     {
         try
         {
-            if (Plan.Decision.Problem is null && CanReadSource() && ListSource() is { Length: > 0 } files)
+            if (Plan.Decision.Problem is not null || !CanReadSource())
+            {
+                return;
+            }
+
+            // A server that is still running has data that isn't in its files yet.
+            if (Plan.Kept is null && Machine.ContainerRuntime.Problem is null && ContainerVolume.IsInUse(source.Source))
+            {
+                throw Stop("A running container still uses it. Stop that container so that it saves its data.");
+            }
+
+            if (ListSource() is { Length: > 0 } files)
             {
                 Import(files);
             }
@@ -78,11 +95,13 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
     {
         if (source.IsVolume)
         {
-            return ContainerVolume.Exists(source.Source) ? Volume(source.Source).List($"{Snapshot} {AofDirectory}/*") : string.Empty;
+            return ContainerVolume.Exists(source.Source)
+                ? Volume(source.Source).List($"{Snapshot} {LegacyAof} {AofDirectory}/*") : string.Empty;
         }
 
         var aof = new DirectoryInfo(Path.Combine(source.Source, AofDirectory));
-        return string.Join('\n', (aof.Exists ? aof.GetFiles() : []).Append(new FileInfo(Path.Combine(source.Source, Snapshot)))
+        return string.Join('\n', (aof.Exists ? aof.GetFiles() : [])
+            .Concat(((string[])[Snapshot, LegacyAof]).Select(name => new FileInfo(Path.Combine(source.Source, name))))
             .Where(file => file.Exists)
             .Select(file => FormattableString.Invariant($"{file.Name} {file.Length} {file.LastWriteTimeUtc:O}"))
             .Order(StringComparer.Ordinal));
@@ -91,26 +110,19 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
     private void Import(string files)
     {
         var record = $"{RecordHeader}{files}\n";
-        if (Plan.Kept is not null)
+        if (Plan.Kept is not null || FirstNodeHasData())
         {
-            // The topology has run before, so it has data of its own.
             if (!File.Exists(RecordPath) || File.ReadAllText(RecordPath).ReplaceLineEndings("\n") != record)
             {
-                throw Stop("The topology already has different data of its own. To replace the topology's data, delete "
-                    + $"{StateOfTopology()}.");
+                throw Stop($"The topology already has different data of its own. To replace that data, delete {StateOfTopology()}.");
             }
 
             return;
         }
 
-        if (topology.ImportAdvice is { } advice)
+        if ((topology.ImportAdvice ?? LayoutProblem(files)) is { } advice)
         {
             throw Stop(advice);
-        }
-
-        if (source.IsVolume && ContainerVolume.IsInUse(source.Source))
-        {
-            throw Stop("A running container still uses the volume. Stop that container so that it saves its data.");
         }
 
         Plan.Directory.Hold();
@@ -167,28 +179,37 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
         }
     }
 
+    /// <summary>Returns the reason why the first node wouldn't load the imported files, or null.</summary>
+    private string? LayoutProblem(string files)
+    {
+        if (Setting("appendonly") == "no" || Setting("appendfilename") is not null || Setting("appenddirname") is not null)
+        {
+            return "The import needs the default append-only file. Remove 'appendonly no', 'appendfilename' and 'appenddirname'.";
+        }
+
+        var names = files.Split('\n').Select(line => line.Split(' ')[0]).ToArray();
+        return names.Contains(LegacyAof) && (IsAofEnabled || !names.Contains(Snapshot))
+            ? $"Its {LegacyAof} is in the format of Redis 6. Start the plain AddRedis once with Redis 7 or later, which converts the file."
+            : null;
+    }
+
+    private string? Setting(string key) => topology.Settings.Configuration
+        .FindLast(line => string.Equals(line.Key, key, StringComparison.OrdinalIgnoreCase)).Value?.Trim('"', '\'').ToLowerInvariant();
+
+    private bool FirstNodeHasData() => FirstNodeVolume is { } volume
+        ? ContainerVolume.Exists(volume) && Volume(volume).List($"{AofDirectory}/*").Length > 0
+        : Directory.Exists(Path.Combine(FirstNodeDirectory, AofDirectory));
+
     private void CopyToFirstNode(string aof)
     {
-        var node = topology.DataNodes[0];
-        if (node.Annotations.OfType<ContainerMountAnnotation>().FirstOrDefault(DataMount.IsData) is { Type: ContainerMountType.Volume } own)
+        if (FirstNodeVolume is { } volume)
         {
-            if (ContainerVolume.Exists(own.Source!) && Volume(own.Source!).List($"{AofDirectory}/*").Length > 0)
-            {
-                throw Stop($"The topology already has data of its own. To replace it, delete {StateOfTopology()}.");
-            }
-
-            Volume(own.Source!).CopyFrom(aof);
+            Volume(volume).CopyFrom(aof);
             return;
         }
 
-        var destination = Path.Combine(Plan.Directory.OfNode(node.Name), AofDirectory);
-        if (Directory.Exists(destination))
-        {
-            throw Stop($"The topology already has data of its own. To replace it, delete {StateOfTopology()}.");
-        }
-
-        PrivateFiles.CreateDirectory(Plan.Directory.OfNode(node.Name));
-        Directory.Move(aof, destination);
+        PrivateFiles.CreateDirectory(FirstNodeDirectory);
+        Directory.Move(aof, Path.Combine(FirstNodeDirectory, AofDirectory));
     }
 
     /// <summary>

@@ -25,19 +25,11 @@ internal sealed record DataMount(string Source, bool IsVolume, bool IsNameGenera
         ? topology.WithDataVolume(IsNameGenerated ? null : Source, IsReadOnly)
         : topology.WithDataBindMount(Source, IsReadOnly);
 
-    /// <summary>Stops a publication that could replace a deployed server and its data with empty nodes.</summary>
-    /// <exception cref="DistributedApplicationException">The AppHost doesn't say which servers to use.</exception>
-    public void RequirePublishChoice(RedisTopologyResource topology)
-    {
-        var publication = topology.Publication!;
-        if (publication.Existing is null && publication.HasOwnServersOnAzure is null)
-        {
-            throw new DistributedApplicationException(
-                $"{topology.Name} stores its data in {this}, but published nodes start with new, empty volumes. If {topology.Name} has "
-                + "never been deployed, or its data can be discarded, add PublishAsContainer() or PublishAsAzureManagedRedis(). To keep "
-                + "the data, leave the deployed server as a plain AddRedis, publish the topology under another name, and migrate to it.");
-        }
-    }
+    /// <summary>Returns the error for a publication that could replace a deployed server and its data with empty nodes.</summary>
+    public DistributedApplicationException NotPublishable(string name) => new(
+        $"{name} stores its data in {this}, but published nodes start with new, empty volumes. If {name} has never been deployed, or its "
+        + "data can be discarded, call PublishAsContainer() or PublishAsAzureManagedRedis() after the upgrade. To keep the data, leave the "
+        + "deployed server as a plain AddRedis, publish the topology under another name, and migrate to it.");
 
     public override string ToString() => IsVolume ? $"the volume {Source}" : $"the directory {Source}";
 }

@@ -54,9 +54,10 @@ internal static class HandleArguments
                 topology.Resource.Settings.Modules.Add(value);
                 topology.Resource.NodesInModel?.ResetPlan();
             }
-            else if (key == "save" && value.Split(' ') is [var seconds, var changes] && TryParse(seconds, changes) is { } interval)
+            else if (key == "save" && topology.Resource.Settings.Snapshots is null
+                && value.Split(' ') is [var seconds, var changes] && TryParse(seconds, changes) is { } interval)
             {
-                topology.Resource.Settings.Snapshots ??= interval;
+                topology.Resource.Settings.Snapshots = interval;
             }
             else
             {

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using RedisTopologies.Hosting.Configuration;
 
 namespace RedisTopologies.Hosting.Handles;
 
@@ -11,7 +12,11 @@ internal sealed class RedisHandle : IResourceAnnotation
     private readonly IResourceBuilder<RedisResource> _redis;
     private readonly IResourceBuilder<RedisTopologyResource> _topology;
     private readonly HashSet<IResourceAnnotation> _builtIn;
+
+    /// <summary>The result of a call such as <c>PublishAsContainer</c> that was made for the single server, before the upgrade.</summary>
+    private readonly IResourceAnnotation? _earlierPublishChoice;
     private HandleSettings _applied;
+    private bool _isApplying;
 
     private RedisHandle(IResourceBuilder<RedisResource> redis, IResourceBuilder<RedisTopologyResource> topology)
     {
@@ -23,6 +28,7 @@ internal sealed class RedisHandle : IResourceAnnotation
 
         redis.WithAnnotation(this);
         _builtIn = [.. BuiltInAnnotations(redis.Resource), this];
+        _earlierPublishChoice = PublishChoice;
         _applied = HandleSettings.None;
         topology.Resource.Handle = this;
     }
@@ -30,6 +36,8 @@ internal sealed class RedisHandle : IResourceAnnotation
     public RedisResource Resource => _redis.Resource;
 
     private RedisTopologyResource Topology => _topology.Resource;
+
+    private IResourceAnnotation? PublishChoice => Resource.Annotations.OfType<ManifestPublishingCallbackAnnotation>().LastOrDefault();
 
     /// <summary>The annotations that the AppHost's own calls have added.</summary>
     private IResourceAnnotation[] UserAnnotations => [.. Resource.Annotations.Where(annotation => !_builtIn.Contains(annotation))];
@@ -88,6 +96,12 @@ internal sealed class RedisHandle : IResourceAnnotation
     /// <exception cref="DistributedApplicationException">The topology can't have one of the settings.</exception>
     public void ApplyChanges()
     {
+        // The topology's own methods call this method first, and applying a setting calls them.
+        if (_isApplying)
+        {
+            return;
+        }
+
         var current = HandleSettings.Read(_redis, UserAnnotations);
         if (Topology.Plan is not null && current with { Password = _applied.Password } != _applied)
         {
@@ -96,8 +110,9 @@ internal sealed class RedisHandle : IResourceAnnotation
                 + "Move that call before the first use of DataNodes, Sentinels or Nodes.");
         }
 
+        _isApplying = true;
         current.ApplyTo(_topology, _applied);
-        _applied = current;
+        (_applied, _isApplying) = (current, false);
         SharePassword();
     }
 
@@ -107,16 +122,13 @@ internal sealed class RedisHandle : IResourceAnnotation
     {
         var context = _redis.ApplicationBuilder.ExecutionContext;
         ApplyChanges();
+        var acceptsNewNodes = Topology.Publication?.HasOwnServersOnAzure is not null || PublishChoice != _earlierPublishChoice;
         await HandleArguments.ApplyAsync(Resource, _topology, cancellationToken).ConfigureAwait(false);
         await new AnnotationTransfer(Resource, _topology, logger).RunAsync(UserAnnotations).ConfigureAwait(false);
         HandleReferences.Redirect(model, Resource, Topology, context);
-        if (context.IsRunMode)
+        if (Topology is { UpgradedFrom: not null, Publication: { Existing: null } } && !acceptsNewNodes && _applied.Data is { } data)
         {
-            HandleEvents.Forward(_redis.ApplicationBuilder.Eventing, Topology, Resource);
-        }
-        else if (Topology.UpgradedFrom is not null && _applied.Data is { } data)
-        {
-            data.RequirePublishChoice(Topology);
+            throw data.NotPublishable(Topology.Name);
         }
     }
 
@@ -126,6 +138,10 @@ internal sealed class RedisHandle : IResourceAnnotation
         if (Topology.UpgradedFrom is not null && _applied.Data is { } data)
         {
             new DataImport(Topology, data, _applied.Image!, logger).Run();
+        }
+        else if (Topology is { UpgradedFrom: not null, Plan.Kept: null } && NodeLifetime.IsPersistent(Resource))
+        {
+            HostingLog.ContainerNotImported(logger, Topology.Name);
         }
     }
 

@@ -17,6 +17,9 @@ internal sealed class MasterMemory(RedisTopologyResource topology, TopologyPlan 
     private int? _containerFormat = plan.Kept?.ContainerFormat;
     private bool _isTold;
 
+    /// <summary>The primary that persistent nodes had when this run started. It can be newer than the one in the saved state.</summary>
+    public string? MasterAtStart { get; set; }
+
     /// <summary>
     /// The name of the last master known: as it was seen, else as the data of a former run names it, else the first node. Null where the
     /// nodes remember by themselves.
@@ -30,7 +33,7 @@ internal sealed class MasterMemory(RedisTopologyResource topology, TopologyPlan 
                 return null;
             }
 
-            var known = _known.Master ?? plan.Kept?.Master;
+            var known = _known.Master ?? MasterAtStart ?? plan.Kept?.Master;
             return topology.DataNodes.Any(node => node.Name == known) ? known : topology.DataNodes[0].Name;
         }
     }

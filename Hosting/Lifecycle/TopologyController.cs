@@ -26,6 +26,9 @@ internal sealed class TopologyController : IAsyncDisposable
     /// <summary>The time that a server may take to answer with its figures: less than the time between two looks.</summary>
     private static readonly TimeSpan FigurePatience = TimeSpan.FromSeconds(1);
 
+    /// <summary>A handler can start the topology again, which needs the watcher that raised the event.</summary>
+    private const EventDispatchBehavior NotBlocking = EventDispatchBehavior.NonBlockingSequential;
+
     private readonly RedisTopologyResource _topology;
     private readonly TopologyPlan _plan;
     private readonly TopologyPublisher _publisher;
@@ -318,6 +321,13 @@ internal sealed class TopologyController : IAsyncDisposable
 
         StartRelay(cancellationToken);
         _publisher.Know(_topology.Nodes.ToDictionary(node => node.Name, EndpointOf, StringComparer.Ordinal));
+        if (_plan is { IsPersistent: true, Kept: not null } && !_topology.RemembersItsRoles)
+        {
+            var specification = await SpecificationAsync(cancellationToken).ConfigureAwait(false);
+            var primary = await UnattendedFailover.FindPrimaryAsync(_topology, specification, cancellationToken).ConfigureAwait(false);
+            _memory.MasterAtStart = primary is { } endpoint ? _publisher.Names.GetValueOrDefault(endpoint) : null;
+        }
+
         var (eventing, services) = (initialized.Eventing, initialized.Services);
         await _publisher.PublishUrlsAsync(eventing, services, cancellationToken).ConfigureAwait(false);
 
@@ -353,7 +363,7 @@ internal sealed class TopologyController : IAsyncDisposable
             var watcher = new TopologyWatcher(
                 _topology, administrator, _publisher, _memory, () => figures.Latest, _notifications, _logger, _time);
             _publisher.Stopped = stopped => services.GetRequiredService<IDistributedApplicationEventing>()
-                .PublishAsync(new ResourceStoppedEvent(_topology, services, stopped), cancellationToken);
+                .PublishAsync(new ResourceStoppedEvent(_topology, services, stopped), NotBlocking, cancellationToken);
             Volatile.Write(ref _watcher, watcher);
             await Task.WhenAll(
                 watcher.RunAsync(cancellationToken),
@@ -367,8 +377,8 @@ internal sealed class TopologyController : IAsyncDisposable
         new(await ConnectionOptionsAsync(node, FigurePatience, cancellationToken).ConfigureAwait(false));
 
     /// <summary>Connects by address, because the primary of a Raft group can be a server that isn't in the model.</summary>
-    private async Task<NodeConnection> ConnectAsync(RedisEndpoint node, CancellationToken cancellationToken) =>
-        new(await ConnectionOptionsAsync(_topology.Members[0].Name, FigurePatience, cancellationToken).ConfigureAwait(false) with
+    private async Task<NodeConnection> ConnectAsync(RedisEndpoint node) =>
+        new(await ConnectionOptionsAsync(_topology.Members[0].Name, FigurePatience, CancellationToken.None).ConfigureAwait(false) with
         {
             Endpoint = node,
         });

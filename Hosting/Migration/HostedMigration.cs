@@ -5,15 +5,13 @@ using RedisLib.Administration.Migration;
 using RedisTopologies.Hosting.Encryption;
 using RedisTopologies.Hosting.Files;
 using RedisTopologies.Hosting.Handles;
+using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Migration;
 
 /// <summary>Runs <see cref="RedisMigration"/> between two resources, and keeps the AppHost from reviving the retired one.</summary>
 internal sealed class HostedMigration(IResourceWithConnectionString origin, RedisTopologyResource target) : IResourceAnnotation
 {
-    /// <summary>The name of this machine in containers.</summary>
-    private const string ContainerHost = "host.docker.internal";
-
     private bool _isRunning;
 
     /// <summary>The old side. An <c>AddRedis</c> resource can become a topology after the migration is declared.</summary>
@@ -57,7 +55,8 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
             {
                 Source = await OptionsAsync(from, context.CancellationToken).ConfigureAwait(false),
                 Target = await OptionsAsync(to, context.CancellationToken).ConfigureAwait(false),
-                AddressForTarget = server => IsInContainers(to) && IsLocal(server) ? server with { Host = ContainerHost } : server,
+                AddressForTarget = server =>
+                    IsInContainers(to) && IsLocal(server) ? server with { Host = AnnounceAddresses.ContainerHost } : server,
             };
             var migration = new RedisMigration(options, context.Services.GetRequiredService<ResourceLoggerService>().GetLogger(target));
             await using var closing = migration.ConfigureAwait(false);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Configuration;
@@ -62,6 +63,9 @@ public abstract partial class RedisTopologyResource
 
     /// <summary>Whether the nodes write every change to disk before they reply, and take snapshots without being configured to.</summary>
     internal virtual bool PersistsEveryWrite => false;
+
+    /// <summary>The command that a node needs before it serves clients of the relay, or null.</summary>
+    internal virtual RedisCommand? RelayPreparation => null;
 
     /// <summary>The way to move the data of a single server into this topology, or null if its files can simply be copied.</summary>
     internal virtual string? ImportAdvice => null;

@@ -44,14 +44,19 @@ internal sealed class TopologyPreparation(DistributedApplicationModel model, ILo
         }
 
         RejectSharedPorts(topologies);
-        var hasContainers = model.Resources.Any(resource => resource.IsContainer() && resource is not IRedisNodeResource);
+        var containers = model.Resources.Where(resource => resource.IsContainer() && resource is not IRedisNodeResource).ToArray();
         foreach (var topology in topologies)
         {
             // AddRedis changes its endpoint in a BeforeStartEvent handler if a developer certificate is trusted. This handler runs later.
             eventing.Subscribe<BeforeStartEvent>((_, _) =>
             {
-                topology.Primary = PrimaryEndpoint.Allocate(topology, topology.Handle?.Resource, hasContainers);
-                topology.Handle?.AddConnectionProperties();
+                topology.Primary = PrimaryEndpoint.Allocate(topology, topology.Handle?.Resource, containers);
+                if (topology.Handle is { } handle)
+                {
+                    handle.AddConnectionProperties();
+                    HandleEvents.Forward(eventing, topology, handle.Resource);
+                }
+
                 return Task.CompletedTask;
             });
         }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using RedisLib;
 using RedisLib.Administration;
 using RedisLib.Connections;
+using RedisLib.Resp;
 
 namespace RedisTopologies.Hosting.Relay;
 
@@ -14,13 +15,13 @@ internal sealed class PrimaryLocator(
     RedisTopologyResource topology,
     Func<TopologyDescription?> latest,
     Func<CancellationToken, Task<TopologyDescription>> observe,
-    Func<RedisEndpoint, CancellationToken, Task<NodeConnection>> connect) : IAsyncDisposable
+    Func<RedisEndpoint, Task<NodeConnection>> connect) : IAsyncDisposable
 {
     private static readonly RedisCommand Role = RedisCommand.Create("ROLE");
 
-    private readonly ConcurrentDictionary<RedisEndpoint, NodeConnection> _connections = new();
+    private readonly ConcurrentDictionary<RedisEndpoint, Lazy<Task<NodeConnection>>> _connections = new();
 
-    /// <summary>Queries the nodes and returns the change to apply to the route. Calls must not overlap.</summary>
+    /// <summary>Queries the nodes and returns the change to apply to the route.</summary>
     public async Task<Func<RelayRoute, RelayRoute>> LocateAsync(CancellationToken cancellationToken)
     {
         if (latest() is not { } last)
@@ -51,29 +52,44 @@ internal sealed class PrimaryLocator(
         }
     }
 
+    /// <summary>Prepares a node to serve a client of the relay. An older server can reject the command, which is harmless.</summary>
+    public async Task PrepareAsync(RedisEndpoint node, CancellationToken cancellationToken)
+    {
+        if (topology.RelayPreparation is { } command)
+        {
+            await TryExecuteAsync(node, command, waitToConnect: true, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         foreach (var connection in _connections.Values)
         {
-            await connection.DisposeAsync().ConfigureAwait(false);
+            await (await connection.Value.ConfigureAwait(false)).DisposeAsync().ConfigureAwait(false);
         }
     }
 
-    private async Task<bool> IsPrimaryAsync(RedisEndpoint node, CancellationToken cancellationToken)
+    private async Task<bool> IsPrimaryAsync(RedisEndpoint node, CancellationToken cancellationToken) =>
+        (await TryExecuteAsync(node, Role, waitToConnect: false, cancellationToken).ConfigureAwait(false)).AsArray() is [var role, ..]
+        && role.AsString() == "master";
+
+    /// <summary>Returns the reply, or a null value if the command failed.</summary>
+    private async Task<RespValue> TryExecuteAsync(
+        RedisEndpoint node, RedisCommand command, bool waitToConnect, CancellationToken cancellationToken)
     {
         try
         {
-            if (!_connections.TryGetValue(node, out var connection))
+            var connection = await _connections.GetOrAdd(node, endpoint => new(() => connect(endpoint))).Value.ConfigureAwait(false);
+            if (waitToConnect)
             {
-                _connections[node] = connection = await connect(node, cancellationToken).ConfigureAwait(false);
+                await connection.WaitUntilConnectedAsync(cancellationToken).ConfigureAwait(false);
             }
 
-            var reply = await connection.ExecuteAsync(Role, cancellationToken).ConfigureAwait(false);
-            return reply.AsArray() is [var role, ..] && role.AsString() == "master";
+            return await connection.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
         }
         catch (RedisException)
         {
-            return false;
+            return RespValue.Null;
         }
     }
 }

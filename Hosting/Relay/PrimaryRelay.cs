@@ -20,6 +20,7 @@ internal sealed class PrimaryRelay : IAsyncDisposable
     private readonly PrimaryLocator _locator;
     private readonly TimeProvider _time;
     private readonly SemaphoreSlim _checking = new(1, 1);
+    private readonly SemaphoreSlim _pausing = new(1, 1);
     private long _checksStarted;
 
     public PrimaryRelay(PrimaryLocator locator, TimeProvider time)
@@ -34,19 +35,18 @@ internal sealed class PrimaryRelay : IAsyncDisposable
     public void Start(int port, IPAddress? containerAddress, CancellationToken cancellationToken)
     {
         _relay.Listen(new IPEndPoint(IPAddress.Loopback, port), cancellationToken);
-        if (containerAddress is not null)
-        {
-            _relay.Listen(new IPEndPoint(containerAddress, port), cancellationToken);
-        }
 
-        try
+        // Some clients resolve localhost to ::1 and don't fall back to IPv4.
+        foreach (var address in new[] { IPAddress.IPv6Loopback, containerAddress }.OfType<IPAddress>())
         {
-            // Some clients resolve localhost to ::1 and don't fall back to IPv4.
-            _relay.Listen(new IPEndPoint(IPAddress.IPv6Loopback, port), cancellationToken);
-        }
-        catch (SocketException failure) when (failure.SocketErrorCode != SocketError.AddressAlreadyInUse)
-        {
-            // IPv6 is disabled on this machine.
+            try
+            {
+                _relay.Listen(new IPEndPoint(address, port), cancellationToken);
+            }
+            catch (SocketException failure) when (failure.SocketErrorCode != SocketError.AddressAlreadyInUse)
+            {
+                // IPv6 is disabled, or the nodes announce an address that a router forwards to this machine.
+            }
         }
 
         _ = MonitorAsync(cancellationToken);
@@ -58,10 +58,11 @@ internal sealed class PrimaryRelay : IAsyncDisposable
     /// </summary>
     public async Task<T> PauseDuringAsync<T>(Func<Task<T>> failover, CancellationToken cancellationToken)
     {
-        await CheckAsync(cancellationToken).ConfigureAwait(false);
-        _relay.Update(route => route with { IsPaused = true });
+        await _pausing.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
+            await CheckAsync(cancellationToken).ConfigureAwait(false);
+            _relay.Update(route => route with { IsPaused = true });
             var result = await failover().ConfigureAwait(false);
             await CheckAsync(cancellationToken).ConfigureAwait(false);
             return result;
@@ -69,6 +70,7 @@ internal sealed class PrimaryRelay : IAsyncDisposable
         finally
         {
             _relay.Update(route => route with { IsPaused = false });
+            _pausing.Release();
         }
     }
 
@@ -96,9 +98,10 @@ internal sealed class PrimaryRelay : IAsyncDisposable
         await CheckAsync(cancellationToken).ConfigureAwait(false);
         while (_time.GetElapsedTime(start) < PrimaryTimeout)
         {
-            if (_relay.Route is { AcceptsClients: true } route)
+            if (_relay.Route is { AcceptsClients: true, Target: { } primary })
             {
-                return route.Target;
+                await _locator.PrepareAsync(primary, cancellationToken).ConfigureAwait(false);
+                return primary;
             }
 
             await Task.Delay(CheckInterval, _time, cancellationToken).ConfigureAwait(false);

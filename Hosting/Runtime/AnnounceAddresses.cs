@@ -11,6 +11,9 @@ namespace RedisTopologies.Hosting.Runtime;
 /// </summary>
 internal static class AnnounceAddresses
 {
+    /// <summary>The name at which containers reach this machine with Docker Desktop.</summary>
+    public const string ContainerHost = "host.docker.internal";
+
     /// <summary>The bridge that Docker on Linux makes; its gateway address is this machine, as every container sees it.</summary>
     private const string DockerBridge = "docker0";
 

@@ -17,7 +17,7 @@ internal sealed class ContainerVolume(string name, ContainerImage image)
     public static bool Exists(string name) =>
         Run("volume", "ls", "--quiet").Split('\n', StringSplitOptions.TrimEntries).Contains(name, StringComparer.Ordinal);
 
-    /// <summary>Whether a running container has the volume mounted.</summary>
+    /// <summary>Whether a running container has the volume or directory mounted.</summary>
     /// <inheritdoc cref="Exists"/>
     public static bool IsInUse(string name) => Run("ps", "--quiet", "--filter", $"volume={name}").Length > 0;
 

@@ -52,9 +52,12 @@ internal static class ComputeEnvironments
 
         if (PublishingSteps.WriteManifest(builder))
         {
-            log.Warn(topology.Name, "The manifest lists the nodes as plain containers, which azd can't run safely. Don't use it with azd.");
+            throw new DistributedApplicationException(
+                $"{topology.Name}: with the environment '{environment.Name}', the manifest would list the nodes as new, empty containers "
+                + $"that azd can't run safely. Leave the environment out when you deploy with azd, or {UseExistingServers}.");
         }
-        else if (environment is not IComputeEnvironmentWithVolumeMounts)
+
+        if (environment is not IComputeEnvironmentWithVolumeMounts)
         {
             log.Warn(topology.Name, $"'{environment.Name}' doesn't declare support for volumes. Check that it persists each node's /data.");
         }

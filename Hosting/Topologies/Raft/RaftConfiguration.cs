@@ -26,9 +26,6 @@ internal static class RaftConfiguration
             // To cut a node off from its peers is a command of the dashboard. Where the AppHost does not come over the loopback, the
             // password guards it.
             text.Add("enable-debug-command", node.IsOnLoopback || node.Password is null ? "local" : "yes");
-
-            // A MOVING push would send clients of the relay straight to the new leader, where they would miss the next failover.
-            text.Add("raft.moving-timeout", 0);
         }
     }
 }

@@ -50,6 +50,9 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
 
     internal override bool PersistsEveryWrite => true;
 
+    /// <summary>A <c>MOVING</c> push would send clients straight to the next leader, where they would miss later failovers.</summary>
+    internal override RedisCommand? RelayPreparation { get; } = RedisCommand.Create("CONFIG", "SET", "raft.moving-timeout", "0");
+
     internal override string ImportAdvice =>
         "A Raft group can't load those files. To migrate them, mount that storage in a second AddRedis resource with another name, pass "
         + "it to WithMigrationFrom on this topology, and run the migrate-in command.";

@@ -14,6 +14,12 @@ public sealed class DataImportTests : IDisposable
     {
         await SaveAsync("first");
         var original = await File.ReadAllBytesAsync(Snapshot);
+
+        // The first run imports the data, but ends before a node starts.
+        var interrupted = TestApplication.NewBuilder();
+        Add(interrupted, RedisMode.MasterReplica);
+        await (await interrupted.PrepareAsync()).DisposeAsync();
+        interrupted.Resources.OfType<RedisTopologyResource>().Single().Plan!.Directory.Dispose();
         foreach (var expected in (string[])["first", "second"])
         {
             await using var application = await TestApplication.BeginAsync(builder => Add(builder, RedisMode.MasterReplica));
@@ -36,6 +42,37 @@ public sealed class DataImportTests : IDisposable
     {
         await SaveAsync("first");
         Assert.Contains(instructions, await FailureAsync(mode), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("dump.rdb", "--appendonly no", "Remove 'appendonly no'")]
+    [InlineData("dump.rdb", "--appenddirname own", "'appenddirname'")]
+    [InlineData("appendonly.aof", "--appendonly yes", "the format of Redis 6")]
+    public async Task Data_that_the_first_node_would_not_load_is_not_reported_as_imported(string file, string argument, string advice)
+    {
+        await File.WriteAllTextAsync(Path.Combine(_directory.Path, file), "REDIS0010");
+        var builder = TestApplication.NewBuilder();
+        Add(builder, RedisMode.Sentinel).WithArgs(argument);
+
+        var failure = await Assert.ThrowsAsync<DistributedApplicationException>(builder.PrepareAsync);
+        Assert.Contains(advice, failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task An_append_only_file_takes_precedence_over_an_older_snapshot()
+    {
+        await SaveAsync("old");
+        await using (var server = await RedisProcess.StartAsync($"dir {_directory.Path}", "appendonly yes", "save \"\""))
+        {
+            await Tool.RunAsync("redis-cli", ["-p", $"{server.Endpoint.Port}", "set", "key", "new"]);
+            await server.StopAsync();
+        }
+
+        await using var application =
+            await TestApplication.BeginAsync(builder => Add(builder, RedisMode.Sentinel).WithArgs("--appendonly", "yes"));
+        await application.WaitUntilHealthyAsync("cache");
+        Assert.Equal("new", (await application.RunAsync("cache-2", "GET", "key")).AsString());
     }
 
     [Fact]
@@ -76,7 +113,7 @@ public sealed class DataImportTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    private void Add(IDistributedApplicationBuilder builder, RedisMode mode) =>
+    private IResourceBuilder<RedisResource> Add(IDistributedApplicationBuilder builder, RedisMode mode) =>
         TestTopologies.Upgrade(builder.AddRedis("cache").WithDataBindMount(_directory.Path), mode);
 
     private async Task<string> FailureAsync(RedisMode mode)

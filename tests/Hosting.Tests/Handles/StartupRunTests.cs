@@ -98,10 +98,44 @@ public sealed class StartupRunTests
         }
         finally
         {
-            foreach (var id in runs.SelectMany(ids => ids).Distinct().Where(id => Directory.Exists($"/proc/{id}")))
-            {
-                Signals.Send(id, Signals.Kill);
-            }
+            Kill(runs.SelectMany(ids => ids));
+        }
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task Writes_after_a_failover_without_the_AppHost_survive_a_reboot()
+    {
+        using var directory = new TemporaryDirectory();
+        var name = $"c{Guid.NewGuid():N}"[..12];
+        var (processes, ports) = (new List<int>(), new List<string>());
+        async Task<TestApplication> StartAsync()
+        {
+            var application = await TestApplication.BeginAsync(builder => builder.AddRedisSentinel(name, replicas: 1, sentinels: 1)
+                .WithRuntime(RedisRuntime.Process).WithPassword(null).WithPersistentLifetime().WithDataDirectory(directory.Path));
+            await application.WaitUntilHealthyAsync(name);
+            var topology = application.Resource<RedisTopologyResource>(name);
+            processes.AddRange(await Task.WhenAll(topology.Nodes.Select(node => ProcessIdAsync(application, node))));
+            ports.AddRange(topology.DataNodes.Select(node => $"{topology.Plan!.PortsOf(node.Name).Port}"));
+            return application;
+        }
+
+        try
+        {
+            await (await StartAsync()).DisposeAsync();
+            await Tool.RunAsync("redis-cli", ["-p", ports[0], "set", "key", "before"]);
+            Signals.Send(processes[0], Signals.Kill);
+            await Eventually.Is(async () => (await Tool.RunAsync("redis-cli", ["-p", ports[1], "set", "key", "after"])).Trim() == "OK");
+            await Eventually.Is(async () => (await File.ReadAllTextAsync($"{directory.Path}/{name}-sentinel-1/redis.conf"))
+                .Contains($"monitor mymaster 127.0.0.1 {ports[1]}", StringComparison.Ordinal));
+            Kill(processes);
+
+            await using var restarted = await StartAsync();
+            Assert.Equal("after", (await restarted.RunAsync($"{name}-1", "GET", "key")).AsString());
+        }
+        finally
+        {
+            Kill(processes);
         }
     }
 
@@ -118,6 +152,14 @@ public sealed class StartupRunTests
         Assert.Equal(
             "OK", (await Tool.RunAsync("env", [.. variables, options.Executable, .. options.Arguments], input: "set a b\n")).Trim());
         await application.ExecuteAsync("cache", "repl");
+    }
+
+    private static void Kill(IEnumerable<int> processes)
+    {
+        foreach (var id in processes.Distinct().Where(id => Directory.Exists($"/proc/{id}")))
+        {
+            Signals.Send(id, Signals.Kill);
+        }
     }
 
     private static async Task<int> ProcessIdAsync(TestApplication application, IRedisNodeResource node) => int.Parse(

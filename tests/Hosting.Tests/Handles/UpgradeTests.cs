@@ -56,9 +56,11 @@ public sealed class UpgradeTests
             .WithReplication(topology => topology.WithPassword(second).WithImage("redis", "7.4"));
         var after = _builder.AddRedis("after").WithReplication(topology => topology.WithPassword(first).WithImage("redis", "7.2"))
             .WithPassword(second).WithImageTag("7.4");
+        var last = _builder.AddRedis("last").WithReplication().WithPassword(first).WithImageTag("7.2");
+        last.AsTopology().WithPassword(second).WithImage("redis", "7.4");
         await using var application = await _builder.PrepareAsync();
 
-        Assert.All([callback, after], redis => Assert.Equal(
+        Assert.All([callback, after, last], redis => Assert.Equal(
             ("second", "second", "redis:7.4"),
             (redis.Resource.PasswordParameter!.Name, redis.AsTopology().Resource.PasswordParameter!.Name,
                 $"{redis.AsTopology().Resource.Settings.Image}")));
@@ -172,15 +174,30 @@ public sealed class UpgradeTests
     }
 
     [Fact]
+    public async Task A_compute_environment_does_not_switch_an_azd_deployment_to_empty_containers()
+    {
+        using var published = new PublishedApp();
+        var failure = await Assert.ThrowsAsync<DistributedApplicationException>(() => published.PublishAsync("manifest", builder =>
+        {
+            builder.AddRedis("cache").WithSentinel();
+            builder.AddResource(new OwnEnvironment());
+        }));
+        Assert.Contains("Leave the environment out when you deploy with azd", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_resource_with_a_data_volume_is_not_published_as_empty_nodes_by_default()
     {
         using var published = new PublishedApp();
         var failure = await Assert.ThrowsAsync<DistributedApplicationException>(
-            () => published.PublishAsync("compose", builder => builder.AddRedis("cache").WithDataVolume("orders").WithSentinel()));
+            () => published.PublishAsync(
+                "compose", builder => builder.AddRedis("cache").WithDataVolume("orders").PublishAsContainer().WithSentinel()));
         Assert.Contains("the volume orders, but published nodes start with new, empty volumes", failure.Message, StringComparison.Ordinal);
 
         var files = await published.PublishAsync(
             "compose", builder => builder.AddRedis("cache").WithDataVolume("orders").WithSentinel().PublishAsContainer());
         Assert.Contains("cache-sentinel-3", files["compose/docker-compose.yaml"], StringComparison.Ordinal);
     }
+
+    private sealed class OwnEnvironment() : Resource("own"), IComputeEnvironmentResource;
 }

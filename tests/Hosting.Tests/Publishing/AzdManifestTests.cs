@@ -195,7 +195,7 @@ public sealed class AzdManifestTests : IDisposable
         await _project.PublishAsync(builder =>
         {
             builder.AddContainer("a-container-whose-name-is-too-long-for-azure", "shop").WithBindMount("site.conf", "/etc/site.conf")
-                .WithReference(builder.AddRedisRaft("group").WithImage("registry.example/raftnode", "1.0").PublishAsContainer())
+                .WithReference(builder.AddRedisRaft("group"))
                 .WithReference(builder.AddRedisSentinel("cache").PublishAsAzureManagedRedis());
             builder.AddResource(new OtherEnvironment()).ExcludeFromManifest();
         });

@@ -29,6 +29,11 @@ public sealed class RelayRunTests
         await failover;
         await IncrementAsync(client);
         Assert.NotEqual(before, await ServerPortAsync(client));
+        if (mode == RedisMode.Raft)
+        {
+            var setting = await client.ExecuteAsync(RedisCommand.Create("CONFIG", "GET", "raft.moving-timeout"));
+            Assert.Equal("0", setting.AsArray()[1].AsString());
+        }
     }
 
     [Theory]

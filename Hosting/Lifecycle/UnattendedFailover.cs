@@ -1,0 +1,51 @@
+using RedisLib;
+using RedisLib.Administration;
+using RedisTopologies.Hosting.Planning;
+
+namespace RedisTopologies.Hosting.Lifecycle;
+
+/// <summary>
+/// Finds the primary of a persistent topology before any of its nodes is restarted. The nodes can fail over while no AppHost runs, and
+/// starting from the primary in the saved state would then discard all writes since that failover.
+/// </summary>
+internal static class UnattendedFailover
+{
+    /// <summary>Returns the primary that the running nodes report, or else the one that the sentinels last saved, or null.</summary>
+    public static async Task<RedisEndpoint?> FindPrimaryAsync(
+        RedisTopologyResource topology, TopologySpecification specification, CancellationToken cancellationToken)
+    {
+        var administrator = TopologyAdministrator.Create(specification);
+        await using (administrator.ConfigureAwait(false))
+        {
+            var observed = await administrator.DescribeAsync(cancellationToken).ConfigureAwait(false);
+            return observed.Masters is [var primary] ? primary : ReadSentinelFiles(topology, topology.Plan!);
+        }
+    }
+
+    /// <summary>Sentinels that run as containers keep their files in the container, and report the primary when they start.</summary>
+    private static RedisEndpoint? ReadSentinelFiles(RedisTopologyResource topology, TopologyPlan plan) => topology.Sentinels
+        .Select(sentinel => plan.Directory.ConfigurationOf(sentinel.Name))
+        .Where(File.Exists)
+        .Select(path => Parse(File.ReadAllLines(path)))
+        .Where(saved => saved.Primary is not null)
+        .OrderByDescending(saved => saved.Epoch)
+        .FirstOrDefault().Primary;
+
+    private static (RedisEndpoint? Primary, long Epoch) Parse(string[] lines)
+    {
+        (RedisEndpoint? Primary, long Epoch) saved = default;
+        foreach (var words in lines.Select(line => line.Split(' ')))
+        {
+            if (words is ["sentinel", "monitor", _, var host, var port, _] && RedisEndpoint.TryParse($"{host}:{port}", out var primary))
+            {
+                saved.Primary = primary;
+            }
+            else if (words is ["sentinel", "config-epoch", _, var text] && long.TryParse(text, provider: null, out var epoch))
+            {
+                saved.Epoch = epoch;
+            }
+        }
+
+        return saved;
+    }
+}
