@@ -52,9 +52,9 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
             }
 
             // A server that is still running has data that isn't in its files yet.
-            if (Plan.Kept is null && Machine.ContainerRuntime.Problem is null && ContainerVolume.IsInUse(source.Source))
+            if (Plan.Kept is null && Machine.ContainerRuntime.Problem is null && ContainerVolume.FindUser(source.Source) is { } container)
             {
-                throw Stop("A running container still uses it. Stop that container so that it saves its data.");
+                throw Stop($"The container {container} still uses it. Run SAVE on that server, stop the container, and start again.");
             }
 
             if (ListSource() is { Length: > 0 } files)
@@ -114,7 +114,8 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
         {
             if (!File.Exists(RecordPath) || File.ReadAllText(RecordPath).ReplaceLineEndings("\n") != record)
             {
-                throw Stop($"The topology already has different data of its own. To replace that data, delete {StateOfTopology()}.");
+                throw Stop("That data has changed since it was imported, or the topology has started without it. "
+                    + $"To replace the topology's data with it, delete {StateOfTopology()}.");
             }
 
             return;

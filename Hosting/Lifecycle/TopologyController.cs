@@ -297,7 +297,8 @@ internal sealed class TopologyController : IAsyncDisposable
         catch (SocketException failure)
         {
             throw new DistributedApplicationException(
-                $"can't listen on port {primary.Port} ({failure.Message}). Stop the process that uses it, or change WithHostPort.",
+                $"can't listen on port {primary.Port} ({failure.Message}). Stop the process that uses it, or change WithHostPort. "
+                + $"If {_topology.Name} was a persistent AddRedis resource, its old container may still be running.",
                 failure);
         }
     }

@@ -17,9 +17,10 @@ internal sealed class ContainerVolume(string name, ContainerImage image)
     public static bool Exists(string name) =>
         Run("volume", "ls", "--quiet").Split('\n', StringSplitOptions.TrimEntries).Contains(name, StringComparer.Ordinal);
 
-    /// <summary>Whether a running container has the volume or directory mounted.</summary>
+    /// <summary>Returns the name of a running container that has the volume or directory mounted, or null.</summary>
     /// <inheritdoc cref="Exists"/>
-    public static bool IsInUse(string name) => Run("ps", "--quiet", "--filter", $"volume={name}").Length > 0;
+    public static string? FindUser(string name) => Run("ps", "--format", "{{.Names}}", "--filter", $"volume={name}")
+        .Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).FirstOrDefault();
 
     /// <summary>Returns one line with the name, size and modification time of each file that matches the shell patterns.</summary>
     /// <inheritdoc cref="Exists"/>

@@ -32,7 +32,7 @@ public sealed class DataImportTests : IDisposable
 
         // The AppHost went back to a plain AddRedis, which wrote more data.
         await SaveAsync("third");
-        Assert.Contains("already has different data of its own", await FailureAsync(RedisMode.MasterReplica), StringComparison.Ordinal);
+        Assert.Contains("has changed since it was imported", await FailureAsync(RedisMode.MasterReplica), StringComparison.Ordinal);
     }
 
     [Theory]
