@@ -24,8 +24,9 @@ internal sealed class PersistentRestarts(
         foreach (var node in exited)
         {
             await preparation.WaitForPortsAsync(node, cancellationToken).ConfigureAwait(false);
-            if (!(await commands.ExecuteCommandAsync(node, KnownResourceCommands.StartCommand, cancellationToken).ConfigureAwait(false))
-                .Success)
+            var result = await commands.ExecuteCommandAsync(node, KnownResourceCommands.StartCommand, cancellationToken)
+                .ConfigureAwait(false);
+            if (!result.Success)
             {
                 return false;
             }

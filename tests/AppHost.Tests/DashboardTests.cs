@@ -188,7 +188,7 @@ public sealed class DashboardTests(SharedRun run)
         var dashboard = await DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin);
         var killed = await MasterAsync(dashboard);
 
-        await dashboard.ChooseAsync(killed, "Kill", effect: dashboard.Yes);
+        await dashboard.ChooseAsync(killed, "Kill", effect: dashboard.Yes, isNested: true);
         await dashboard.Yes.ClickAsync();
 
         await Assertions.Expect(dashboard.State(killed)).Not.ToHaveAttributeAsync("title", "Running");

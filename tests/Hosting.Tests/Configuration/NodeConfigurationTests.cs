@@ -119,7 +119,6 @@ public sealed class NodeConfigurationTests
         raft.client-addr 127.0.0.1:20001
         raft.secret known-to-members
         enable-debug-command local
-        raft.moving-timeout 0
         raft.election-timeout 600
 
         """,
