@@ -1,6 +1,8 @@
 using RedisLib;
 using RedisLib.Administration;
-using RedisTopologies.Hosting.Planning;
+using RedisTopologies.Hosting.Configuration;
+using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Lifecycle;
 
@@ -18,15 +20,24 @@ internal static class UnattendedFailover
         await using (administrator.ConfigureAwait(false))
         {
             var observed = await administrator.DescribeAsync(cancellationToken).ConfigureAwait(false);
-            return observed.Masters is [var primary] ? primary : ReadSentinelFiles(topology, topology.Plan!);
+            return observed.Masters is [var primary] ? primary : ReadSentinelFiles(topology);
         }
     }
 
-    /// <summary>Sentinels that run as containers keep their files in the container, and report the primary when they start.</summary>
-    private static RedisEndpoint? ReadSentinelFiles(RedisTopologyResource topology, TopologyPlan plan) => topology.Sentinels
-        .Select(sentinel => plan.Directory.ConfigurationOf(sentinel.Name))
-        .Where(File.Exists)
-        .Select(path => Parse(File.ReadAllLines(path)))
+    private static string[] ReadFile(IRedisNodeResource sentinel)
+    {
+        if (sentinel.Annotations.OfType<ContainerMountAnnotation>().FirstOrDefault()?.Source is { } mount)
+        {
+            return ContainerVolume.ReadFromUser(
+                mount, $"{NodeConfiguration.ContainerConfigurationDirectory}/{TopologyDirectory.ConfigurationFile}");
+        }
+
+        var path = sentinel.Topology.Plan!.Directory.ConfigurationOf(sentinel.Name);
+        return File.Exists(path) ? File.ReadAllLines(path) : [];
+    }
+
+    private static RedisEndpoint? ReadSentinelFiles(RedisTopologyResource topology) => topology.Sentinels
+        .Select(sentinel => Parse(ReadFile(sentinel)))
         .Where(saved => saved.Primary is not null)
         .OrderByDescending(saved => saved.Epoch)
         .FirstOrDefault().Primary;

@@ -22,6 +22,29 @@ internal sealed class ContainerVolume(string name, ContainerImage image)
     public static string? FindUser(string name) => Run("ps", "--format", "{{.Names}}", "--filter", $"volume={name}")
         .Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).FirstOrDefault();
 
+    /// <summary>Reads a file from the newest container, running or not, that has the volume or directory mounted.</summary>
+    /// <returns>The lines of the file, or none if there is no such container.</returns>
+    /// <inheritdoc cref="Exists"/>
+    public static string[] ReadFromUser(string name, string path)
+    {
+        if (Run("ps", "--all", "--quiet", "--filter", $"volume={name}").Split('\n')[0].Trim() is not { Length: > 0 } container)
+        {
+            return [];
+        }
+
+        var directory = Directory.CreateTempSubdirectory();
+        try
+        {
+            var copy = Path.Combine(directory.FullName, "copy");
+            Run("cp", $"{container}:{path}", copy);
+            return File.ReadAllLines(copy);
+        }
+        finally
+        {
+            directory.Delete(recursive: true);
+        }
+    }
+
     /// <summary>Returns one line with the name, size and modification time of each file that matches the shell patterns.</summary>
     /// <inheritdoc cref="Exists"/>
     public string List(string patterns) => Run(
