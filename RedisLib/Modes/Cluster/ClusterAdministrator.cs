@@ -57,6 +57,7 @@ internal sealed class ClusterAdministrator(TopologySpecification specification, 
             AdministeredNodes.FailoverTimeout,
             $"failover to {target}",
             cancellationToken).ConfigureAwait(false);
+        await FailoverAnnouncement.PublishAsync(nodes, target, cancellationToken).ConfigureAwait(false);
         var oldEndpoint = oldMaster.Endpoint ?? reports.FirstOrDefault(report => report.Myself?.Id == oldMaster.Id)?.Endpoint ?? target;
         nodes.Logger.FailedOver(ModeNames.Of(specification.Mode), oldEndpoint, target);
         return new FailoverResult(oldEndpoint, target, MayHaveLostWrites: isForced);

@@ -9,9 +9,6 @@ internal sealed class MasterReplicaAdministrator(TopologySpecification specifica
     /// <summary>The time that the replica has to catch up while the master takes no writes (FAILOVER ... TIMEOUT).</summary>
     private const int CatchUpMilliseconds = 5000;
 
-    /// <summary>The channel on which a message makes StackExchange.Redis reload the roles of all nodes.</summary>
-    private const string ConfigurationChannel = "__Booksleeve_MasterChanged";
-
     private readonly ReplicationFormation _replication = new(specification, nodes);
     private RedisEndpoint? _lastMaster;
 
@@ -65,7 +62,7 @@ internal sealed class MasterReplicaAdministrator(TopologySpecification specifica
             cancellationToken)
             .ConfigureAwait(false);
         _lastMaster = target;
-        await NotifyClientsAsync(target, cancellationToken).ConfigureAwait(false);
+        await FailoverAnnouncement.PublishAsync(nodes, target, cancellationToken).ConfigureAwait(false);
         await _replication.FollowAsync(target, cancellationToken).ConfigureAwait(false);
         await _replication.WaitUntilSyncedAsync(target, AdministeredNodes.FailoverTimeout, cancellationToken).ConfigureAwait(false);
         await Task.WhenAll(nodes.DataNodes.Select(node => nodes.SaveConfigurationAsync(node, cancellationToken))).ConfigureAwait(false);
@@ -74,23 +71,6 @@ internal sealed class MasterReplicaAdministrator(TopologySpecification specifica
     }
 
     public ValueTask DisposeAsync() => nodes.DisposeAsync();
-
-    /// <summary>
-    /// Announces the new primary to StackExchange.Redis clients. Their connections survive a failover, so they would otherwise get
-    /// <c>READONLY</c> errors until their next periodic role check, which by default is up to a minute away.
-    /// </summary>
-    private async Task NotifyClientsAsync(RedisEndpoint primary, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await nodes.RunAsync(primary, RedisCommand.Create("PUBLISH", ConfigurationChannel, "*"), cancellationToken)
-                .ConfigureAwait(false);
-        }
-        catch (RedisAdministrationException)
-        {
-            // The failover must complete even if this user isn't allowed to publish.
-        }
-    }
 
     /// <summary>A replica says that its link is up a moment before its master counts it as online; until then the master refuses.</summary>
     private async Task<string?> BeginProblemAsync(RedisEndpoint oldMaster, RedisEndpoint target, CancellationToken cancellationToken)
