@@ -77,6 +77,22 @@ internal sealed class CommandContext(
     /// <summary>The key that became ready, when a client is served that was made to wait for it; null when a client asks.</summary>
     public byte[]? ReadyKey { get; private set; }
 
+    /// <summary>The version of the Raft group, or null on a standalone server.</summary>
+    public IGroupVersion? GroupVersion { get; set; }
+
+    /// <summary>Call this before a write that nodes of protocol version 3 or older don't support.</summary>
+    /// <returns>False, after replying with an error, if the Raft group may still have such a node.</returns>
+    public bool RequireUpgradedGroup()
+    {
+        if (GroupVersion?.TryRaise() is not false)
+        {
+            return true;
+        }
+
+        Fail($"ERR a member of the group is unreachable or too old for this {Command.Name}: start and update all members first");
+        return false;
+    }
+
     /// <summary>Enforces the output limits during a reply of unbounded length. Returns false when the command may stop.</summary>
     public bool TryContinueReply() => host.TryContinueReply(Client, Reply);
 

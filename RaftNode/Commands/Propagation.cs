@@ -75,6 +75,12 @@ internal sealed class Propagation
     public EffectWriter Add(int count)
     {
         Replace();
+        return Insert(count);
+    }
+
+    /// <summary>Like <see cref="Add"/>, but the command's own request is still propagated after this one.</summary>
+    public EffectWriter Insert(int count)
+    {
         _writer.Begin(_database, count);
         return _writer;
     }

@@ -19,6 +19,9 @@ internal interface IPeers : IDisposable
     /// <summary>The oldest protocol version among the members' last handshakes.</summary>
     int OldestVersion { get; }
 
+    /// <summary>Whether every member has completed a handshake since this node started.</summary>
+    bool AreAllVersionsKnown => true;
+
     /// <summary>The lasting reason why this member is connected to no other one, or null.</summary>
     string? Exclusion { get; }
 

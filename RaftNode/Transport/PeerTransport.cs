@@ -72,13 +72,15 @@ internal sealed class PeerTransport : IPeers
         }
     }
 
+    public bool AreAllVersionsKnown => _peers.All.All(static peer => peer.Version is not null || peer.LeavesAt is not null);
+
     public string? Exclusion => _peers.All.Any(peer => peer.Active is not null)
         ? null
         : _peers.All.Select(peer => peer.Refusal).FirstOrDefault(refusal => refusal is { IsLasting: true })?.Text;
 
     public static bool Owns(int token) => token is >= FirstToken and < FirstToken + TokenCount;
 
-    public void RequireVersion(int version) => _peers.RequiredVersion = version;
+    public void RequireVersion(int version) => _peers.RequiredVersion = Math.Max(_peers.RequiredVersion, version);
 
     public bool IsConnected(ulong id) => _peers.Find(id)?.Active is not null;
 

@@ -45,7 +45,7 @@ internal sealed class PeerTable(TransportSettings settings)
     /// <summary>Returns the refusal for a peer whose protocol version is too old, or null.</summary>
     public Refusal? JudgeVersion(ulong id, int version) => version >= RequiredVersion
         ? null
-        : new(RefusalReason.Version, $"the group uses ACL users or REPLICAOF, and member {id} runs a version without them: update it");
+        : new(RefusalReason.Version, $"the group needs protocol version {RequiredVersion}, but member {id} has {version}: update it");
 
     /// <summary>Returns the refusal for a peer that knows the secret, or null if it may stay.</summary>
     public Refusal? Judge(PeerIdentity newcomer)

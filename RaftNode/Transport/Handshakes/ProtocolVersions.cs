@@ -4,7 +4,7 @@ namespace RaftNode.Transport.Handshakes;
 internal static class ProtocolVersions
 {
     /// <summary>The newest version of the protocol that is spoken here. Both ends speak the newest that both know.</summary>
-    public const ushort Newest = Users;
+    public const ushort Newest = Redis8;
 
     public const ushort Oldest = 1;
 
@@ -13,4 +13,7 @@ internal static class ProtocolVersions
 
     /// <summary>From this version on the log and snapshots may have ACL users, and a master that the group follows.</summary>
     public const ushort Users = 3;
+
+    /// <summary>Adds the Redis 8 commands and per-user retry sessions to the log.</summary>
+    public const ushort Redis8 = 4;
 }

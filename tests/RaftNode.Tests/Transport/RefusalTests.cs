@@ -35,7 +35,7 @@ public sealed class RefusalTests
 
         (isDialer ? one : two).SetMembers(TransportNodes.Members(one, two));
 
-        const string Words = "(Version): the group uses ACL users or REPLICAOF, and member 2 runs a version without them";
+        const string Words = "(Version): the group needs protocol version 5, but member 2 has 4";
         await Eventually.Is(() => one.Log.Has("PeerRefused", Words) && two.Log.Has("RefusedByPeer", Words));
         Assert.False(one.Log.Has("MemberConnected"));
     }

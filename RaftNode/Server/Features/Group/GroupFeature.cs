@@ -24,6 +24,9 @@ internal sealed class GroupFeature : Feature
         var users = new GroupUsers(server);
         var lifecycle = CreateLifecycle(server, new GroupData(server, retries, users));
         var group = new GroupView(lifecycle, settings, server.Context);
+        var version = new GroupVersion(server, lifecycle);
+        server.GroupFields.Add(version);
+        server.Context.GroupVersion = group.IsOn ? version : null;
         var handover = new Handover(group, settings, state);
         var proxies = new ProxyConnections(server);
         var longRequests = new LongRequests(group, settings, server.Propagation, state, server.Holds);
@@ -51,7 +54,7 @@ internal sealed class GroupFeature : Feature
                 [new FormationCommand(lifecycle, group, settings, waits, state).Row, new MembershipCommand(group).Row],
                 new OperatorCommands(group, settings, handover, waits, section).Rows,
                 new SentinelCommands(group, events).Rows,
-                [new CacheCommand(caches, group, settings, handover).Row, notifications.Row],
+                [new CacheCommand(caches, group, settings, handover).Row, notifications.Row, version.Row],
                 userCommands.Rows,
                 new OnceCommands(retries, server).Rows,
                 new SessionCommands(group).Rows))
@@ -67,6 +70,7 @@ internal sealed class GroupFeature : Feature
             },
             Tick = () =>
             {
+                version.RejectOlderNodes();
                 proxies.Tick(group.Leader);
                 caches.RemoveEnded();
                 cutOff.Tick();
