@@ -18,6 +18,7 @@ namespace Conformance.Tests;
 /// (end)                 no reply: the server has closed the connection
 /// </code>
 /// A case begins with empty databases and a new connection. Lines that begin with # are comments.
+/// Replies are recorded from Redis 7.0, unless the file has the line <c># Server: Redis 8.8</c> or <c># Server: Valkey 9.1</c>.
 /// </remarks>
 internal static class CaseFile
 {

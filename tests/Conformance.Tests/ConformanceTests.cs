@@ -10,18 +10,22 @@ public sealed class ConformanceTests(ServersUnderTest servers) : IClassFixture<S
 
     public static TheoryData<string> Files { get; } = CaseFolder.FilesOf("Cases");
 
+    public static TheoryData<string> ReferenceFiles { get; } = CaseFolder.ReferenceFilesOf("Cases");
+
     [Theory]
-    [MemberData(nameof(Files))]
+    [MemberData(nameof(ReferenceFiles))]
     public async Task The_replies_of_redis_are_those_of_the_table(string file)
     {
         var cases = CaseFile.Read(PathOf(file));
-        if (CaseFolder.IsRecording)
+        await using var newer = NewerServer.Of(PathOf(file)) is { } server ? await server.StartAsync(ServersUnderTest.Notifications) : null;
+        var reference = newer?.Endpoint ?? servers.Redis;
+        if (CaseFolder.IsRecording(file))
         {
-            await RecordAsync(cases);
+            await RecordAsync(cases, reference);
             CaseFile.Write(PathOf(file), cases);
         }
 
-        AssertNone(await DifferencesAsync(cases, servers.Redis));
+        AssertNone(await DifferencesAsync(cases, reference));
     }
 
     [Theory]
@@ -83,6 +87,4 @@ public sealed class ConformanceTests(ServersUnderTest servers) : IClassFixture<S
     }
 
     private static string Normal(Step step, string reply) => step.IsUnordered ? Elements.Sorted(reply) : reply;
-
-    private Task RecordAsync(IReadOnlyList<Case> cases) => RecordAsync(cases, servers.Redis);
 }

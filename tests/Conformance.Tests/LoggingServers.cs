@@ -20,7 +20,7 @@ public sealed class LoggingServers : IAsyncLifetime
     /// <inheritdoc/>
     public async Task InitializeAsync()
     {
-        _redis = await RedisProcess.StartAsync($"dir {_redisFolder.Path}", "appendonly yes", "appendfsync no");
+        _redis = await RedisProcess.StartAsync(Configuration(_redisFolder));
         _raftNode = await RaftNodeProcess.StartAsync("--dir", _raftNodeFolder.Path, "--appendonly", "yes", "--appendfsync", "no");
         Redis = new LoggingServer(_redis.Endpoint, LogOf(_redisFolder));
         RaftNode = new LoggingServer(_raftNode.Endpoint, LogOf(_raftNodeFolder));
@@ -35,7 +35,9 @@ public sealed class LoggingServers : IAsyncLifetime
         _raftNodeFolder.Dispose();
     }
 
-    private static LogText LogOf(TemporaryDirectory folder) => new(Path.Combine(folder.Path, "appendonlydir"));
+    internal static string[] Configuration(TemporaryDirectory folder) => [$"dir {folder.Path}", "appendonly yes", "appendfsync no"];
+
+    internal static LogText LogOf(TemporaryDirectory folder) => new(Path.Combine(folder.Path, "appendonlydir"));
 }
 
 /// <summary>A server and its log.</summary>

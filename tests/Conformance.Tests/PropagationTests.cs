@@ -1,4 +1,5 @@
 using RedisLib.Resp;
+using TestServers;
 
 namespace Conformance.Tests;
 
@@ -10,19 +11,24 @@ public sealed class PropagationTests(LoggingServers servers) : IClassFixture<Log
 {
     public static TheoryData<string> Files { get; } = CaseFolder.FilesOf("Propagation");
 
+    public static TheoryData<string> ReferenceFiles { get; } = CaseFolder.ReferenceFilesOf("Propagation");
+
     [Theory]
-    [MemberData(nameof(Files))]
+    [MemberData(nameof(ReferenceFiles))]
     public async Task The_log_of_redis_is_that_of_the_table(string file)
     {
         var path = CaseFolder.PathOf("Propagation", file);
         var cases = CaseFile.Read(path);
-        if (CaseFolder.IsRecording)
+        using var folder = new TemporaryDirectory();
+        await using var newer = NewerServer.Of(path) is { } server ? await server.StartAsync(LoggingServers.Configuration(folder)) : null;
+        var reference = newer is null ? servers.Redis : new LoggingServer(newer.Endpoint, LoggingServers.LogOf(folder));
+        if (CaseFolder.IsRecording(file))
         {
-            await PlayAsync(cases, servers.Redis, (_, step, text) => step.SetReply(text));
+            await PlayAsync(cases, reference, (_, step, text) => step.SetReply(text));
             CaseFile.Write(path, cases);
         }
 
-        await AssertAsync(cases, servers.Redis);
+        await AssertAsync(cases, reference);
     }
 
     [Theory]

@@ -6,9 +6,7 @@ namespace Conformance.Tests;
 /// <summary>Our server and redis-server, without persistence, both telling of what happens to keys.</summary>
 public sealed class ServersUnderTest : IAsyncLifetime
 {
-    /// <summary>The commands that our server has though it is by itself, and this redis-server has not: one of its own, and those of Redis 7.4 and 8.</summary>
-    public static IReadOnlyList<string> OwnCommands { get; } =
-        ["raft.trace", "hexpire", "hexpireat", "hexpiretime", "hpersist", "hpexpire", "hpexpireat", "hpexpiretime", "hpttl", "httl", "delex", "digest", "increx", "msetex"];
+    internal const string Notifications = "notify-keyspace-events KEA";
 
     private RedisProcess? _redis;
     private RaftNodeProcess? _raftNode;
@@ -25,7 +23,7 @@ public sealed class ServersUnderTest : IAsyncLifetime
     /// <inheritdoc/>
     public async Task InitializeAsync()
     {
-        _redis = await RedisProcess.StartAsync("notify-keyspace-events KEA");
+        _redis = await RedisProcess.StartAsync(Notifications);
         _raftNode = await RaftNodeProcess.StartAsync("--notify-keyspace-events", "KEA");
     }
 

@@ -155,7 +155,7 @@ public sealed class RedisProcess : IAsyncDisposable
     private async Task RunAsync()
     {
         string[] arguments = _options.IsSentinel ? [ConfigPath, "--sentinel"] : [ConfigPath];
-        _process = await ProcessStarter.StartAsync("redis-server", arguments);
+        _process = await ProcessStarter.StartAsync(_options.Executable, arguments);
         try
         {
             await Eventually.Is(async () => !IsRunning || await AnswersAsync(), StartDeadline);

@@ -6,6 +6,9 @@ public sealed record RedisProcessOptions
     /// <summary>Lines of redis.conf; they win over what is set by default.</summary>
     public IReadOnlyList<string> ConfigLines { get; init; } = [];
 
+    /// <summary>The name or path of the server's executable.</summary>
+    public string Executable { get; init; } = "redis-server";
+
     /// <summary>Whether it is a sentinel.</summary>
     public bool IsSentinel { get; init; }
 

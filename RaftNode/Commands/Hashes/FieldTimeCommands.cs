@@ -23,8 +23,11 @@ internal static class FieldTimeCommands
     private const CommandFlags Write = CommandFlags.Write | CommandFlags.DenyOutOfMemory | CommandFlags.Fast;
     private const string Since = "7.4.0";
     private const string OfFields = "O(N) of the fields";
-    private const string ReadArguments = "key FIELDS numfields:integer field...";
-    private const string WriteArguments = "[NX | XX | GT | LT] FIELDS numfields:integer field...";
+    private const string ReadArguments = "key FIELDS (numfields:integer field...)";
+    private const string WriteArguments = "[NX | XX | GT | LT] FIELDS (numfields:integer field...)";
+
+    private const string DeniedOutOfMemory =
+        "is rejected at `maxmemory`, as in Redis 7.4, because the first expiration time converts a small hash to a larger encoding.";
 
     private static ReadOnlySpan<byte> NoFields => "ERR Mandatory argument FIELDS is missing or not at the right position"u8;
 
@@ -35,12 +38,12 @@ internal static class FieldTimeCommands
         new("hexpire", -6, Write, KeySpecification.One, context => Expire(context, isSeconds: true, isRelative: true))
         {
             Summary = "Set expiry for hash field using relative time to expire (seconds)", Since = Since, Complexity = OfFields,
-            Arguments = $"key seconds:integer {WriteArguments}",
+            Arguments = $"key seconds:integer {WriteArguments}", Difference = DeniedOutOfMemory,
         },
         new("hexpireat", -6, Write, KeySpecification.One, context => Expire(context, isSeconds: true, isRelative: false))
         {
             Summary = "Set expiry for hash field using an absolute Unix timestamp (seconds)", Since = Since, Complexity = OfFields,
-            Arguments = $"key unix-time-seconds:integer {WriteArguments}",
+            Arguments = $"key unix-time-seconds:time {WriteArguments}", Difference = DeniedOutOfMemory,
         },
         new("hexpiretime", -5, Read, KeySpecification.One, context => Answer(context, endsAt => (endsAt + 999) / 1000))
         {
@@ -55,12 +58,12 @@ internal static class FieldTimeCommands
         new("hpexpire", -6, Write, KeySpecification.One, context => Expire(context, isSeconds: false, isRelative: true))
         {
             Summary = "Set expiry for hash field using relative time to expire (milliseconds)", Since = Since, Complexity = OfFields,
-            Arguments = $"key milliseconds:integer {WriteArguments}",
+            Arguments = $"key milliseconds:integer {WriteArguments}", Difference = DeniedOutOfMemory,
         },
         new("hpexpireat", -6, Write, KeySpecification.One, context => Expire(context, isSeconds: false, isRelative: false))
         {
             Summary = "Set expiry for hash field using an absolute Unix timestamp (milliseconds)", Since = Since, Complexity = OfFields,
-            Arguments = $"key unix-time-milliseconds:integer {WriteArguments}",
+            Arguments = $"key unix-time-milliseconds:time {WriteArguments}", Difference = DeniedOutOfMemory,
         },
         new("hpexpiretime", -5, Read, KeySpecification.One, context => Answer(context, endsAt => endsAt))
         {

@@ -12,7 +12,7 @@ internal static class ComparisonCommands
         {
             Summary = "Remove a key if its value, or the digest of it, is or is not what is given", Since = "8.4.0",
             Complexity = "O(N) of the value",
-            Arguments = "key [IFEQ ifeq-value | IFNE ifne-value | IFDEQ ifdeq-digest | IFDNE ifdne-digest]",
+            Arguments = "key [IFEQ ifeq-value | IFNE ifne-value | IFDEQ ifdeq-digest:integer | IFDNE ifdne-digest:integer]",
         },
         new("digest", 2, CommandFlags.ReadOnly | CommandFlags.Fast, KeySpecification.One, GetDigest)
         {

@@ -14,7 +14,7 @@ internal static class IncrexCommand
         {
             Summary = "Increment the numeric value of a key within bounds, and optionally set its expiration", Since = "8.8.0",
             Complexity = "O(1)",
-            Arguments = "key [BYFLOAT increment:double | BYINT increment:integer] [LBOUND lowerbound] [UBOUND upperbound] [SATURATE] "
+            Arguments = "key [BYFLOAT float:double | BYINT integer:integer] [SATURATE] [LBOUND lowerbound] [UBOUND upperbound] "
                 + "[EX seconds:integer | PX milliseconds:integer | EXAT unix-time-seconds:time | PXAT unix-time-milliseconds:time "
                 + "| PERSIST] [ENX]",
         },

@@ -17,6 +17,7 @@ internal static class MsetexCommand
             Complexity = "O(N) of the keys",
             Arguments = "numkeys:integer (key value)... [NX | XX] [EX seconds:integer | PX milliseconds:integer "
                 + "| EXAT unix-time-seconds:time | PXAT unix-time-milliseconds:time | KEEPTTL]",
+            Tips = ["request_policy:multi_shard", "response_policy:all_succeeded"],
         },
     ];
 

@@ -70,8 +70,9 @@ public sealed class HostileInputTests(ServersUnderTest servers) : IClassFixture<
 
         var names = Notation.Format(await raftNode.AskAsync("COMMAND LIST\r\n"u8.ToArray())).Split('|').Where(line => line.Length > 0 && line[0] is not ('*' or '$')).ToList();
         Assert.True(names.Count > 150, $"COMMAND LIST names {names.Count} commands only.");
+        var known = (await CommandDefinition.ReadAsync(servers.Redis)).Keys.Select(name => name.Split('|')[0]);
         var differences = new List<string>();
-        foreach (var name in names.Except([.. WithoutArguments, .. ServersUnderTest.OwnCommands]))
+        foreach (var name in names.Intersect(known).Except(WithoutArguments))
         {
             var request = Encoding.ASCII.GetBytes($"{name}\r\n");
             var (expected, answered) = (Notation.Format(await redis.AskAsync(request)), Notation.Format(await raftNode.AskAsync(request)));
