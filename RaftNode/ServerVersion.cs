@@ -3,11 +3,14 @@ namespace RaftNode;
 /// <summary>The names and versions by which the server identifies itself.</summary>
 internal static class ServerVersion
 {
-    /// <summary>The version of Redis whose commands and files these are: clients decide by it what they may use.</summary>
-    public const string Redis = "7.0.15";
+    /// <summary>The Redis version that the server reports. Clients use it to decide which commands they can send.</summary>
+    public const string Redis = "8.8.0";
 
-    /// <summary>The same as a number, two digits of sixteen for each part.</summary>
-    public const int RedisNumber = 0x00_07_00_0f;
+    /// <summary>The Redis version whose commands the first release of this server supported.</summary>
+    public const string RedisOfFirstRelease = "7.0.15";
+
+    /// <summary><see cref="Redis"/> as a number, with one byte for each part.</summary>
+    public const int RedisNumber = 0x00_08_08_00;
 
     /// <summary>The name that HELLO has among the modules, so that clients need not try whether RAFT.TRACE is known.</summary>
     public const string Module = "raftnode";

@@ -193,7 +193,7 @@ internal sealed class GroupGate(
         CommandUse.MayChangeData(command.Flags)
         && (command.Group == CommandGroup.Bitmap || command.Group == CommandGroup.HyperLogLog || command.Group == CommandGroup.Stream
             || (command.Group == CommandGroup.Scripting && command.Name.Contains('|'))
-            || string.CompareOrdinal(command.Since, ServerVersion.Redis) > 0
+            || string.CompareOrdinal(command.Since, ServerVersion.RedisOfFirstRelease) > 0
             || (command.Name == "restore" && request.Count > PayloadOfRestore
                 && (DumpPayload.VersionOf(request[PayloadOfRestore]) > RdbFormat.Version
                     || DumpPayload.IsOf(DataType.Stream, request[PayloadOfRestore]))));
