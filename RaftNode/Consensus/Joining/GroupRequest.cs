@@ -111,7 +111,7 @@ internal sealed class GroupRequest<T>(Credentials credentials, RedisCommand comm
                 SetupCommands = RequiresSamePassword && isDefault && password.Length > 0 ? [RedisCommand.Create("AUTH", password)] : [],
                 ConnectTimeout = ConnectTimeout < timeout ? ConnectTimeout : timeout,
                 CommandTimeout = timeout,
-                Tls = Tls is { } tls ? new RedisTls { CreateOptions = _ => tls.DialingOptions() } : null,
+                Tls = Tls is { } tls ? new RedisTls { CreateOptions = tls.DialingOptions } : null,
             };
             var connection = new NodeConnection(options);
             await using (connection.ConfigureAwait(false))

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography;
@@ -45,10 +46,15 @@ internal sealed class TlsContext
     private SslStreamOptions Options => _options ??= new SslStreamOptions(Credentials);
 
     /// <summary>Returns the options for a connection to a member outside the event loop.</summary>
-    public SslClientAuthenticationOptions DialingOptions() => Options.ForDialing(problem => throw new AuthenticationException(problem));
+    public SslClientAuthenticationOptions DialingOptions(string host = "") =>
+        Options.ForDialing(TlsRole.DialsMember, ServerNameOf(host), problem => throw new AuthenticationException(problem));
 
-    public ITlsEngine CreateEngine(TlsRole role, ByteQueue input, ByteQueue output) =>
+    /// <summary>Creates the engine for one connection. <paramref name="host"/> is empty for an accepted connection.</summary>
+    public ITlsEngine CreateEngine(TlsRole role, string host, ByteQueue input, ByteQueue output) =>
         Platform.UsesLinuxCalls && _openSsl is var (accepting, dialing)
-            ? new OpenSslEngine(role == TlsRole.DialsMember ? dialing : accepting, role, role.Demand(Settings), input, output)
-            : new SslStreamEngine(Options, role, input, output);
+            ? new OpenSslEngine(role.IsOutgoing() ? dialing : accepting, role, ServerNameOf(host), role.Demand(Settings), input, output)
+            : new SslStreamEngine(Options, role, ServerNameOf(host), input, output);
+
+    /// <summary>Returns the name to send as SNI, or an empty string. RFC 6066 doesn't allow IP addresses or a trailing dot.</summary>
+    private static string ServerNameOf(string host) => IPAddress.TryParse(host, out _) ? "" : host.TrimEnd('.');
 }

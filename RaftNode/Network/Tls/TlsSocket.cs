@@ -9,7 +9,11 @@ namespace RaftNode.Network.Tls;
 /// TLS around a socket. A <see cref="TlsPoller"/> drives the handshake, and reports the socket once that is over. The port for members
 /// takes clear text too, so that a group can change over member by member; the transport judges <see cref="IsEncrypted"/>.
 /// </summary>
-internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRole role) : INetworkSocket
+/// <param name="inner">The underlying socket.</param>
+/// <param name="context">The certificates and settings.</param>
+/// <param name="role">The role of this end.</param>
+/// <param name="host">The host of an outgoing connection, which is sent as SNI. Empty for an accepted connection.</param>
+internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRole role, string host = "") : INetworkSocket
 {
     private const byte AlertRecord = 21;
     private const byte HandshakeRecord = 22;
@@ -53,7 +57,7 @@ internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRol
     public bool HasHeard { get; private set; }
 
     /// <summary>The readiness that the handshake waits for; none once it has succeeded or failed.</summary>
-    public Readiness Awaited { get; private set; } = role == TlsRole.DialsMember ? Readiness.Write : Readiness.Read;
+    public Readiness Awaited { get; private set; } = role.IsOutgoing() ? Readiness.Write : Readiness.Read;
 
     /// <summary>Whether <see cref="Receive"/> may have bytes or the end to report, of which the system knows nothing any more.</summary>
     public bool HasUnread { get; private set; }
@@ -74,7 +78,7 @@ internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRol
     {
         try
         {
-            _problem = role == TlsRole.DialsMember && _engine is null ? inner.ConnectProblem() : null;
+            _problem = role.IsOutgoing() && _engine is null ? inner.ConnectProblem() : null;
             _isOpen = _isOpen || (_problem is null && TryHandshake());
             if (!TryFlush() && !_isOpen)
             {
@@ -175,16 +179,16 @@ internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRol
             }
         }
 
-        var isComplete = (HasHeard || role == TlsRole.DialsMember)
-            && (_engine ??= context.CreateEngine(role, _input, _output)).TryHandshake();
-        return isComplete && role is TlsRole.AcceptsMember or TlsRole.DialsMember && MemberProblem() is { } problem
+        var isComplete = (HasHeard || role.IsOutgoing())
+            && (_engine ??= context.CreateEngine(role, host, _input, _output)).TryHandshake();
+        return isComplete && (role == TlsRole.AcceptsMember || role.IsOutgoing()) && MemberProblem() is { } problem
             ? throw new TlsException(problem)
             : isComplete;
     }
 
     /// <summary>A cipher without authentication, if <c>tls-ciphers</c> allows one, completes a handshake without a certificate.</summary>
     private string? MemberProblem() => _engine!.PeerCertificate is null ? TlsProblems.NoCertificate
-        : context.Settings.PeerNames.Length == 0 ? null
+        : role == TlsRole.DialsSource || context.Settings.PeerNames.Length == 0 ? null
         : ReadPeerCertificate(context.Credentials.MemberProblem, fallback: "its certificate is malformed");
 
     private T? ReadPeerCertificate<T>(Func<X509Certificate2, T?> read, T? fallback = null)

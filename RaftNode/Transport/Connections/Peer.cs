@@ -25,7 +25,7 @@ internal sealed class Peer(ulong id, TransportSettings settings)
     public bool IsSoughtElsewhere { get; set; }
 
     /// <summary>The lookup of the host to dial, while it is under way.</summary>
-    public (Task<IPAddress[]> Addresses, int Port)? Lookup { get; set; }
+    public (Task<IPAddress[]> Addresses, HostAndPort Place)? Lookup { get; set; }
 
     /// <summary>The protocol version of the last handshake; null before the first.</summary>
     public int? Version { get; private set; }

@@ -27,12 +27,12 @@ internal sealed record PeerContext(TransportSettings Settings, INetwork Network,
 
     public byte[] ReceiveBuffer { get; } = new byte[ReceiveBytes];
 
-    /// <summary>Takes over a socket. <c>dialed</c> is null for an accepted one.</summary>
-    public PeerConnection Open(INetworkSocket socket, Peer? dialed, TimeSpan now)
+    /// <summary>Takes over a socket. <c>dialed</c> is null and <c>host</c> is empty for an accepted one.</summary>
+    public PeerConnection Open(INetworkSocket socket, Peer? dialed, TimeSpan now, string host = "")
     {
         if (Settings.Tls() is { } tls && (dialed is null || tls.Settings.BetweenMembers))
         {
-            socket = new TlsSocket(socket, tls, dialed is null ? TlsRole.AcceptsMember : TlsRole.DialsMember);
+            socket = new TlsSocket(socket, tls, dialed is null ? TlsRole.AcceptsMember : TlsRole.DialsMember, host);
         }
 
         var handshake = new Handshake(Settings, dialed?.Id, RandomNumberGenerator.GetBytes(Hello.NonceBytes), Judge);

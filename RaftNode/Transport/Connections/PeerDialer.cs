@@ -1,5 +1,6 @@
 using System.Net;
 using RaftNode.Network;
+using RaftNode.Raft.Membership;
 
 namespace RaftNode.Transport.Connections;
 
@@ -25,24 +26,25 @@ internal sealed class PeerDialer(PeerContext context) : IDisposable
         {
             peer.IsSoughtElsewhere = !peer.IsSoughtElsewhere;
             var place = peer.IsSoughtElsewhere ? peer.Elsewhere ?? address : address;
-            peer.Lookup = (_resolver.Resolve(place.Host), place.Port);
+            peer.Lookup = (_resolver.Resolve(place.Host), place);
         }
 
         // There is no timeout: a second lookup would only wait behind this one.
-        if (peer.Lookup is ({ IsCompleted: true } addresses, var port))
+        if (peer.Lookup is ({ IsCompleted: true } addresses, var target))
         {
             peer.Lookup = null;
-            Connect(peer, addresses, port, now);
+            Connect(peer, addresses, target, now);
         }
     }
 
     public void Dispose() => _resolver.Dispose();
 
-    private void Connect(Peer peer, Task<IPAddress[]> addresses, int port, TimeSpan now)
+    private void Connect(Peer peer, Task<IPAddress[]> addresses, HostAndPort target, TimeSpan now)
     {
         try
         {
-            peer.Dialed = context.Open(context.Network.Connecting(new IPEndPoint(_resolver.TakeAddress(addresses), port)), peer, now);
+            var socket = context.Network.Connecting(new IPEndPoint(_resolver.TakeAddress(addresses), target.Port));
+            peer.Dialed = context.Open(socket, peer, now, target.Host);
         }
         catch (IOException problem)
         {

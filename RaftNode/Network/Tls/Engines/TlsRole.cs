@@ -16,11 +16,16 @@ internal enum TlsRole : byte
 
     /// <summary>Requires a server's certificate.</summary>
     DialsMember,
+
+    /// <summary>Connects to the source of an import. The source is outside the group, so its names aren't checked.</summary>
+    DialsSource,
 }
 
 /// <summary>The rules of the roles, for both engines.</summary>
 internal static class TlsRoles
 {
+    public static bool IsOutgoing(this TlsRole role) => role is TlsRole.DialsMember or TlsRole.DialsSource;
+
     public static ClientCertificates Demand(this TlsRole role, TlsSettings settings) => role switch
     {
         TlsRole.AcceptsClient => settings.ClientCertificates,

@@ -65,6 +65,9 @@ internal static unsafe partial class LibSsl
     [LibraryImport(Ssl)]
     public static partial void SSL_free(nint ssl);
 
+    [LibraryImport(Ssl, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial nint SSL_ctrl(nint ssl, int command, nint number, string text);
+
     [LibraryImport(Ssl)]
     public static partial void SSL_set_bio(nint ssl, nint input, nint output);
 

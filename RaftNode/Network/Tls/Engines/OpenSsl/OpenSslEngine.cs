@@ -16,6 +16,8 @@ internal sealed unsafe class OpenSslEngine : ITlsEngine
     private const int SourceAndSink = 0x400;
     private const int RetryRead = 0x1 | 0x8;
     private const int Flush = 11;
+    private const int SetServerName = 55;
+    private const int HostNameType = 0;
 
     private static readonly nint QueueMethod = CreateQueueMethod();
 
@@ -28,7 +30,8 @@ internal sealed unsafe class OpenSslEngine : ITlsEngine
     private bool _isStarved;
     private bool _isWithinRecord;
 
-    public OpenSslEngine(OpenSslContext context, TlsRole role, ClientCertificates demand, ByteQueue input, ByteQueue output)
+    public OpenSslEngine(
+        OpenSslContext context, TlsRole role, string serverName, ClientCertificates demand, ByteQueue input, ByteQueue output)
     {
         (_input, _output, _ssl) = (input, output, SSL_new(context));
         var bio = _ssl == 0 ? 0 : BIO_new(QueueMethod);
@@ -46,7 +49,13 @@ internal sealed unsafe class OpenSslEngine : ITlsEngine
             SSL_set_verify(_ssl, VerifyPeer | (demand == ClientCertificates.Required ? FailWithoutCertificate : 0), 0);
         }
 
-        if (role == TlsRole.DialsMember)
+        if (serverName.Length > 0 && SSL_ctrl(_ssl, SetServerName, HostNameType, serverName) == 0)
+        {
+            // OpenSSL rejects a name that is too long for SNI. The handshake can still succeed without it.
+            ERR_clear_error();
+        }
+
+        if (role.IsOutgoing())
         {
             SSL_set_connect_state(_ssl);
             return;

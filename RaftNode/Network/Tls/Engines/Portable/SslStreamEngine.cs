@@ -17,12 +17,12 @@ internal sealed class SslStreamEngine : ITlsEngine
     private Memory<byte> _decrypted;
     private string? _refusal;
 
-    public SslStreamEngine(SslStreamOptions options, TlsRole role, ByteQueue input, ByteQueue output)
+    public SslStreamEngine(SslStreamOptions options, TlsRole role, string serverName, ByteQueue input, ByteQueue output)
     {
         _queues = new QueueStream(input, output);
         _stream = new SslStream(_queues);
-        _handshake = role == TlsRole.DialsMember
-            ? _stream.AuthenticateAsClientAsync(options.ForDialing(refusal => _refusal = refusal))
+        _handshake = role.IsOutgoing()
+            ? _stream.AuthenticateAsClientAsync(options.ForDialing(role, serverName, refusal => _refusal = refusal))
             : _stream.AuthenticateAsServerAsync(options.ForAccepting(role, refusal => _refusal = refusal));
     }
 

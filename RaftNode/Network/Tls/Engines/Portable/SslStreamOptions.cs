@@ -40,15 +40,15 @@ internal sealed class SslStreamOptions(TlsCredentials credentials)
         RemoteCertificateValidationCallback = Validation(role, refused),
     };
 
-    public SslClientAuthenticationOptions ForDialing(Action<string> refused) => new()
+    public SslClientAuthenticationOptions ForDialing(TlsRole role, string serverName, Action<string> refused) => new()
     {
-        TargetHost = "",
+        TargetHost = serverName,
         ClientCertificateContext = _client,
         EnabledSslProtocols = _protocols,
         AllowRenegotiation = false,
         AllowTlsResume = false,
-        CertificateChainPolicy = PolicyOf(TlsRole.DialsMember),
-        RemoteCertificateValidationCallback = Validation(TlsRole.DialsMember, refused),
+        CertificateChainPolicy = PolicyOf(role),
+        RemoteCertificateValidationCallback = Validation(role, refused),
     };
 
     private static SslProtocols ProtocolsOf(TlsSettings settings) =>

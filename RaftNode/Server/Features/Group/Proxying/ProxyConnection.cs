@@ -215,7 +215,7 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCont
         try
         {
             var socket = server.Machine.Network.Connecting(new IPEndPoint(resolver.TakeAddress(Addresses), Address.Port));
-            socket = Tls is null ? socket : new TlsSocket(socket, Tls, TlsRole.DialsMember);
+            socket = Tls is null ? socket : new TlsSocket(socket, Tls, TlsRole.DialsMember, Address.Host);
 
             // BLPOP has no deadline, so only keep-alives find a leader that has vanished.
             socket.KeepAlive(Math.Max(1, _settings.ProxyMilliseconds / 1000));

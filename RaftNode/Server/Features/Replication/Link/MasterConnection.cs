@@ -18,13 +18,16 @@ internal sealed class MasterConnection
     /// <summary>Begins to connect.</summary>
     /// <exception cref="IOException">The address cannot be tried.</exception>
     /// <exception cref="TlsException">The certificates are unusable.</exception>
-    public MasterConnection(ServerContext server, IPEndPoint address, bool usesTls, Action<Readiness> serve)
+    public MasterConnection(ServerContext server, string host, IPEndPoint address, bool usesTls, Action<Readiness> serve)
     {
         _server = server;
         Units = new UnitReader(Input);
         var tls = usesTls ? server.Settings.TlsContext ?? ReadCertificates(server) : null;
         var socket = server.Machine.Network.Connecting(address);
-        Session = server.Sessions.Add(tls is null ? socket : new TlsSocket(socket, tls, TlsRole.DialsMember), server.State.Now);
+
+        // A group connects to a master only to import its data. As in Redis, a standalone replica treats its master as a peer.
+        var role = server.Configuration.Group.IsOn ? TlsRole.DialsSource : TlsRole.DialsMember;
+        Session = server.Sessions.Add(tls is null ? socket : new TlsSocket(socket, tls, role, host), server.State.Now);
         Session.MasterLink = serve;
         server.Poller.Add(Session.Socket, Session.Token);
         Watch(Readiness.Write);

@@ -184,7 +184,7 @@ internal sealed class MasterLink : IDisposable
         var own = _server.Settings;
         var ownPort = own.Tls.Port != 0 && (UsesTls() || own.Port == 0) ? own.Tls.Port : own.Port;
         var handshake = new MasterHandshake(_settings, ownPort, _target.Position, isFailover: _failover is not null);
-        _sync = new MasterSync(_server, new(_server, new IPEndPoint(address, port), UsesTls(), Step), handshake, _target, Enter);
+        _sync = new MasterSync(_server, new(_server, host, new IPEndPoint(address, port), UsesTls(), Step), handshake, _target, Enter);
         Enter(LinkPhase.Connecting);
     }
 
