@@ -10,10 +10,14 @@ internal sealed class UserChanges
 
     private readonly ImmutableSortedDictionary<string, UserChange> _changes;
 
-    private UserChanges(ImmutableSortedDictionary<string, UserChange> changes) => _changes = changes;
+    private UserChanges(ImmutableSortedDictionary<string, UserChange> changes, long length) => (_changes, Length) = (changes, length);
 
     /// <summary>The state of a group whose log has never had a user.</summary>
-    public static UserChanges None { get; } = new(ImmutableSortedDictionary.Create<string, UserChange>(StringComparer.Ordinal));
+    public static UserChanges None { get; } =
+        new(ImmutableSortedDictionary.Create<string, UserChange>(StringComparer.Ordinal), Header.Length);
+
+    /// <summary>The length of the header and all lines, which is known without building <see cref="Text"/>.</summary>
+    public long Length { get; }
 
     public IEnumerable<string> Names => _changes.Keys;
 
@@ -31,8 +35,22 @@ internal sealed class UserChanges
 
     public UserChange? Find(string name) => _changes.GetValueOrDefault(name);
 
-    public UserChanges With(IEnumerable<UserChange> changes) =>
-        new(_changes.SetItems(changes.Select(change => KeyValuePair.Create(change.Name, change))));
+    public UserChanges With(IEnumerable<UserChange> changes)
+    {
+        var (next, length) = (_changes.ToBuilder(), Length);
+        foreach (var change in changes)
+        {
+            length += LengthOf(change) - LengthOf(next.GetValueOrDefault(change.Name));
+            next[change.Name] = change;
+        }
 
-    public UserChanges Without(string name) => new(_changes.Remove(name));
+        return new(next.ToImmutable(), length);
+    }
+
+    public UserChanges Without(string name) => new(_changes.Remove(name), Length - LengthOf(Find(name)));
+
+    public IEnumerable<string> NamesDifferingFrom(UserChanges other) =>
+        Names.Union(other.Names, StringComparer.Ordinal).Where(name => Find(name)?.Line != other.Find(name)?.Line);
+
+    private static int LengthOf(UserChange? change) => change is null ? 0 : change.Line.Length + 1;
 }

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text;
 using RaftNode.Acl;
 using RaftNode.Server.Configuration;
@@ -8,6 +9,9 @@ namespace RaftNode.Server.Users;
 /// <summary>Gives connections their users.</summary>
 internal sealed class Authentication(UserTable users, DenialLog denials, UserSettings settings)
 {
+    /// <summary>The connections by user name, so that a change of a user doesn't visit the connections of other users.</summary>
+    private readonly Dictionary<string, HashSet<Session>> _sessions = new(StringComparer.Ordinal);
+
     /// <summary>Whether the default user has no password, which protected mode guards against.</summary>
     public bool LacksPassword => users.Default.Passwords.AreWaived;
 
@@ -18,7 +22,7 @@ internal sealed class Authentication(UserTable users, DenialLog denials, UserSet
     public void Begin(Session session)
     {
         // A client that connects while there is no password stays authenticated when one is set.
-        session.SetUser(users.Default, isAuthenticated: users.IsOpen);
+        Assign(session, users.Default, isAuthenticated: users.IsOpen);
         if (settings.CertificateUser == CertificateUser.Off || session.Socket.PeerNames is not { } certificate)
         {
             return;
@@ -28,7 +32,7 @@ internal sealed class Authentication(UserTable users, DenialLog denials, UserSet
         var names = texts.Select(Encoding.UTF8.GetBytes).ToArray();
         if (names.Select(name => users.Find(AclText.Decode(name))).FirstOrDefault(one => one is { IsEnabled: true }) is { } user)
         {
-            session.SetUser(user, isAuthenticated: true);
+            Assign(session, user, isAuthenticated: true);
         }
         else
         {
@@ -41,11 +45,29 @@ internal sealed class Authentication(UserTable users, DenialLog denials, UserSet
     {
         if (users.Find(AclText.Decode(name)) is { } user && user.Accepts(password))
         {
-            session.SetUser(user, isAuthenticated: true);
+            Assign(session, user, isAuthenticated: true);
             return true;
         }
 
         denials.Add(session, "auth", command, name);
         return false;
+    }
+
+    /// <summary>Gives a connection a user without checking a password.</summary>
+    public void Assign(Session session, User user, bool isAuthenticated)
+    {
+        Forget(session);
+        session.SetUser(user, isAuthenticated);
+        (CollectionsMarshal.GetValueRefOrAddDefault(_sessions, user.Name, out _) ??= []).Add(session);
+    }
+
+    public Session[] SessionsOf(string name) => _sessions.TryGetValue(name, out var sessions) ? [.. sessions] : [];
+
+    public void Forget(Session session)
+    {
+        if (_sessions.TryGetValue(session.User.Name, out var sessions) && sessions.Remove(session) && sessions.Count == 0)
+        {
+            _sessions.Remove(session.User.Name);
+        }
     }
 }

@@ -1,23 +1,23 @@
 using RaftNode.Acl;
-using RaftNode.Commands;
 
 namespace RaftNode.Server.Users;
 
-/// <summary>Makes the changes of a command, all or none. Returns the error, or null.</summary>
-internal delegate string? UserCommit(CommandContext context, IReadOnlyList<UserChange> changes);
-
-/// <summary>The users that count now: the server's own, overridden by those that its group has changed.</summary>
+/// <summary>The users that are in effect: the server's own, overridden by the committed changes of its group.</summary>
 internal sealed class UserTable
 {
     private readonly Dictionary<string, User> _own = new(StringComparer.Ordinal) { [User.DefaultName] = User.Open };
 
-    /// <summary>Called after each change.</summary>
-    public Action Changed { get; set; } = static () => { };
+    /// <summary>Called after each change, with the names of the changed users.</summary>
+    public Action<IEnumerable<string>> Changed { get; set; } = static _ => { };
 
-    /// <summary>Puts changes into the log of the group; null on a single server.</summary>
-    public UserCommit? CommitToGroup { get; set; }
+    /// <summary>The log of the group, or null on a single server.</summary>
+    public IUserLog? Log { get; set; }
 
+    /// <summary>The committed changes of the group.</summary>
     public UserChanges OfGroup { get; private set; } = UserChanges.None;
+
+    /// <inheritdoc cref="IUserLog.Latest"/>
+    public UserChanges Latest => Log?.Latest ?? OfGroup;
 
     /// <summary>The users of this server's settings, with the changes on a single server.</summary>
     public IReadOnlyDictionary<string, User> Own => _own;
@@ -27,8 +27,9 @@ internal sealed class UserTable
     /// <summary>Whether clients are served without AUTH.</summary>
     public bool IsOpen => Default is { IsEnabled: true, Passwords.AreWaived: true };
 
-    public IEnumerable<User> All =>
-        _own.Keys.Union(OfGroup.Names, StringComparer.Ordinal).Order(StringComparer.Ordinal).Select(Find).OfType<User>();
+    /// <summary>Returns all users that would be in effect if the group had these changes.</summary>
+    public IEnumerable<User> ResolveAll(UserChanges changes) => _own.Keys.Union(changes.Names, StringComparer.Ordinal)
+        .Order(StringComparer.Ordinal).Select(name => Resolve(name, changes)).OfType<User>();
 
     public User? Find(string name) => name == User.DefaultName ? Default : Resolve(name, OfGroup);
 
@@ -36,7 +37,7 @@ internal sealed class UserTable
     public User? Resolve(string name, UserChanges changes) =>
         changes.Find(name) is { } change ? change.Over(_own.GetValueOrDefault(name)) : _own.GetValueOrDefault(name);
 
-    public void ChangeOwn(IEnumerable<UserChange> changes)
+    public void ChangeOwn(IReadOnlyList<UserChange> changes)
     {
         foreach (var (name, user, _) in changes)
         {
@@ -50,13 +51,14 @@ internal sealed class UserTable
             }
         }
 
-        Adopt(OfGroup);
+        Adopt(OfGroup, changes.Select(change => change.Name));
     }
 
-    public void Adopt(UserChanges ofGroup)
+    /// <summary>Puts the group's changes into effect. Only the named users may differ from the current ones.</summary>
+    public void Adopt(UserChanges ofGroup, IEnumerable<string> names)
     {
         OfGroup = ofGroup;
         Default = Resolve(User.DefaultName, ofGroup)!;
-        Changed();
+        Changed(names);
     }
 }

@@ -66,6 +66,9 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
 
     public void Execute(ReadOnlyMemory<byte> payload, bool isNews)
     {
+        // A subscriber that an earlier entry has revoked must not get the messages of this one.
+        users.ApplyCommitted();
+
         // Entries always run as a replay, whatever role the server had when the round began.
         var wasReplaying = _state.IsReplaying;
         _state.IsReplaying = true;
@@ -168,7 +171,7 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
                 var state = server.State;
                 state.LeastNow = Math.Max(state.LeastNow, long.Parse(loader.Auxiliary[TimeField], CultureInfo.InvariantCulture));
                 RetryTableCodec.Decode(loader.Auxiliary[RetriesField], retries);
-                users.Advance(UserChanges.Parse(loader.Auxiliary.GetValueOrDefault(UsersField, "")));
+                users.Load(UserChanges.Parse(loader.Auxiliary.GetValueOrDefault(UsersField, "")));
                 server.GroupFields.ForEach(field => field.Text = loader.Auxiliary.GetValueOrDefault(field.Name, ""));
                 return false;
             }

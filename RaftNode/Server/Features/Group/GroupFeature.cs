@@ -41,7 +41,7 @@ internal sealed class GroupFeature : Feature
         server.Group = new GroupRounds(
             server, lifecycle, group, users, gate, proxies, longRequests, waits, handover, maintenance, caches, events.Step);
         var userCommands = new GroupUserCommands(server, group, users);
-        server.Users.CommitToGroup = group.IsOn ? userCommands.Commit : null;
+        server.Users.Log = group.IsOn ? userCommands : null;
         var roles = new RoleReport(group, server.Identity);
         var always = new FeatureParts
         {
@@ -75,6 +75,7 @@ internal sealed class GroupFeature : Feature
                 caches.RemoveEnded();
                 cutOff.Tick();
             },
+            Guard = users.Guard,
             Forget = gate.Forget,
         };
     }

@@ -100,7 +100,6 @@ internal sealed class GroupRounds(
         _held.Take();
         TryPropose();
         lifecycle.Step();
-        users.Step(lifecycle);
 
         // A term that has just ended still answers the rounds that it has committed.
         ReleaseAgreed();
@@ -177,11 +176,15 @@ internal sealed class GroupRounds(
             _held.EndRound(new Agreement(lead.ChangedIndex, read, lead.Leases.Awaited));
         }
 
+        // User changes must get the same log position that their replies wait for.
+        users.ApplyCommitted();
         return true;
     }
 
     private void ReleaseAgreed()
     {
+        // A user change is in effect, and saved, before its client gets the reply.
+        users.Step();
         if (gate.Lead is { } lead)
         {
             _held.Release(lead.Reached);

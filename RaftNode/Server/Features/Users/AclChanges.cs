@@ -1,6 +1,7 @@
 using System.Text;
 using RaftNode.Acl;
 using RaftNode.Commands;
+using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Users;
 
@@ -15,8 +16,8 @@ internal sealed class AclChanges(ServerContext server, ConfiguredUsers configure
         var (words, reader) = (ArgumentsOf(context), configured.Reader);
         try
         {
-            var user = reader.Apply(server.Users.Find(words[0]) ?? reader.Create(words[0]), words[1..]);
-            if (TryCommit(context, [new UserChange(user.Name, user)]))
+            var user = reader.Apply(FindLatest(words[0]) ?? reader.Create(words[0]), words[1..]);
+            if (TryChange(context, [new UserChange(user.Name, user)]))
             {
                 context.Reply.WriteOk();
             }
@@ -32,12 +33,12 @@ internal sealed class AclChanges(ServerContext server, ConfiguredUsers configure
 
     public void DeleteUsers(CommandContext context)
     {
-        var names = ArgumentsOf(context).Distinct(StringComparer.Ordinal).Where(name => server.Users.Find(name) is not null).ToArray();
+        var names = ArgumentsOf(context).Distinct(StringComparer.Ordinal).Where(name => FindLatest(name) is not null).ToArray();
         if (names.Contains(User.DefaultName))
         {
             context.Fail("ERR The 'default' user cannot be removed"u8);
         }
-        else if (names.Length == 0 || TryCommit(context, [.. names.Select(name => new UserChange(name, null))]))
+        else if (names.Length == 0 || TryChange(context, [.. names.Select(name => new UserChange(name, null))]))
         {
             context.Reply.WriteInteger(names.Length);
         }
@@ -54,8 +55,9 @@ internal sealed class AclChanges(ServerContext server, ConfiguredUsers configure
         try
         {
             var loaded = configured.Read();
-            var gone = server.Users.All.Select(user => user.Name).Except(loaded.Select(change => change.Name), StringComparer.Ordinal);
-            if (TryCommit(context, [.. loaded, .. gone.Select(name => new UserChange(name, null))]))
+            var gone = server.Users.ResolveAll(server.Users.Latest).Select(user => user.Name)
+                .Except(loaded.Select(change => change.Name), StringComparer.Ordinal);
+            if (TryChange(context, [.. loaded, .. gone.Select(name => new UserChange(name, null))]))
             {
                 context.Reply.WriteOk();
                 DisconnectNamedUsers();
@@ -75,9 +77,15 @@ internal sealed class AclChanges(ServerContext server, ConfiguredUsers configure
             return;
         }
 
+        if (server.Users.Log?.HasPendingChange((Session)context.Client) == true)
+        {
+            context.Fail("ERR The user changes of this transaction are not committed yet. Send ACL SAVE after EXEC"u8);
+            return;
+        }
+
         try
         {
-            UserFile.Write(path, server.Users.All);
+            UserFile.Write(path, server.Users.ResolveAll(server.Users.OfGroup));
             context.Reply.WriteOk();
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
@@ -89,24 +97,26 @@ internal sealed class AclChanges(ServerContext server, ConfiguredUsers configure
     private static string[] ArgumentsOf(CommandContext context) =>
         [.. Enumerable.Range(2, context.Count - 2).Select(index => AclText.Decode(context[index]))];
 
+    private User? FindLatest(string name) => server.Users.Resolve(name, server.Users.Latest);
+
     /// <summary>Redis does so after ACL LOAD. In a group the load is a number of single changes, on all members alike.</summary>
     private void DisconnectNamedUsers()
     {
-        if (server.Users.CommitToGroup is null)
+        if (server.Users.Log is null)
         {
             Array.ForEach([.. server.Sessions.All.Where(session => session.User.Name != User.DefaultName)], clients.Disconnect);
         }
     }
 
-    private bool TryCommit(CommandContext context, IReadOnlyList<UserChange> changes)
+    private bool TryChange(CommandContext context, IReadOnlyList<UserChange> changes)
     {
-        if (server.Users.CommitToGroup is not { } commit)
+        if (server.Users.Log is { } log)
+        {
+            log.Propose(context, changes);
+        }
+        else
         {
             configured.Change(changes);
-        }
-        else if (commit(context, changes) is { } error)
-        {
-            context.Fail(error);
         }
 
         return !context.HasFailed;

@@ -36,9 +36,9 @@ internal sealed class AclQueries(ServerContext server)
         context.Reply.WriteBulkString(RandomNumberGenerator.GetHexString((int)(bits + 3) / 4, lowercase: true));
     }
 
-    public void List(CommandContext context) => WriteArray(context.Reply, [.. server.Users.All.Select(user => user.Line)]);
+    public void List(CommandContext context) => WriteArray(context.Reply, [.. AllUsers(context).Select(user => user.Line)]);
 
-    public void Names(CommandContext context) => WriteArray(context.Reply, [.. server.Users.All.Select(user => user.Name)]);
+    public void Names(CommandContext context) => WriteArray(context.Reply, [.. AllUsers(context).Select(user => user.Name)]);
 
     public void Categories(CommandContext context)
     {
@@ -60,7 +60,7 @@ internal sealed class AclQueries(ServerContext server)
     public void GetUser(CommandContext context)
     {
         var reply = context.Reply;
-        if (server.Users.Find(AclText.Decode(context[2])) is not { } user)
+        if (NamedUser(context) is not { } user)
         {
             reply.WriteNull();
             return;
@@ -85,7 +85,7 @@ internal sealed class AclQueries(ServerContext server)
     public void DryRun(CommandContext context)
     {
         var request = context.Request.From(3);
-        if (server.Users.Find(AclText.Decode(context[2])) is not { } user)
+        if (NamedUser(context) is not { } user)
         {
             context.Fail($"ERR User '{Errors.Repeated(context[2])}' not found");
         }
@@ -132,6 +132,14 @@ internal sealed class AclQueries(ServerContext server)
             }
         }
     }
+
+    private IEnumerable<User> AllUsers(CommandContext context) => server.Users.ResolveAll(VisibleChanges(context));
+
+    private User? NamedUser(CommandContext context) => server.Users.Resolve(AclText.Decode(context[2]), VisibleChanges(context));
+
+    /// <summary>A transaction sees its own changes, since its reply waits for their commit. Other requests see committed ones.</summary>
+    private UserChanges VisibleChanges(CommandContext context) =>
+        server.Users.Log?.HasPendingChange((Session)context.Client) == true ? server.Users.Latest : server.Users.OfGroup;
 
     private static void WriteFields(RespWriter reply, Selector selector) =>
         Write(reply, "commands", selector.Commands.ToString(), "keys", selector.KeyRules, "channels", selector.ChannelRules);

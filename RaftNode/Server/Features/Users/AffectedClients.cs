@@ -3,12 +3,12 @@ using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Users;
 
-/// <summary>Makes changes of users count for the connected clients.</summary>
+/// <summary>Applies changes of users to the connected clients.</summary>
 internal sealed class AffectedClients(ServerContext server)
 {
-    public void Update()
+    public void Update(IEnumerable<string> names)
     {
-        foreach (var session in server.Sessions.All.ToArray())
+        foreach (var session in names.SelectMany(server.Authentication.SessionsOf))
         {
             var user = server.Users.Find(session.User.Name);
             if (ReferenceEquals(user, session.User))
@@ -31,11 +31,15 @@ internal sealed class AffectedClients(ServerContext server)
         }
     }
 
-    /// <summary>Closes a client. The caller of the running command gets its reply first, and has no rights meanwhile.</summary>
+    /// <summary>
+    /// Closes a client. It first gets the reply to the running command, or the replies that wait for a commit, and has no permissions
+    /// meanwhile. A client that could still receive other data doesn't wait for a commit.
+    /// </summary>
     public void Disconnect(Session session)
     {
         session.SetUser(session.User with { Selectors = [new()] }, isAuthenticated: true);
-        if (server.Propagation.IsOpen && session == server.Context.Client)
+        if ((server.Propagation.IsOpen && session == server.Context.Client)
+            || session is { IsHeld: true, Blocked: null, SubscriptionCount: 0, IsMonitor: false })
         {
             server.Outputs.CloseAfterReply(session);
         }

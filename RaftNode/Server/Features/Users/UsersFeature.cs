@@ -43,7 +43,10 @@ internal sealed class UsersFeature : Feature
         server.Users.Changed = clients.Update;
         server.SettingsTable.Directives.UserLines = _configured.LinesToRewrite;
         var rows = new AclRows(new AclQueries(server), new AclChanges(server, _configured, clients), server.Configuration.Group.IsOn);
-        return new FeatureParts { Commands = CommandGroup.Server.Of([rows.Container]), Open = _configured.Open };
+        return new FeatureParts
+        {
+            Commands = CommandGroup.Server.Of([rows.Container]), Open = _configured.Open, Forget = server.Authentication.Forget,
+        };
     }
 
     private void SetPassword(ServerSettings server, string password)

@@ -1,13 +1,16 @@
 using RaftNode.Acl;
 using RaftNode.Commands;
 using RaftNode.Server.Sessions;
+using RaftNode.Server.Users;
 using RaftNode.Transport.Handshakes;
 
 namespace RaftNode.Server.Features.Group.Users;
 
 /// <summary>Puts changes of users into the log as RAFT.USER, and lets a follower act for a client by RAFT.AS.</summary>
-internal sealed class GroupUserCommands(ServerContext server, GroupView group, GroupUsers users)
+internal sealed class GroupUserCommands(ServerContext server, GroupView group, GroupUsers users) : IUserLog
 {
+    public UserChanges Latest => users.Executed;
+
     public IEnumerable<Command> Rows =>
     [
         RaftRow.Own("raft.as", 2, RaftRow.Admin, ActAs) with
@@ -21,20 +24,29 @@ internal sealed class GroupUserCommands(ServerContext server, GroupView group, G
         },
     ];
 
-    /// <inheritdoc cref="Server.Users.UserCommit"/>
-    public string? Commit(CommandContext context, IReadOnlyList<UserChange> changes)
+    public bool HasPendingChange(Session session) => users.Guard.HasPendingChange(session);
+
+    public void Propose(CommandContext context, IReadOnlyList<UserChange> changes)
     {
         // A change of the default user's rights leaves its password to requirepass.
         var keepsPasswords = users.Executed.Find(User.DefaultName) is null or { KeepsPasswords: true };
+        var passwords = server.Users.Resolve(User.DefaultName, users.Executed)!.Passwords;
         UserChange[] stored =
         [
             .. changes.Select(change =>
-                keepsPasswords && change.Name == User.DefaultName && change.User!.Passwords.AreSameAs(server.Users.Default.Passwords)
+                keepsPasswords && change.Name == User.DefaultName && change.User!.Passwords.AreSameAs(passwords)
                     ? new UserChange(change.Name, change.User, KeepsPasswords: true)
                     : change),
         ];
-        return Propose(context, users.Executed.With(stored), "KEEP"u8, string.Join('\n', stored.Select(change => change.Line)));
+        var next = users.Executed.With(stored);
+        if (IsAllowed(context, next))
+        {
+            AddRecord(context, "KEEP"u8, string.Join('\n', stored.Select(change => change.Line)));
+            users.Propose(next, NamesOf(stored), (Session)context.Client);
+        }
     }
+
+    private static string[] NamesOf(UserChange[] changes) => Array.ConvertAll(changes, change => change.Name);
 
     /// <summary>Either command could give a user more rights than it has.</summary>
     private static bool RequireAllRights(CommandContext context)
@@ -61,7 +73,7 @@ internal sealed class GroupUserCommands(ServerContext server, GroupView group, G
         }
 
         var session = (Session)context.Client;
-        session.SetUser(user, isAuthenticated: true);
+        server.Authentication.Assign(session, user, isAuthenticated: true);
         session.IsDelegated = true;
         context.Reply.WriteOk();
     }
@@ -71,7 +83,7 @@ internal sealed class GroupUserCommands(ServerContext server, GroupView group, G
         var (forgets, text) = (context.Is(1, "FORGET"u8), AclText.Decode(context[2]));
         if (((Session)context.Client).IsOfLog)
         {
-            users.Advance(forgets ? users.Executed.Without(text) : users.Executed.With(text.Split('\n').Select(UserChange.Parse)));
+            Replay(forgets, text);
         }
         else if (!forgets)
         {
@@ -83,33 +95,52 @@ internal sealed class GroupUserCommands(ServerContext server, GroupView group, G
         }
     }
 
-    private void Forget(CommandContext context, string name)
+    private void Replay(bool forgets, string text)
     {
-        var isChanged = users.Executed.Find(name) is not null;
-        if (isChanged && Propose(context, users.Executed.Without(name), "FORGET"u8, name) is { } error)
+        if (forgets)
         {
-            context.Fail(error);
+            users.Replay(users.Executed.Without(text), [text]);
             return;
         }
 
-        context.Reply.WriteInteger(isChanged ? 1 : 0);
+        var changes = Array.ConvertAll(text.Split('\n'), UserChange.Parse);
+        users.Replay(users.Executed.With(changes), NamesOf(changes));
     }
 
-    private string? Propose(CommandContext context, UserChanges next, ReadOnlySpan<byte> verb, string argument)
+    private void Forget(CommandContext context, string name)
     {
-        if (ProblemOf(next) is { } problem)
+        var next = users.Executed.Without(name);
+        if (users.Executed.Find(name) is null)
         {
-            return $"ERR {problem}";
+            context.Reply.WriteInteger(0);
         }
+        else if (IsAllowed(context, next))
+        {
+            AddRecord(context, "FORGET"u8, name);
+            users.Propose(next, [name], (Session)context.Client);
+            context.Reply.WriteInteger(1);
+        }
+    }
 
+    private void AddRecord(CommandContext context, ReadOnlySpan<byte> verb, string argument)
+    {
         var effect = context.Propagation.Add(3);
         effect.WriteBulkString("RAFT.USER"u8);
         effect.WriteBulkString(verb);
         effect.WriteBulkString(AclText.Encode(argument));
         context.Propagation.Hasten();
         group.Node!.Peers.RequireVersion(ProtocolVersions.Users);
-        users.Advance(next);
-        return null;
+    }
+
+    /// <summary>Checks whether the group may have these users, and replies with an error if not.</summary>
+    private bool IsAllowed(CommandContext context, UserChanges next)
+    {
+        if (ProblemOf(next) is { } problem)
+        {
+            context.Fail($"ERR {problem}");
+        }
+
+        return !context.HasFailed;
     }
 
     private string? ProblemOf(UserChanges next)
@@ -119,7 +150,7 @@ internal sealed class GroupUserCommands(ServerContext server, GroupView group, G
             return "a member of the group runs a version without users: update all members first";
         }
 
-        if (next.Text.Length > GroupUsers.MaxBytes)
+        if (next.Length > GroupUsers.MaxBytes)
         {
             return $"a group keeps {GroupUsers.MaxBytes >> 20} MB of users at most: RAFT.USER FORGET drops a user, also a deleted one";
         }

@@ -1,114 +1,159 @@
 using RaftNode.Acl;
 using RaftNode.Consensus;
 using RaftNode.Observability;
-using RaftNode.Persistence.ConsensusLog;
-using RaftNode.Persistence.ConsensusLog.Disks;
 using RaftNode.Raft.Log;
+using RaftNode.Server.Sessions;
 using RaftNode.Transport.Handshakes;
 
 namespace RaftNode.Server.Features.Group.Users;
 
 /// <summary>
-/// The users as data of the group. The data goes back to a snapshot at a start and after a lost leadership, but revoked rights must not
-/// come back. So the latest users count until the data has caught up, and a copy on the disk bridges a restart.
+/// Puts the group's user changes into effect when they commit. A leader executes its entries before that, so later changes build on
+/// <see cref="Executed"/>, while clients are checked against the committed users in the server's user table.
 /// </summary>
-internal sealed class GroupUsers(ServerContext server)
+/// <remarks>
+/// The data goes back to a snapshot at startup and after a lost leadership, but revoked permissions must not come back. So the latest
+/// committed users stay in effect until the data has caught up with them, and <see cref="CommittedUsersFile"/> covers restarts.
+/// </remarks>
+internal sealed class GroupUsers
 {
-    /// <summary>Room for some 20,000 users. Each snapshot and each copy has all of them in one piece.</summary>
+    /// <summary>The maximum size of all changes, enough for about 20,000 users. Each snapshot holds them in one field.</summary>
     public const int MaxBytes = 4 << 20;
 
-    private const string CopyName = "users";
+    private readonly ServerContext _server;
+    private readonly PendingUserChanges _pending = new();
+    private GroupLifecycle? _lifecycle;
+    private CommittedUsersFile? _file;
 
-    /// <summary>The pause before a failed copy is written again, in milliseconds.</summary>
-    private const int CopyRetry = 5000;
+    /// <summary>The node that produced <see cref="Executed"/>. One that a full disk has just closed may still have committed.</summary>
+    private GroupNode? _node;
 
-    private UserChanges _copied = UserChanges.None;
-    private long _copiesAt;
+    /// <summary>The log position of the users that are in effect.</summary>
+    private LogPosition _committedAt;
+
+    /// <summary>Whether the data went back and hasn't reached <see cref="_committedAt"/> again.</summary>
     private bool _isBehind;
 
-    /// <summary>The end of the log when the data went back; null until the next step.</summary>
-    private LogPosition? _catchesUpAt;
+    public GroupUsers(ServerContext server)
+    {
+        _server = server;
+        Guard = new PendingUsersGuard(_pending, server.Holds);
+    }
 
-    /// <summary>The changes in the entries that were executed so far.</summary>
+    public PendingUsersGuard Guard { get; }
+
+    /// <summary>The changes in the entries that were executed so far, whether or not they are committed.</summary>
     public UserChanges Executed { get; private set; } = UserChanges.None;
 
     /// <summary>Whether the log or a snapshot has users, which older versions cannot read.</summary>
-    public bool AreInLog => Executed != UserChanges.None || server.Users.OfGroup != UserChanges.None;
+    public bool AreInLog => Executed != UserChanges.None || _server.Users.OfGroup != UserChanges.None;
 
-    public void Advance(UserChanges changes)
+    /// <summary>Records a change that a client has made at this leader.</summary>
+    public void Propose(UserChanges next, string[] names, Session author)
     {
-        Executed = changes;
+        Executed = next;
+        _pending.Add(next, names, isProposed: true);
+        Guard.NoteChange(author);
+    }
+
+    /// <summary>Records a change from the log.</summary>
+    public void Replay(UserChanges next, string[] names)
+    {
+        Executed = next;
         if (!_isBehind)
         {
-            server.Users.Adopt(changes);
+            _pending.Add(next, names, isProposed: false);
         }
     }
 
-    public void Clear() => (Executed, _isBehind, _catchesUpAt) = (UserChanges.None, true, null);
+    /// <summary>Sets the users of a snapshot, which is loaded after <see cref="Clear"/>.</summary>
+    public void Load(UserChanges changes) => Executed = changes;
 
-    /// <summary>Begins with the users that counted when the member ended.</summary>
-    /// <exception cref="IOException">The copy is damaged.</exception>
+    /// <summary>Drops the executed changes. The committed ones take effect, or stay in effect.</summary>
+    public void Clear()
+    {
+        AdoptCommitted();
+        (Executed, _isBehind, _node) = (UserChanges.None, true, null);
+        _pending.Clear();
+    }
+
+    /// <summary>Starts with the users that were in effect when the node stopped.</summary>
+    /// <exception cref="IOException">The file of users is damaged or unreadable.</exception>
     public void Open(GroupLifecycle lifecycle)
     {
-        try
+        _lifecycle = lifecycle;
+        _file = new CommittedUsersFile(lifecycle.Disk!, _server.Log);
+        if (lifecycle.Node is { } node)
         {
-            // A byte of a name takes up to two in the file.
-            _copied = UserChanges.Parse(NoteFile.Read(lifecycle.Disk!, CopyName, (2 * MaxBytes) + 1) ?? "");
+            // A file of version 1 has no position. Its users come from some entry up to the end of the log.
+            var (users, position) = _file.Read();
+            _committedAt = position ?? node.Core.Last;
+            _server.Users.Adopt(users, users.Names);
         }
-        catch (RuleException problem)
+        else
         {
-            throw new IOException($"The file '{CopyName}' in raft.folder is damaged. Remove it: the log has the users", problem);
-        }
-
-        server.Users.Adopt(_copied == UserChanges.None ? Executed : _copied);
-        Step(lifecycle);
-        foreach (var user in server.Users.Own.Values.Where(own => own.Line != server.Users.Find(own.Name)?.Line))
-        {
-            server.Log.UserOverridden(AclText.Readable(user.Name));
+            // Without a log, the file is left over from another group, and its position means nothing in the next one.
+            _file.Delete();
         }
 
-        if (MemberAccess.ProblemWith(server, server.Users.OfGroup) is { } lockout)
+        Step();
+        foreach (var user in _server.Users.Own.Values.Where(own => own.Line != _server.Users.Find(own.Name)?.Line))
         {
-            server.Log.MembersLockedOut(lockout);
+            _server.Log.UserOverridden(AclText.Readable(user.Name));
+        }
+
+        if (MemberAccess.ProblemWith(_server, _server.Users.OfGroup) is { } lockout)
+        {
+            _server.Log.MembersLockedOut(lockout);
         }
     }
 
-    /// <summary>Follows the execution of entries in each round.</summary>
-    public void Step(GroupLifecycle lifecycle)
+    /// <summary>Puts committed changes into effect and saves them. Call it before replies are released.</summary>
+    public void Step()
     {
-        if (lifecycle.Node is not { } node)
+        ApplyCommitted();
+        _file?.Flush(_server.Users.OfGroup, _committedAt, _server.State.RealNow);
+        Guard.Step(isLeader: _lifecycle?.Node?.Lead is not null);
+        if (AreInLog)
+        {
+            _node?.Peers.RequireVersion(ProtocolVersions.Users);
+        }
+    }
+
+    /// <summary>Assigns log positions to new changes, and puts the committed ones into effect. Call it between commands.</summary>
+    public void ApplyCommitted()
+    {
+        _node = _lifecycle?.Node ?? _node;
+        if ((_pending.IsEmpty && !_isBehind) || _node is not { Execution.IsLoading: false } node)
         {
             return;
         }
 
-        if (_isBehind && node.Execution.Position >= (_catchesUpAt ??= node.Core.Last))
+        var executed = node.Execution.Position;
+        if (_isBehind && executed >= _committedAt)
         {
             _isBehind = false;
-            server.Users.Adopt(Executed);
+            _pending.Add(Executed, [.. Executed.NamesDifferingFrom(_server.Users.OfGroup)], isProposed: false);
         }
 
-        if (AreInLog)
+        if (node.Lead is not { HasUnproposed: true })
         {
-            node.Peers.RequireVersion(ProtocolVersions.Users);
+            // A leader's replies don't wait for entries without changes, so the users must not wait for them either.
+            _pending.Place(executed with { Index = node.Lead?.ChangedIndex ?? executed.Index });
         }
 
-        if (_copied != server.Users.OfGroup && _copiesAt <= server.State.RealNow)
-        {
-            Copy(lifecycle.Disk!, server.Users.OfGroup);
-        }
+        AdoptCommitted();
     }
 
-    private void Copy(IDisk disk, UserChanges changes)
+    /// <summary>Applies changes one by one, so that a user that is deleted and created again loses its connections.</summary>
+    private void AdoptCommitted()
     {
-        try
+        while (_pending.NextPosition is { } position && position.Index <= _node!.Core.Commit && _node.Core.Has(position))
         {
-            NoteFile.Write(disk, CopyName, changes.Text);
-            _copied = changes;
-        }
-        catch (DiskException problem)
-        {
-            server.Log.UsersNotCopied(problem.Message);
-            _copiesAt = server.State.RealNow + CopyRetry;
+            var (users, names) = _pending.Take();
+            _committedAt = position;
+            _file!.NoteChanged(names);
+            _server.Users.Adopt(users, names);
         }
     }
 }

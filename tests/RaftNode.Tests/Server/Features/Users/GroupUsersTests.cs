@@ -159,27 +159,51 @@ public sealed class GroupUsersTests(GroupWithUsers shared) : IClassFixture<Group
     }
 
     [Fact]
-    [Trait("Duration", "Long")]
-    public async Task A_deposed_leader_takes_back_a_change_that_no_other_member_got()
+    public async Task Pipelined_changes_build_on_each_other_and_are_in_effect_for_the_next_request()
     {
-        await using var group = await InProcess.FormGroupAsync(3, GroupWithUsers.Settings);
-        var leader = await group.LeaderAsync();
-        var others = group.Servers.Where(server => server != leader).ToArray();
-        using var admin = Connect(leader);
-        using var observer = Connect(leader);
-        admin.Do("ACL SETUSER agreed on >s3cret +acl");
-        observer.As("agreed");
-        await Task.WhenAll(others.Select(server => server.KillAsync()));
-        admin.Send(CommandRunner.Words("ACL SETUSER lost"));
-        await Eventually.Is(() => observer.Text("ACL USERS") == "[agreed, app, default, lost]");
+        using var client = Connect(await _group.LeaderAsync());
 
-        leader.Pause();
-        await Task.WhenAll(others.Select(server => group.RestartAsync(server)));
-        using var successor = Connect(await group.LeaderAsync(except: leader));
-        await Eventually.Is(() => successor.Text("SET a 1") == "OK");
-        leader.Resume();
+        client.Do("ACL SETUSER piped on >s3cret", "ACL SETUSER piped ~piped:* +acl", "ACL SETUSER piped +set", "AUTH piped s3cret");
+        client.Do("SET piped:a 1", "ACL SETUSER piped +get", "GET piped:a");
 
-        await Eventually.Is(() => observer.Text("ACL USERS") == "[agreed, app, default]");
+        var replies = client.AskAll([CommandRunner.Words("ACL SETUSER piped -acl"), CommandRunner.Words("ACL SETUSER piped +acl")]);
+        Assert.Equal("OK", replies[0].ToString());
+        Assert.StartsWith("NOPERM", replies[1].ToString());
+    }
+
+    [Fact]
+    public async Task A_transaction_sees_its_own_changes_but_cannot_use_them()
+    {
+        using var client = Connect(await _group.LeaderAsync());
+        client.Do("MULTI", "ACL SETUSER queued on >s3cret +get", "ACL SETUSER queued ~a", "ACL DRYRUN queued GET a", "AUTH queued s3cret");
+
+        Assert.StartsWith("[OK, OK, OK, WRONGPASS", client.Text("EXEC"));
+        client.As("queued").Do("GET a");
+    }
+
+    [Fact]
+    public async Task A_user_that_deletes_itself_gets_the_reply_before_it_is_disconnected()
+    {
+        using var client = Connect(await _group.LeaderAsync());
+        client.Do("ACL SETUSER leaving on >s3cret +acl", "AUTH leaving s3cret");
+
+        Assert.Equal("1", client.Text("ACL DELUSER leaving"));
+        Assert.Throws<IOException>(() => client.Receive());
+    }
+
+    [Fact]
+    public async Task A_user_that_is_deleted_and_created_again_in_one_entry_loses_its_connections()
+    {
+        using var admin = Connect(await _group.LeaderAsync());
+        using var atLeader = Connect(await _group.LeaderAsync());
+        using var atFollower = await ConnectToFollowerAsync();
+        atFollower.Do("ACL SETUSER again on >s3cret", CatchUp, "AUTH again s3cret");
+        atLeader.As("again");
+
+        admin.Do("MULTI", "ACL DELUSER again", "ACL SETUSER again on >other +@all", "EXEC");
+
+        Assert.Throws<IOException>(() => atLeader.Receive());
+        Assert.Throws<IOException>(() => atFollower.Receive());
     }
 
     private static string Read(FileInfo file)
