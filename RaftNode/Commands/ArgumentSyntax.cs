@@ -6,6 +6,7 @@ namespace RaftNode.Commands;
 /// value                a string
 /// count:integer        of another type: key, pattern, integer, double, time; an argument named key is one
 /// WITHSCORES           a word that stands for itself
+/// ""                   an empty string
 /// COUNT count:integer  an argument after its word
 /// [GET]                optional
 /// (LEFT | RIGHT)       one of several; [NX | XX] is optional
@@ -54,6 +55,7 @@ internal sealed class ArgumentSyntax
         {
             "[" => Group("]") with { IsOptional = true },
             "(" => Group(")"),
+            "\"\"" => new CommandArgument("empty-string", ArgumentType.PureToken) { Token = "" },
             _ when IsToken(word) => After(word),
             _ => Named(word),
         };

@@ -113,6 +113,7 @@ internal sealed class CommandContext(
         if (Client != client || Reply != reply || Database.Number != client.Database)
         {
             (Client, Reply, Database) = (client, reply, Databases[client.Database]);
+            State.Uses.IsPaused = client.IsNoTouch;
         }
 
         Changes = 0;
@@ -139,6 +140,9 @@ internal sealed class CommandContext(
             Propagation.End(_request);
         }
     }
+
+    /// <summary>Sets whether the client's commands leave the LRU and LFU data of keys unchanged.</summary>
+    public void SetNoTouch(bool isOn) => State.Uses.IsPaused = Client.IsNoTouch = isOn;
 
     /// <summary>Counts changes that are invisible to clients. They wake no blocked client and break no WATCH.</summary>
     public void CountChanges(long changes) => Changes += changes;

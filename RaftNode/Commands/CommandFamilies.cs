@@ -22,7 +22,7 @@ internal static class CommandFamilies
             MsetexCommand.Rows),
         .. CommandGroup.Bitmap.Of(BitmapCommands.Rows, BitopCommand.Rows, BitfieldCommands.Rows),
         .. CommandGroup.Geo.Of(GeoCommands.Rows, GeoSearchCommands.Rows),
-        .. CommandGroup.Hash.Of(HashCommands.Rows, FieldTimeCommands.Rows),
+        .. CommandGroup.Hash.Of(HashCommands.Rows, FieldTimeCommands.Rows, CombinedFieldCommands.Rows),
         .. CommandGroup.HyperLogLog.Of(HyperLogLogCommands.Rows, HyperLogLogDebugging.Rows),
         .. CommandGroup.List.Of(ListCommands.Rows, ListPopCommands.Rows, ListMoveCommands.Rows),
         .. CommandGroup.Set.Of(SetCommands.Rows, SetAlgebraCommands.Rows),

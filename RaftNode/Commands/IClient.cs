@@ -14,6 +14,9 @@ internal interface IClient
     /// <summary>The database that SELECT chose.</summary>
     int Database { get; set; }
 
+    /// <summary>Whether CLIENT NO-TOUCH is on. Change it with <see cref="CommandContext.SetNoTouch"/>.</summary>
+    bool IsNoTouch { get; set; }
+
     /// <summary>Whether a request may read keys that it does not name, as SORT does for BY and GET.</summary>
     bool MayReadAllKeys(Command command, in RespRequest request);
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using RaftNode.Commands.Keys;
 using RedisLib.Resp;
 
 namespace RaftNode.Commands;
@@ -15,7 +16,13 @@ internal static class SecretArguments
         request.Count > Inner && Ascii.EqualsIgnoreCase(request[0], "RAFT.ONCE"u8) && MayCarryPassword(request[Inner])
             ? [.. Enumerable.Range(Inner + 1, request.Count - Inner - 1)]
             : HasRules(request) ? [.. Enumerable.Range(2, request.Count - 2)]
+            : request.Count > MigrateRequest.FirstOption && Ascii.EqualsIgnoreCase(request[0], "MIGRATE"u8) ? OfMigrate(request)
             : marked;
+
+    /// <summary>All options of an invalid request are hidden, because a misspelled AUTH may be followed by a password.</summary>
+    private static int[] OfMigrate(in RespRequest request) => new MigrateRequest(request) is { Error: null } migrate
+        ? [.. migrate.Secrets]
+        : [.. Enumerable.Range(MigrateRequest.FirstOption, request.Count - MigrateRequest.FirstOption)];
 
     /// <summary>The request of ACL DRYRUN may be one with a password.</summary>
     private static bool HasRules(in RespRequest request) => request.Count > 2 && Ascii.EqualsIgnoreCase(request[0], "ACL"u8)

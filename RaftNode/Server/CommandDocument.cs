@@ -12,11 +12,12 @@ internal static class CommandDocument
         """
         # Commands of RaftNode
 
-        This file is written by `dotnet run --project RaftNode -- --document-commands > docs/commands.md`, from the same table that
-        dispatches commands and that COMMAND answers; a test says when it is stale. Replies and errors are those of redis-server 7.0.15,
-        byte for byte: `tests/Conformance.Tests` holds the commands to that. Deliberate differences are listed here with their reasons.
-        Commands that are not listed are unknown, as a misspelt one is: those of modules,
-        and of Redis Cluster what a single shard has no use for.
+        This page is generated from the server's command table. To update it, run
+        `dotnet run --project RaftNode -- --document-commands > docs/commands.md`.
+
+        RaftNode reports itself as Redis 8.8. Commands and options that Redis 7.0 has reply as Redis 7.0.15 does, byte for byte. Newer ones
+        reply as Redis 8.8 does, or as Valkey 9.1 does if only Valkey has them. `tests/Conformance.Tests` checks this. The next sections
+        list the deliberate differences and [what is missing](#missing-commands-and-options).
 
         ## Requests that redis-server reads differently
 
@@ -39,6 +40,7 @@ internal static class CommandDocument
     public static string Of(CommandTable table)
     {
         var text = new StringBuilder(Introduction);
+        WriteMissing(text);
         WriteDifferences(text, table);
         foreach (var group in table.All.GroupBy(command => command.Group!.Name).OrderBy(group => group.Key, StringComparer.Ordinal))
         {
@@ -52,6 +54,16 @@ internal static class CommandDocument
         }
 
         return text.ToString();
+    }
+
+    private static void WriteMissing(StringBuilder text)
+    {
+        text.Append("\n## Missing commands and options\n\nRedis 8.8 or Valkey 9.1 has these, and RaftNode replies with an error. ")
+            .Append("`*` stands for the rest of a name.\n\n| area | commands and options |\n| --- | --- |\n");
+        foreach (var (area, names) in MissingCommands.All)
+        {
+            text.Append(CultureInfo.InvariantCulture, $"| {area} | {string.Join(", ", names.Select(Code))} |\n");
+        }
     }
 
     private static void WriteDifferences(StringBuilder text, CommandTable table)

@@ -59,7 +59,7 @@ internal sealed record CommandDefinition(string Name, string Info, string Argume
     {
         var fields = argument.AsMap();
         var type = fields["type"].AsString();
-        var token = fields.TryGetValue("token", out var word) ? word.AsString() : outerToken;
+        var token = fields.TryGetValue("token", out var word) ? $"{outerToken}:{word.AsString()}".TrimStart(':') : outerToken;
         var flags = outerFlags.Union(fields.TryGetValue("flags", out var words) ? words.AsArray().Select(one => one.AsString()) : []);
         fields.TryGetValue("arguments", out var parts);
         if (type == "block" && parts.AsArray() is [var only])

@@ -1,7 +1,10 @@
+using System.Text.RegularExpressions;
+using RaftNode.Server;
+
 namespace Conformance.Tests;
 
 /// <summary>Compares COMMAND INFO and COMMAND DOCS with Redis 7.0, and with the definitions recorded from newer servers.</summary>
-public sealed class CommandTableTests(ServersUnderTest servers) : IClassFixture<ServersUnderTest>
+public sealed partial class CommandTableTests(ServersUnderTest servers) : IClassFixture<ServersUnderTest>
 {
     /// <summary>The commands of a standalone server that neither Redis nor Valkey has.</summary>
     private static readonly string[] OwnCommands = ["raft.trace"];
@@ -18,6 +21,36 @@ public sealed class CommandTableTests(ServersUnderTest servers) : IClassFixture<
     [Fact]
     public Task Every_command_documents_the_arguments_of_a_reference_server() =>
         CompareAsync(definition => definition.Arguments, "Fix Arguments in the command's definition. ArgumentSyntax has the notation.");
+
+    [Fact]
+    public async Task The_documentation_lists_exactly_the_commands_and_options_that_are_missing()
+    {
+        var ours = (await CommandDefinition.ReadAsync(servers.RaftNode)).Values.SelectMany(FeaturesOf).ToHashSet();
+        var missing = new List<string>();
+        foreach (var server in NewerServer.All)
+        {
+            missing.AddRange((await CommandDefinition.RecordedAsync(server)).Values.SelectMany(FeaturesOf).Except(ours));
+        }
+
+        var listed = MissingCommands.All.SelectMany(row => row.Names).ToArray();
+
+        Assert.DoesNotContain(missing, feature => !Array.Exists(listed, name => Covers(name, feature)));
+        Assert.DoesNotContain(listed, name => !missing.Exists(feature => Covers(name, feature)));
+        Assert.DoesNotContain(ours, feature => Array.Exists(listed, name => Covers(name, feature)));
+
+        static bool Covers(string name, string feature) =>
+            $"{feature} ".StartsWith(name.EndsWith('*') ? name[..^1] : $"{name} ", StringComparison.Ordinal);
+    }
+
+    /// <summary>Returns the name of a command, and the name followed by each of its keywords.</summary>
+    private static IEnumerable<string> FeaturesOf(CommandDefinition definition)
+    {
+        var name = definition.Name.ToUpperInvariant().Replace('|', ' ');
+        return Keyword().Matches(definition.Arguments).Select(keyword => $"{name} {keyword.Value}").Prepend(name);
+    }
+
+    [GeneratedRegex("[A-Z][A-Z0-9_-]*(?=:)", RegexOptions.None, matchTimeoutMilliseconds: 5000)]
+    private static partial Regex Keyword();
 
     private async Task CompareAsync(Func<CommandDefinition, string> part, string advice)
     {

@@ -18,8 +18,7 @@ internal static class BitopCommand
             Keys.For(KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access), Combine)
         {
             Summary = "Perform bitwise operations between strings", Since = "2.6.0", Complexity = "O(N) of all strings",
-            Arguments = "operation destkey:key key...",
-            Difference = "also knows DIFF, DIFF1, ANDOR and ONE, as Redis 8.2 does",
+            Arguments = "(AND | OR | XOR | NOT | DIFF | DIFF1 | ANDOR | ONE) destkey:key key...",
         },
     ];
 

@@ -77,7 +77,7 @@ internal static class ElementCommands
                 if (options.Takes(name))
                 {
                     elements.Add(name.ToArray());
-                    if (TValue.HasValues)
+                    if (TValue.HasValues && !options.OmitsValues)
                     {
                         elements.Add(content.ToArray());
                     }

@@ -1,5 +1,5 @@
 using RaftNode.Commands.Elements;
-using RaftNode.Commands.Keys;
+using RaftNode.Commands.Strings;
 using RaftNode.Store.Values;
 
 namespace RaftNode.Commands.Hashes;
@@ -9,15 +9,15 @@ namespace RaftNode.Commands.Hashes;
 /// </summary>
 internal static class FieldTimeCommands
 {
+    /// <summary>The position of the first field in <c>command key FIELDS numfields field...</c>.</summary>
+    public const int FirstField = 4;
+
     // The replies for a field.
     private const int NoField = -2;
     private const int NoTime = -1;
     private const int ConditionNotMet = 0;
     private const int Done = 1;
     private const int Removed = 2;
-
-    /// <summary>Redis's limit: a later time is refused.</summary>
-    private const long LastTime = 1L << 46;
 
     private const CommandFlags Read = CommandFlags.ReadOnly | CommandFlags.Fast;
     private const CommandFlags Write = CommandFlags.Write | CommandFlags.DenyOutOfMemory | CommandFlags.Fast;
@@ -35,12 +35,12 @@ internal static class FieldTimeCommands
 
     public static IEnumerable<Command> Rows { get; } =
     [
-        new("hexpire", -6, Write, KeySpecification.One, context => Expire(context, isSeconds: true, isRelative: true))
+        new("hexpire", -6, Write, KeySpecification.One, context => Expire(context, ExpiryUnit.Seconds))
         {
             Summary = "Set expiry for hash field using relative time to expire (seconds)", Since = Since, Complexity = OfFields,
             Arguments = $"key seconds:integer {WriteArguments}", Difference = DeniedOutOfMemory,
         },
-        new("hexpireat", -6, Write, KeySpecification.One, context => Expire(context, isSeconds: true, isRelative: false))
+        new("hexpireat", -6, Write, KeySpecification.One, context => Expire(context, ExpiryUnit.AtSeconds))
         {
             Summary = "Set expiry for hash field using an absolute Unix timestamp (seconds)", Since = Since, Complexity = OfFields,
             Arguments = $"key unix-time-seconds:time {WriteArguments}", Difference = DeniedOutOfMemory,
@@ -55,12 +55,12 @@ internal static class FieldTimeCommands
             Summary = "Removes the expiration time for each specified field", Since = Since, Complexity = OfFields,
             Arguments = ReadArguments,
         },
-        new("hpexpire", -6, Write, KeySpecification.One, context => Expire(context, isSeconds: false, isRelative: true))
+        new("hpexpire", -6, Write, KeySpecification.One, context => Expire(context, ExpiryUnit.Milliseconds))
         {
             Summary = "Set expiry for hash field using relative time to expire (milliseconds)", Since = Since, Complexity = OfFields,
             Arguments = $"key milliseconds:integer {WriteArguments}", Difference = DeniedOutOfMemory,
         },
-        new("hpexpireat", -6, Write, KeySpecification.One, context => Expire(context, isSeconds: false, isRelative: false))
+        new("hpexpireat", -6, Write, KeySpecification.One, context => Expire(context, ExpiryUnit.AtMilliseconds))
         {
             Summary = "Set expiry for hash field using an absolute Unix timestamp (milliseconds)", Since = Since, Complexity = OfFields,
             Arguments = $"key unix-time-milliseconds:time {WriteArguments}", Difference = DeniedOutOfMemory,
@@ -82,31 +82,31 @@ internal static class FieldTimeCommands
         },
     ];
 
-    /// <summary>Propagates when some fields end.</summary>
-    /// <param name="context">The command.</param>
-    /// <param name="endsAt">The time.</param>
-    /// <param name="fields">The positions of the fields in the request.</param>
-    public static void Propagate(CommandContext context, long endsAt, List<int> fields)
+    /// <summary>Checks that <c>FIELDS numfields field...</c> follows the key and ends the request, or replies with an error.</summary>
+    public static bool TryReadFields(CommandContext context)
     {
-        var request = context.Propagation.Add(5 + fields.Count);
-        request.WriteBulkString("HPEXPIREAT"u8);
-        request.WriteBulkString(context[1]);
-        request.WriteBulkInteger(endsAt);
-        request.WriteBulkString("FIELDS"u8);
-        request.WriteBulkInteger(fields.Count);
-        fields.ForEach(i => request.WriteBulkString(context[i]));
+        if (!context.Is(2, "FIELDS"u8))
+        {
+            context.Fail(NoFields);
+        }
+        else if (context.TryReadAtLeast(3, 1, "ERR Number of fields must be a positive integer"u8, out var count)
+            && count != context.Count - FirstField)
+        {
+            context.Fail(WrongCount);
+        }
+
+        return !context.HasFailed;
     }
 
     private static void Answer(CommandContext context, Func<long, long> answer)
     {
-        if (!ElementCommands.TryFind(context, context[1], out HashValue? hash)
-            || !TryReadFields(context, 2, "ERR Number of fields must be a positive integer"u8, out var first))
+        if (!ElementCommands.TryFind(context, context[1], out HashValue? hash) || !TryReadFields(context))
         {
             return;
         }
 
-        context.Reply.WriteArrayHeader(context.Count - first);
-        for (var i = first; i < context.Count; i++)
+        context.Reply.WriteArrayHeader(context.Count - FirstField);
+        for (var i = FirstField; i < context.Count; i++)
         {
             context.Reply.WriteInteger(
                 hash is not { } here || !here.Contains(context[i]) ? NoField
@@ -117,15 +117,14 @@ internal static class FieldTimeCommands
 
     private static void Persist(CommandContext context)
     {
-        if (!ElementCommands.TryFind(context, context[1], out HashValue? hash)
-            || !TryReadFields(context, 2, "ERR Number of fields must be a positive integer"u8, out var first))
+        if (!ElementCommands.TryFind(context, context[1], out HashValue? hash) || !TryReadFields(context))
         {
             return;
         }
 
         var changed = 0;
-        context.Reply.WriteArrayHeader(context.Count - first);
-        for (var i = first; i < context.Count; i++)
+        context.Reply.WriteArrayHeader(context.Count - FirstField);
+        for (var i = FirstField; i < context.Count; i++)
         {
             if (hash is not { } here || !here.Contains(context[i]))
             {
@@ -149,39 +148,24 @@ internal static class FieldTimeCommands
         }
     }
 
-    private static void Expire(CommandContext context, bool isSeconds, bool isRelative)
+    private static void Expire(CommandContext context, ExpiryUnit unit)
     {
         if (!ElementCommands.TryFind(context, context[1], out HashValue? found)
-            || !TryReadTime(context, isSeconds, isRelative, out var endsAt))
+            || !FieldOptions.TryReadTime(context, 2, unit, out var endsAt)
+            || !FieldOptions.TryRead(context, FieldCommand.Expire, out var options))
         {
-            return;
-        }
-
-        var conditions = ExpiryConditions.Of(context[3]);
-        if (!TryReadFields(context, conditions.AreNone ? 3 : 4, "ERR Parameter `numFields` should be greater than 0"u8, out var first))
-        {
-            return;
-        }
-
-        context.Reply.WriteArrayHeader(context.Count - first);
-        if (found is not { } hash)
-        {
-            for (var i = first; i < context.Count; i++)
-            {
-                context.Reply.WriteInteger(NoField);
-            }
-
             return;
         }
 
         var (kept, removed) = (new List<int>(), new List<int>());
-        for (var i = first; i < context.Count; i++)
+        context.Reply.WriteArrayHeader(options.End - options.First);
+        for (var i = options.First; i < options.End; i++)
         {
-            if (!hash.Contains(context[i]))
+            if (found is not { } hash || !hash.Contains(context[i]))
             {
                 context.Reply.WriteInteger(NoField);
             }
-            else if (!conditions.Allow(hash.EndOf(context[i]), endsAt))
+            else if (!options.Conditions.Allow(hash.EndOf(context[i]), endsAt))
             {
                 context.Reply.WriteInteger(ConditionNotMet);
             }
@@ -199,87 +183,7 @@ internal static class FieldTimeCommands
             }
         }
 
-        Tell(context, endsAt, kept, removed);
-        if (removed.Count > 0)
-        {
-            context.RemoveIfEmpty(hash.Count);
-        }
-    }
-
-    /// <summary>Propagates the absolute time, for the changed fields only.</summary>
-    private static void Tell(CommandContext context, long endsAt, List<int> kept, List<int> removed)
-    {
-        if (kept.Count > 0)
-        {
-            Propagate(context, endsAt, kept);
-            context.Changed(context[1], KeyEvents.Hash, "hexpire"u8, kept.Count);
-        }
-
-        if (removed.Count > 0)
-        {
-            var request = context.Propagation.Add(2 + removed.Count);
-            request.WriteBulkString("HDEL"u8);
-            request.WriteBulkString(context[1]);
-            removed.ForEach(i => request.WriteBulkString(context[i]));
-            context.Changed(context[1], KeyEvents.Hash, "hdel"u8, removed.Count);
-        }
-    }
-
-    private static bool TryReadTime(CommandContext context, bool isSeconds, bool isRelative, out long endsAt)
-    {
-        if (!context.TryReadInteger(2, out endsAt))
-        {
-            return false;
-        }
-
-        if (endsAt < 0)
-        {
-            context.Fail("ERR invalid expire time, must be >= 0"u8);
-            return false;
-        }
-
-        var start = isRelative ? context.Now : 0;
-        if (endsAt > (LastTime - start) / (isSeconds ? 1000 : 1))
-        {
-            context.Fail(Errors.InvalidExpireTime(context.Command.Name));
-            return false;
-        }
-
-        endsAt = start + (endsAt * (isSeconds ? 1000 : 1));
-        return true;
-    }
-
-    /// <summary>Reads <c>FIELDS numfields field...</c>.</summary>
-    /// <param name="context">The command.</param>
-    /// <param name="at">The position of the word <c>FIELDS</c> in the request.</param>
-    /// <param name="problem">The error that is answered where <c>numfields</c> is no number.</param>
-    /// <param name="first">The first field.</param>
-    private static bool TryReadFields(CommandContext context, int at, ReadOnlySpan<byte> problem, out int first)
-    {
-        first = at + 2;
-        if (!context.Is(at, "FIELDS"u8) || context.Count <= at + 1)
-        {
-            context.Fail(NoFields);
-            return false;
-        }
-
-        if (!context.TryReadInteger(at + 1, problem, out var count))
-        {
-            return false;
-        }
-
-        if (count < 1)
-        {
-            context.Fail(problem);
-            return false;
-        }
-
-        if (count != context.Count - first)
-        {
-            context.Fail(WrongCount);
-            return false;
-        }
-
-        return true;
+        FieldChanges.ExpirySet(context, endsAt, kept);
+        FieldChanges.Removed(context, removed, found?.Count ?? 0);
     }
 }

@@ -77,7 +77,7 @@ internal static class HashCommands
         {
             Summary = "Incrementally iterate hash fields and associated values", Since = "2.8.0",
             Complexity = "O(1) for every call, O(N) for all",
-            Arguments = "key cursor:integer [MATCH pattern:pattern] [COUNT count:integer]",
+            Arguments = "key cursor:integer [MATCH pattern:pattern] [COUNT count:integer] [NOVALUES]",
             Tips = ["nondeterministic_output"],
         },
         new("hset", -4, Write, KeySpecification.One, Set)
@@ -104,7 +104,7 @@ internal static class HashCommands
     ];
 
     /// <summary>Finds a hash that is going to change, or makes one.</summary>
-    private static bool TryFindOrCreate(CommandContext context, out HashValue hash)
+    public static bool TryFindOrCreate(CommandContext context, out HashValue hash)
     {
         var isRight = context.TryFind(context[1], DataType.Hash, out var entry);
         if (isRight && entry.IsNone)
@@ -190,7 +190,7 @@ internal static class HashCommands
         }
     }
 
-    private static void AnswerValue(CommandContext context, HashValue? hash, ReadOnlySpan<byte> field)
+    public static void AnswerValue(CommandContext context, HashValue? hash, ReadOnlySpan<byte> field)
     {
         Span<byte> scratch = stackalloc byte[PackedElement.ScratchBytes];
         if (hash is { } here && here.TryGet(field, scratch, out var value))
@@ -322,7 +322,7 @@ internal static class HashCommands
         if (hash?.EndOf(context[2]) is > 0 and var endsAt)
         {
             // To others the field is set, which forgets its end.
-            FieldTimeCommands.Propagate(context, endsAt, [2]);
+            FieldChanges.PropagateExpiry(context, endsAt, [2]);
         }
     }
 

@@ -3,7 +3,7 @@ using System.Text;
 namespace RaftNode.Commands.Keys;
 
 /// <summary>The words NX, XX, GT and LT of EXPIRE and HEXPIRE: which times may be changed.</summary>
-internal struct ExpiryConditions
+internal record struct ExpiryConditions
 {
     /// <summary>NX: where there is none.</summary>
     public bool IfNone { get; private set; }
@@ -18,14 +18,6 @@ internal struct ExpiryConditions
     public bool IfEarlier { get; private set; }
 
     public readonly bool AreNone => !(IfNone || IfSome || IfLater || IfEarlier);
-
-    /// <summary>The condition of a word; none where it is no such word.</summary>
-    public static ExpiryConditions Of(ReadOnlySpan<byte> word)
-    {
-        var conditions = default(ExpiryConditions);
-        conditions.TryAdd(word);
-        return conditions;
-    }
 
     /// <summary>Adds the condition of a word; answers false where it is no such word.</summary>
     public bool TryAdd(ReadOnlySpan<byte> word)

@@ -133,7 +133,13 @@ internal static class KeyCommands
 
     private static void Exists(CommandContext context) => Count(context, static (database, key) => database.Peek(key));
 
-    private static void Touch(CommandContext context) => Count(context, static (database, key) => database.Find(key));
+    /// <summary>TOUCH records the access even if CLIENT NO-TOUCH is on.</summary>
+    private static void Touch(CommandContext context)
+    {
+        context.State.Uses.IsPaused = false;
+        Count(context, static (database, key) => database.Find(key));
+        context.State.Uses.IsPaused = context.Client.IsNoTouch;
+    }
 
     private static void Count(CommandContext context, Finding find)
     {

@@ -12,6 +12,9 @@ internal readonly struct ScanOptions
     /// <summary>The approximate number of wanted results.</summary>
     public long Count { get; private init; }
 
+    /// <summary>Whether the request has NOVALUES or NOSCORES.</summary>
+    public bool OmitsValues { get; private init; }
+
     /// <summary>The pattern that names have to match, or null for all names.</summary>
     private byte[]? Pattern { get; init; }
 
@@ -37,12 +40,13 @@ internal readonly struct ScanOptions
         long count = UsualCount;
         byte[]? pattern = null;
         byte[]? type = null;
-        for (var i = first; i < context.Count; i += 2)
+        var omitsValues = false;
+        for (var i = first; i < context.Count; i++)
         {
             var hasMore = i + 1 < context.Count;
             if (hasMore && context.Is(i, "COUNT"u8))
             {
-                if (!context.TryReadInteger(i + 1, out count))
+                if (!context.TryReadInteger(++i, out count))
                 {
                     return false;
                 }
@@ -55,20 +59,19 @@ internal readonly struct ScanOptions
             }
             else if (hasMore && context.Is(i, "MATCH"u8))
             {
-                pattern = context[i + 1].SequenceEqual("*"u8) ? null : context[i + 1].ToArray();
+                pattern = context[++i].SequenceEqual("*"u8) ? null : context[i].ToArray();
             }
             else if (hasMore && hasType && context.Is(i, "TYPE"u8))
             {
-                type = context[i + 1].ToArray();
+                type = context[++i].ToArray();
             }
-            else
+            else if (!(omitsValues = TryReadOmission(context, i)))
             {
-                context.Fail(Errors.Syntax);
                 return false;
             }
         }
 
-        options = new ScanOptions { Count = count, Pattern = pattern, Type = type };
+        options = new ScanOptions { Count = count, Pattern = pattern, Type = type, OmitsValues = omitsValues };
         return true;
     }
 
@@ -82,6 +85,20 @@ internal readonly struct ScanOptions
         {
             context.Reply.WriteBulkString(element);
         }
+    }
+
+    /// <summary>Accepts NOVALUES for HSCAN and NOSCORES for ZSCAN. Replies with an error for any other argument.</summary>
+    private static bool TryReadOmission(CommandContext context, int index)
+    {
+        var (option, command) = context.Is(index, "NOVALUES"u8) ? ("NOVALUES", "hscan")
+            : context.Is(index, "NOSCORES"u8) ? ("NOSCORES", "zscan")
+            : default;
+        if (command != context.Command.Name)
+        {
+            context.Fail(command is null ? "ERR syntax error" : $"ERR {option} option can only be used in {command.ToUpperInvariant()}");
+        }
+
+        return !context.HasFailed;
     }
 
     /// <summary>

@@ -6,4 +6,7 @@ internal enum Aggregate
     Sum,
     Min,
     Max,
+
+    /// <summary>Ignores the scores and adds up the weights of the sets that have the member.</summary>
+    Count,
 }

@@ -33,7 +33,7 @@ internal static class AlgebraCommands
         new("zinter", -3, CommandFlags.ReadOnly, KeySpecification.Counted, context => Answer(context, Intersection, Combining))
         {
             Summary = "Intersect multiple sorted sets", Since = "6.2.0", Complexity = IntersectionComplexity,
-            Arguments = "numkeys:integer key... [WEIGHTS weight:integer...] [AGGREGATE (SUM | MIN | MAX)] [WITHSCORES]",
+            Arguments = "numkeys:integer key... [WEIGHTS weight:integer...] [AGGREGATE (SUM | MIN | MAX | COUNT)] [WITHSCORES]",
         },
         new("zintercard", -3, CommandFlags.ReadOnly, KeySpecification.Counted, CountIntersection)
         {
@@ -47,19 +47,19 @@ internal static class AlgebraCommands
         {
             Summary = "Intersect multiple sorted sets and store the resulting sorted set in a new key", Since = "2.0.0",
             Complexity = IntersectionComplexity,
-            Arguments = "destination:key numkeys:integer key... [WEIGHTS weight:integer...] [AGGREGATE (SUM | MIN | MAX)]",
+            Arguments = "destination:key numkeys:integer key... [WEIGHTS weight:integer...] [AGGREGATE (SUM | MIN | MAX | COUNT)]",
         },
         new("zunion", -3, CommandFlags.ReadOnly, KeySpecification.Counted, context => Answer(context, Union, Combining))
         {
             Summary = "Add multiple sorted sets", Since = "6.2.0", Complexity = UnionComplexity,
-            Arguments = "numkeys:integer key... [WEIGHTS weight:integer...] [AGGREGATE (SUM | MIN | MAX)] [WITHSCORES]",
+            Arguments = "numkeys:integer key... [WEIGHTS weight:integer...] [AGGREGATE (SUM | MIN | MAX | COUNT)] [WITHSCORES]",
         },
         new("zunionstore", -4, Write, KeySpecification.OneAndCounted.For(KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access),
             context => Store(context, Union, Combining, "zunionstore"u8))
         {
             Summary = "Add multiple sorted sets and store the resulting sorted set in a new key", Since = "2.0.0",
             Complexity = UnionComplexity,
-            Arguments = "destination:key numkeys:integer key... [WEIGHTS weight:integer...] [AGGREGATE (SUM | MIN | MAX)]",
+            Arguments = "destination:key numkeys:integer key... [WEIGHTS weight:integer...] [AGGREGATE (SUM | MIN | MAX | COUNT)]",
         },
     ];
 
@@ -78,7 +78,8 @@ internal static class AlgebraCommands
 
     private static void Store(CommandContext context, Algebra algebra, AlgebraWords words, ReadOnlySpan<byte> eventName)
     {
-        if (AlgebraRequest.Read(context, start: 2, words) is not { } request)
+        if (AlgebraRequest.Read(context, start: 2, words) is not { } request
+            || (request.Aggregate == Aggregate.Count && !context.RequireUpgradedGroup()))
         {
             return;
         }
@@ -86,6 +87,12 @@ internal static class AlgebraCommands
         // All is read before the target goes, which may be one of the sources.
         var result = new RankedSet();
         algebra(request, result);
+        if (request.Aggregate == Aggregate.Count)
+        {
+            // A Redis 7 replica would silently skip a request with this option.
+            StoredMembers.Propagate(context, result);
+        }
+
         StoredMembers.Answer(context, result, eventName);
     }
 
@@ -141,7 +148,7 @@ internal static class AlgebraCommands
         {
             source.ForEach((member, score) =>
             {
-                var weighed = NumberOr0(source.Weight * score);
+                var weighed = NumberOr0(Weigh(request.Aggregate, source, score));
                 var block = result.Find(member, out var hash);
                 if (block.IsNone)
                 {
@@ -164,7 +171,7 @@ internal static class AlgebraCommands
     private static bool TryCombine(
         ScoredSource[] sources, Aggregate aggregate, ReadOnlySpan<byte> member, double score, out double combined)
     {
-        combined = NumberOr0(sources[0].Weight * score);
+        combined = NumberOr0(Weigh(aggregate, sources[0], score));
         for (var i = 1; i < sources.Length; i++)
         {
             if (!sources[i].TryGetScore(member, out var other))
@@ -172,15 +179,18 @@ internal static class AlgebraCommands
                 return false;
             }
 
-            combined = Combine(aggregate, combined, sources[i].Weight * other);
+            combined = Combine(aggregate, combined, Weigh(aggregate, sources[i], other));
         }
 
         return true;
     }
 
+    private static double Weigh(Aggregate aggregate, in ScoredSource source, double score) =>
+        aggregate == Aggregate.Count ? source.Weight : source.Weight * score;
+
     private static double Combine(Aggregate aggregate, double score, double other) => aggregate switch
     {
-        Aggregate.Sum => NumberOr0(score + other),
+        Aggregate.Sum or Aggregate.Count => NumberOr0(score + other),
         Aggregate.Min => other < score ? other : score,
         _ => other > score ? other : score,
     };

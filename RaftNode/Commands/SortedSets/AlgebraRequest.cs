@@ -128,6 +128,7 @@ internal sealed class AlgebraRequest
             Ascii.EqualsIgnoreCase(word, "SUM"u8) ? Aggregate.Sum
             : Ascii.EqualsIgnoreCase(word, "MIN"u8) ? Aggregate.Min
             : Ascii.EqualsIgnoreCase(word, "MAX"u8) ? Aggregate.Max
+            : Ascii.EqualsIgnoreCase(word, "COUNT"u8) ? Aggregate.Count
             : null;
         Aggregate = aggregate ?? Aggregate;
         return aggregate is not null;

@@ -28,10 +28,10 @@ internal static class SortedSetCommands
             Arguments = "key [count:integer [WITHSCORES]]",
             Tips = ["nondeterministic_output"],
         },
-        new("zrank", 3, Read, KeySpecification.One, context => GetRank(context, isReverse: false))
+        new("zrank", -3, Read, KeySpecification.One, context => GetRank(context, isReverse: false))
         {
             Summary = "Determine the index of a member in a sorted set", Since = "2.0.0", Complexity = "O(log(N)) of the sorted set",
-            Arguments = "key member",
+            Arguments = "key member [WITHSCORE]",
         },
         new("zrem", -3, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete), Remove)
         {
@@ -39,18 +39,18 @@ internal static class SortedSetCommands
             Complexity = "O(log(N)) of the sorted set for each member",
             Arguments = "key member...",
         },
-        new("zrevrank", 3, Read, KeySpecification.One, context => GetRank(context, isReverse: true))
+        new("zrevrank", -3, Read, KeySpecification.One, context => GetRank(context, isReverse: true))
         {
             Summary = "Determine the index of a member in a sorted set, with scores ordered from high to low",
             Since = "2.0.0",
             Complexity = "O(log(N)) of the sorted set",
-            Arguments = "key member",
+            Arguments = "key member [WITHSCORE]",
         },
         new("zscan", -3, CommandFlags.ReadOnly, KeySpecification.One, ElementCommands.Scan<ZsetValue>)
         {
             Summary = "Incrementally iterate sorted sets elements and associated scores", Since = "2.8.0",
             Complexity = "O(1) for every call, O(N) for all",
-            Arguments = "key cursor:integer [MATCH pattern:pattern] [COUNT count:integer]",
+            Arguments = "key cursor:integer [MATCH pattern:pattern] [COUNT count:integer] [NOSCORES]",
             Tips = ["nondeterministic_output"],
         },
         new("zscore", 3, Read, KeySpecification.One, GetScore)
@@ -96,6 +96,13 @@ internal static class SortedSetCommands
 
     private static void GetRank(CommandContext context, bool isReverse)
     {
+        var withScore = context.Count > 3;
+        if (context.Count > 4 || (withScore && !context.Is(3, "WITHSCORE"u8)))
+        {
+            context.Fail(context.Count > 4 ? Errors.BytesOf(Errors.WrongArity(context.Command.Name)) : Errors.Syntax);
+            return;
+        }
+
         if (!ElementCommands.TryFind(context, context[1], out ZsetValue? found))
         {
             return;
@@ -103,8 +110,21 @@ internal static class SortedSetCommands
 
         if (found is { } zset && zset.Find(context[2]) is { IsFound: true } place)
         {
-            var rank = zset.RankOf(place);
-            context.Reply.WriteInteger(isReverse ? zset.Count - 1 - rank : rank);
+            var rank = isReverse ? zset.Count - 1 - zset.RankOf(place) : zset.RankOf(place);
+            if (withScore)
+            {
+                context.Reply.WriteArrayHeader(2);
+                context.Reply.WriteInteger(rank);
+                context.Reply.WriteScore(place.Score);
+            }
+            else
+            {
+                context.Reply.WriteInteger(rank);
+            }
+        }
+        else if (withScore)
+        {
+            context.Reply.WriteNullArray();
         }
         else
         {

@@ -2,7 +2,7 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Commands.Strings;
 
-/// <summary>DIGEST and DELEX, which with SET's conditions save a lock its scripts. https://redis.io/docs/latest/commands/delex/</summary>
+/// <summary>DIGEST, DELEX and DELIFEQ, which let a lock do without scripts. https://redis.io/docs/latest/commands/delex/</summary>
 internal static class ComparisonCommands
 {
     public static IEnumerable<Command> Rows { get; } =
@@ -13,6 +13,11 @@ internal static class ComparisonCommands
             Summary = "Remove a key if its value, or the digest of it, is or is not what is given", Since = "8.4.0",
             Complexity = "O(N) of the value",
             Arguments = "key [IFEQ ifeq-value | IFNE ifne-value | IFDEQ ifdeq-digest:integer | IFDNE ifdne-digest:integer]",
+        },
+        new("delifeq", 3, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.Remove | KeyUse.Delete), DeleteIfEqual)
+        {
+            Summary = "Delete a key if it has the given value", Since = "9.0.0", Complexity = "O(N) of the value",
+            Arguments = "key value", Difference = "is a Valkey command.",
         },
         new("digest", 2, CommandFlags.ReadOnly | CommandFlags.Fast, KeySpecification.One, GetDigest)
         {
@@ -48,11 +53,25 @@ internal static class ComparisonCommands
         }
 
         var place = context.Database.Locate(context[1]);
-        if (!TryCompare(context, place.Entry, out var isMet))
+        if (TryCompare(context, place.Entry, out var isMet))
         {
-            return;
+            DeleteIf(context, place, isMet);
         }
+    }
 
+    private static void DeleteIfEqual(CommandContext context)
+    {
+        var place = context.Database.Locate(context[1]);
+        if (context.IsOf(DataType.String, place.Entry)
+            && context.RequireUpgradedGroup()
+            && new ValueCondition(ValueComparison.Equal, Index: 1).TryEvaluate(context, place.Entry, out var isMet))
+        {
+            DeleteIf(context, place, isMet);
+        }
+    }
+
+    private static void DeleteIf(CommandContext context, in KeyPlace place, bool isMet)
+    {
         if (isMet)
         {
             context.Database.Remove(place);

@@ -69,9 +69,9 @@ internal static class StringCommands
             Set)
         {
             Summary = "Set the string value of a key", Since = "1.0.0", Complexity = "O(1)",
-            Arguments = "key value [NX | XX] [GET] [EX seconds:integer | PX milliseconds:integer | EXAT unix-time-seconds:time "
+            Arguments = "key value [NX | XX | IFEQ ifeq-value | IFNE ifne-value | IFDEQ ifdeq-digest:integer "
+                + "| IFDNE ifdne-digest:integer] [GET] [EX seconds:integer | PX milliseconds:integer | EXAT unix-time-seconds:time "
                 + "| PXAT unix-time-milliseconds:time | KEEPTTL]",
-            Difference = "also knows the conditions IFEQ, IFNE, IFDEQ and IFDNE, as Redis 8.4 does",
         },
         new("setex", 4, Write, KeySpecification.One.For(KeyUse.Overwrite | KeyUse.Update),
             context => SetWithExpiry(context, isSeconds: true))

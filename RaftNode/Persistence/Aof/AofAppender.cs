@@ -47,6 +47,8 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
     private long _timestamp;
     private long _syncedLength;
     private long _syncedAt;
+    private long _written;
+    private long _synced;
     private long? _postponedAt;
     private long? _heldUpAt;
     private long? _errorLoggedAt;
@@ -62,6 +64,12 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
 
     /// <summary>The number of bytes that wait to be written.</summary>
     public int PendingBytes => _pending.WrittenCount;
+
+    /// <summary>The number of commands and transactions appended so far, across all files.</summary>
+    public long Appended { get; private set; }
+
+    /// <summary>The part of <see cref="Appended"/> that is on disk, or null if a sync has failed.</summary>
+    public long? Synced => Volatile.Read(ref _synced) is var synced && !HasLostSync ? synced : null;
 
     /// <summary>Whether a sync is running.</summary>
     public bool IsSyncing => _isSyncing;
@@ -90,6 +98,11 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
     /// <summary>Appends to a file from now on. All that is in it counts as being on the disk.</summary>
     public void Open(IAppendFile file)
     {
+        if (_file is null)
+        {
+            Volatile.Write(ref _synced, _written = Appended);
+        }
+
         _file = file;
         _database = NoDatabase;
         _timestamp = 0;
@@ -117,10 +130,10 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         }
 
         var file = open();
-        var previous = _file!;
+        var (previous, written) = (_file!, _written);
         worker.Post(() =>
         {
-            Bring(previous);
+            Bring(previous, written);
             previous.Dispose();
         });
         Open(file);
@@ -158,6 +171,7 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
     /// <summary>Ends the requests that belong together.</summary>
     public void End()
     {
+        Appended++;
         if (_isTransaction)
         {
             Write("EXEC"u8);
@@ -291,6 +305,7 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         }
 
         _postponedAt = null;
+        _written = Appended;
         _pending.Clear();
         if (_writeProblem is not null)
         {
@@ -365,25 +380,26 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
             throw new AofException($"Can't persist AOF for fsync error when the AOF fsync policy is 'always': {problem.Message}", problem);
         }
 
+        NoteSynced(_written);
         _syncedLength = _file.Length;
         _syncedAt = time.GetTimestamp();
     }
 
     private void SynchronizeInBackground()
     {
-        var file = _file!;
+        var (file, written) = (_file!, _written);
         _syncedLength = file.Length;
         _syncedAt = time.GetTimestamp();
         _isSyncing = true;
         worker.Post(() =>
         {
-            Bring(file);
+            Bring(file, written);
             _isSyncing = false;
         });
     }
 
     /// <summary>On the thread of the worker.</summary>
-    private void Bring(IAppendFile file)
+    private void Bring(IAppendFile file, long written)
     {
         try
         {
@@ -393,6 +409,18 @@ internal sealed class AofAppender(AofSettings settings, FileWorker worker, TimeP
         {
             _syncProblem = new SyncProblem(file, problem.Message);
             log.AofSyncFailed(problem.Message);
+        }
+
+        // After a failure, this count becomes visible only once a new base has the same data.
+        NoteSynced(written);
+    }
+
+    /// <summary>Raises the synced count. A background sync can finish after a later one on the event loop's thread.</summary>
+    private void NoteSynced(long written)
+    {
+        for (var seen = Volatile.Read(ref _synced); seen < written;)
+        {
+            seen = Interlocked.CompareExchange(ref _synced, written, seen);
         }
     }
 

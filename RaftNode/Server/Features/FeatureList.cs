@@ -4,6 +4,7 @@ using RaftNode.Server.Features.Clients;
 using RaftNode.Server.Features.Debugging;
 using RaftNode.Server.Features.Group;
 using RaftNode.Server.Features.Info;
+using RaftNode.Server.Features.KeyTransfer;
 using RaftNode.Server.Features.Latency;
 using RaftNode.Server.Features.Lolwut;
 using RaftNode.Server.Features.Memory;
@@ -34,6 +35,7 @@ internal static class FeatureList
         new GroupFeature(),
         new MemoryFeature(),
         new ReplicationFeature(),
+        new KeyTransferFeature(),
         new PubSubFeature(),
         new TransactionsFeature(),
         new ScriptsFeature(),

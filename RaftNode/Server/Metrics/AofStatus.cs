@@ -6,6 +6,12 @@ internal sealed record AofStatus
     /// <summary><c>aof_enabled</c>; the fields from <see cref="CurrentBytes"/> on are reported only then.</summary>
     public required bool IsEnabled { get; init; }
 
+    /// <summary>The number of commands and transactions appended since the server started.</summary>
+    public long Appended { get; init; }
+
+    /// <summary>The part of <see cref="Appended"/> that is on disk. Null if the file is off, has no base, or failed to sync.</summary>
+    public long? Synced { get; init; }
+
     /// <summary><c>aof_rewrite_in_progress</c></summary>
     public required bool IsRewriting { get; init; }
 

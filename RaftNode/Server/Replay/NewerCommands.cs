@@ -10,9 +10,6 @@ internal static class NewerCommands
 {
     private static readonly Dictionary<string, Action<RequestWords, ReplayedData>> Rows = new(StringComparer.OrdinalIgnoreCase)
     {
-        ["hgetdel"] = NewerHashes.Delete,
-        ["hpexpireat"] = NewerHashes.Expire,
-        ["hsetex"] = NewerHashes.Set,
         ["lmovem"] = NewerLists.Move,
         ["restore-asking"] = static (words, data) => data.Run("RESTORE", words.Take(words.Left)),
         ["xackdel"] = NewerStreams.AcknowledgeAndDelete,
@@ -22,8 +19,6 @@ internal static class NewerCommands
         ["xidmprecord"] = static (_, data) => data.Note(Adaptation.Producers),
         ["xnack"] = NewerStreams.Release,
         ["xtrim"] = NewerStreams.Trim,
-        ["zinterstore"] = static (words, data) => NewerSortedSets.StoreCounts(words, data, isUnion: false),
-        ["zunionstore"] = static (words, data) => NewerSortedSets.StoreCounts(words, data, isUnion: true),
     };
 
     /// <summary>Executes a request that the server has refused, if it is one of these.</summary>

@@ -3,7 +3,6 @@ using RaftNode.Server.Requests;
 using RaftNode.Server.Sessions;
 using RaftNode.Store.Keys;
 using RaftNode.Store.Streams;
-using RaftNode.Store.Values;
 using RedisLib.Resp;
 
 namespace RaftNode.Server.Replay;
@@ -18,9 +17,6 @@ internal sealed class ReplayedData(ServerCore server, Dispatcher dispatcher, Ses
 
     /// <summary>Notes an <see cref="RaftNode.Persistence.Rdb.Adaptation"/> for the log of the server.</summary>
     public void Note(string adaptation) => adapted(adaptation);
-
-    public HashValue? Hash(byte[] key) =>
-        Find(key, DataType.Hash) is { IsNone: false } entry ? new HashValue(entry, server.State.Objects) : null;
 
     public StreamValue? Stream(byte[] key) =>
         Find(key, DataType.Stream) is { IsNone: false } entry ? (StreamValue)server.State.Objects[entry.ObjectNumber] : null;

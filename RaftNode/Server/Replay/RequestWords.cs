@@ -1,6 +1,5 @@
 using System.Text;
 using RaftNode.Commands.Streams;
-using RaftNode.Store.Numbers;
 using RaftNode.Store.Streams;
 using RedisLib.Resp;
 
@@ -22,8 +21,6 @@ internal sealed class RequestWords(RespRequest request)
         TakeInteger() is > 0 and var count && count <= Left ? Take((int)count * groupSize) : throw Wrong();
 
     public long TakeInteger() => long.TryParse(Take(), out var number) ? number : throw Wrong();
-
-    public double TakeDouble() => DoubleText.TryParse(Take(), out var number) ? number : throw Wrong();
 
     public StreamId TakeId() => IdOf(Take());
 

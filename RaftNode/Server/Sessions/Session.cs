@@ -105,6 +105,8 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
 
     public int Database { get; set; }
 
+    public bool IsNoTouch { get; set; }
+
     /// <summary>The name that CLIENT SETNAME gave it, or empty.</summary>
     public string Name { get; set; } = "";
 

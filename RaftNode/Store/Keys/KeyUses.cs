@@ -31,11 +31,14 @@ internal sealed class KeyUses(EvictionSettings settings, Random random)
 
     public EvictionSettings Settings => settings;
 
+    /// <summary>Whether accesses aren't recorded, because the running command's client has CLIENT NO-TOUCH on.</summary>
+    public bool IsPaused { get; set; }
+
     /// <summary>The use of a key that is new.</summary>
     public uint First(long now) => settings.IsByFrequency ? WithFrequency(FirstFrequency, now) : Seconds(now);
 
     /// <summary>The use of a key that is used now.</summary>
-    public uint Next(uint use, long now) => settings.IsByFrequency ? Raised(use, now) : Seconds(now);
+    public uint Next(uint use, long now) => IsPaused ? use : settings.IsByFrequency ? Raised(use, now) : Seconds(now);
 
     /// <summary>The use of a key that is new here, with what another server knew of it, as far as the policy goes by that.</summary>
     /// <param name="idleSeconds">The idle time; null if unknown.</param>

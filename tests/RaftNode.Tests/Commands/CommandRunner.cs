@@ -102,6 +102,8 @@ internal sealed class CommandRunner : IStoreObserver, ICommandHost, IClient
 
     public void Discarded(IStoredObject value) => value.Free();
 
+    public bool IsNoTouch { get; set; }
+
     public void KeyChanged(Keyspace keyspace, ReadOnlySpan<byte> key, IClient changer)
     {
     }

@@ -32,6 +32,36 @@ public sealed class PropagationTests
         Assert.Equal(expected, _log.Text);
     }
 
+    [Theory]
+    [InlineData("HSETEX h FIELDS 2 a 3 c 4", "HSET h a 3 c 4")]
+    [InlineData("HSETEX h FNX EX 100 FIELDS 1 c 3", "[HSET h c 3;HPEXPIREAT h 1100000 FIELDS 1 c]")]
+    [InlineData("HSETEX h KEEPTTL FIELDS 2 a 3 b 4", "[HSET h a 3 b 4;HPEXPIREAT h 2000000 FIELDS 1 a]")]
+    [InlineData("HSETEX h PXAT 5 FIELDS 1 a 3", "[HSET h a 3;HDEL h a]")]
+    [InlineData("HSETEX h FNX FIELDS 1 a 3", "")]
+    [InlineData("HGETEX h FIELDS 1 a", "")]
+    [InlineData("HGETEX h PX 5 FIELDS 2 b missing", "HPEXPIREAT h 1000005 FIELDS 1 b")]
+    [InlineData("HGETEX h PERSIST FIELDS 2 a b", "HPERSIST h FIELDS 1 a")]
+    [InlineData("HGETEX h EX 0 FIELDS 1 a", "HDEL h a")]
+    [InlineData("HGETDEL h FIELDS 3 a missing b", "HDEL h a b")]
+    [InlineData("DELIFEQ k v", "DEL k")]
+    [InlineData("DELIFEQ k other", "")]
+    [InlineData("ZUNIONSTORE k 2 z z WEIGHTS 1 0.5 AGGREGATE COUNT", "[DEL k;ZADD k 1.5 a 1.5 b]")]
+    [InlineData("ZINTERSTORE t 1 z AGGREGATE COUNT", "ZADD t 1 a 1 b")]
+    [InlineData("ZINTERSTORE k 2 z missing AGGREGATE COUNT", "DEL k")]
+    public void A_command_of_Redis_8_is_propagated_as_commands_that_older_servers_have(string request, string expected)
+    {
+        _runner.Propagation.Unfollow(_log);
+        _runner.Run("HSET h a 1 b 2");
+        _runner.Run("HPEXPIREAT h 2000000 FIELDS 1 a");
+        _runner.Run("SET k v");
+        _runner.Run("ZADD z 7 a 8 b");
+        _runner.Propagation.Follow(_log);
+
+        _runner.Run(request);
+
+        Assert.Equal(expected, _log.Text);
+    }
+
     [Fact]
     public void An_expiry_becomes_a_point_in_time_and_keeps_its_conditions()
     {

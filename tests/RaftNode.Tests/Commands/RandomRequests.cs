@@ -68,6 +68,10 @@ internal sealed class RandomRequests(Random random, int timeUnit = 1, bool hasNe
         "HEXPIRE $key $seconds FIELDS 2 $member $member", "HEXPIRE $key 0 FIELDS 1 $member", "HEXPIREAT $key 1001 LT FIELDS 1 $member",
         "HPEXPIRE $key $time FIELDS 1 $member", "HPEXPIRE $key $time NX FIELDS 2 $member $member", "HPEXPIREAT $key $at GT FIELDS 1 $member",
         "HPERSIST $key FIELDS 1 $member",
+        "HSETEX $key PX $time FIELDS 2 $member $value $member $value", "HSETEX $key FXX KEEPTTL FIELDS 1 $member $value",
+        "HSETEX $key FNX FIELDS 1 $member $value", "HSETEX $key PXAT $at FIELDS 1 $member $value", "HGETDEL $key FIELDS 2 $member $member",
+        "HGETEX $key PXAT $at FIELDS 2 $member $member", "HGETEX $key PERSIST FIELDS 1 $member", "DELIFEQ $key $value",
+        "ZUNIONSTORE $key 2 $key $key WEIGHTS $float 2 AGGREGATE COUNT",
 
         // Redis does not tell others of what a consumer reads again.
         "XREADGROUP GROUP $group $member STREAMS $key 0",

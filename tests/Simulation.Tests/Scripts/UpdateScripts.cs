@@ -25,6 +25,24 @@ public sealed class UpdateScripts
     }
 
     [Theory]
+    [InlineData("HSETEX h FIELDS 1 f v")]
+    [InlineData("HGETEX h PERSIST FIELDS 1 f")]
+    [InlineData("HGETDEL h FIELDS 1 f")]
+    [InlineData("DELIFEQ k v")]
+    [InlineData("ZUNIONSTORE z 1 s AGGREGATE COUNT")]
+    [InlineData("MIGRATE 127.0.0.1 0 missing 0 1")]
+    public void A_command_of_Redis_8_is_rejected_until_every_node_is_upgraded(string request)
+    {
+        var tuning = new Tuning { OldestVersion = ProtocolVersions.Users };
+        using var script = new ScriptedLife(founders: 3, tuning);
+        Assert.EndsWith(UpdateFirst, script.Ask(script.Leader, request.Split(' ')), StringComparison.Ordinal);
+
+        tuning.OldestVersion = ProtocolVersions.Newest;
+        script.Run(milliseconds: 200);
+        Assert.DoesNotContain("ERR", script.Ask(script.Leader, request.Split(' ')), StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("ACL SETUSER orders on")]
     [InlineData("REPLICAOF 127.0.0.1 0")]
     public void A_change_that_the_second_release_does_not_know_is_refused(string request)

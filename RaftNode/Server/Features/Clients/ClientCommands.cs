@@ -11,12 +11,16 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
 {
     private const CommandFlags Flags = CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale;
     private const CommandFlags AdminFlags = Flags | CommandFlags.Admin;
+    private const string ListTypes = "NORMAL | MASTER | REPLICA | PUBSUB";
+    private const string KillTypes = "NORMAL | MASTER | PRIMARY | SLAVE | REPLICA | PUBSUB";
 
     private static readonly string[] Help =
     [
         "CLIENT <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
         "CACHING (YES|NO)",
         "    Enable/disable tracking of the keys for next command in OPTIN/OPTOUT modes.",
+        "CAPA <capability> [<capability> ...]",
+        "    Announce the capabilities of the client.",
         "GETREDIR",
         "    Return the client ID we are redirecting to when tracking is enabled.",
         "GETNAME",
@@ -39,10 +43,13 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
         "      Kill connections authenticated by <username>.",
         "    * SKIPME (YES|NO)",
         "      Skip killing current connection (default: yes).",
+        "    * MAXAGE <seconds>, IDLE <seconds>",
+        "      Kill connections that have been open, or idle, for at least that long.",
+        "    * ID <id> [<id> ...], NAME <name>, IP <ip>, DB <db>, LIB-NAME <name>, LIB-VER <version>, FLAGS <flags>, CAPA <flags>",
+        "      Kill connections by these fields of CLIENT LIST.",
+        "    Prefix an option other than SKIPME, MAXAGE and IDLE with NOT- to negate it.",
         "LIST [options ...]",
-        "    Return information about client connections. Options:",
-        "    * TYPE (NORMAL|MASTER|REPLICA|PUBSUB)",
-        "      Return clients of specified type.",
+        "    Return information about client connections. Takes the options of KILL, but SKIPME defaults to no.",
         "UNPAUSE",
         "    Stop the current client pause, resuming traffic.",
         "PAUSE <timeout> [WRITE|ALL]",
@@ -51,6 +58,8 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
         "    Control the replies sent to the current connection.",
         "SETNAME <name>",
         "    Assign the name <name> to the current connection.",
+        "SETINFO (LIB-NAME|LIB-VER) <value>",
+        "    Set the name or version of the client library.",
         "UNBLOCK <clientid> [TIMEOUT|ERROR]",
         "    Unblock the specified blocked client.",
         "TRACKING (ON|OFF) [REDIRECT <id>] [BCAST] [PREFIX <prefix> [...]]",
@@ -60,6 +69,8 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
         "    Report tracking status for the current connection.",
         "NO-EVICT (ON|OFF)",
         "    Protect current client connection from eviction.",
+        "NO-TOUCH (ON|OFF)",
+        "    Keep the commands of this connection from updating the LRU and LFU data of keys.",
         "HELP",
         "    Prints this help.",
     ];
@@ -72,7 +83,7 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
         new("client", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
             Summary = "A container for client connection commands", Since = "2.4.0", Complexity = "depends on the subcommand",
-            Subcommands = Subcommands,
+            Subcommands = [.. Subcommands.Concat(ClientOptionCommands.Rows).OrderBy(row => row.Name, StringComparer.Ordinal)],
             Categories = AclCategories.None,
         },
     ];
@@ -100,20 +111,14 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
         new("client|kill", -3, AdminFlags, KeySpecification.None, Kill)
         {
             Summary = "Kill the connection of a client", Since = "2.4.0", Complexity = "O(N) of the clients",
-            Arguments = "(ip-port | ([ID client-id:integer] | [TYPE (NORMAL | MASTER | SLAVE | REPLICA | PUBSUB)] | [USER username] | "
-                + "[ADDR ip-port] | [LADDR ip-port] | [SKIPME yes/no])...)",
+            Arguments = $"(ip-port | ([ID client-id:integer...] | [TYPE ({KillTypes})] | {ClientFilter.Syntax(KillTypes, " | ")})...)",
         },
         new("client|list", -2, AdminFlags, KeySpecification.None, List)
         {
             Summary = "Get the list of client connections", Since = "2.4.0", Complexity = "O(N) of the clients",
-            Arguments = "[TYPE (NORMAL | MASTER | REPLICA | PUBSUB)] [ID (client-id:integer...)]",
+            Arguments = $"[TYPE ({ListTypes})] [ID client-id:integer...] {ClientFilter.Syntax(ListTypes, " ")}",
             Difference = "a client whose ID is given twice is listed once, so that the reply is no longer than there are clients",
             Tips = ["nondeterministic_output"],
-        },
-        new("client|no-evict", 3, AdminFlags, KeySpecification.None, SetEviction)
-        {
-            Summary = "Set client eviction mode for the current connection", Since = "7.0.0", Complexity = "O(1)",
-            Arguments = "(ON | OFF)",
         },
         new("client|pause", -3, AdminFlags, KeySpecification.None, Pause)
         {
@@ -170,38 +175,9 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
 
     private void List(CommandContext context)
     {
-        if (context.Count == 4 && context.Is(2, "TYPE"u8))
+        if (new ClientFilter(server, context, isKill: false).Select() is { } listed)
         {
-            if (ClientKinds.TryRead(context, 3, out var kind))
-            {
-                AnswerList(context, _sessions.All.Where(session => ClientKinds.Of(session) == kind));
-            }
-        }
-        else if (context.Count > 3 && context.Is(2, "ID"u8))
-        {
-            var named = new List<Session>();
-            for (var i = 3; i < context.Count; i++)
-            {
-                if (!context.TryReadInteger(i, "ERR Invalid client ID"u8, out var id))
-                {
-                    return;
-                }
-
-                if (_sessions.Find(id) is { } session)
-                {
-                    named.Add(session);
-                }
-            }
-
-            AnswerList(context, named.Distinct());
-        }
-        else if (context.Count == 2)
-        {
-            AnswerList(context, _sessions.All);
-        }
-        else
-        {
-            context.Fail(Errors.Syntax);
+            AnswerList(context, listed);
         }
     }
 
@@ -221,7 +197,8 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
         var caller = (Session)context.Client;
         if (context.Count == 3)
         {
-            if (Kill(ClientFilter.OfAddress(Encoding.UTF8.GetString(context[2])), caller) > 0)
+            var address = Encoding.UTF8.GetString(context[2]);
+            if (Kill([.. _sessions.All.Where(session => session.Socket.RemoteAddress == address)], caller) > 0)
             {
                 context.Reply.WriteOk();
             }
@@ -230,15 +207,14 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
                 context.Fail("ERR No such client"u8);
             }
         }
-        else if (ClientFilter.TryRead(context, server.Users, 2, out var filter))
+        else if (new ClientFilter(server, context, isKill: true).Select() is { } selected)
         {
-            context.Reply.WriteInteger(Kill(filter, caller));
+            context.Reply.WriteInteger(Kill(selected, caller));
         }
     }
 
-    private int Kill(ClientFilter filter, Session caller)
+    private int Kill(Session[] killed, Session caller)
     {
-        var killed = _sessions.All.Where(session => filter.Takes(session, caller)).ToArray();
         foreach (var session in killed)
         {
             if (session == caller)
@@ -316,18 +292,6 @@ internal sealed class ClientCommands(ServerContext server, ClientPause pause)
         {
             context.Fail(Errors.Syntax);
         }
-    }
-
-    private static void SetEviction(CommandContext context)
-    {
-        if (!context.Is(2, "ON"u8) && !context.Is(2, "OFF"u8))
-        {
-            context.Fail(Errors.Syntax);
-            return;
-        }
-
-        ((Session)context.Client).Kept<ClientOptions>().IsNeverEvicted = context.Is(2, "ON"u8);
-        context.Reply.WriteOk();
     }
 
     private void Unblock(CommandContext context)

@@ -31,6 +31,7 @@ internal sealed class ClientDescription(ServerContext server)
         var queued = session.Transaction?.Bytes ?? 0;
         var (channels, patterns, shardChannels) = server.Publisher.CountsOf(session);
         var tracking = server.Tracking.Find(session);
+        var options = session.Kept<ClientOptions>();
         return $"id={session.Id} addr={session.Socket.RemoteAddress} laddr={session.Socket.LocalAddress} fd={session.Socket.Descriptor}"
             + $" name={session.Name} age={Seconds(now - session.ConnectedAt)} idle={Seconds(now - session.ActiveAt)} "
             + $"flags={FlagsOf(session, tracking)}"
@@ -42,7 +43,8 @@ internal sealed class ClientDescription(ServerContext server)
             + $" omem={session.QueuedBytes + session.StreamBytes} tot-mem={input + output + queued + waiting + session.StreamBytes}"
             + $" events={EventsOf(session)} cmd={session.LastCommand} user={AclText.Readable(session.User.Name)}"
             + $" redir={tracking?.Options.Redirect ?? -1} "
-            + $"resp={(session.Version == RespVersion.Resp3 ? 3 : 2)}";
+            + $"resp={(session.Version == RespVersion.Resp3 ? 3 : 2)}"
+            + $" lib-name={options.LibraryName} lib-ver={options.LibraryVersion} capa={options.Capabilities}";
     }
 
     /// <summary>Returns the length of a request as clients send it.</summary>
@@ -62,7 +64,7 @@ internal sealed class ClientDescription(ServerContext server)
 
     private static long Seconds(long milliseconds) => Math.Max(0, milliseconds) / 1000;
 
-    private static string FlagsOf(Session session, TrackingClient? tracking)
+    public static string FlagsOf(Session session, TrackingClient? tracking)
     {
         var flags = new StringBuilder();
         Add(session.IsMonitor, 'O');
@@ -79,6 +81,7 @@ internal sealed class ClientDescription(ServerContext server)
         Add(session.IsKilled, 'A');
         Add(session.Socket.IsUnix, 'U');
         Add(session.Kept<ClientOptions>().IsNeverEvicted, 'e');
+        Add(session.IsNoTouch, 'T');
         return flags.Length > 0 ? flags.ToString() : "N";
 
         void Add(bool isSo, char flag)

@@ -1,97 +1,149 @@
 using RaftNode.Acl;
 using RaftNode.Commands;
 using RaftNode.Server.Sessions;
-using RaftNode.Server.Users;
 using RaftNode.Store.Numbers;
 
 namespace RaftNode.Server.Features.Clients;
 
-/// <summary>Which clients CLIENT KILL means.</summary>
-internal sealed class ClientFilter
+/// <summary>The filters of CLIENT KILL and CLIENT LIST. A client must match all of them. https://valkey.io/commands/client-kill/</summary>
+/// <param name="server">The server whose clients are filtered.</param>
+/// <param name="context">The command that has the filters.</param>
+/// <param name="isKill">Whether the command is CLIENT KILL, which skips the caller by default.</param>
+internal sealed class ClientFilter(ServerContext server, CommandContext context, bool isKill)
 {
-    private long? _id;
-    private string? _address;
-    private string? _localAddress;
-    private string? _user;
-    private ClientKind? _kind;
-    private bool _skipsCaller = true;
+    private const string Not = "NOT-";
 
-    /// <summary>Reads pairs of a word and a value, or answers the error.</summary>
-    public static bool TryRead(CommandContext context, UserTable users, int first, out ClientFilter filter)
+    /// <summary>The flags that Valkey's CLIENT LIST can show.</summary>
+    private const string KnownFlags = "OSMPxbtRBdcuAUreTIiEN";
+
+    private static readonly string[] Negatable =
+        ["ID", "TYPE", "USER", "ADDR", "LADDR", "NAME", "FLAGS", "LIB-NAME", "LIB-VER", "DB", "CAPA", "IP"];
+
+    private static readonly HashSet<string> Names = [.. Negatable, .. Negatable.Select(name => Not + name), "SKIPME", "MAXAGE", "IDLE"];
+
+    /// <summary>The tests by filter name. A repeated filter replaces the earlier one.</summary>
+    private readonly Dictionary<string, Func<Session, bool>> _tests = [];
+
+    private List<long>? _ids;
+
+    /// <summary>Returns the syntax of the filters for a command's definition.</summary>
+    public static string Syntax(string types, string separator) => string.Join(
+        separator,
+        [
+            "[USER username]", "[ADDR ip-port]", "[LADDR ip-port]", "[SKIPME (YES | NO)]", "[MAXAGE maxage:integer]", "[NAME name]",
+            "[IDLE idle:integer]", "[FLAGS flags]", "[LIB-NAME lib-name]", "[LIB-VER lib-ver]", "[DB db:integer]", "[CAPA capa]", "[IP ip]",
+            $"[NOT-TYPE ({types})]", "[NOT-ID not-client-id:integer...]", "[NOT-USER not-username]", "[NOT-ADDR ip-port]",
+            "[NOT-LADDR ip-port]", "[NOT-NAME not-name]", "[NOT-FLAGS not-flags]", "[NOT-LIB-NAME not-lib-name]",
+            "[NOT-LIB-VER not-lib-ver]", "[NOT-DB not-db:integer]", "[NOT-CAPA not-capa]", "[NOT-IP not-ip]",
+        ]);
+
+    /// <summary>Returns the matching clients, or null after replying with an error.</summary>
+    public Session[]? Select()
     {
-        filter = new ClientFilter();
-        for (var i = first; i < context.Count; i += 2)
+        _tests["SKIPME"] = session => !isKill || session != context.Client;
+        for (var at = 2; at < context.Count && !context.HasFailed;)
         {
-            if (i + 1 == context.Count)
-            {
-                context.Fail(Errors.Syntax);
-                return false;
-            }
-
-            if (!filter.TryReadOne(context, users, i))
-            {
-                return false;
-            }
+            at = Read(at);
         }
 
-        return true;
+        var candidates = _ids?.Distinct().Select(server.Sessions.Find).OfType<Session>() ?? server.Sessions.All;
+        return context.HasFailed ? null : [.. candidates.Where(session => _tests.Values.All(test => test(session)))];
     }
 
-    /// <summary>The one client of an address.</summary>
-    public static ClientFilter OfAddress(string address) => new() { _address = address, _skipsCaller = false };
+    private static string IpOf(string address) => address[..Math.Max(0, address.LastIndexOf(':'))].Trim('[', ']');
 
-    public bool Takes(Session session, Session caller) =>
-        (_id is null || _id == session.Id)
-        && (_address is null || _address == session.Socket.RemoteAddress)
-        && (_localAddress is null || _localAddress == session.Socket.LocalAddress)
-        && (_user is null || _user == session.User.Name)
-        && (_kind is null || _kind == ClientKinds.Of(session))
-        && !(_skipsCaller && session == caller);
+    private string NameAt(int at) => Errors.Repeated(context[at]).ToUpperInvariant();
 
-    private bool TryReadOne(CommandContext context, UserTable users, int index)
+    /// <summary>Reads one filter and returns the position of the next.</summary>
+    private int Read(int at)
     {
-        var value = Errors.Repeated(context[index + 1]);
-        if (context.Is(index, "ID"u8))
-        {
-            if (!IntegerText.TryParse(context[index + 1], out var id) || id < 1)
-            {
-                context.Fail("ERR client-id should be greater than 0"u8);
-                return false;
-            }
-
-            _id = id;
-        }
-        else if (context.Is(index, "TYPE"u8))
-        {
-            return ClientKinds.TryRead(context, index + 1, out _kind);
-        }
-        else if (context.Is(index, "ADDR"u8))
-        {
-            _address = value;
-        }
-        else if (context.Is(index, "LADDR"u8))
-        {
-            _localAddress = value;
-        }
-        else if (context.Is(index, "USER"u8))
-        {
-            _user = AclText.Decode(context[index + 1]);
-            if (users.Find(_user) is null)
-            {
-                context.Fail($"ERR No such user '{value}'");
-                return false;
-            }
-        }
-        else if (context.Is(index, "SKIPME"u8) && (context.Is(index + 1, "YES"u8) || context.Is(index + 1, "NO"u8)))
-        {
-            _skipsCaller = context.Is(index + 1, "YES"u8);
-        }
-        else
+        var (name, next) = (NameAt(at), at + 2);
+        if (next > context.Count || !Names.Contains(name))
         {
             context.Fail(Errors.Syntax);
-            return false;
+            return next;
         }
 
-        return true;
+        var isNegated = name.StartsWith(Not, StringComparison.Ordinal);
+        if (name == "ID")
+        {
+            _ids = ReadIds(at + 1, out next);
+        }
+        else if (name == "NOT-ID")
+        {
+            var excluded = ReadIds(at + 1, out next).ToHashSet();
+            _tests[name] = session => !excluded.Contains(session.Id);
+        }
+        else if (TestOf(name, isNegated, at + 1) is { } test)
+        {
+            _tests[name] = session => test(session) != isNegated;
+        }
+
+        return next;
+    }
+
+    /// <summary>Reads IDs up to the next filter name.</summary>
+    private List<long> ReadIds(int first, out int next)
+    {
+        var ids = new List<long>();
+        for (next = first; next < context.Count && (next == first || !Names.Contains(NameAt(next))); next++)
+        {
+            if (!IntegerText.TryParse(context[next], out var id) || (isKill && id < 1))
+            {
+                context.Fail(isKill ? "ERR client-id should be greater than 0"u8 : "ERR Invalid client ID"u8);
+                break;
+            }
+
+            ids.Add(id);
+        }
+
+        return ids;
+    }
+
+    /// <summary>Returns the test of a filter without its negation, or null after replying with an error.</summary>
+    private Func<Session, bool>? TestOf(string name, bool isNegated, int at)
+    {
+        var value = Errors.Repeated(context[at]);
+        var label = isNegated ? name : "provided";
+        return (isNegated ? name[Not.Length..] : name) switch
+        {
+            "ADDR" => session => session.Socket.RemoteAddress == value,
+            "LADDR" => session => session.Socket.LocalAddress == value,
+            "IP" => session => IpOf(session.Socket.RemoteAddress) == value,
+            "NAME" => session => session.Name == value,
+            "LIB-NAME" => session => session.Kept<ClientOptions>().LibraryName == value,
+            "LIB-VER" => session => session.Kept<ClientOptions>().LibraryVersion == value,
+            "TYPE" => ClientKinds.TryRead(context, at, out var kind) ? session => ClientKinds.Of(session) == kind : null,
+            "USER" => server.Users.Find(AclText.Decode(context[at])) is { } user
+                ? session => session.User.Name == user.Name
+                : Fail($"ERR No such user '{value}'"),
+            "FLAGS" => value.All(KnownFlags.Contains)
+                ? session => value.All(ClientDescription.FlagsOf(session, server.Tracking.Find(session)).Contains)
+                : Fail($"ERR Unknown flags found in the {label} filter: {value}"),
+            "CAPA" => value.All(ClientOptions.RedirectCapability.Contains)
+                ? session => value.All(session.Kept<ClientOptions>().Capabilities.Contains)
+                : Fail($"ERR Unknown capa found in the {label} filter: {value}"),
+            "DB" => DatabaseTest(name, at),
+            "MAXAGE" => AgeTest("maxage", at, static session => session.ConnectedAt),
+            "IDLE" => AgeTest("idle", at, static session => session.ActiveAt),
+            _ when context.Is(at, "YES"u8) => session => session != context.Client,
+            _ => context.Is(at, "NO"u8) ? static _ => true : Fail("ERR syntax error"),
+        };
+    }
+
+    private Func<Session, bool>? DatabaseTest(string name, int at) =>
+        !IntegerText.TryParse(context[at], out var number) ? Fail($"ERR {name} is not an integer or out of range")
+        : number < 0 || number >= context.Databases.Count ? Fail($"ERR {name} number should be between 0 and {context.Databases.Count - 1}")
+        : session => session.Database == number;
+
+    private Func<Session, bool>? AgeTest(string name, int at, Func<Session, long> since) =>
+        !IntegerText.TryParse(context[at], out var seconds) ? Fail($"ERR {name} is not an integer or out of range")
+        : seconds < 1 ? Fail($"ERR {name} should be greater than 0")
+        : session => (context.Now - since(session)) / 1000 >= seconds;
+
+    private Func<Session, bool>? Fail(string error)
+    {
+        context.Fail(error);
+        return null;
     }
 }

@@ -27,7 +27,7 @@ internal static class ClientKinds
         kind = name.ToLowerInvariant() switch
         {
             "normal" => ClientKind.Normal,
-            "master" => ClientKind.Master,
+            "master" or "primary" => ClientKind.Master,
             "replica" or "slave" => ClientKind.Replica,
             "pubsub" => ClientKind.PubSub,
             _ => null,

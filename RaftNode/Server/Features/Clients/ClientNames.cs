@@ -10,7 +10,7 @@ internal static class ClientNames
     /// Far longer than a host, a process and a task are together. CLIENT LIST is a text with all names, and a line of the log has one:
     /// names as long as any string would make them more than memory holds.
     /// </summary>
-    private const int MaxBytes = 1024;
+    public const int MaxBytes = 1024;
 
     private static ReadOnlySpan<byte> Invalid => "ERR Client names cannot contain spaces, newlines or special characters."u8;
 

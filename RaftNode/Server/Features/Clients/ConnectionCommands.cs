@@ -111,6 +111,7 @@ internal sealed class ConnectionCommands(ServerContext server)
         session.Name = "";
         session.Replies = session.Replies == ReplyMode.Off ? ReplyMode.On : session.Replies;
         session.Kept<ClientOptions>().IsNeverEvicted = false;
+        context.SetNoTouch(false);
         server.Authentication.Begin(session);
         session.Version = RespVersion.Resp2;
 

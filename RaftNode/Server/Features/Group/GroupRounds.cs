@@ -208,7 +208,8 @@ internal sealed class GroupRounds(
         server.Propagation.Unfollow(this);
         _held.Cancel();
         caches.CloseAll();
-        var blocked = server.Sessions.All.Where(one => one.Blocked is { KeyCount: > 0 } or { Command.Name: WaitCommand.Name });
+        var blocked = server.Sessions.All
+            .Where(one => one.Blocked is { KeyCount: > 0 } or { Command.Name: WaitCommand.Name or WaitAofRequest.Name });
         foreach (var session in blocked.ToArray())
         {
             server.Blocked.Unblock(session, BlockedClients.Demoted);

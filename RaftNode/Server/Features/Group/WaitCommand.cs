@@ -2,55 +2,56 @@ using RaftNode.Commands;
 using RaftNode.Commands.Blocking;
 using RaftNode.Consensus;
 using RaftNode.Server.Sessions;
+using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Group;
 
 /// <summary>
-/// WAIT counts the other members that have a connection's last write on their disks.
+/// WAIT and WAITAOF count the other members that have a connection's last write on their disks.
 /// https://redis.io/docs/latest/commands/wait/
 /// </summary>
 internal sealed class WaitCommand(GroupView group, GroupBlockedClients waits)
 {
     public const string Name = ReplicationRows.WaitName;
 
-    private static ReadOnlySpan<byte> NotHere => "ERR WAIT cannot be used with replica instances: only the leader tracks replication"u8;
-
-    public IEnumerable<Command> Rows => [ReplicationRows.Wait(Wait)];
+    public IEnumerable<Command> Rows => [ReplicationRows.Wait(Wait), WaitAofRequest.Row(WaitAof)];
 
     private void Wait(CommandContext context)
     {
-        if (!context.TryReadInteger(1, out var wanted) || !BlockingTimeout.TryReadMilliseconds(context, 2, out var deadline))
+        if (context.TryReadInteger(1, out var wanted) && BlockingTimeout.TryReadMilliseconds(context, 2, out var deadline))
         {
-            return;
-        }
-
-        if (group.Node is { Lead: not null } node)
-        {
-            var index = Math.Max(1, ProposeLastWrite((Session)context.Client, node));
-            int Count() => node.Core.Progress.Count(other => other.Match >= index);
-            if (Count() < wanted)
-            {
-                node.Core.HastenAll();
-            }
-
-            Answer(context, wanted, deadline, Count);
-        }
-        else
-        {
-            context.Fail(NotHere);
+            var request = new WaitAofRequest(NeedsLocal: false, wanted, deadline);
+            Wait(context, request, static (reply, synced) => reply.WriteInteger(synced.Replicas));
         }
     }
 
-    private void Answer(CommandContext context, long wanted, long deadline, Func<int> count)
+    private void WaitAof(CommandContext context, WaitAofRequest request) => Wait(context, request, WaitAofRequest.Reply);
+
+    private void Wait(CommandContext context, WaitAofRequest request, Action<RespWriter, (bool Local, int Replicas)> answer)
     {
-        if (count() >= wanted || !context.MayBlock)
+        if (group.Node is not { Lead: not null } node)
         {
-            context.Reply.WriteInteger(count());
+            var name = context.Command.Name.ToUpperInvariant();
+            context.Fail($"ERR {name} cannot be used with replica instances: only the leader tracks replication");
+            return;
+        }
+
+        var index = Math.Max(1, ProposeLastWrite((Session)context.Client, node));
+        if (Synced().Replicas < request.Replicas)
+        {
+            node.Core.HastenAll();
+        }
+
+        if (request.IsMetBy(Synced()) || !context.MayBlock)
+        {
+            answer(context.Reply, Synced());
         }
         else
         {
-            waits.Add(context, deadline, () => count() >= wanted, reply => reply.WriteInteger(count()));
+            waits.Add(context, request.Deadline, () => request.IsMetBy(Synced()), reply => answer(reply, Synced()));
         }
+
+        (bool Local, int Replicas) Synced() => (node.Core.PersistedIndex >= index, node.Core.Progress.Count(other => other.Match >= index));
     }
 
     /// <summary>Returns an index at or after a client's last write, which is proposed first if need be.</summary>

@@ -41,6 +41,8 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
         "    Kill the currently executing Lua script.",
         "LOAD <script>",
         "    Load a script into the scripts cache without executing it.",
+        "SHOW <sha1>",
+        "    Return the source of a script in the script cache.",
         "HELP",
         "    Prints this help.",
     ];
@@ -102,6 +104,11 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
                     Summary = "Load the specified Lua script into the script cache.", Complexity = "O(N) of the script's bytes",
                     Arguments = "script:string", Flags = CommandFlags.NoScript | CommandFlags.Stale | _changesAtLeader, Tips = OnAllNodes,
                     Difference = "is a write in a Raft group, as SCRIPT FLUSH is: the leader executes it, and CLIENT PAUSE WRITE holds it",
+                },
+                Row("show", 3, Show) with
+                {
+                    Summary = "Get the source of a script in the script cache.", Since = "8.0.0", Arguments = "sha1:string",
+                    Flags = CommandFlags.NoScript | CommandFlags.Stale | _readsAtLeader, Difference = "is a Valkey command.",
                 },
             ],
         },
@@ -223,6 +230,18 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
         for (var i = 2; i < context.Count; i++)
         {
             context.Reply.WriteInteger(cache.Find(context[i]) is null ? 0 : 1);
+        }
+    }
+
+    private void Show(CommandContext context)
+    {
+        if (cache.Find(context[2]) is { } script)
+        {
+            context.Reply.WriteBulkString(script.Text);
+        }
+        else
+        {
+            context.Fail("NOSCRIPT No matching script."u8);
         }
     }
 

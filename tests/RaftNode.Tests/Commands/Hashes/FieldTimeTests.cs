@@ -24,7 +24,7 @@ public sealed class FieldTimeTests
     [InlineData("HTTL h FIELDS 2 a missing", "-1 -2")]
     [InlineData("HEXPIRE h -1 FIELDS 1 a", "ERR invalid expire time, must be >= 0")]
     [InlineData("HEXPIRE h 99999999999999 FIELDS 1 a", "ERR invalid expire time in 'hexpire' command")]
-    [InlineData("HEXPIRE h 1 FIELD 1 a", "ERR Mandatory argument FIELDS is missing or not at the right position")]
+    [InlineData("HEXPIRE h 1 FIELD 1 a", "ERR unknown argument: FIELD")]
     [InlineData("HEXPIRE h 1 FIELDS 0 a", "ERR Parameter `numFields` should be greater than 0")]
     [InlineData("HTTL h FIELDS x a", "ERR Number of fields must be a positive integer")]
     [InlineData("HTTL h FIELDS 2 a", "ERR The `numfields` parameter must match the number of arguments")]

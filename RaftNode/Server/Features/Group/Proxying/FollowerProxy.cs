@@ -33,7 +33,7 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
 
     /// <summary>Whether a command goes to the leader, given that <see cref="Serves"/> holds.</summary>
     public static bool IsForLeader(Session session, Command command, bool needsLeadersData) => session.Transaction is null
-        ? needsLeadersData || command.Name is "watch" or WaitCommand.Name
+        ? needsLeadersData || command.Name is "watch" or WaitCommand.Name or WaitAofRequest.Name
         : command.Name == Transaction.ExecName && (needsLeadersData || GroupSession.Of(session).Proxy is { Watches: true });
 
     /// <summary>Drops a client's failed connection, so that its next request tries the leader again.</summary>

@@ -92,6 +92,8 @@ internal sealed class AppendOnlyLog : IDisposable
     public AofStatus Status => new()
     {
         IsEnabled = _state != State.Off,
+        Appended = _appender.Appended,
+        Synced = _state == State.On && _folder?.Problem is null ? _appender.Synced : null,
         IsRewriting = _rewriter.IsRunning,
         IsRewriteScheduled = _isRewriteScheduled,
         LastRewriteSeconds = (long?)_rewriter.LastTime?.TotalSeconds ?? -1,

@@ -16,6 +16,7 @@ internal sealed class MasterSync(
 
     private readonly TimeProvider _time = server.Time;
     private readonly Acknowledgements _acknowledgements = new();
+    private readonly SyncedOffset _synced = new();
     private LinkPhase _phase = LinkPhase.Connecting;
     private IEnumerator<long>? _load;
     private long _heardAt = server.Time.GetTimestamp();
@@ -175,7 +176,11 @@ internal sealed class MasterSync(
         {
             // An acknowledgement is a reply: the append-only file has the changes first.
             server.Storage.BeforeReplies();
-            connection.Send("REPLCONF", "ACK", $"{target.AcknowledgedOffset}");
+
+            // A group acknowledges only what a majority has synced.
+            var offset = target.AcknowledgedOffset;
+            var synced = server.Configuration.Group.IsOn ? offset : _synced.Advance(offset, server.Storage.Log);
+            connection.Send(synced is null ? ["REPLCONF", "ACK", $"{offset}"] : ["REPLCONF", "ACK", $"{offset}", "FACK", $"{synced}"]);
         }
     }
 

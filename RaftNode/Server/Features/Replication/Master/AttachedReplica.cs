@@ -32,6 +32,9 @@ internal sealed class AttachedReplica(ServerContext server, Session session, boo
     /// <summary>The offset that it has reported last; null before its first report.</summary>
     public long? Acknowledged { get; set; }
 
+    /// <summary>The offset that the replica has synced to its append-only file, or null if it reported none.</summary>
+    public long? Synced { get; set; }
+
     /// <summary>Whether the replica gets the replication stream.</summary>
     public bool IsOnline => Sent is not null && Snapshot is null && !Options.WantsSnapshotOnly && !IsEnded;
 

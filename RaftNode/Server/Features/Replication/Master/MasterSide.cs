@@ -21,7 +21,7 @@ internal static class MasterSide
         var watch = new ReplicaWatch(server, history, settings, link, feed);
         var guard = new MasterGuard(server, history, settings, feed);
         var failover = new Failover(server, history, upstream, feed, guard);
-        var waits = new ReplicaWaits(server.Blocked, history, feed);
+        var waits = new ReplicaWaits(server, history, feed);
         var report = new MasterReport(history, settings, upstream, feed, guard, failover);
         settings.MinimumChanged = guard.Update;
         server.ReplicaDrain = upstream is null ? null : new ReplicaDrain(server, settings, feed, guard);
@@ -31,7 +31,7 @@ internal static class MasterSide
         {
             Commands = upstream is null
                 ? rows
-                : [.. rows, .. CommandGroup.Server.Of([report.Role]), .. CommandGroup.Generic.Of([waits.Row])],
+                : [.. rows, .. CommandGroup.Server.Of([report.Role]), .. CommandGroup.Generic.Of(waits.Rows)],
             Debugging = [ChangeId(server, history)],
             Info = [report.Section],
             Guard = guard,

@@ -73,6 +73,7 @@ internal sealed class ReplconfCommand(ReplicaFeed feed)
             if (context.Count > 1 && context.Is(1, "ACK"u8) && context.TryReadInteger(2, out var offset))
             {
                 replica.Acknowledged = offset;
+                replica.Synced = context.Count > 4 && context.Is(3, "FACK"u8) && long.TryParse(context[4], out var synced) ? synced : null;
             }
         }
         else

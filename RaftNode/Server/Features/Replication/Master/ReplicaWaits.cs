@@ -1,17 +1,19 @@
 using RaftNode.Commands;
 using RaftNode.Commands.Blocking;
-using RaftNode.Server.Blocking;
 using RaftNode.Server.Sessions;
+using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
-/// <summary>WAIT on a single server: counts the replicas that have acknowledged all changes before the command.</summary>
-internal sealed class ReplicaWaits(BlockedClients blocked, ReplicationHistory history, ReplicaFeed feed)
+/// <summary>WAIT and WAITAOF on a standalone server. Both wait for all changes that were made before the command.</summary>
+internal sealed class ReplicaWaits(ServerContext server, ReplicationHistory history, ReplicaFeed feed)
 {
     private readonly List<Waiting> _waiting = [];
     private bool _needsAcknowledgements;
 
-    public Command Row => ReplicationRows.Wait(Wait);
+    public IEnumerable<Command> Rows => [ReplicationRows.Wait(Wait), WaitAofRequest.Row(WaitAof)];
+
+    private long ChangedOffset => feed.IsRecording ? feed.Recorder.ChangedOffset : 0;
 
     /// <summary>Answers the clients whose wait is over, and asks the replicas once for all clients of the round.</summary>
     public void EndRound()
@@ -42,22 +44,49 @@ internal sealed class ReplicaWaits(BlockedClients blocked, ReplicationHistory hi
             return;
         }
 
-        var (session, offset) = ((Session)context.Client, feed.IsRecording ? feed.Recorder.ChangedOffset : 0);
-        if (Count(offset) >= wanted || !context.MayBlock)
+        var offset = ChangedOffset;
+        Await(context, deadline, () => Count() >= wanted, reply => reply.WriteInteger(Count()));
+
+        int Count() => feed.Replicas.Count(replica => replica.IsOnline && replica.Acknowledged >= offset);
+    }
+
+    private void WaitAof(CommandContext context, WaitAofRequest request)
+    {
+        if (history.IsRelaying)
         {
-            context.Reply.WriteInteger(Count(offset));
+            context.Fail("ERR WAITAOF cannot be used with replica instances: send it to the master"u8);
             return;
         }
 
-        context.Block(deadline, reply => reply.WriteInteger(Count(offset)));
-        _waiting.Add(new Waiting(session, session.Blocked!, offset, wanted));
+        if (request.NeedsLocal && !server.Storage.Log.IsEnabled)
+        {
+            context.Fail("ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled."u8);
+            return;
+        }
+
+        var (offset, appended) = (ChangedOffset, server.Storage.Log.Appended);
+        Await(context, request.Deadline, () => request.IsMetBy(Synced()), reply => WaitAofRequest.Reply(reply, Synced()));
+
+        (bool Local, int Replicas) Synced() =>
+            (server.Storage.Log.Synced >= appended, feed.Replicas.Count(replica => replica.IsOnline && replica.Synced >= offset));
+    }
+
+    private void Await(CommandContext context, long deadline, Func<bool> isOver, Action<RespWriter> answer)
+    {
+        if (isOver() || !context.MayBlock)
+        {
+            answer(context.Reply);
+            return;
+        }
+
+        var session = (Session)context.Client;
+        context.Block(deadline, answer);
+        _waiting.Add(new Waiting(session, session.Blocked!, isOver));
         _needsAcknowledgements = true;
     }
 
-    private int Count(long offset) => feed.Replicas.Count(replica => replica.IsOnline && replica.Acknowledged >= offset);
-
     private bool TryAnswer(Waiting wait) => !ReferenceEquals(wait.Session.Blocked, wait.Request)
-        || (Count(wait.Offset) >= wait.Wanted && blocked.TryUnblock(wait.Session, withError: false));
+        || (wait.IsOver() && server.Blocked.TryUnblock(wait.Session, withError: false));
 
-    private readonly record struct Waiting(Session Session, BlockedRequest Request, long Offset, long Wanted);
+    private readonly record struct Waiting(Session Session, BlockedRequest Request, Func<bool> IsOver);
 }

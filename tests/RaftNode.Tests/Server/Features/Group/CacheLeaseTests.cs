@@ -16,6 +16,10 @@ public sealed class CacheLeaseTests
             ("SET a 1", "*1 $1 a", "ACK 1"),
             ("RENAME a c", "*1 $1 a", "CLOSE"),
             ("EVAL \"return redis.call('set', 'b', 1)\" 0", "*1 $1 b", "ACK 1"),
+            ("HSETEX a FIELDS 2 f 1 g 2", "*1 $1 a", "ACK 1"),
+            ("EVAL \"return #redis.call('hgetex', 'a', 'ex', 1000, 'fields', 1, 'f')\" 0", "*1 $1 a", "ACK 1"),
+            ("EVAL \"return #redis.call('hgetdel', 'a', 'fields', 2, 'f', 'g')\" 0", "*1 $1 a", "ACK 1"),
+            ("DELIFEQ b 1", "*1 $1 b", "ACK 1"),
             ("SWAPDB 0 1", "_", "CLOSE"),
             ("FLUSHALL", "_", "ACK 1"),
         ];
@@ -33,7 +37,7 @@ public sealed class CacheLeaseTests
             Assert.False(reply.IsCompleted);
 
             Assert.Equal("+OK", await cache.AskAsync($"RAFT.CACHE {answer}"));
-            Assert.Equal("+OK", await reply);
+            Assert.DoesNotMatch("^-", await reply);
             await cache.AskAsync("RAFT.CACHE CLOSE");
         }
 

@@ -63,7 +63,9 @@ public sealed class SameVerdictsTests
     private static SortedDictionary<string, Command> CommonCommands(TestConnection theirs, TestConnection ours)
     {
         using var table = RedisServer.Create(ServerSetup.Read(CommandLine.Empty), TimeProvider.System, NullLogger.Instance);
-        var names = Names(theirs).Intersect(Names(ours));
+
+        // MIGRATE would connect to a random host, and Redis 7.0 doesn't have the WITHSCORE option of ZRANK.
+        var names = Names(theirs).Intersect(Names(ours)).Except(["migrate", "zrank", "zrevrank"]);
         var rows = names.Select(name => table.Commands.FindByFullName(Encoding.ASCII.GetBytes(name))!);
         return new(rows.ToDictionary(row => row.Name), StringComparer.Ordinal);
 

@@ -57,6 +57,7 @@ public sealed class NewerLogTests : IDisposable
     [InlineData("ZADD", "ZADD z NEWER 5 1 m")]
     [InlineData("HSETEX", "HSETEX h NEWER FIELDS 1 f v")]
     [InlineData("HSETEX", "HSETEX h FIELDS 2 f v")]
+    [InlineData("MIGRATE", "MIGRATE 127.0.0.1 0 missing 0 1")]
     [InlineData("array", "RESTORE a 0 \x1c\x01\x0f\0\0\0\0\0\0\0\0\0")]
     public void A_request_that_is_not_understood_stops_the_start_with_a_way_out(string named, params string[] requests)
     {

@@ -32,6 +32,22 @@ public sealed class RedisReplicaTests
     }
 
     [Fact]
+    public async Task Redis_7_has_the_same_data_after_commands_that_it_does_not_know()
+    {
+        using var server = new InProcessServer(Debugging);
+        await using var redis = await RedisProcess.StartAsync();
+        using var master = server.Connect();
+        using var replica = new TestConnection(redis.Endpoint.Port);
+        await replica.FollowAsync(server.Port);
+
+        master.Do("HSETEX h FNX FIELDS 2 a 1 b 2", "HGETDEL h FIELDS 1 a", "SET k v", "DELIFEQ k v");
+        master.Do($"SADD s {string.Join(' ', Enumerable.Range(0, 2500))}", "ZUNIONSTORE z 2 s s WEIGHTS 0.1 0.2 AGGREGATE COUNT");
+
+        await replica.HasDataOfAsync(master);
+        Assert.Equal((1, 0), (master.Number("sync_full"), replica.Number("unexpected_error_replies")));
+    }
+
+    [Fact]
     public async Task Redis_follows_over_TLS_as_a_user_that_may_only_replicate()
     {
         using var certificates = new Certificates();

@@ -73,7 +73,7 @@ internal sealed class ScriptedMaster : IDisposable
         var bytes = Encode([.. lines, "REPLCONF GETACK *"]);
         Offset += bytes.Length;
         Send(bytes);
-        return Eventually.Is(() => Read() == $"REPLCONF ACK {Offset}");
+        return Eventually.Is(() => Read().Split(" FACK ")[0] == $"REPLCONF ACK {Offset}");
     }
 
     public void Dispose()

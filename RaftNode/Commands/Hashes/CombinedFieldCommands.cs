@@ -1,0 +1,153 @@
+using RaftNode.Commands.Elements;
+using RaftNode.Store.Values;
+
+namespace RaftNode.Commands.Hashes;
+
+/// <summary>
+/// HGETDEL, HGETEX and HSETEX, which read or write fields and delete them or change their expiration time in one step.
+/// https://redis.io/docs/latest/commands/hsetex/
+/// </summary>
+internal static class CombinedFieldCommands
+{
+    private const CommandFlags Write = CommandFlags.Write | CommandFlags.Fast;
+    private const string Since = "8.0.0";
+    private const string Complexity = "O(N) of the fields";
+    private const string Expiry =
+        "EX seconds:integer | PX milliseconds:integer | EXAT unix-time-seconds:time | PXAT unix-time-milliseconds:time";
+
+    public static IEnumerable<Command> Rows { get; } =
+    [
+        new("hgetdel", -5, Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete), GetAndDelete)
+        {
+            Summary = "Get the values of hash fields and delete the fields", Since = Since, Complexity = Complexity,
+            Arguments = "key FIELDS (numfields:integer field...)",
+        },
+        new("hgetex", -5, Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), Get)
+        {
+            Summary = "Get the values of hash fields and optionally change their expiration time", Since = Since, Complexity = Complexity,
+            Arguments = $"key [{Expiry} | PERSIST] FIELDS (numfields:integer field...)",
+        },
+        new("hsetex", -6, Write | CommandFlags.DenyOutOfMemory, KeySpecification.One, Set)
+        {
+            Summary = "Set hash fields and optionally their expiration time", Since = Since, Complexity = Complexity,
+            Arguments = $"key [NX | XX] [FNX | FXX] [{Expiry} | KEEPTTL] FIELDS (numfields:integer (field value)...)",
+        },
+    ];
+
+    private static void GetAndDelete(CommandContext context)
+    {
+        if (ElementCommands.TryFind(context, context[1], out HashValue? hash)
+            && FieldTimeCommands.TryReadFields(context)
+            && context.RequireUpgradedGroup())
+        {
+            var removed = Reply(context, hash, FieldTimeCommands.FirstField, context.Count, (found, i) => found.Remove(context[i]));
+            FieldChanges.Removed(context, removed, hash?.Count ?? 0);
+        }
+    }
+
+    private static void Get(CommandContext context)
+    {
+        if (!ElementCommands.TryFind(context, context[1], out HashValue? hash)
+            || !FieldOptions.TryRead(context, FieldCommand.Get, out var options)
+            || !context.RequireUpgradedGroup())
+        {
+            return;
+        }
+
+        if (options.EndsAt is not { } endsAt)
+        {
+            var persisted = ReplyAnd((found, i) => options.Persists && found.EndOf(context[i]) != 0 && SetEnd(found, i, 0));
+            FieldChanges.Persisted(context, persisted);
+        }
+        else if (context.State.IsOver(endsAt))
+        {
+            FieldChanges.Removed(context, ReplyAnd((found, i) => found.Remove(context[i])), hash?.Count ?? 0);
+        }
+        else
+        {
+            FieldChanges.ExpirySet(context, endsAt, ReplyAnd((found, i) => SetEnd(found, i, endsAt)));
+        }
+
+        List<int> ReplyAnd(Func<HashValue, int, bool> change) => Reply(context, hash, options.First, options.End, change);
+
+        bool SetEnd(HashValue found, int field, long time)
+        {
+            found.SetEnd(context.Database, context[field], time);
+            return true;
+        }
+    }
+
+    /// <summary>Replies with the value of each field, and then calls <paramref name="change"/> for the field if it exists.</summary>
+    /// <returns>The positions of the fields for which <paramref name="change"/> returned true.</returns>
+    private static List<int> Reply(CommandContext context, HashValue? hash, int first, int end, Func<HashValue, int, bool> change)
+    {
+        var changed = new List<int>();
+        context.Reply.WriteArrayHeader(end - first);
+        for (var i = first; i < end; i++)
+        {
+            HashCommands.AnswerValue(context, hash, context[i]);
+            if (hash is { } found && found.Contains(context[i]) && change(found, i))
+            {
+                changed.Add(i);
+            }
+        }
+
+        return changed;
+    }
+
+    private static void Set(CommandContext context)
+    {
+        if (!FieldOptions.TryRead(context, FieldCommand.Set, out var options)
+            || !ElementCommands.TryFind(context, context[1], out HashValue? found)
+            || !context.RequireUpgradedGroup())
+        {
+            return;
+        }
+
+        var fields = Enumerable.Range(0, (options.End - options.First) / 2).Select(i => options.First + (2 * i)).ToList();
+
+        // Redis and Valkey log a request only if its conditions held. An expired field may still be present during replay.
+        var isMet = context.State.IsReplaying
+            || ((options.KeyMustExist is not { } keyMustExist || keyMustExist == found.HasValue)
+                && (options.FieldsMustExist is not { } mustExist
+                    || fields.TrueForAll(i => mustExist == (found?.Contains(context[i]) ?? false))));
+        if (isMet && HashCommands.TryFindOrCreate(context, out var hash))
+        {
+            Store(context, hash, options, fields);
+        }
+
+        context.Reply.WriteInteger(isMet ? 1 : 0);
+    }
+
+    private static void Store(CommandContext context, HashValue hash, FieldOptions options, List<int> fields)
+    {
+        var request = context.Propagation.Add(2 + (2 * fields.Count));
+        request.WriteBulkString("HSET"u8);
+        request.WriteBulkString(context[1]);
+        foreach (var i in fields)
+        {
+            hash.Set(context[i], context[i + 1], context.Settings, options.KeepsExpiry);
+            request.WriteBulkString(context[i]);
+            request.WriteBulkString(context[i + 1]);
+        }
+
+        context.Changed(context[1], KeyEvents.Hash, "hset"u8, fields.Count);
+        if (options.KeepsExpiry)
+        {
+            // The propagated HSET clears the expiration times.
+            foreach (var group in fields.GroupBy(i => hash.EndOf(context[i])).Where(group => group.Key != 0))
+            {
+                FieldChanges.PropagateExpiry(context, group.Key, [.. group]);
+            }
+        }
+        else if (options.EndsAt is { } past && context.State.IsOver(past))
+        {
+            FieldChanges.Removed(context, fields.FindAll(i => hash.Remove(context[i])), hash.Count);
+        }
+        else if (options.EndsAt is { } endsAt)
+        {
+            fields.ForEach(i => hash.SetEnd(context.Database, context[i], endsAt));
+            FieldChanges.ExpirySet(context, endsAt, fields);
+        }
+    }
+}

@@ -1,0 +1,59 @@
+namespace RaftNode.Commands.Hashes;
+
+/// <summary>
+/// Propagates changes of hash fields and raises their keyspace events. Only HDEL, HPEXPIREAT and HPERSIST are propagated, which earlier
+/// releases and Redis 7.4 can apply. Fields are given by their positions in the request.
+/// </summary>
+internal static class FieldChanges
+{
+    public static void PropagateExpiry(CommandContext context, long endsAt, List<int> fields)
+    {
+        var request = context.Propagation.Add(5 + fields.Count);
+        request.WriteBulkString("HPEXPIREAT"u8);
+        request.WriteBulkString(context[1]);
+        request.WriteBulkInteger(endsAt);
+        WriteFields(context, request, fields);
+    }
+
+    public static void ExpirySet(CommandContext context, long endsAt, List<int> fields)
+    {
+        if (fields.Count > 0)
+        {
+            PropagateExpiry(context, endsAt, fields);
+            context.Changed(context[1], KeyEvents.Hash, "hexpire"u8, fields.Count);
+        }
+    }
+
+    public static void Persisted(CommandContext context, List<int> fields)
+    {
+        if (fields.Count > 0)
+        {
+            var request = context.Propagation.Add(4 + fields.Count);
+            request.WriteBulkString("HPERSIST"u8);
+            request.WriteBulkString(context[1]);
+            WriteFields(context, request, fields);
+            context.Changed(context[1], KeyEvents.Hash, "hpersist"u8, fields.Count);
+        }
+    }
+
+    /// <summary>Reports removed fields, and deletes the key if no fields remain.</summary>
+    public static void Removed(CommandContext context, List<int> fields, int remaining)
+    {
+        if (fields.Count > 0)
+        {
+            var request = context.Propagation.Add(2 + fields.Count);
+            request.WriteBulkString("HDEL"u8);
+            request.WriteBulkString(context[1]);
+            fields.ForEach(i => request.WriteBulkString(context[i]));
+            context.Changed(context[1], KeyEvents.Hash, "hdel"u8, fields.Count);
+            context.RemoveIfEmpty(remaining);
+        }
+    }
+
+    private static void WriteFields(CommandContext context, EffectWriter request, List<int> fields)
+    {
+        request.WriteBulkString("FIELDS"u8);
+        request.WriteBulkInteger(fields.Count);
+        fields.ForEach(i => request.WriteBulkString(context[i]));
+    }
+}

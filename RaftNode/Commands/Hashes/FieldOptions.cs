@@ -1,0 +1,213 @@
+using RaftNode.Commands.Keys;
+using RaftNode.Commands.Strings;
+using RaftNode.Persistence.Rdb.Types;
+using RaftNode.Store.Numbers;
+
+namespace RaftNode.Commands.Hashes;
+
+/// <summary>The commands that <see cref="FieldOptions"/> parses.</summary>
+internal enum FieldCommand
+{
+    /// <summary>HEXPIRE and its variants.</summary>
+    Expire,
+
+    /// <summary>HGETEX.</summary>
+    Get,
+
+    /// <summary>HSETEX.</summary>
+    Set,
+}
+
+/// <summary>The <c>FIELDS numfields ...</c> list of a hash command and the options around it, which can come in any order.</summary>
+internal struct FieldOptions
+{
+    /// <summary>The latest expiration time that Redis accepts, in milliseconds of Unix time.</summary>
+    private const long LastTime = (1L << 46) - 1;
+
+    private ExpiryConditions _conditions;
+
+    /// <summary>The position of the first field.</summary>
+    public int First { get; private set; }
+
+    /// <summary>The position after the last field or value.</summary>
+    public int End { get; private set; }
+
+    /// <summary>The expiration time in milliseconds of Unix time, or null if the request has none.</summary>
+    public long? EndsAt { get; private set; }
+
+    /// <summary>Whether HSETEX has KEEPTTL.</summary>
+    public bool KeepsExpiry { get; private set; }
+
+    /// <summary>Whether HGETEX has PERSIST.</summary>
+    public bool Persists { get; private set; }
+
+    /// <summary>True for HSETEX XX, false for NX, and null for neither.</summary>
+    public bool? KeyMustExist { get; private set; }
+
+    /// <summary>True for HSETEX FXX, false for FNX, and null for neither.</summary>
+    public bool? FieldsMustExist { get; private set; }
+
+    /// <summary>The NX, XX, GT or LT option of HEXPIRE.</summary>
+    public readonly ExpiryConditions Conditions => _conditions;
+
+    /// <summary>Parses the arguments after the key, or after the time of HEXPIRE. Replies with an error if they're invalid.</summary>
+    public static bool TryRead(CommandContext context, FieldCommand command, out FieldOptions options)
+    {
+        options = default;
+        for (var at = command == FieldCommand.Expire ? 3 : 2; at < context.Count && !context.HasFailed;)
+        {
+            at = context.Is(at, "FIELDS"u8) ? options.ReadFields(context, command, at)
+                : command == FieldCommand.Expire ? options.ReadCondition(context, at)
+                : options.ReadOption(context, command, at);
+        }
+
+        if (!context.HasFailed && options.First == 0)
+        {
+            context.Fail("ERR missing FIELDS argument"u8);
+        }
+
+        return !context.HasFailed;
+    }
+
+    /// <summary>Converts a time argument to milliseconds of Unix time, or replies with an error.</summary>
+    public static bool TryReadTime(CommandContext context, int index, ExpiryUnit unit, out long endsAt)
+    {
+        if (!context.TryReadInteger(index, out endsAt))
+        {
+            return false;
+        }
+
+        if (context.State.IsReplaying && unit == ExpiryUnit.AtMilliseconds)
+        {
+            // Valkey accepts and logs later times than Redis does.
+            endsAt = Math.Clamp(endsAt, 1, LoadedTimes.LastTime);
+            return true;
+        }
+
+        if (endsAt < 0)
+        {
+            context.Fail("ERR invalid expire time, must be >= 0"u8);
+            return false;
+        }
+
+        var start = unit is ExpiryUnit.Seconds or ExpiryUnit.Milliseconds ? context.Now : 0;
+        var scale = unit is ExpiryUnit.Seconds or ExpiryUnit.AtSeconds ? 1000 : 1;
+        if (endsAt > (LastTime - start) / scale)
+        {
+            context.Fail(Errors.InvalidExpireTime(context.Command.Name));
+            return false;
+        }
+
+        // The store uses 0 for a field that doesn't expire.
+        endsAt = Math.Max(1, start + (endsAt * scale));
+        return true;
+    }
+
+    private static void FailUnknown(CommandContext context, int at) =>
+        context.Fail($"ERR unknown argument: {Errors.Repeated(context[at])}");
+
+    /// <summary>Reads the field list. Like the other Read methods, returns the position of the next option.</summary>
+    private int ReadFields(CommandContext context, FieldCommand command, int at)
+    {
+        var (first, step) = (at + 2, command == FieldCommand.Set ? 2 : 1);
+        if (First != 0)
+        {
+            context.Fail("ERR FIELDS keyword specified multiple times"u8);
+        }
+        else if (first >= context.Count)
+        {
+            context.Fail(command == FieldCommand.Expire ? "ERR FIELDS requires at least numfields and one field argument"
+                : first > context.Count ? Errors.WrongArity(context.Command.Name)
+                : "ERR wrong number of arguments");
+        }
+        else if (!IntegerText.TryParse(context[at + 1], out var count) || count is < 1 or > int.MaxValue)
+        {
+            context.Fail(
+                command == FieldCommand.Expire ? "ERR Parameter `numFields` should be greater than 0"u8 : "ERR invalid number of fields"u8);
+        }
+        else if (count * step > context.Count - first)
+        {
+            context.Fail("ERR wrong number of arguments"u8);
+        }
+        else
+        {
+            (First, End) = (first, first + ((int)count * step));
+        }
+
+        return End;
+    }
+
+    private int ReadCondition(CommandContext context, int at)
+    {
+        var before = _conditions;
+        if (!_conditions.TryAdd(context[at]))
+        {
+            FailUnknown(context, at);
+        }
+        else if (!before.AreNone && before != _conditions && !context.State.IsReplaying)
+        {
+            // Valkey accepts and logs combinations such as XX GT.
+            context.Fail("ERR Multiple condition flags specified"u8);
+        }
+
+        return at + 1;
+    }
+
+    private int ReadOption(CommandContext context, FieldCommand command, int at)
+    {
+        var isSet = command == FieldCommand.Set;
+        var unit = ExpiryWords.UnitOf(context, at);
+        if (unit != ExpiryUnit.None || context.Is(at, isSet ? "KEEPTTL"u8 : "PERSIST"u8))
+        {
+            return ReadExpiry(context, isSet, unit, at);
+        }
+
+        if (isSet && (context.Is(at, "FNX"u8) || context.Is(at, "FXX"u8)))
+        {
+            if (FieldsMustExist is not null)
+            {
+                context.Fail("ERR Only one of FXX or FNX arguments can be specified"u8);
+            }
+
+            FieldsMustExist = context.Is(at, "FXX"u8);
+        }
+        else if (isSet && (context.Is(at, "NX"u8) || context.Is(at, "XX"u8)))
+        {
+            if (KeyMustExist == context.Is(at, "NX"u8))
+            {
+                context.Fail(Errors.Syntax);
+            }
+
+            KeyMustExist = context.Is(at, "XX"u8);
+        }
+        else
+        {
+            FailUnknown(context, at);
+        }
+
+        return at + 1;
+    }
+
+    private int ReadExpiry(CommandContext context, bool isSet, ExpiryUnit unit, int at)
+    {
+        if (EndsAt is not null || KeepsExpiry || Persists)
+        {
+            context.Fail($"ERR Only one of EX, PX, EXAT, PXAT or {(isSet ? "KEEPTTL" : "PERSIST")} arguments can be specified");
+        }
+        else if (unit == ExpiryUnit.None)
+        {
+            (KeepsExpiry, Persists) = (isSet, !isSet);
+            return at + 1;
+        }
+        else if (at + 1 == context.Count)
+        {
+            context.Fail("ERR missing expire time"u8);
+        }
+        else if (TryReadTime(context, at + 1, unit, out var endsAt))
+        {
+            EndsAt = endsAt;
+        }
+
+        return at + 2;
+    }
+}

@@ -1,0 +1,89 @@
+using System.Text;
+using RaftNode.Commands;
+using RaftNode.Server.Sessions;
+
+namespace RaftNode.Server.Features.Clients;
+
+/// <summary>The subcommands of CLIENT that set an option of the caller's connection.</summary>
+internal static class ClientOptionCommands
+{
+    private const CommandFlags Flags = CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale;
+
+    public static IEnumerable<Command> Rows { get; } =
+    [
+        new("client|capa", -3, Flags | CommandFlags.AllowBusy, KeySpecification.None, SetCapabilities)
+        {
+            Summary = "Announce the capabilities of the client", Since = "8.0.0", Complexity = "O(1)",
+            Arguments = "capability...",
+            Difference = "is a Valkey command. `redirect` is shown by CLIENT LIST, but the server never replies with `REDIRECT`.",
+        },
+        new("client|no-evict", 3, Flags | CommandFlags.Admin, KeySpecification.None,
+            static context => Switch(context, isOn => OptionsOf(context).IsNeverEvicted = isOn))
+        {
+            Summary = "Set client eviction mode for the current connection", Since = "7.0.0", Complexity = "O(1)",
+            Arguments = "(ON | OFF)",
+        },
+        new("client|no-touch", 3, Flags, KeySpecification.None,
+            static context => Switch(context, context.SetNoTouch))
+        {
+            Summary = "Choose whether the connection's commands update the LRU and LFU data of keys", Since = "7.2.0", Complexity = "O(1)",
+            Arguments = "(ON | OFF)",
+            Difference = "doesn't apply to commands that a Raft follower forwards to the leader.",
+        },
+        new("client|setinfo", 4, Flags, KeySpecification.None, SetInfo)
+        {
+            Summary = "Set the name or version of the client library", Since = "7.2.0", Complexity = "O(1)",
+            Arguments = "(LIB-NAME libname | LIB-VER libver)",
+            Tips = ["request_policy:all_nodes", "response_policy:all_succeeded"],
+            Difference = $"a value has at most {ClientNames.MaxBytes} bytes",
+        },
+    ];
+
+    private static ClientOptions OptionsOf(CommandContext context) => ((Session)context.Client).Kept<ClientOptions>();
+
+    private static void Switch(CommandContext context, Action<bool> set)
+    {
+        if (!context.Is(2, "ON"u8) && !context.Is(2, "OFF"u8))
+        {
+            context.Fail(Errors.Syntax);
+            return;
+        }
+
+        set(context.Is(2, "ON"u8));
+        context.Reply.WriteOk();
+    }
+
+    /// <summary>Unknown capabilities are ignored, as in Valkey.</summary>
+    private static void SetCapabilities(CommandContext context)
+    {
+        if (Enumerable.Range(2, context.Count - 2).Any(i => context.Is(i, "redirect"u8)))
+        {
+            OptionsOf(context).Capabilities = ClientOptions.RedirectCapability;
+        }
+
+        context.Reply.WriteOk();
+    }
+
+    private static void SetInfo(CommandContext context)
+    {
+        var (attribute, isName) = (Errors.Repeated(context[2]), context.Is(2, "LIB-NAME"u8));
+        if (!isName && !context.Is(2, "LIB-VER"u8))
+        {
+            context.Fail($"ERR Unrecognized option '{attribute}'");
+        }
+        else if (context[3].Length > ClientNames.MaxBytes)
+        {
+            context.Fail($"ERR {attribute} cannot be longer than {ClientNames.MaxBytes} bytes.");
+        }
+        else if (!ClientNames.ProblemOf(context[3]).IsEmpty)
+        {
+            context.Fail($"ERR {attribute} cannot contain spaces, newlines or special characters.");
+        }
+        else
+        {
+            var (options, value) = (OptionsOf(context), Encoding.ASCII.GetString(context[3]));
+            (options.LibraryName, options.LibraryVersion) = isName ? (value, options.LibraryVersion) : (options.LibraryName, value);
+            context.Reply.WriteOk();
+        }
+    }
+}

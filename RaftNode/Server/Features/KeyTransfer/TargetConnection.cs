@@ -1,0 +1,138 @@
+using System.Net;
+using System.Text;
+using RaftNode.Network;
+using RaftNode.Network.Tls;
+using RaftNode.Network.Tls.Engines;
+
+namespace RaftNode.Server.Features.KeyTransfer;
+
+/// <summary>A blocking connection to the target of MIGRATE. Every failure and timeout is an <see cref="IOException"/>.</summary>
+/// <param name="server">Provides the network, the clock and the TLS settings.</param>
+/// <param name="silence">The longest wait for the target to make progress.</param>
+/// <param name="total">The limit for the whole transfer, or null for none.</param>
+internal sealed class TargetConnection(ServerContext server, TimeSpan silence, TimeSpan? total) : IDisposable
+{
+    private const int Token = 1;
+
+    /// <summary>The maximum length of a reply. The target sends only status and error lines.</summary>
+    private const int MaxReplyBytes = 4096;
+
+    private readonly TlsPoller _poller = new(server.Machine.Network.CreatePoller());
+    private readonly long _startedAt = server.Time.GetTimestamp();
+    private readonly byte[] _input = new byte[MaxReplyBytes];
+    private INetworkSocket? _socket;
+    private int _inputLength;
+
+    /// <summary>Connects to the first address of the host that accepts. As in Redis, <c>tls-cluster</c> turns on TLS.</summary>
+    public void Connect(string host, int port)
+    {
+        var tls = server.Settings.Tls.Cluster ? server.Settings.TlsContext ?? throw new IOException("tls-cluster needs tls-port") : null;
+        var failure = "";
+        foreach (var address in Resolve(host).OrderBy(address => address.AddressFamily))
+        {
+            Close();
+            var socket = server.Machine.Network.Connecting(new IPEndPoint(address, port));
+            _socket = tls is null ? socket : new TlsSocket(socket, tls, TlsRole.DialsSource, host);
+            _poller.Add(_socket, Token);
+            Await(Readiness.Write);
+            if (_socket.ConnectProblem() is not { } problem)
+            {
+                return;
+            }
+
+            failure = problem.Message;
+        }
+
+        throw new IOException($"can't connect: {failure}");
+    }
+
+    public void Send(ReadOnlySpan<byte> bytes)
+    {
+        while (!bytes.IsEmpty)
+        {
+            Await(Readiness.Write);
+            var sent = _socket!.Send(bytes);
+            bytes = sent >= 0 ? bytes[sent..] : throw Closed();
+        }
+    }
+
+    /// <summary>Reads one reply. Returns null for <c>+OK</c>, or the text of an error.</summary>
+    public string? ReadError()
+    {
+        int length;
+        while ((length = _input.AsSpan(0, _inputLength).IndexOf("\r\n"u8)) < 0 && _inputLength < _input.Length)
+        {
+            Await(Readiness.Read);
+            var received = _socket!.Receive(_input.AsSpan(_inputLength));
+            _inputLength += received != 0 ? Math.Max(0, received) : throw Closed();
+        }
+
+        var line = Encoding.Latin1.GetString(_input, 0, Math.Max(0, length));
+        if (line is not ("+OK" or ['-', ..]))
+        {
+            throw new IOException("the reply is neither OK nor an error");
+        }
+
+        _input.AsSpan((length + 2).._inputLength).CopyTo(_input);
+        _inputLength -= length + 2;
+        return line == "+OK" ? null : line[1..];
+    }
+
+    public void Dispose()
+    {
+        Close();
+        _poller.Dispose();
+    }
+
+    private IPAddress[] Resolve(string host)
+    {
+        using var resolver = new NameResolver(_poller.Wake);
+        var (addresses, since) = (resolver.Resolve(host), server.Time.GetTimestamp());
+        while (!addresses.IsCompleted)
+        {
+            Wait(since);
+        }
+
+        return addresses is { IsCompletedSuccessfully: true, Result: [_, ..] found }
+            ? found
+            : throw new IOException(NameResolver.ProblemOf(addresses));
+    }
+
+    private void Await(Readiness readiness)
+    {
+        _poller.Watch(_socket!, Token, readiness);
+        var since = server.Time.GetTimestamp();
+        while (Wait(since) == 0)
+        {
+        }
+    }
+
+    /// <summary>Waits for the poller once, and returns the number of ready sockets.</summary>
+    private int Wait(long silentSince)
+    {
+        var left = silence - server.Time.GetElapsedTime(silentSince);
+        var totalLeft = total - server.Time.GetElapsedTime(_startedAt) ?? left;
+        if (left <= TimeSpan.Zero || totalLeft <= TimeSpan.Zero)
+        {
+            throw new IOException(left <= TimeSpan.Zero
+                ? $"no progress for {silence.TotalMilliseconds:F0} ms"
+                : "the transfer would block the Raft leader for too long. Move fewer keys at a time, or raise raft.election-timeout");
+        }
+
+        // The TLS poller keeps half of the room for its own reports.
+        Span<(int Token, Readiness Readiness)> ready = stackalloc (int, Readiness)[4];
+        return _poller.Wait(ready, (int)Math.Ceiling(Math.Min(left.TotalMilliseconds, totalLeft.TotalMilliseconds)));
+    }
+
+    private IOException Closed() => new(_socket!.TlsProblem ?? "the target closed the connection");
+
+    private void Close()
+    {
+        if (_socket is not null)
+        {
+            _poller.Remove(_socket, Token);
+            _socket.Dispose();
+            _socket = null;
+        }
+    }
+}

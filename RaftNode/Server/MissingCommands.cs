@@ -1,0 +1,38 @@
+namespace RaftNode.Server;
+
+/// <summary>
+/// The commands and options of Redis 8.8 and Valkey 9.1 that this server doesn't have, for <see cref="CommandDocument"/>. A conformance
+/// test compares the list with the definitions recorded from those servers.
+/// </summary>
+internal static class MissingCommands
+{
+    /// <summary>A command name includes its subcommands. A trailing <c>*</c> matches any rest of a name.</summary>
+    public static IReadOnlyList<(string Area, string[] Names)> All { get; } =
+    [
+        ("Modules, such as JSON, search and time series", ["MODULE"]),
+        ("Vector sets", ["V*"]),
+        ("Arrays", ["AR*"]),
+        (
+            "Streams",
+            [
+                "XACKDEL", "XDELEX", "XNACK", "XCFGSET", "XIDMPRECORD", "XREADGROUP CLAIM", "XADD IDMP*", "XADD KEEPREF", "XADD DELREF",
+                "XADD ACKED", "XTRIM KEEPREF", "XTRIM DELREF", "XTRIM ACKED",
+            ]),
+        ("Diagnostics", ["HOTKEYS", "COMMANDLOG", "SCRIPT DEBUG"]),
+        (
+            "Cluster administration and slot migration",
+            [
+                "ASKING", "RESTORE-ASKING", "TRIMSLOTS", "CLUSTERSCAN", "CLUSTER ADDSLOTS*", "CLUSTER BUMPEPOCH",
+                "CLUSTER CANCELSLOTMIGRATIONS", "CLUSTER COUNT-FAILURE-REPORTS", "CLUSTER DELSLOTS*", "CLUSTER FAILOVER",
+                "CLUSTER FLUSHSLOT*", "CLUSTER FORGET", "CLUSTER GETSLOTMIGRATIONS", "CLUSTER LINKS", "CLUSTER MEET",
+                "CLUSTER MIGRATESLOTS", "CLUSTER MIGRATION", "CLUSTER MYSHARDID", "CLUSTER REPLICATE", "CLUSTER RESET",
+                "CLUSTER SAVECONFIG", "CLUSTER SET-CONFIG-EPOCH", "CLUSTER SETSLOT", "CLUSTER SLOT-STATS", "CLUSTER SYNCSLOTS",
+            ]),
+        (
+            "Valkey only",
+            [
+                "BGSAVE CANCEL", "CLIENT IMPORT-SOURCE", "GEOSEARCH BYPOLYGON", "GEOSEARCHSTORE BYPOLYGON", "SHUTDOWN FAILOVER",
+                "SHUTDOWN SAFE",
+            ]),
+    ];
+}
