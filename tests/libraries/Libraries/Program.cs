@@ -2,9 +2,9 @@ using Libraries;
 using Libraries.DotNet;
 
 // Uses libraries that keep something in Redis against RaftNode, and prints what became of it as a table.
-//   Libraries FOLDER [NAME...]    FOLDER has the programs in other languages; all libraries unless some are named
+//   Libraries FOLDER [NAME...]    FOLDER has the programs in other languages, or is one; all libraries unless some are named
 var programs = await Programs.FindAsync(args[0]);
-Library[] libraries = [.. Caches.All, .. Web.All, .. Locks.All, .. Work.All, RestrictedUser.Library, .. programs];
+Library[] libraries = [.. Caches.All, .. Web.All, .. Locks.All, .. Work.All, NewerCalls.Library, RestrictedUser.Library, .. programs];
 var named = args[1..];
 var (passed, failed) = (0, 0);
 

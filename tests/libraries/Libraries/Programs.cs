@@ -14,13 +14,12 @@ internal static class Programs
     /// <summary>Longer than any of them takes on a busy machine.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
 
-    public static async Task<IReadOnlyList<Library>> FindAsync(string folder)
+    public static async Task<IReadOnlyList<Library>> FindAsync(string path)
     {
         var libraries = new List<Library>();
         foreach (var (extension, command) in Languages)
         {
-            foreach (var file in Directory.EnumerateFiles(folder, $"*{extension}", SearchOption.AllDirectories)
-                .Where(file => !file.Contains("node_modules", StringComparison.Ordinal) && !Path.GetFileName(file).StartsWith('_')).Order(StringComparer.Ordinal))
+            foreach (var file in FilesOf(path).Where(file => file.EndsWith(extension, StringComparison.Ordinal)))
             {
                 var words = (await RunAsync(command, file, "--version", place: null)).Split();
                 libraries.Add(new Library(words[0], words[1], place => RunAsync(command, file, "", place))
@@ -32,6 +31,13 @@ internal static class Programs
 
         return libraries;
     }
+
+    /// <summary>Returns the file itself, or the files in a directory whose names don't start with an underscore.</summary>
+    private static IEnumerable<string> FilesOf(string path) => File.Exists(path)
+        ? [path]
+        : Directory.EnumerateFiles(path, "*", SearchOption.AllDirectories)
+            .Where(file => !file.Contains("node_modules", StringComparison.Ordinal) && !Path.GetFileName(file).StartsWith('_'))
+            .Order(StringComparer.Ordinal);
 
     private static async Task<string> RunAsync(string command, string file, string argument, Place? place)
     {
