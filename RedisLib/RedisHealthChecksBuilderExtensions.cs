@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using RedisLib.Rejections;
 
 namespace RedisLib;
 
@@ -11,7 +12,7 @@ public static class RedisHealthChecksBuilderExtensions
 
     /// <summary>
     /// Adds a check of the topology behind the <see cref="IRedisConnection"/> with this key: unhealthy when it cannot serve its mode,
-    /// degraded when it serves and lacks a node.
+    /// degraded when it lacks a node or rejects the commands of a cache or of the locks on this connection.
     /// </summary>
     /// <param name="builder">The application's checks.</param>
     /// <param name="connectionName">The key that it is registered under.</param>
@@ -23,7 +24,10 @@ public static class RedisHealthChecksBuilderExtensions
         ArgumentException.ThrowIfNullOrEmpty(connectionName);
         return builder.Add(new HealthCheckRegistration(
             checkName ?? connectionName,
-            services => new RedisHealthCheck(services.GetRequiredKeyedService<IRedisConnection>(connectionName)),
+            services => new RedisHealthCheck(
+                services.GetRequiredKeyedService<IRedisConnection>(connectionName),
+                services.GetKeyedService<RejectedCommands>(connectionName),
+                services.GetKeyedServices<CommandProbe>(connectionName)),
             HealthStatus.Unhealthy,
             tags: null,
             Timeout));

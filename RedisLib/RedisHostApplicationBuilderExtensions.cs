@@ -1,14 +1,18 @@
 using Microsoft.AspNetCore.OutputCaching;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
+using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Options;
 using RedisLib.Caching;
 using RedisLib.Caching.Hybrid;
 using RedisLib.Locks;
 using RedisLib.Migrating;
+using RedisLib.Rejections;
 using RedisLib.Routing;
 
 namespace RedisLib;
@@ -35,8 +39,10 @@ public static class RedisHostApplicationBuilderExtensions
         this IHostApplicationBuilder builder, string connectionName, string instanceName = "")
     {
         ArgumentNullException.ThrowIfNull(instanceName);
-        builder.AddConnection(connectionName).AddSingleton<IDistributedCache>(
-            services => new RedisDistributedCache(services.Connection(connectionName), instanceName, services.Clock()));
+        builder.AddConnection(connectionName).AddSingleton<IDistributedCache>(services => new RedisDistributedCache(
+            services.Observed(connectionName, "The distributed cache", static (_, error) => RedisDistributedCache.LacksOptions(error)),
+            instanceName,
+            services.Clock()));
         builder.Services.AddKeyedSingleton(connectionName, new CacheInstance(instanceName));
         return builder;
     }
@@ -68,8 +74,15 @@ public static class RedisHostApplicationBuilderExtensions
             });
         }
 
-        builder.Services.Replace(ServiceDescriptor.Singleton<HybridCache>(
-            services => new RedisHybridCache(services.Connection(connectionKey), instanceName, services.Clock(), services)));
+        builder.Services.TryAddSingleton(
+            services => new HeldEntries(services.GetRequiredService<IOptions<MemoryCacheOptions>>().Value.Clock));
+        builder.Services.Replace(ServiceDescriptor.Singleton<HybridCache>(services => ContextOverload.CreateCache(
+            new ObservedConnection(services.Connection(connectionKey), nameof(HybridCache), services.Rejected(connectionName)),
+            instanceName,
+            services.Clock(),
+            services)));
+        builder.Services.AddKeyedSingleton(connectionName, (services, _) =>
+            new CommandProbe(services.Observed(connectionName, nameof(HybridCache)), EntryStore.ScriptProbe(instanceName)));
         builder.Services.AddKeyedSingleton(connectionName, new CacheInstance(instanceName));
         return builder;
     }
@@ -80,8 +93,10 @@ public static class RedisHostApplicationBuilderExtensions
         this IHostApplicationBuilder builder, string connectionName, string instanceName = "")
     {
         ArgumentNullException.ThrowIfNull(instanceName);
-        builder.AddConnection(connectionName).AddOutputCache().AddSingleton<IOutputCacheStore>(
-            services => new RedisOutputCacheStore(services.Connection(connectionName), instanceName, services.Clock()));
+        builder.AddConnection(connectionName).AddOutputCache().AddSingleton<IOutputCacheStore>(services => new RedisOutputCacheStore(
+            services.Observed(connectionName, "The output cache", static (command, _) => command == ServerClock.Time),
+            instanceName,
+            services.Clock()));
         builder.Services.AddKeyedSingleton(connectionName, new CacheInstance(instanceName));
         return builder;
     }
@@ -101,7 +116,8 @@ public static class RedisHostApplicationBuilderExtensions
     public static IHostApplicationBuilder AddRedisLocks(this IHostApplicationBuilder builder, string connectionName, string instanceName)
     {
         ArgumentNullException.ThrowIfNull(instanceName);
-        builder.AddConnection(connectionName).AddSingleton(services => new RedisLocks(services.Connection(connectionName), services.Clock())
+        builder.AddConnection(connectionName).AddSingleton(services => new RedisLocks(
+            services.Observed(connectionName, nameof(RedisLocks), static (_, error) => LockClaim.IsKeyDenied(error)), services.Clock())
         {
             InstanceName = instanceName,
             Logger = services.GetService<ILogger<RedisLocks>>(),
@@ -112,6 +128,14 @@ public static class RedisHostApplicationBuilderExtensions
 
     private static IRedisConnection Connection(this IServiceProvider services, object key) =>
         services.GetRequiredKeyedService<IRedisConnection>(key);
+
+    private static RejectedCommands Rejected(this IServiceProvider services, string name) =>
+        services.GetRequiredKeyedService<RejectedCommands>(name);
+
+    /// <summary>Returns the shared connection for one feature, whose rejected commands are logged and degrade the health check.</summary>
+    private static ObservedConnection Observed(
+        this IServiceProvider services, string name, string feature, Func<RedisCommand, RedisServerException, bool>? isExpected = null) =>
+        new(services.Connection(name), feature, services.Rejected(name), isExpected);
 
     private static TimeProvider Clock(this IServiceProvider services) => services.GetService<TimeProvider>() ?? TimeProvider.System;
 
@@ -131,6 +155,8 @@ public static class RedisHostApplicationBuilderExtensions
         services.TryAddKeyedSingleton(name, (provider, _) => provider.GetService<IRedisConnection>() is { } own && own.Name == name
             ? own
             : RedisConnection.Create(options, provider.GetService<ILoggerFactory>()));
+        services.AddKeyedSingleton(name, (provider, _) => new RejectedCommands(
+            name, provider.Clock(), provider.GetService<ILogger<RejectedCommands>>() ?? NullLogger<RejectedCommands>.Instance));
         services.AddHealthChecks().AddRedisConnection(name, $"RedisLib_{name}");
         return services;
     }

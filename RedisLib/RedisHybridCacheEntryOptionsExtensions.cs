@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Caching.Hybrid;
+using RedisLib.Caching.Hybrid;
 
 namespace RedisLib;
 
@@ -19,12 +20,7 @@ public static class RedisHybridCacheEntryOptionsExtensions
     {
         ArgumentNullException.ThrowIfNull(options);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(slidingExpiration, TimeSpan.Zero);
-        var copy = new HybridCacheEntryOptions
-        {
-            Expiration = options.Expiration,
-            LocalCacheExpiration = options.LocalCacheExpiration,
-            Flags = options.Flags,
-        };
+        var copy = Version11.CreateOptions(options.Expiration, options.LocalCacheExpiration, options.Flags, Version11.LocalSizeOf(options));
         SlidingTimes.Add(copy, new(slidingExpiration));
         return copy;
     }

@@ -33,6 +33,10 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
     /// <summary>Whether the servers are older than Redis 7, and have no <c>PEXPIRE ... GT</c>.</summary>
     private volatile bool _lacksExpiryOptions;
 
+    /// <summary>Whether an error means that the server has no <c>PEXPIRE ... GT</c>. The cache then does without the option.</summary>
+    public static bool LacksOptions(RedisServerException error) =>
+        error.ServerMessage.StartsWith("ERR wrong number", StringComparison.Ordinal);
+
     public byte[]? Get(string key) => GetAsync(key).GetAwaiter().GetResult();
 
     public async Task<byte[]?> GetAsync(string key, CancellationToken token = default) =>
@@ -147,7 +151,7 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
         {
             await RaiseExpiryAsync(redisKey, remaining, token).ConfigureAwait(false);
         }
-        catch (RedisServerException refusal) when (refusal.ServerMessage.StartsWith("ERR wrong number", StringComparison.Ordinal))
+        catch (RedisServerException refusal) when (LacksOptions(refusal))
         {
             _lacksExpiryOptions = true;
             await RaiseExpiryAsync(redisKey, remaining, token).ConfigureAwait(false);

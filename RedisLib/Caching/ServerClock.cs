@@ -8,9 +8,10 @@ internal sealed class ServerClock(IRedisConnection connection, TimeProvider cloc
     /// <summary>The age at which a reading is renewed: clocks drift by milliseconds meanwhile, and the master may have changed.</summary>
     private static readonly TimeSpan ReadingLife = TimeSpan.FromMinutes(1);
 
-    private static readonly RedisCommand Time = RedisCommand.Create("TIME");
-
     private Reading? _last;
+
+    /// <summary>The command that reads the clock. Redis may reject it without harm.</summary>
+    public static RedisCommand Time { get; } = RedisCommand.Create("TIME");
 
     /// <summary>Returns the present time, to a second.</summary>
     public async ValueTask<DateTimeOffset> NowAsync(CancellationToken cancellationToken)

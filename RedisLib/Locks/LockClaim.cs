@@ -91,7 +91,7 @@ internal sealed class LockClaim
         (await Task.WhenAll(_keys.Select(key => key.IsTakenAsync(cancellationToken))).ConfigureAwait(false)).Contains(true);
 
     /// <summary>A denied command is NOPERM too, and is no reason to do without a key.</summary>
-    private static bool IsKeyDenied(RedisServerException refusal) =>
+    public static bool IsKeyDenied(RedisServerException refusal) =>
         refusal.Code == "NOPERM" && !refusal.ServerMessage.Contains("permissions to run", StringComparison.Ordinal);
 
     /// <summary>Brings the counters of all keys up to the greatest token, so that the next owner of any key gets a greater one.</summary>

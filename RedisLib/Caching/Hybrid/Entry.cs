@@ -18,6 +18,9 @@ internal sealed class Entry(string id, string kind, TagVersion[] tags, byte[] da
     private const string ValueKind = "value1";
     private const string NullKind = "null1";
 
+    /// <summary>The kind of a private entry that has only <see cref="SharedValue"/>. It is never stored in Redis.</summary>
+    private const string ObjectKind = "object";
+
     public string Id => id;
 
     public string Kind => kind;
@@ -34,8 +37,11 @@ internal sealed class Entry(string id, string kind, TagVersion[] tags, byte[] da
 
     public bool IsNull => kind == NullKind;
 
-    /// <summary>The deserialized value, if its type lets all callers share one object.</summary>
+    /// <summary>The original or deserialized value, if its type lets all callers share one object.</summary>
     public object? SharedValue { get; set; }
+
+    /// <summary>Whether this near cache copy has been passed to <see cref="HeldEntries"/>.</summary>
+    public bool IsHeld { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>The timestamp at which a server last answered with this entry.</summary>
     public long ReadAt { get; set; }
@@ -48,6 +54,8 @@ internal sealed class Entry(string id, string kind, TagVersion[] tags, byte[] da
     public static Entry NewClaim() => new(NewId(), ClaimKind, [], []);
 
     public static Entry NewValue(byte[]? data) => new(NewId(), data is null ? NullKind : ValueKind, [], data ?? []);
+
+    public static Entry NewObject() => new(NewId(), ObjectKind, [], []);
 
     /// <summary>Reads the values of <see cref="Fields"/>.</summary>
     public static Entry Read(IReadOnlyList<RespValue> fields) =>

@@ -9,6 +9,8 @@ internal sealed class EntryStore(IRedisConnection connection, string instanceNam
     /// <summary>The expected id of a write that replaces any entry.</summary>
     public const string AnyId = "*";
 
+    private const string KeyPrefix = "hybrid:";
+
     /// <summary>A repeated write finds its own id, and succeeds again.</summary>
     private const string ReplaceScript = $"""
         local id = redis.call('HGET', KEYS[1], 'id') or ''
@@ -40,6 +42,9 @@ internal sealed class EntryStore(IRedisConnection connection, string instanceNam
 
     /// <summary>The near cache returns the same list until the key changes, so a parsed entry lives as long as its copy there.</summary>
     private readonly ConditionalWeakTable<IReadOnlyList<RespValue>, Entry> _parsed = [];
+
+    /// <summary>A script that changes nothing, and shows whether the user may run scripts. A blank key never has an entry.</summary>
+    public static RedisCommand ScriptProbe(string instanceName) => RedisCommand.Create("EVAL", "return 1", 1, instanceName + KeyPrefix);
 
     /// <summary>Reads an entry through the near cache.</summary>
     public async ValueTask<Entry> ReadNearAsync(string key, CancellationToken token)
@@ -87,7 +92,7 @@ internal sealed class EntryStore(IRedisConnection connection, string instanceNam
 
     private static long Milliseconds(TimeSpan time) => (long)Math.Ceiling(time.TotalMilliseconds);
 
-    private string KeyOf(string key) => string.Concat(instanceName, "hybrid:", key);
+    private string KeyOf(string key) => string.Concat(instanceName, KeyPrefix, key);
 
     private async Task RenewAsync(string storedKey, Entry entry)
     {

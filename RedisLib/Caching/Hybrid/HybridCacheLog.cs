@@ -19,4 +19,11 @@ internal static partial class HybridCacheLog
 
     [LoggerMessage(454, LogLevel.Warning, "An entry cannot be read as {Type}, and counts as missing. Give each type its own keys.")]
     public static partial void NotDeserialized(ILogger logger, Type type, Exception exception);
+
+    [LoggerMessage(455, LogLevel.Error, "A key has an unpaired surrogate, so its value is cached only on this instance.")]
+    public static partial void KeyMalformed(ILogger logger);
+
+    [LoggerMessage(
+        456, LogLevel.Warning, "{Topology} isn't responding. Until it does, changes by other instances don't reach local-only entries.")]
+    public static partial void LocalEntriesUnchecked(ILogger logger, string topology);
 }

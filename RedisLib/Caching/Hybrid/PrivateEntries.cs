@@ -2,45 +2,133 @@ using Microsoft.Extensions.Caching.Memory;
 
 namespace RedisLib.Caching.Hybrid;
 
-/// <summary>The entries whose flags keep them from the servers. They are in the application's memory cache, within its limits.</summary>
-internal sealed class PrivateEntries(IMemoryCache memory)
+/// <summary>
+/// The entries written with <c>DisableDistributedCacheWrite</c>, stored in the app's memory cache. Changes by other instances invalidate
+/// them through tags in Redis. While Redis is down, they are served without that check.
+/// </summary>
+internal sealed class PrivateEntries(IMemoryCache memory, TagStore tags, OptionalCalls server)
 {
     private readonly Lock _lock = new();
+    private readonly LocalTags _localTags = new();
 
-    /// <summary>Most applications have no such entries, and save the look-up.</summary>
-    private volatile bool _isUsed;
+    /// <summary>Whether this cache has ever needed a private entry. Most apps have none, and skip the lookup.</summary>
+    public bool IsUsed { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
-    public Entry? Find(string key) => _isUsed ? memory.Get<Entry>((this, key)) : null;
+    /// <summary>Records the state of a key and its tags. Call this before computing the value.</summary>
+    public Snapshot TakeSnapshot(string key, string[] tagKeys, TimeSpan tagLife)
+    {
+        string[] keys = [.. tagKeys, tags.PrivateKeyOf(key)];
+        LocalTag[] local;
+        lock (_lock)
+        {
+            IsUsed = true;
+            local = Array.ConvertAll(keys, _localTags.Get);
+        }
 
-    /// <summary>Stores an entry, unless one other than the expected has been stored meanwhile.</summary>
-    public void Replace(string key, Entry? expected, Entry entry, TimeSpan life)
+        return new(keys, local[..^1], local[^1], server.StartAsync(() => tags.KeepAsync(keys, tagLife, CancellationToken.None)));
+    }
+
+    /// <summary>Returns the entry of a key, or null if it is missing or invalid.</summary>
+    public async ValueTask<Entry?> FindAsync(string key, bool mayBeLocal, CancellationToken token)
+    {
+        if (!IsUsed || memory.Get<Stored>((this, key)) is not { } stored)
+        {
+            return null;
+        }
+
+        if (!stored.Snapshot.HasRemovedTag && (server.IsServerDown
+            || await server.WaitAsync(IsCurrentAsync(stored.Snapshot, mayBeLocal), token).ConfigureAwait(false) is not (true, false)))
+        {
+            return stored.Entry;
+        }
+
+        lock (_lock)
+        {
+            // Otherwise the invalid entry would be served again during an outage.
+            if (ReferenceEquals(memory.Get((this, key)), stored))
+            {
+                memory.Remove((this, key));
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Stores a computed entry, unless this process has set or removed the key since the snapshot.</summary>
+    public bool TrySet(string key, Entry entry, Snapshot snapshot, EntryPolicy policy)
     {
         lock (_lock)
         {
-            if (Find(key) is not { } present || present == expected)
+            if (snapshot.Key.IsRemoved)
             {
-                Set(key, entry, life);
+                return false;
+            }
+
+            Set(key, entry, snapshot, policy);
+            return true;
+        }
+    }
+
+    public void Set(string key, Entry entry, Snapshot snapshot, EntryPolicy policy)
+    {
+        lock (_lock)
+        {
+            Remove(key);
+            if (policy.WritesLocal)
+            {
+                memory.Set((this, key), new Stored(entry, snapshot), new MemoryCacheEntryOptions
+                {
+                    AbsoluteExpirationRelativeToNow = policy.LocalExpiration,
+                    SlidingExpiration = policy.Sliding > TimeSpan.Zero ? policy.Sliding : null,
+                    Size = policy.LocalSize ?? entry.Data.Length,
+                });
             }
         }
     }
 
-    public void Set(string key, Entry entry, TimeSpan life)
+    /// <summary>Removes the entry of a key in this process, and discards the results of its computations in progress.</summary>
+    public void Remove(string key)
     {
-        lock (_lock)
+        if (IsUsed)
         {
-            _isUsed = true;
-            if (life > TimeSpan.Zero)
+            lock (_lock)
             {
-                var options = new MemoryCacheEntryOptions { AbsoluteExpirationRelativeToNow = life, Size = entry.Data.Length };
-                options.SlidingExpiration = entry.Sliding > TimeSpan.Zero ? entry.Sliding : null;
-                memory.Set((this, key), entry, options);
-            }
-            else
-            {
-                Remove(key);
+                _localTags.Remove(tags.PrivateKeyOf(key));
+                memory.Remove((this, key));
             }
         }
     }
 
-    public void Remove(string key) => memory.Remove((this, key));
+    /// <summary>Invalidates the entries of a tag in this process.</summary>
+    public void RemoveTag(string tagKey)
+    {
+        lock (_lock)
+        {
+            _localTags.Remove(tagKey);
+        }
+    }
+
+    private async ValueTask<bool> IsCurrentAsync(Snapshot snapshot, bool mayBeLocal)
+    {
+        if (await snapshot.Versions.ConfigureAwait(false) is (true, var versions))
+        {
+            return await tags.AreCurrentAsync(versions, mayBeLocal, CancellationToken.None).ConfigureAwait(false);
+        }
+
+        // The entry was stored without versions, so it may have missed changes. Replace it once Redis accepts tags again.
+        await tags.KeepAsync(snapshot.TagKeys, Claim.Lease, CancellationToken.None).ConfigureAwait(false);
+        return false;
+    }
+
+    /// <summary>The state of a key and its tags before a computation.</summary>
+    /// <param name="TagKeys">The Redis keys of the tags, including the tag that each change of the key removes.</param>
+    /// <param name="Tags">The tags in this process.</param>
+    /// <param name="Key">The tag that each change of the key in this process removes.</param>
+    /// <param name="Versions">The versions of the tags in Redis. The result is missing if Redis didn't provide them.</param>
+    internal sealed record Snapshot(string[] TagKeys, LocalTag[] Tags, LocalTag Key, Task<Lookup<TagVersion[]>> Versions)
+    {
+        public bool HasRemovedTag => Array.Exists(Tags, static tag => tag.IsRemoved);
+    }
+
+    private sealed record Stored(Entry Entry, Snapshot Snapshot);
 }

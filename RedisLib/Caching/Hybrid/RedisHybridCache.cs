@@ -1,3 +1,5 @@
+using System.Buffers;
+using System.Text;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.DependencyInjection;
@@ -8,7 +10,8 @@ using Microsoft.Extensions.Options;
 namespace RedisLib.Caching.Hybrid;
 
 /// <summary>A HybridCache whose first level is the near cache of a connection, so that it is as fresh as that one.</summary>
-internal sealed partial class RedisHybridCache : HybridCache
+/// <remarks>Create it with <see cref="ContextOverload.CreateCache"/>, which derives from this class for version 11.</remarks>
+internal partial class RedisHybridCache : HybridCache
 {
     private readonly string _topology;
     private readonly TimeProvider _clock;
@@ -17,7 +20,9 @@ internal sealed partial class RedisHybridCache : HybridCache
     private readonly Serializers _serializers;
     private readonly EntryStore _entries;
     private readonly TagStore _tags;
+    private readonly OptionalCalls _optional;
     private readonly PrivateEntries _private;
+    private readonly HeldEntries _held;
 
     public RedisHybridCache(IRedisConnection connection, string instanceName, TimeProvider clock, IServiceProvider services)
     {
@@ -28,41 +33,40 @@ internal sealed partial class RedisHybridCache : HybridCache
         _serializers = new(services, _logger);
         _entries = new(connection, instanceName, clock);
         _tags = new(connection, instanceName);
-        _private = new(services.GetRequiredService<IMemoryCache>());
+        var timeout = services.GetRequiredService<IOptions<OptionalCallOptions>>().Value.Timeout;
+        _optional = new(connection, _tags.ReadWildcard, timeout, _logger);
+        _private = new(services.GetRequiredService<IMemoryCache>(), _tags, _optional);
+        _held = services.GetRequiredService<HeldEntries>();
     }
 
-    public override async ValueTask<T> GetOrCreateAsync<TState, T>(
+    public override ValueTask<T> GetOrCreateAsync<TState, T>(
         string key,
         TState state,
         Func<TState, CancellationToken, ValueTask<T>> factory,
         HybridCacheEntryOptions? options = null,
         IEnumerable<string>? tags = null,
-        CancellationToken cancellationToken = default)
+        CancellationToken cancellationToken = default) =>
+        GetOrComputeAsync(key, state, factory, options, tags, context: null, cancellationToken);
+
+    /// <summary>Implements the overload of version 11. <typeparamref name="TContext"/> is <c>HybridCacheEntryContext</c>.</summary>
+    public ValueTask<T> GetOrCreateWithContextAsync<TState, TContext, T>(
+        string key,
+        TState state,
+        Func<TState, TContext, CancellationToken, ValueTask<T>> factory,
+        HybridCacheEntryOptions? options,
+        IEnumerable<string>? tags,
+        CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(factory);
-        cancellationToken.ThrowIfCancellationRequested();
-        var policy = EntryPolicy.Of(options, _options.DefaultEntryOptions);
-        if (!Accepts(key))
-        {
-            return policy.Computes ? await factory(state, cancellationToken).ConfigureAwait(false) : default!;
-        }
-
-        try
-        {
-            if (await FindAsync<T>(key, policy, cancellationToken).ConfigureAwait(false) is (true, var value))
-            {
-                return value;
-            }
-        }
-        catch (RedisException failure)
-        {
-            HybridCacheLog.Bypassed(_logger, _topology, failure.Message);
-            policy = policy.Uncached();
-        }
-
-        return policy.Computes
-            ? await CreateAsync(key, state, factory, policy, _tags.KeysOf(tags), cancellationToken).ConfigureAwait(false)
-            : default!;
+        var context = new FactoryContext(options, _options.DefaultEntryOptions);
+        return GetOrComputeAsync(
+            key,
+            (State: state, Factory: factory, Context: context),
+            static (call, token) => call.Factory(call.State, (TContext)call.Context.Value, token),
+            options,
+            tags,
+            context,
+            cancellationToken);
     }
 
     public override async ValueTask SetAsync<T>(
@@ -72,106 +76,148 @@ internal sealed partial class RedisHybridCache : HybridCache
         IEnumerable<string>? tags = null,
         CancellationToken cancellationToken = default)
     {
-        var policy = EntryPolicy.Of(options, _options.DefaultEntryOptions);
-        if (!Accepts(key) || _serializers.Write(value) is not { } entry || !Accepts(entry))
+        ArgumentNullException.ThrowIfNull(key);
+        var policy = PolicyOf(key, options);
+        if (!policy.WritesShared && !policy.WritesPrivate)
         {
-            // The old value must not outlive its replacement.
-            await RemoveAsync(key, cancellationToken).ConfigureAwait(false);
             return;
         }
 
         var tagKeys = _tags.KeysOf(tags);
-        if (policy.WritesShared)
+        if (!Accepts(key) || _serializers.Write(value, policy) is not { } entry || !Accepts(entry, policy))
+        {
+            // The old value must not outlive its replacement.
+            _private.Remove(key);
+            _held.Remove(key);
+            if (policy.WritesShared)
+            {
+                await RemoveAsync(key, cancellationToken).ConfigureAwait(false);
+            }
+        }
+        else if (policy.WritesShared)
         {
             var versions = await _tags.KeepAsync(tagKeys, policy.TagLife, cancellationToken).ConfigureAwait(false);
+            _held.NoteWrite(key, entry, policy);
             await Task.WhenAll(
                 RemovePrivateAsync(key, cancellationToken),
                 _entries.ReplaceAsync(key, EntryStore.AnyId, entry.With(versions, policy.Sliding), policy.Expiration, cancellationToken))
                 .ConfigureAwait(false);
         }
-
-        if (policy.WritesPrivate)
+        else
         {
-            var versions = await KeepPrivateTagsAsync(key, tagKeys, policy, cancellationToken).ConfigureAwait(false);
-            _private.Set(key, entry.With(versions, policy.Sliding), policy.LocalExpiration);
+            var snapshot = _private.TakeSnapshot(key, tagKeys, policy.TagLife);
+            _private.Set(key, entry, snapshot, policy);
+            _held.Remove(key);
+            await _optional.WaitAsync(snapshot.Versions, cancellationToken).ConfigureAwait(false);
         }
     }
 
     public override ValueTask RemoveAsync(string key, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(key);
-        return new(Task.WhenAll(_entries.RemoveAsync(key, cancellationToken), RemovePrivateAsync(key, cancellationToken)));
+        _held.Remove(key);
+
+        // The key's tag goes first, as in SetAsync: a refresh in progress checks it after taking the key.
+        return new(Task.WhenAll(RemovePrivateAsync(key, cancellationToken), _entries.RemoveAsync(key, cancellationToken)));
     }
 
     public override ValueTask RemoveByTagAsync(string tag, CancellationToken cancellationToken = default)
     {
-        ArgumentNullException.ThrowIfNull(tag);
-        return new(_tags.RemoveAsync(_tags.KeyOf(tag), cancellationToken));
-    }
-
-    /// <summary>Looks for a valid value. It completes at once if the entry and its tags are in memory.</summary>
-    private async ValueTask<Lookup<T>> FindAsync<T>(string key, EntryPolicy policy, CancellationToken token)
-    {
-        if (policy.ReadsPrivate && _private.Find(key) is { } own
-            && await ValueAsync<T>(own, mayBeLocal: true, token).ConfigureAwait(false) is { IsFound: true } found)
-        {
-            return found;
-        }
-
-        if (!policy.ReadsShared)
+        if (tag is null)
         {
             return default;
         }
 
-        var copy = policy.ReadsNear ? await _entries.ReadNearAsync(key, token).ConfigureAwait(false) : null;
-        if (copy is not null && _clock.GetElapsedTime(copy.ReadAt) < policy.LocalExpiration)
-        {
-            _entries.Slide(key, copy);
-            return await ValueAsync<T>(copy, mayBeLocal: true, token).ConfigureAwait(false);
-        }
-
-        var entry = await _entries.ReadAsync(key, token).ConfigureAwait(false);
-        _entries.Slide(key, entry);
-        var lookup = await ValueAsync<T>(entry, mayBeLocal: false, token).ConfigureAwait(false);
-        if (lookup.IsFound && copy?.Id == entry.Id)
-        {
-            copy.ReadAt = _clock.GetTimestamp();
-        }
-
-        return lookup;
+        var tagKey = _tags.KeyOf(tag);
+        _private.RemoveTag(tagKey);
+        return new(_tags.RemoveAsync(tagKey, cancellationToken));
     }
 
-    /// <summary>The tags are read after the entry. A version that is current now was current then, so no snapshot is needed.</summary>
-    private async ValueTask<Lookup<T>> ValueAsync<T>(Entry entry, bool mayBeLocal, CancellationToken token) =>
-        entry.HasValue && await _tags.AreCurrentAsync(entry.Tags, mayBeLocal, token).ConfigureAwait(false)
-            ? _serializers.Read<T>(entry)
-            : default;
+    /// <summary>Whether the text has no unpaired surrogate. UTF-8 replaces those, so different keys would share one Redis key.</summary>
+    private static bool IsValidUnicode(ReadOnlySpan<char> text)
+    {
+        while (text.IndexOfAnyInRange('\uD800', '\uDFFF') is >= 0 and var index)
+        {
+            if (Rune.DecodeFromUtf16(text[index..], out _, out var length) != OperationStatus.Done)
+            {
+                return false;
+            }
 
-    private Task<TagVersion[]> KeepPrivateTagsAsync(string key, string[] tagKeys, EntryPolicy policy, CancellationToken token) =>
-        _tags.KeepAsync([.. tagKeys, _tags.PrivateKeyOf(key)], policy.TagLife, token);
+            text = text[(index + length)..];
+        }
 
-    /// <summary>Ends the private entries of a key on all instances.</summary>
+        return true;
+    }
+
+    private async ValueTask<T> GetOrComputeAsync<TState, T>(
+        string key,
+        TState state,
+        Func<TState, CancellationToken, ValueTask<T>> factory,
+        HybridCacheEntryOptions? options,
+        IEnumerable<string>? tags,
+        FactoryContext? context,
+        CancellationToken token)
+    {
+        ArgumentNullException.ThrowIfNull(factory);
+        token.ThrowIfCancellationRequested();
+        var policy = PolicyOf(key, options);
+        if (!Accepts(key))
+        {
+            return policy.Computes ? await factory(state, token).ConfigureAwait(false) : default!;
+        }
+
+        try
+        {
+            if (await FindAsync<T>(key, policy, token).ConfigureAwait(false) is (true, var value))
+            {
+                return value;
+            }
+        }
+        catch (RedisException failure)
+        {
+            HybridCacheLog.Bypassed(_logger, _topology, failure.Message);
+            policy = policy with { IsOffline = true };
+        }
+
+        return policy.Computes
+            ? await CreateAsync(new(key, _tags.KeysOf(tags), policy, context), state, factory, token).ConfigureAwait(false)
+            : default!;
+    }
+
+    private EntryPolicy PolicyOf(string? key, HybridCacheEntryOptions? options)
+    {
+        var policy = EntryPolicy.Of(options, _options.DefaultEntryOptions);
+        if (IsValidUnicode(key))
+        {
+            return policy;
+        }
+
+        HybridCacheLog.KeyMalformed(_logger);
+        return policy with { IsOffline = true, Flags = policy.Flags | HybridCacheEntryFlags.DisableDistributedCache };
+    }
+
+    /// <summary>Invalidates the private entries of a key on all instances.</summary>
     private Task RemovePrivateAsync(string key, CancellationToken token)
     {
         _private.Remove(key);
         return _tags.RemoveAsync(_tags.PrivateKeyOf(key), token);
     }
 
-    private bool Accepts(string key)
+    private bool Accepts(string? key)
     {
-        ArgumentNullException.ThrowIfNull(key);
         if (string.IsNullOrWhiteSpace(key) || key.Length > _options.MaximumKeyLength)
         {
-            HybridCacheLog.KeyRefused(_logger, key.Length, _options.MaximumKeyLength);
+            HybridCacheLog.KeyRefused(_logger, key?.Length ?? 0, _options.MaximumKeyLength);
             return false;
         }
 
         return true;
     }
 
-    private bool Accepts(Entry entry)
+    /// <summary>Checks the size limit. It doesn't apply to a private immutable value, which is stored as an object.</summary>
+    private bool Accepts(Entry entry, EntryPolicy policy)
     {
-        if (entry.Data.Length > _options.MaximumPayloadBytes)
+        if (entry.Data.Length > _options.MaximumPayloadBytes && (policy.WritesShared || entry.SharedValue is null))
         {
             HybridCacheLog.ValueRefused(_logger, entry.Data.Length, _options.MaximumPayloadBytes);
             return false;

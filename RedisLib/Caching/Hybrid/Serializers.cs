@@ -14,25 +14,25 @@ internal sealed class Serializers(IServiceProvider services, ILogger logger)
 {
     private readonly ConcurrentDictionary<Type, object> _byType = new();
 
-    /// <summary>Returns the entry of a value, or logs why it has none.</summary>
-    public Entry? Write<T>(T value)
+    /// <summary>Returns the entry of a value, or logs why it has none. The entry of an immutable value keeps the object itself.</summary>
+    public Entry? Write<T>(T value, EntryPolicy policy)
     {
         if (value is null)
         {
             return Entry.NewValue(data: null);
         }
 
-        try
+        if (!Traits<T>.IsImmutable)
         {
-            var buffer = new ArrayBufferWriter<byte>();
-            Of<T>().Serialize(value, buffer);
-            return Entry.NewValue(buffer.WrittenSpan.ToArray());
+            return Serialize(value, isRequired: true);
         }
-        catch (Exception exception)
-        {
-            HybridCacheLog.NotSerialized(logger, typeof(T), exception);
-            return null;
-        }
+
+        // An immutable value that stays in this process is serialized only to measure it for the memory cache.
+        var entry = policy.WritesShared
+            ? Serialize(value, isRequired: true)
+            : (policy is { WritesPrivate: true, LocalSize: null } ? Serialize(value, isRequired: false) : null) ?? Entry.NewObject();
+        entry?.SharedValue = new StrongBox<T>(value);
+        return entry;
     }
 
     /// <summary>Reads the value of an entry. Another version of the application may have written it with another type.</summary>
@@ -48,13 +48,18 @@ internal sealed class Serializers(IServiceProvider services, ILogger logger)
             return new(IsFound: true, shared.Value!);
         }
 
+        if (!entry.HasValue)
+        {
+            return default;
+        }
+
         try
         {
             // The framework's serializer of byte[] may return the array that it is given, which belongs to the near cache.
             var value = Of<T>().Deserialize(new ReadOnlySequence<byte>(typeof(T) == typeof(byte[]) ? [.. entry.Data] : entry.Data));
             if (Traits<T>.IsImmutable)
             {
-                entry.SharedValue = new StrongBox<T>(value);
+                entry.SharedValue ??= new StrongBox<T>(value);
             }
 
             return new(IsFound: true, value);
@@ -72,6 +77,25 @@ internal sealed class Serializers(IServiceProvider services, ILogger logger)
             .Select(factory => factory.TryCreateSerializer<T>(out var serializer) ? serializer : null)
             .First(serializer => serializer is not null)!;
 
+    private Entry? Serialize<T>(T value, bool isRequired)
+    {
+        try
+        {
+            var buffer = new ArrayBufferWriter<byte>();
+            Of<T>().Serialize(value, buffer);
+            return Entry.NewValue(buffer.WrittenSpan.ToArray());
+        }
+        catch (Exception exception)
+        {
+            if (isRequired)
+            {
+                HybridCacheLog.NotSerialized(logger, typeof(T), exception);
+            }
+
+            return null;
+        }
+    }
+
     private IHybridCacheSerializer<T> Of<T>() =>
         (IHybridCacheSerializer<T>)_byType.GetOrAdd(typeof(T), static (_, provider) => Find<T>(provider), services);
 
@@ -79,7 +103,8 @@ internal sealed class Serializers(IServiceProvider services, ILogger logger)
     {
         public static readonly bool IsImmutable = typeof(T) == typeof(string)
             || !RuntimeHelpers.IsReferenceOrContainsReferences<T>()
-            || (typeof(T).IsSealed && typeof(T).GetCustomAttribute<ImmutableObjectAttribute>() is { Immutable: true });
+            || ((Nullable.GetUnderlyingType(typeof(T)) ?? typeof(T)) is { IsSealed: true } type
+                && type.GetCustomAttribute<ImmutableObjectAttribute>() is { Immutable: true });
     }
 }
 

@@ -19,6 +19,9 @@ internal sealed class TagStore(IRedisConnection connection, string instanceName)
 
     private static readonly string[] Fields = [VersionField];
 
+    /// <summary>A cheap read that shows whether Redis responds.</summary>
+    public RedisCommand ReadWildcard => ReadVersion(KeyOf(Wildcard));
+
     public string KeyOf(string tag) => $"{instanceName}hybrid-tag:{tag}";
 
     /// <summary>The keys of an entry's tags, the wildcard included.</summary>

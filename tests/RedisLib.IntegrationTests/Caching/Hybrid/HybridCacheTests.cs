@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Microsoft.Extensions.Caching.Hybrid;
 using TestServers;
 using static Microsoft.Extensions.Caching.Hybrid.HybridCacheEntryFlags;
@@ -47,6 +48,36 @@ public abstract class HybridCacheTests(Instances instances)
 
         Assert.Equal("old", await early);
         Assert.Equal("new", await late);
+    }
+
+    [Theory]
+    [InlineData("set")]
+    [InlineData("remove")]
+    [InlineData("tag")]
+    [InlineData("refresh")]
+    public async Task A_refresh_that_began_before_a_change_stores_nothing(string change)
+    {
+        await First.SetAsync(Key, "initial", tags: [Key]);
+        var (refresh, result) = await First.BeginAsync(Key, DisableLocalCacheRead | DisableDistributedCacheRead);
+        Assert.Equal("initial", await Second.GetAsync(Key, "computed", DisableLocalCache));
+        var expected = await ChangeAsync(change);
+
+        result.SetResult("old");
+        await refresh;
+
+        Assert.Equal(expected, await Second.PeekAsync(Key, DisableLocalCache));
+    }
+
+    [Fact]
+    public async Task An_original_object_is_served_until_another_instance_replaces_it()
+    {
+        var original = new Price(1);
+        await First.SetAsync(Key, original);
+        Assert.Same(original, await First.GetAsync(Key, new Price(3)));
+
+        await Second.SetAsync(Key, new Price(2));
+
+        await Eventually.Is(async () => await First.GetAsync(Key, new Price(3), DisableDistributedCacheRead) == new Price(2));
     }
 
     [Fact]
@@ -162,6 +193,9 @@ public abstract class HybridCacheTests(Instances instances)
         });
         return change is "set" or "refresh" ? "new" : null;
     }
+
+    [ImmutableObject(immutable: true)]
+    protected sealed record Price(decimal Amount);
 }
 
 public sealed class SentinelHybridCacheTests(SentinelInstances instances) : HybridCacheTests(instances), IClassFixture<SentinelInstances>;

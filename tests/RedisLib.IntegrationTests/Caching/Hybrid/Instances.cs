@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using RedisLib.Caching.Hybrid;
 using RedisLib.IntegrationTests.Modes;
 using TestServers;
 
@@ -37,6 +38,7 @@ public abstract class Instances(RedisMode mode) : IAsyncLifetime
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         Topology.Configure(builder);
         builder.Configuration["Redis:OperationTimeout"] = builder.Configuration["Redis:CommandTimeout"] = "00:01:00";
+        builder.Services.Configure<OptionalCallOptions>(options => options.Timeout = TimeSpan.FromMinutes(1));
         configure?.Invoke(builder);
         builder.AddRedisHybridCache("cache", "shop:");
         _hosts.Add(builder.Build());

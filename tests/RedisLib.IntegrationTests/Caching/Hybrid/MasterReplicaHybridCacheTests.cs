@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.DependencyInjection;
@@ -254,9 +253,6 @@ public sealed class MasterReplicaHybridCacheTests(MasterReplicaInstances instanc
         static NearCacheStatistics? Statistics(IServiceProvider services) =>
             services.GetRequiredKeyedService<IRedisConnection>("cache").NearCacheStatistics;
     }
-
-    [ImmutableObject(immutable: true)]
-    private sealed record Price(decimal Amount);
 
     private sealed class OneByte : IHybridCacheSerializer<int>
     {

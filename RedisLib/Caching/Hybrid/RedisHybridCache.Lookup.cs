@@ -1,0 +1,98 @@
+namespace RedisLib.Caching.Hybrid;
+
+/// <summary>The lookup of a valid value: first among the private entries, then in the near cache, then in Redis.</summary>
+internal partial class RedisHybridCache
+{
+    /// <summary>Looks for a valid value. It completes synchronously if the entry and its tags are in memory.</summary>
+    private ValueTask<Lookup<T>> FindAsync<T>(string key, EntryPolicy policy, CancellationToken token) =>
+        policy.ReadsShared && !(policy.ReadsLocal && _private.IsUsed)
+            ? FindSharedAsync<T>(key, policy, token)
+            : FindLocalFirstAsync<T>(key, policy, token);
+
+    private async ValueTask<Lookup<T>> FindLocalFirstAsync<T>(string key, EntryPolicy policy, CancellationToken token)
+    {
+        if (policy.ReadsLocal && await _private.FindAsync(key, mayBeLocal: true, token).ConfigureAwait(false) is { } own
+            && _serializers.Read<T>(own) is { IsFound: true } found)
+        {
+            return found;
+        }
+
+        return policy.ReadsShared
+            ? await FindSharedAsync<T>(key, policy, token).ConfigureAwait(false)
+            : await FindHeldAsync<T>(key, policy, token).ConfigureAwait(false);
+    }
+
+    private ValueTask<Lookup<T>> FindHeldAsync<T>(string key, EntryPolicy policy, CancellationToken token) =>
+        ReadHeldAsync(key, policy, () => FindSharedAsync<T>(key, policy, token), token);
+
+    /// <summary>Reads a shared entry for a call that may use only the local cache, provided that this instance holds the key.</summary>
+    private async ValueTask<TResult?> ReadHeldAsync<TResult>(
+        string key, EntryPolicy policy, Func<ValueTask<TResult>> read, CancellationToken token)
+    {
+        if (!policy.ReadsLocal || policy.IsOffline || !_held.Contains(key))
+        {
+            return default;
+        }
+
+        if (policy.WritesShared)
+        {
+            return await read().ConfigureAwait(false);
+        }
+
+        return _optional.IsServerDown ? default : (await _optional.WaitAsync(read(), token).ConfigureAwait(false)).Value;
+    }
+
+    private async ValueTask<Lookup<T>> FindSharedAsync<T>(string key, EntryPolicy policy, CancellationToken token)
+    {
+        var copy = policy.ReadsNear ? await _entries.ReadNearAsync(key, token).ConfigureAwait(false) : null;
+        if (copy is { IsHeld: false })
+        {
+            _held.NoteRead(key, copy, policy);
+            copy.IsHeld = true;
+        }
+
+        if (copy is not null && _clock.GetElapsedTime(copy.ReadAt) < policy.LocalExpiration)
+        {
+            _entries.Slide(key, copy);
+            return await ValueAsync<T>(copy, mayBeLocal: true, token).ConfigureAwait(false);
+        }
+
+        var (lookup, entry) = await ReadSharedAsync<T>(key, policy, token).ConfigureAwait(false);
+        _entries.Slide(key, entry);
+        if (lookup.IsFound && copy?.Id == entry.Id)
+        {
+            copy.ReadAt = _clock.GetTimestamp();
+        }
+
+        return lookup;
+    }
+
+    /// <summary>Reads an entry and its tags from Redis, bypassing the near cache.</summary>
+    private async ValueTask<(Lookup<T> Lookup, Entry Entry)> ReadSharedAsync<T>(string key, EntryPolicy policy, CancellationToken token)
+    {
+        var entry = await _entries.ReadAsync(key, token).ConfigureAwait(false);
+        _held.NoteRead(key, entry, policy);
+        var lookup = await ValueAsync<T>(entry, mayBeLocal: false, token).ConfigureAwait(false);
+        if (lookup.IsFound)
+        {
+            DropBypassedPrivateEntry(key, policy);
+        }
+
+        return (lookup, entry);
+    }
+
+    /// <summary>The tags are read after the entry. A version that is current now was current then, so no snapshot is needed.</summary>
+    private async ValueTask<Lookup<T>> ValueAsync<T>(Entry entry, bool mayBeLocal, CancellationToken token) =>
+        entry.HasValue && await _tags.AreCurrentAsync(entry.Tags, mayBeLocal, token).ConfigureAwait(false)
+            ? _serializers.Read<T>(entry)
+            : default;
+
+    /// <summary>A call that writes the local cache without reading it replaces the private entry with the shared one.</summary>
+    private void DropBypassedPrivateEntry(string key, EntryPolicy policy)
+    {
+        if (policy.WritesLocal && !policy.ReadsLocal)
+        {
+            _private.Remove(key);
+        }
+    }
+}

@@ -1,0 +1,49 @@
+using Microsoft.Extensions.Caching.Hybrid;
+
+namespace RedisLib.Caching.Hybrid;
+
+/// <summary>
+/// The members that version 11 of Microsoft.Extensions.Caching.Abstractions adds. They are bound at run time, because a reference to
+/// version 11 would force every app to upgrade.
+/// </summary>
+internal static class Version11
+{
+    private const string LocalSize = "LocalSize";
+
+    private static readonly Func<HybridCacheEntryOptions, long?>? GetLocalSize =
+        typeof(HybridCacheEntryOptions).GetProperty(LocalSize)?.GetMethod!.CreateDelegate<Func<HybridCacheEntryOptions, long?>>();
+
+    private static readonly Action<HybridCacheEntryOptions, long?>? SetLocalSize =
+        typeof(HybridCacheEntryOptions).GetProperty(LocalSize)?.SetMethod!.CreateDelegate<Action<HybridCacheEntryOptions, long?>>();
+
+    /// <summary>The type <c>HybridCacheEntryContext</c>, or null if the app uses an earlier version.</summary>
+    public static Type? ContextType { get; } =
+        Type.GetType("Microsoft.Extensions.Caching.Hybrid.HybridCacheEntryContext, Microsoft.Extensions.Caching.Abstractions");
+
+    public static long? LocalSizeOf(HybridCacheEntryOptions? options) => options is null ? null : GetLocalSize?.Invoke(options);
+
+    /// <summary>Creates options. Earlier versions ignore <paramref name="localSize"/>.</summary>
+    public static HybridCacheEntryOptions CreateOptions(
+        TimeSpan? expiration, TimeSpan? localExpiration, HybridCacheEntryFlags? flags, long? localSize)
+    {
+        var options = new HybridCacheEntryOptions { Expiration = expiration, LocalCacheExpiration = localExpiration, Flags = flags };
+        SetLocalSize?.Invoke(options, localSize);
+        return options;
+    }
+
+    /// <summary>Creates a <c>HybridCacheEntryContext</c> with the values of the options.</summary>
+    public static object CreateContext(HybridCacheEntryOptions? options) => Activator.CreateInstance(ContextType!, [options])!;
+
+    /// <summary>Returns the current values of a <c>HybridCacheEntryContext</c>.</summary>
+    public static HybridCacheEntryOptions OptionsOf(object context)
+    {
+        return CreateOptions(
+            Read<TimeSpan>(nameof(HybridCacheEntryOptions.Expiration)),
+            Read<TimeSpan>(nameof(HybridCacheEntryOptions.LocalCacheExpiration)),
+            Read<HybridCacheEntryFlags>(nameof(HybridCacheEntryOptions.Flags)),
+            Read<long>(LocalSize));
+
+        T? Read<T>(string property)
+            where T : struct => (T?)ContextType!.GetProperty(property)!.GetValue(context);
+    }
+}

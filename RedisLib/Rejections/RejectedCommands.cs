@@ -1,0 +1,52 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+
+namespace RedisLib.Rejections;
+
+/// <summary>
+/// The commands of the caches and locks on one connection that Redis currently rejects, for example because of an ACL rule. Caches
+/// swallow many of these errors, so each is logged here and reported by the health check.
+/// </summary>
+internal sealed partial class RejectedCommands(string topology, TimeProvider clock, ILogger logger)
+{
+    /// <summary>The time for which a rejection is reported unless its operation succeeds. Several health checks run in it.</summary>
+    private static readonly TimeSpan ReportedFor = TimeSpan.FromMinutes(1);
+
+    /// <summary>The keys are bounded, because each feature has a fixed set of operations.</summary>
+    private readonly ConcurrentDictionary<(string Feature, string Operation), (string Text, long Timestamp)> _rejections = new();
+
+    public bool IsEmpty => _rejections.IsEmpty;
+
+    /// <summary>Records a rejection, and logs it unless it is already being reported.</summary>
+    public void Add(string feature, string operation, string commands, RedisServerException error)
+    {
+        var advice = IsDenied(error) ? " Grant the Redis user these commands and their keys." : "";
+        var text = $"{feature} can't run {commands}: {error.Message.TrimEnd('.')}.{advice}";
+        var isNew = !_rejections.TryGetValue((feature, operation), out var last) || !IsRecent(last.Timestamp);
+        _rejections[(feature, operation)] = (text, clock.GetTimestamp());
+        if (isNew)
+        {
+            LogRejected(logger, topology, text);
+        }
+    }
+
+    public void Remove(string feature, string operation) => _rejections.TryRemove((feature, operation), out _);
+
+    /// <summary>Returns a description of each current rejection, and forgets the outdated ones.</summary>
+    public IReadOnlyList<string> Describe()
+    {
+        foreach (var outdated in _rejections.Where(pair => !IsRecent(pair.Value.Timestamp)))
+        {
+            _rejections.TryRemove(outdated);
+        }
+
+        return [.. _rejections.Values.Select(rejection => rejection.Text).Distinct().Order(StringComparer.Ordinal)];
+    }
+
+    private static bool IsDenied(RedisServerException error) => error.Code == "NOPERM";
+
+    [LoggerMessage(460, LogLevel.Warning, "{Topology}: {Rejection}")]
+    private static partial void LogRejected(ILogger logger, string topology, string rejection);
+
+    private bool IsRecent(long timestamp) => clock.GetElapsedTime(timestamp) < ReportedFor;
+}

@@ -1,0 +1,97 @@
+using TestServers;
+using static Microsoft.Extensions.Caching.Hybrid.HybridCacheEntryFlags;
+
+namespace RedisLib.IntegrationTests.Caching.Hybrid.Contract;
+
+/// <summary>The behavior while the second level is down.</summary>
+public abstract class OutageContract(Implementation implementation) : ContractSuite(implementation)
+{
+    [Fact]
+    public async Task Local_only_entries_work_without_waiting_for_the_second_level()
+    {
+        Deployment.OptionalCallTimeout = null;
+        await First.GetAsync("earlier", "value", DisableDistributedCache);
+        await Deployment.StopSecondLevelAsync();
+
+        // A call that waited for Redis would take the whole OperationTimeout.
+        await UseAsync().WaitAsync(Eventually.DefaultDeadline);
+
+        async Task UseAsync()
+        {
+            Assert.Equal("value", await First.PeekAsync("earlier", DisableDistributedCache));
+            Assert.Equal("first", await First.GetAsync(Key, "first", DisableDistributedCache));
+            Assert.Equal("first", await First.GetAsync(Key, "second", DisableDistributedCache));
+            await First.SetAsync(Key, "set", new() { Flags = DisableDistributedCacheWrite });
+            Assert.Equal("set", await First.GetAsync(Key, "third"));
+        }
+    }
+
+    [Fact]
+    public async Task With_any_flags_the_factory_runs_and_only_ours_keeps_no_value_that_was_meant_to_be_shared()
+    {
+        await StartWithoutSecondLevelAsync();
+
+        await Task.WhenAll(CombinationsBelow(DisableCompression).Select(async flags =>
+        {
+            var key = $"{flags}";
+            var computes = !flags.HasFlag(DisableUnderlyingData);
+            var isKept = (flags & DisableLocalCache) == None && (!IsOurs || flags.HasFlag(DisableDistributedCacheWrite));
+
+            Assert.Equal((key, computes ? "first" : null), (key, await First.GetAsync(key, "first", flags)));
+            Assert.Equal((key, !computes ? null : isKept ? "first" : "second"), (key, await First.GetAsync(key, "second", flags)));
+        }));
+    }
+
+    [Fact]
+    public async Task Removals_throw_and_still_remove_local_entries()
+    {
+        await StartWithoutSecondLevelAsync();
+        string[] keys = ["by key", "by tag", "by wildcard"];
+        await Task.WhenAll(keys.Select(key => First.GetAsync(key, "value", DisableDistributedCache)));
+
+        await Assert.ThrowsAnyAsync<Exception>(async () => await First.RemoveAsync(keys[0]));
+        await Assert.ThrowsAnyAsync<Exception>(async () => await First.RemoveByTagAsync(keys[1]));
+        var remaining = await Task.WhenAll(keys.Select(key => First.PeekAsync(key, DisableDistributedCache)));
+        await Assert.ThrowsAnyAsync<Exception>(async () => await First.RemoveByTagAsync("*"));
+
+        Assert.Equal([null, null, "value"], remaining.AsEnumerable());
+        Assert.Null(await First.PeekAsync(keys[2], DisableDistributedCache));
+    }
+
+    [Fact]
+    public async Task Only_ours_throws_when_it_cannot_share_a_set_value()
+    {
+        await StartWithoutSecondLevelAsync();
+
+        var failure = await Record.ExceptionAsync(async () => await First.SetAsync(Key, "value"));
+
+        Assert.Equal(IsOurs ? typeof(RedisUnavailableException) : null, failure?.GetType());
+    }
+
+    private Task StartWithoutSecondLevelAsync()
+    {
+        Deployment.OperationTimeout = TimeSpan.FromMilliseconds(50);
+        return Deployment.StopSecondLevelAsync();
+    }
+}
+
+public sealed class MicrosoftOutageTests() : OutageContract(Implementation.Microsoft);
+
+public sealed class RedisLibOutageTests() : OutageContract(Implementation.RedisLib)
+{
+    [Fact]
+    public async Task Changes_by_other_instances_reach_a_local_only_entry_again_after_an_outage()
+    {
+        Deployment.OptionalCallTimeout = null;
+        await Deployment.StopSecondLevelAsync();
+        await First.GetAsync(Key, "value", DisableDistributedCache);
+
+        await Deployment.RestartRedisAsync();
+
+        await Eventually.Is(async () =>
+        {
+            await Second.RemoveAsync(Key);
+            return await First.PeekAsync(Key, DisableDistributedCache) is null;
+        });
+    }
+}
