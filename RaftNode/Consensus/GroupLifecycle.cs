@@ -49,6 +49,9 @@ internal sealed class GroupLifecycle(GroupContext context, Func<MemberEndpoints>
         : Joining.IsUnderWay ? GroupPhase.Joining
         : GroupPhase.None;
 
+    /// <summary>Whether the node is closed until its disk has free space.</summary>
+    public bool IsDiskFull => _reopensAt is not null;
+
     /// <summary>The time until the next <see cref="Step"/> is due; null if none is.</summary>
     public TimeSpan? TimeToStep => (Node?.NextDeadline ?? _reopensAt) is { } deadline ? deadline - context.Now : null;
 

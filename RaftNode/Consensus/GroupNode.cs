@@ -5,7 +5,6 @@ using RaftNode.Observability;
 using RaftNode.Persistence.ConsensusLog;
 using RaftNode.Persistence.ConsensusLog.Snapshots;
 using RaftNode.Raft;
-using RaftNode.Raft.Log;
 using RaftNode.Raft.Membership;
 using RaftNode.Transport;
 
@@ -17,9 +16,17 @@ namespace RaftNode.Consensus;
 /// </summary>
 internal sealed class GroupNode : IDisposable
 {
+    public const string DivergedProblem = "this node was restored from a copy made before the other nodes joined, and its data has "
+        + "diverged. Remove it with RAFT.NODE REMOVE, delete its raft.folder and join it again";
+
+    private const string RepairProblem =
+        "its disk was damaged or restored from an older copy. It won't vote until a leader has resent them";
+
     private readonly GroupContext _context;
     private readonly BackgroundWork _snapshotFiles;
     private long _persisted;
+    private int _removedCount;
+    private bool _wasRepairing;
 
     public GroupNode(RaftMember core, IGroupLog log, IPeers peers, PeerInbox inbox, SnapshotStore store, GroupContext context)
     {
@@ -88,7 +95,9 @@ internal sealed class GroupNode : IDisposable
         var now = Now;
         Lead?.HasMemberChange = false;
         Lead?.Leases.Settle(now);
+        Core.LimitCache(_context.Settings.LogCacheBytes);
         Inbox.Deliver(Core, now);
+        ReportRepair();
         TryTakeDurable();
         Core.Tick(now);
         CarryOut();
@@ -168,10 +177,24 @@ internal sealed class GroupNode : IDisposable
 
     /// <summary>
     /// Gives the transport the members. Only committed removals count, since others can be undone. The list may lack members unless it
-    /// has the leader.
+    /// has the leader. A sole voter's list may come from an outdated disk, which no other voter would notice.
     /// </summary>
-    private void UpdatePeers() =>
-        Peers.SetMembers(MemberSet.Of(Core.Members.Members, Core.Removed), areLatest: Core.Members.Contains(Core.Leader));
+    private void UpdatePeers()
+    {
+        _removedCount = Core.Removed.Length;
+        var areLatest = Core.Members.Contains(Core.Leader) && Core.Members.VoterCount > 1;
+        Peers.SetMembers(MemberSet.Of(Core.Members.Members, Core.Removed), areLatest);
+    }
+
+    private void ReportRepair()
+    {
+        if (Core.IsRepairing && !_wasRepairing)
+        {
+            _context.Logger.EntriesMissing(Core.HasDiverged ? DivergedProblem : RepairProblem);
+        }
+
+        _wasRepairing = Core.IsRepairing;
+    }
 
     private bool TryTakeDurable()
     {
@@ -201,7 +224,7 @@ internal sealed class GroupNode : IDisposable
         }
 
         // The transport has to know a new member before the first message to it.
-        if (effects.HasNewRole || effects.HasNewMembers || effects.Committed.Exists(entry => entry.Kind == EntryKind.Members))
+        if (effects.HasNewRole || effects.HasNewMembers || Core.Removed.Length != _removedCount)
         {
             UpdatePeers();
         }

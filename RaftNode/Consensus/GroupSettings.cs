@@ -1,3 +1,4 @@
+using RaftNode.Consensus.Retries;
 using RaftNode.Raft;
 
 namespace RaftNode.Consensus;
@@ -7,6 +8,8 @@ internal sealed class GroupSettings
 {
     /// <summary>Below this a garbage collection or a slow disk would be taken for a dead leader.</summary>
     public const int LeastElectionMilliseconds = 100;
+
+    private const long MaxInFlightBytes = 256L << 20;
 
     /// <summary><c>raft.enabled</c>: the data is kept in the group's log, not in RDB or AOF files.</summary>
     public bool IsOn { get; set; }
@@ -59,6 +62,20 @@ internal sealed class GroupSettings
     /// <summary><c>raft.log-max-cache-size</c>: the part of the log that stays in memory for members that lag a little.</summary>
     public long CachedLogBytes { get; set; } = 64L << 20;
 
+    /// <summary>The limit of each large buffer. The server derives it from its memory limit.</summary>
+    public long BufferBytes { get; set; } = long.MaxValue;
+
+    /// <summary>The effective size of the log cache.</summary>
+    public long LogCacheBytes => Math.Min(CachedLogBytes, BufferBytes);
+
+    /// <summary>The size of uncommitted or unwritten entries at which writes wait.</summary>
+    public long InFlightBytes => Math.Min(MaxInFlightBytes, BufferBytes / 2);
+
+    public RetryLimits Retries { get; set; } = new();
+
+    /// <summary>The first pause in the leases of a cache that keeps delaying writes. Zero turns the penalty off.</summary>
+    public TimeSpan LeasePenalty { get; set; } = TimeSpan.FromSeconds(5);
+
     /// <summary>The latest part of the log that compaction spares, for a backup that lags.</summary>
     public long KeptLogBytes { get; set; }
 
@@ -97,7 +114,7 @@ internal sealed class GroupSettings
             SpareVoterDelay = Within(limits.SpareVoterDelay),
             CommittedDelay = Within(limits.CommittedDelay),
             LeaseDriftMargin = TimeSpan.FromMilliseconds(ElectionMilliseconds / 10.0),
-            CachedBytes = CachedLogBytes,
+            CachedBytes = LogCacheBytes,
 
             // The limit applies before a command runs: the core must not refuse a change that was executed.
             UncommittedBytes = long.MaxValue,

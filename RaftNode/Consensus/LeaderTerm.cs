@@ -10,9 +10,6 @@ namespace RaftNode.Consensus;
 /// <summary>One term in which this member serves as the leader. It turns the changes of commands into entries and proposes them.</summary>
 internal sealed class LeaderTerm(RaftMember core, Execution execution, IGroupLog log, LeaseStatistics statistics, GroupContext context)
 {
-    /// <summary>Writes wait while so many bytes are uncommitted. This bounds the memory that a lost quorum takes.</summary>
-    private const long MaxInFlightBytes = 256L << 20;
-
     private readonly long _term = core.Term;
     private readonly EntryWriter _entries = new();
     private bool _isAwaitedEverywhere;
@@ -28,7 +25,8 @@ internal sealed class LeaderTerm(RaftMember core, Execution execution, IGroupLog
     /// <summary>Whether the core is handing over. Its log takes no entries meanwhile.</summary>
     public bool IsTransferring => core.TransferTarget != 0;
 
-    public bool MayWrite => !IsTransferring && log.PendingBytes < MaxInFlightBytes && _inFlightBytes + _entries.Bytes < MaxInFlightBytes;
+    /// <summary>Whether a write may run now. Writes wait while a slow disk or a lost quorum keeps too many bytes in memory.</summary>
+    public bool MayWrite => !IsTransferring && Math.Max(log.PendingBytes, _inFlightBytes + _entries.Bytes) < context.Settings.InFlightBytes;
 
     /// <summary>Whether the next chunk of a long request fits. This member's disk may be slower than those of a majority.</summary>
     public bool MayProposeChunk => !IsTransferring && Math.Max(_inFlightBytes, log.PendingBytes / 4) < context.Settings.ChunksInFlightBytes;

@@ -73,6 +73,9 @@ internal static partial class GroupLog
         "This member was removed from its group, and its files stay in {Folder}: {Problem}. Move them away before it joins again")]
     public static partial void RemovedFilesStay(this ILogger log, string folder, string problem);
 
+    [LoggerMessage(421, LogLevel.Warning, "This node is missing entries of its group: {Problem}")]
+    public static partial void EntriesMissing(this ILogger log, string problem);
+
     [LoggerMessage(417, LogLevel.Warning, "Another process may have {Folder}, which is waited for up to {Seconds} s: {Problem}")]
     public static partial void FolderAwaited(this ILogger log, string folder, double seconds, string problem);
 }

@@ -112,6 +112,9 @@ internal sealed class RaftMember
     /// <summary>Whether damage took entries that it had acknowledged, so that it neither votes nor campaigns.</summary>
     public bool IsRepairing => _state.IsRepairing;
 
+    /// <inheritdoc cref="MemberState.HasDiverged"/>
+    public bool HasDiverged => _state.HasDiverged;
+
     /// <summary>Whether a snapshot is complete and waits for <see cref="SnapshotInstalled"/> or <see cref="SnapshotFailed"/>.</summary>
     public bool IsLoading => _state.IsLoading;
 
@@ -168,8 +171,15 @@ internal sealed class RaftMember
             return;
         }
 
-        if (!message.IsPlausible(Term))
+        if (!message.IsPlausible(Term) || HasDiverged)
         {
+            return;
+        }
+
+        if (RevealsOutdatedDisk(message))
+        {
+            _roles.Follow(Term, leader: 0);
+            _state.BeginRepair(HardState.Unreachable);
             return;
         }
 
@@ -264,6 +274,9 @@ internal sealed class RaftMember
         _roles.Leadership?.AdvanceCommit();
     }
 
+    /// <summary>Changes <see cref="RaftSettings.CachedBytes"/>.</summary>
+    public void LimitCache(long bytes) => _state.CacheLimit = bytes;
+
     /// <summary>The committed entries up to this index are applied.</summary>
     public void NoteApplied(long index) => _state.NoteApplied(index);
 
@@ -306,6 +319,14 @@ internal sealed class RaftMember
     }
 
     private TimeSpan Later(TimeSpan now) => now > _state.Now ? now : _state.Now;
+
+    /// <summary>
+    /// Whether a sole voter hears from a leader that it has never known. No node can join without it, so its disk must be a copy from
+    /// before the group grew, and it has been committing entries that the group doesn't have.
+    /// </summary>
+    private bool RevealsOutdatedDisk(RaftMessage message) =>
+        Role == RaftRole.Leader && message is HeartbeatRequest && Members.VoterCount == 1 && Members.IsVoter(Id)
+        && !Members.IsTaken(message.From);
 
     private void Receive(ReadIndexRequest request)
     {

@@ -50,8 +50,11 @@ internal sealed record RaftSettings
     /// <summary>The most uncommitted bytes on a leader. It refuses more, so that a lost quorum does not fill its memory (B21).</summary>
     public long UncommittedBytes { get; init; } = 256 * 1024 * 1024;
 
-    /// <summary>Entries that are applied and on disk are kept in memory up to this, for members that lag a little.</summary>
+    /// <summary>Entries that are committed and on disk are kept in memory up to this, for members that lag a little.</summary>
     public long CachedBytes { get; init; } = 64 * 1024 * 1024;
+
+    /// <summary>The part of <see cref="CachedBytes"/> that is used while no member lags.</summary>
+    public long IdleCachedBytes { get; init; } = 512 * 1024;
 
     /// <summary>The bytes of a snapshot in a message: as many as an append's, so that neither holds up the other.</summary>
     public int SnapshotPartBytes { get; init; } = 256 * 1024;

@@ -10,12 +10,17 @@ namespace RaftNode.Raft;
 /// The position before the first of the entries: that of the snapshot, or a lower one when entries below it were kept for others.
 /// </param>
 /// <param name="Entries">
-/// All entries of the log after <paramref name="Start"/>, each following the other. The log ends at the snapshot or above it.
+/// The consecutive entries after <paramref name="Start"/> and <see cref="Outline"/>. The log ends at the snapshot or above it.
 /// </param>
 internal sealed record RecoveredState(HardState HardState, SnapshotContent Snapshot, LogPosition Start, IReadOnlyList<LogEntry> Entries)
 {
     /// <summary>The term of a group's first entry. It has no leader: the first election begins the next one.</summary>
     public const long FoundingTerm = 1;
+
+    /// <summary>
+    /// A summary of the entries that don't fit in memory: the first one of each term, each membership change, and the last one.
+    /// </summary>
+    public IReadOnlyList<LogEntry> Outline { get; init; } = [];
 
     /// <summary>The state of a joining member. It knows no members and waits for a leader's message.</summary>
     public static RecoveredState Empty { get; } = new(default, SnapshotContent.None, LogPosition.Origin, []);

@@ -39,6 +39,9 @@ public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
     /// <summary>The number of bytes that have been written since the last <see cref="Clear"/>.</summary>
     public int WrittenCount => _count;
 
+    /// <summary>The size of the buffer, in bytes.</summary>
+    public int Capacity => _buffer.Length;
+
     private bool IsResp3 => Version == RespVersion.Resp3;
 
     /// <summary>Whether more was written than a buffer holds, 2 GB. <see cref="Written"/> is incomplete then.</summary>

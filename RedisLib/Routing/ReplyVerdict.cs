@@ -21,6 +21,9 @@ public enum ReplyVerdict
 /// </summary>
 public static class ReplyVerdicts
 {
+    /// <summary>A Raft group's reply to a retry that it can no longer answer. Further retries get the same reply.</summary>
+    internal const string SessionEvicted = "TIMEOUT session evicted";
+
     /// <summary>
     /// The additions of a server to its words: <c>... script: 6c0a..., on @user_script:1.</c>, or a reason after a colon.
     /// </summary>
@@ -50,6 +53,8 @@ public static class ReplyVerdicts
         "NOTLEADER Failed to proxy command",
         "TIMEOUT not committed yet",
         "TIMEOUT no reply from leader",
+        "LOADING Raft log and snapshot are being loaded",
+        SessionEvicted,
     };
 
     /// <summary>The meaning of an error reply. None of those that say that a call was not applied comes from one that was.</summary>

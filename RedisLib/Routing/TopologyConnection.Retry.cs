@@ -176,6 +176,11 @@ internal abstract partial class TopologyConnection
         }
 
         call.LastFailure = ToException(reply, node);
+        if (reply.AsString().StartsWith(ReplyVerdicts.SessionEvicted, StringComparison.Ordinal))
+        {
+            throw Unavailable(call.Command, mayHaveBeenApplied: true, reply.AsString(), call.LastFailure);
+        }
+
         if (verdict == ReplyVerdict.OutcomeUnknown)
         {
             AfterUnknownOutcome(call, reply.AsString());

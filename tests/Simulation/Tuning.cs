@@ -1,4 +1,5 @@
 using RaftNode.Consensus;
+using RaftNode.Consensus.Retries;
 using RaftNode.Persistence.ConsensusLog;
 using RaftNode.Raft;
 using RaftNode.Transport.Handshakes;
@@ -45,6 +46,11 @@ internal sealed record Tuning
     /// <summary><c>tracking-table-max-keys</c>; 0 for no limit.</summary>
     public int TrackedKeys { get; init; }
 
+    public RetryLimits Retries { get; init; } = new();
+
+    /// <inheritdoc cref="RaftNode.Consensus.GroupSettings.LeasePenalty" />
+    public TimeSpan LeasePenalty { get; init; } = new GroupSettings().LeasePenalty;
+
     /// <summary>Limits so small that a life meets them all, and times so short that much happens in it.</summary>
     public static Tuning Draw(Random random, bool hasCaches) => new()
     {
@@ -52,7 +58,12 @@ internal sealed record Tuning
         HasQuorumReads = random.Next(4) > 0,
         IsProxy = random.Next(2) == 0,
         ProxyMilliseconds = random.Next(100, 3000),
-        Log = new LogLimits { SegmentBytes = random.Next(500, 20_000), PlaceBytes = random.Next(10, random.Next(2) == 0 ? 100 : 2000) },
+        Log = new LogLimits
+        {
+            SegmentBytes = random.Next(500, 20_000),
+            PlaceBytes = random.Next(10, random.Next(2) == 0 ? 100 : 2000),
+            RecoveredBytes = random.Next(4000),
+        },
         Core = new RaftSettings
         {
             AppendBytes = random.Next(2) == 0 ? 1 : random.Next(1, 2000),
@@ -70,5 +81,7 @@ internal sealed record Tuning
         ChunkBytes = random.Next(1, 50),
         ChunksInFlightBytes = random.Next(1, 200),
         TrackedKeys = hasCaches && random.Next(4) == 0 ? random.Next(1, 5) : 0,
+        Retries = random.Next(3) == 0 ? new RetryLimits { SessionsPerUser = random.Next(1, 3) } : new RetryLimits(),
+        LeasePenalty = TimeSpan.FromMilliseconds(random.Next(4) == 0 ? random.Next(200) : 0),
     };
 }

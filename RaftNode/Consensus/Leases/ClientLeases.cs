@@ -25,7 +25,9 @@ internal sealed class ClientLeases(RaftMember core, LeaseRules rules, LeaseStati
     /// <returns>The time for which the client may read its cache, from when it sent the request; zero if it gets no lease.</returns>
     public TimeSpan Renew(ClientLease lease, TimeSpan longest, TimeSpan now)
     {
-        var promise = rules.MayRenew(lease.Sent - lease.Acknowledged) ? core.Promise(longest, now) : TimeSpan.Zero;
+        var isSuspended = lease.Penalty.IsSuspended(now);
+        statistics.Refusals += isSuspended ? 1 : 0;
+        var promise = !isSuspended && rules.MayRenew(lease.Sent - lease.Acknowledged) ? core.Promise(longest, now) : TimeSpan.Zero;
         lease.End = now + promise > lease.End ? now + promise : lease.End;
         return rules.ShareOfClient(promise);
     }
@@ -33,7 +35,7 @@ internal sealed class ClientLeases(RaftMember core, LeaseRules rules, LeaseStati
     /// <summary>Counts an invalidation, before its change is proposed.</summary>
     public void NoteInvalidation(ClientLease lease, TimeSpan now)
     {
-        lease.Sent++;
+        lease.NoteSent(now);
         if (now >= lease.End)
         {
             return;
@@ -65,7 +67,11 @@ internal sealed class ClientLeases(RaftMember core, LeaseRules rules, LeaseStati
             _waits.Dequeue();
 
             // A lease counts once, at the first invalidation that it has missed.
-            statistics.Timeouts += wait.Number == wait.Lease.Acknowledged + 1 ? 1 : 0;
+            if (wait.Number == wait.Lease.Acknowledged + 1)
+            {
+                statistics.Timeouts++;
+                wait.Lease.NoteMiss(now);
+            }
         }
 
         core.LimitCommit(_waits.TryPeek(out var next) ? next.LastIndex : long.MaxValue);

@@ -11,4 +11,7 @@ internal sealed class LeaseStatistics
 
     /// <summary>The number of leases that were waited for to their end.</summary>
     public long Timeouts { get; set; }
+
+    /// <summary>The number of lease requests that were refused because the cache or its user had delayed writes.</summary>
+    public long Refusals { get; set; }
 }

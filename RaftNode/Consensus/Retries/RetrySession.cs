@@ -6,6 +6,9 @@ internal sealed class RetrySession(ulong id, long acknowledged = 0, long time = 
     /// <summary>The memory that a reply takes beside its own bytes, in bytes: so that many short replies count too.</summary>
     private const int OverheadBytes = 100;
 
+    /// <summary>The memory of a session without replies.</summary>
+    private const int SessionBytes = 250;
+
     private readonly SortedDictionary<long, byte[]> _replies = [];
 
     public ulong Id => id;
@@ -19,8 +22,11 @@ internal sealed class RetrySession(ulong id, long acknowledged = 0, long time = 
     /// <summary>The replies that are not acknowledged, by the numbers of their requests.</summary>
     public IReadOnlyDictionary<long, byte[]> Replies => _replies;
 
-    /// <summary>The approximate memory of the replies, in bytes.</summary>
-    public long Bytes { get; private set; }
+    /// <summary>The highest sequence number that has run.</summary>
+    public long LastSequence { get; private set; } = acknowledged;
+
+    /// <summary>The approximate memory of the session and its replies.</summary>
+    public long Bytes { get; private set; } = SessionBytes;
 
     /// <summary>Returns the memory of the replies to requests above a number, in bytes.</summary>
     public long BytesAbove(long sequence) =>
@@ -46,6 +52,7 @@ internal sealed class RetrySession(ulong id, long acknowledged = 0, long time = 
     public void Add(long sequence, byte[] reply)
     {
         _replies.Add(sequence, reply);
+        LastSequence = Math.Max(LastSequence, sequence);
         Bytes += reply.Length + OverheadBytes;
     }
 

@@ -1,111 +1,96 @@
 namespace RaftNode.Consensus.Retries;
 
 /// <summary>
-/// The replies to clients that number their requests, kept until the clients acknowledge them. A client that cannot know the outcome of a
-/// request sends it again, and the request still has its effect only once (Raft thesis 6.3).
+/// The replies to numbered requests, kept until clients acknowledge them. A client can resend a request whose outcome it doesn't know,
+/// and the request still takes effect only once (Raft thesis 6.3).
 /// </summary>
 /// <remarks>
-/// The table is part of the replicated data, so its content follows from the log alone. Writes that changed nothing are recorded too:
-/// a delayed copy may arrive after the reply, and find something to change by then.
+/// The table is replicated through the log. Writes that changed nothing are recorded too, because a delayed copy may find something to
+/// change. Nodes with different memory limits may evict different sessions, which is safe because eviction leaves a tombstone.
 /// </remarks>
-internal sealed class RetryTable
+/// <param name="limits">The limits per user.</param>
+/// <param name="maxBytes">Returns the current limit on the memory of all users' sessions.</param>
+internal sealed class RetryTable(RetryLimits limits, Func<long> maxBytes)
 {
-    /// <summary>More clients than a group serves at a time. Beyond it, the least recently used is forgotten.</summary>
-    public const int MaxSessions = 10_000;
+    /// <summary>The owner of sessions that were recorded while the group had nodes older than protocol version 4.</summary>
+    public const string AnyUser = "";
 
-    /// <summary>
-    /// The memory for all replies. Beyond it the least recently used clients are forgotten, but never the latest. A snapshot has the
-    /// replies in one field, which takes several times as much while it is built.
-    /// </summary>
-    public const long MaxBytes = 64L << 20;
+    /// <summary>The interval for expiring the sessions of users that no longer write, in milliseconds.</summary>
+    private const long SweepInterval = 60_000;
 
-    /// <summary>The unacknowledged replies of one client: far more than any needs, and too little to push out the others.</summary>
-    public const long MaxSessionBytes = 16L << 20;
+    private readonly Dictionary<string, UserRetries> _users = new(StringComparer.Ordinal);
+    private long _sweepsAt;
 
-    /// <summary>The silence after which a client repeats no request and is forgotten, in milliseconds of the log's time.</summary>
-    public const long ForgottenAfter = 3_600_000;
+    public IReadOnlyDictionary<string, UserRetries> Users => _users;
 
-    private readonly Dictionary<ulong, LinkedListNode<RetrySession>> _sessions = [];
+    /// <summary>The approximate memory of all sessions.</summary>
+    public long Bytes { get; private set; }
 
-    /// <summary>The sessions, least recently used first.</summary>
-    private readonly LinkedList<RetrySession> _byUse = new();
-    private long _bytes;
-
-    public int Count => _sessions.Count;
-
-    /// <inheritdoc cref="_byUse"/>
-    public IEnumerable<RetrySession> Sessions => _byUse;
-
-    /// <summary>Finds the outcome of a request, and its reply if it was executed.</summary>
-    public RetryOutcome Find(ulong session, long sequence, long acknowledged, out byte[]? reply)
+    /// <summary>Looks up a request, and returns its reply if it has run.</summary>
+    public RetryOutcome Find(string user, ulong session, long sequence, long acknowledged, long time, out byte[]? reply)
     {
+        if (user != AnyUser && _users.TryGetValue(AnyUser, out var shared)
+            && shared.Find(session, sequence, acknowledged, time, out reply) is var earlier
+            and (RetryOutcome.Executed or RetryOutcome.Acknowledged or RetryOutcome.Evicted))
+        {
+            return earlier;
+        }
+
         reply = null;
-        return !_sessions.TryGetValue(session, out var node) ? RetryOutcome.New
-            : sequence <= node.Value.Acknowledged ? RetryOutcome.Acknowledged
-            : node.Value.Replies.TryGetValue(sequence, out reply) ? RetryOutcome.Executed
-            : node.Value.Bytes < MaxSessionBytes || node.Value.BytesAbove(acknowledged) < MaxSessionBytes ? RetryOutcome.New
-            : RetryOutcome.TooMuch;
+        return _users.GetValueOrDefault(user)?.Find(session, sequence, acknowledged, time, out reply) ?? RetryOutcome.New;
     }
 
-    /// <summary>Records a RESP reply at a time of the log, and drops the acknowledged ones.</summary>
-    public void Record(ulong session, long sequence, long acknowledged, long time, byte[] reply)
+    /// <summary>Records a RESP reply, and drops the session's acknowledged replies.</summary>
+    public void Record(string user, ulong session, long sequence, long acknowledged, long time, byte[] reply)
     {
-        if (_sessions.TryGetValue(session, out var node))
+        var writer = Of(user);
+        Bytes -= writer.Bytes;
+        writer.Record(session, sequence, acknowledged, time, reply);
+        Bytes += writer.Bytes;
+        if (time >= _sweepsAt)
         {
-            _byUse.Remove(node);
-        }
-        else
-        {
-            node = new LinkedListNode<RetrySession>(new RetrySession(session));
-            _sessions.Add(session, node);
+            Sweep(time);
         }
 
-        _byUse.AddLast(node);
-        _bytes -= node.Value.Bytes;
-        node.Value.Record(sequence, acknowledged, time, reply);
-        _bytes += node.Value.Bytes;
-        Forget(time);
+        // The user with the most memory loses a session, so one user can't evict the others. The session just written always stays.
+        while (Bytes > maxBytes() && _users.Values.MaxBy(static one => one.Bytes) is { } largest
+            && (largest != writer || writer.Sessions.Count > 1))
+        {
+            Bytes -= largest.Bytes;
+            largest.EvictOldest();
+            Bytes += largest.Bytes;
+        }
     }
 
-    /// <summary>Adds a session of a snapshot. They come in the order of <see cref="Sessions"/>.</summary>
-    public void Restore(RetrySession session)
+    /// <summary>Adds a session from a snapshot, as its user's most recently used one.</summary>
+    public void Restore(string user, RetrySession session)
     {
-        _sessions.Add(session.Id, _byUse.AddLast(session));
-        _bytes += session.Bytes;
+        Of(user).Restore(session);
+        Bytes += session.Bytes;
     }
+
+    /// <summary>Adds a tombstone from a snapshot.</summary>
+    public void Restore(string user, ulong session, Tombstone tombstone) => Of(user).AddTombstone(session, tombstone);
 
     public void Clear()
     {
-        _sessions.Clear();
-        _byUse.Clear();
-        _bytes = 0;
+        _users.Clear();
+        (Bytes, _sweepsAt) = (0, 0);
     }
 
-    private void Forget(long time)
+    private UserRetries Of(string user) => _users.GetValueOrDefault(user) ?? (_users[user] = new UserRetries(limits));
+
+    private void Sweep(long time)
     {
-        // The last session is the one that has just been used.
-        while (_sessions.Count > 1 && _byUse.First is { } oldest
-            && (_sessions.Count > MaxSessions || _bytes > MaxBytes || oldest.Value.Time + ForgottenAfter < time))
+        (Bytes, _sweepsAt) = (0, time + SweepInterval);
+        foreach (var (name, user) in _users)
         {
-            _bytes -= oldest.Value.Bytes;
-            _byUse.RemoveFirst();
-            _sessions.Remove(oldest.Value.Id);
+            user.Expire(time);
+            Bytes += user.Bytes;
+            if (user is { Sessions.Count: 0, Tombstones.Count: 0 })
+            {
+                _users.Remove(name);
+            }
         }
     }
-}
-
-/// <summary>The outcome of a numbered request, as far as it is known.</summary>
-internal enum RetryOutcome
-{
-    /// <summary>The request is unknown, and may be executed.</summary>
-    New,
-
-    /// <summary>The request was executed and answered.</summary>
-    Executed,
-
-    /// <summary>The client has acknowledged the reply, and still asks again.</summary>
-    Acknowledged,
-
-    /// <summary>Too many bytes of the client's replies are not acknowledged.</summary>
-    TooMuch,
 }

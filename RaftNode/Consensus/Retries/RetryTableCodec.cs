@@ -1,21 +1,77 @@
 namespace RaftNode.Consensus.Retries;
 
-/// <summary>A <see cref="RetryTable"/> as text, for a field of a snapshot.</summary>
+/// <summary>Converts a <see cref="RetryTable"/> to and from two Base64 fields of a snapshot.</summary>
 /// <remarks>
-/// Base64 of <c>version (1), sessions (4), then each: id, acknowledged, time (8 each), replies (4), then each: sequence (8), length (4),
-/// bytes</c>.
+/// Every release reads the shared field: <c>version (1), sessions</c> of <see cref="RetryTable.AnyUser"/>. Older releases ignore the users
+/// field: <c>version (1), users (4), then each: name, sessions, tombstones (4), then each: id, sequence, time (8 each)</c>. Sessions are
+/// <c>count (4), then each: id, acknowledged, time (8 each), replies (4), then each: sequence (8), length (4), bytes</c>.
 /// </remarks>
 internal static class RetryTableCodec
 {
     private const byte Version = 1;
 
-    public static string Encode(RetryTable table)
+    public static string EncodeShared(RetryTable table) =>
+        Encode(writer => WriteSessions(writer, table.Users.GetValueOrDefault(RetryTable.AnyUser)?.Sessions ?? []));
+
+    public static string EncodeUsers(RetryTable table) => Encode(writer =>
+    {
+        writer.Write(table.Users.Count);
+        foreach (var (name, user) in table.Users)
+        {
+            writer.Write(name);
+            WriteSessions(writer, name == RetryTable.AnyUser ? [] : user.Sessions);
+            writer.Write(user.Tombstones.Count);
+            foreach (var (id, tombstone) in user.Tombstones)
+            {
+                writer.Write(id);
+                writer.Write(tombstone.Sequence);
+                writer.Write(tombstone.Time);
+            }
+        }
+    });
+
+    /// <summary>Fills an empty table. <paramref name="users"/> is null for a snapshot of an older release.</summary>
+    /// <exception cref="FormatException">A field is damaged or has an unknown version.</exception>
+    public static void Decode(string shared, string? users, RetryTable table)
+    {
+        Decode(shared, reader => ReadSessions(reader, RetryTable.AnyUser, table));
+        if (users is not null)
+        {
+            Decode(users, reader => ReadUsers(reader, table));
+        }
+    }
+
+    private static string Encode(Action<BinaryWriter> write)
     {
         using var bytes = new MemoryStream();
         using var writer = new BinaryWriter(bytes);
         writer.Write(Version);
-        writer.Write(table.Count);
-        foreach (var session in table.Sessions)
+        write(writer);
+        return Convert.ToBase64String(bytes.GetBuffer(), 0, (int)bytes.Length);
+    }
+
+    private static void Decode(string text, Action<BinaryReader> read)
+    {
+        using var reader = new BinaryReader(new MemoryStream(Convert.FromBase64String(text)));
+        try
+        {
+            if (reader.ReadByte() is var version and not Version)
+            {
+                throw new FormatException($"The snapshot's retry sessions have version {version}, but this server reads version {Version}");
+            }
+
+            read(reader);
+        }
+        catch (Exception problem) when (problem is EndOfStreamException or ArgumentException)
+        {
+            throw new FormatException("The snapshot's retry sessions are damaged", problem);
+        }
+    }
+
+    private static void WriteSessions(BinaryWriter writer, IReadOnlyCollection<RetrySession> sessions)
+    {
+        writer.Write(sessions.Count);
+        foreach (var session in sessions)
         {
             writer.Write(session.Id);
             writer.Write(session.Acknowledged);
@@ -28,37 +84,32 @@ internal static class RetryTableCodec
                 writer.Write(reply);
             }
         }
-
-        return Convert.ToBase64String(bytes.GetBuffer(), 0, (int)bytes.Length);
     }
 
-    /// <summary>Reads what <see cref="Encode"/> has written into a table that is empty.</summary>
-    /// <exception cref="FormatException">The text is no such table.</exception>
-    public static void Decode(string text, RetryTable table)
+    private static void ReadUsers(BinaryReader reader, RetryTable table)
     {
-        using var reader = new BinaryReader(new MemoryStream(Convert.FromBase64String(text)));
-        try
+        for (var users = reader.ReadInt32(); users > 0; users--)
         {
-            if (reader.ReadByte() is var version and not Version)
+            var name = reader.ReadString();
+            ReadSessions(reader, name, table);
+            for (var tombstones = reader.ReadInt32(); tombstones > 0; tombstones--)
             {
-                throw new FormatException(
-                    $"The answers of a snapshot are written in version {version}, this server reads version {Version}");
-            }
-
-            for (var sessions = reader.ReadInt32(); sessions > 0; sessions--)
-            {
-                var session = new RetrySession(reader.ReadUInt64(), acknowledged: reader.ReadInt64(), time: reader.ReadInt64());
-                for (var replies = reader.ReadInt32(); replies > 0; replies--)
-                {
-                    session.Add(reader.ReadInt64(), reader.ReadBytes(reader.ReadInt32()));
-                }
-
-                table.Restore(session);
+                table.Restore(name, reader.ReadUInt64(), new Tombstone(Sequence: reader.ReadInt64(), Time: reader.ReadInt64()));
             }
         }
-        catch (Exception problem) when (problem is EndOfStreamException or ArgumentException)
+    }
+
+    private static void ReadSessions(BinaryReader reader, string user, RetryTable table)
+    {
+        for (var sessions = reader.ReadInt32(); sessions > 0; sessions--)
         {
-            throw new FormatException("The answers of a snapshot are damaged", problem);
+            var session = new RetrySession(reader.ReadUInt64(), acknowledged: reader.ReadInt64(), time: reader.ReadInt64());
+            for (var replies = reader.ReadInt32(); replies > 0; replies--)
+            {
+                session.Add(reader.ReadInt64(), reader.ReadBytes(reader.ReadInt32()));
+            }
+
+            table.Restore(user, session);
         }
     }
 }

@@ -22,4 +22,7 @@ internal sealed record LogLimits
     /// of 1 GB has 16,000 places.
     /// </summary>
     public int PlaceBytes { get; init; } = 64 * 1024;
+
+    /// <summary>The size of the latest entries that stay in memory after recovery. Earlier ones are read again when needed.</summary>
+    public long RecoveredBytes { get; init; } = 8 * 1024 * 1024;
 }

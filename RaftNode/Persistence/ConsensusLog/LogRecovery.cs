@@ -126,8 +126,8 @@ internal static class LogRecovery
             }
 
             var reader = new LogReader(disk, identity, log.Places);
-            var state = new RecoveredState(
-                log.HardState, snapshot, snapshot.Position, ReadEntries(reader, snapshot.Position.Index, log.Places.Last.Index));
+            var (outline, tail) = LogTail.Read(reader, snapshot.Position, log.Places.Last.Index, limits.RecoveredBytes);
+            var state = new RecoveredState(log.HardState, snapshot, snapshot.Position, tail) { Outline = outline };
             return new RecoveredLog(log) { State = state, Damage = fit.Damage, Reader = reader };
         }
         catch
@@ -135,13 +135,5 @@ internal static class LogRecovery
             log.Dispose();
             throw;
         }
-    }
-
-    private static List<LogEntry> ReadEntries(LogReader reader, long above, long last)
-    {
-        var entries = new List<LogEntry>();
-        return last == above || (reader.TryRead(above + 1, last, long.MaxValue, entries) && entries.Count == last - above)
-            ? entries
-            : throw new DiskException($"Entries {above + 1} to {last} were read once, and cannot be read again.", isFull: false);
     }
 }

@@ -7,4 +7,8 @@ namespace RaftNode.Raft.Log;
 /// The last acknowledged position that was lost to damage, or <see cref="LogPosition.Origin"/>. The member neither votes nor campaigns
 /// until its log reaches it again, since it may lack committed entries.
 /// </param>
-internal readonly record struct HardState(long Term, ulong Vote, LogPosition MustReach);
+internal readonly record struct HardState(long Term, ulong Vote, LogPosition MustReach)
+{
+    /// <summary>The <see cref="MustReach"/> of a node that must never take part in its group again.</summary>
+    public static LogPosition Unreachable => new(long.MaxValue, 0);
+}

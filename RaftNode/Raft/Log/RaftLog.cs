@@ -17,7 +17,8 @@ internal sealed class RaftLog(ILogReader disk)
     /// <summary>The size of the entries in memory, by <see cref="LogEntry.Size"/>.</summary>
     public long CachedBytes { get; private set; }
 
-    private long FirstCached => Last.Index - _entries.Count + 1;
+    /// <summary>The index of the first entry in memory.</summary>
+    public long FirstCached => Last.Index - _entries.Count + 1;
 
     /// <summary>Begins anew without entries.</summary>
     public void Reset(LogPosition start)
@@ -56,6 +57,14 @@ internal sealed class RaftLog(ILogReader disk)
         _entries.Add(entry);
         Last = entry.Position;
         CachedBytes += entry.Size;
+    }
+
+    /// <summary>Extends the log with entries that are on disk only. All but the last have the term of <see cref="Last"/>.</summary>
+    public void SkipTo(LogPosition position)
+    {
+        Invariant.Holds(_entries.Count == 0 && position.Index > Last.Index, "entries on disk precede those in memory");
+        _terms.Append(position);
+        Last = position;
     }
 
     /// <summary>Drops the entry at this index and all that follow.</summary>

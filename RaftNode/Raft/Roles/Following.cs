@@ -51,16 +51,17 @@ internal sealed class Following(MemberState state, RoleSwitch roles)
             return;
         }
 
+        if (state is { IsRepairing: false, IsLoading: false } && request.Commit > state.Verified)
+        {
+            CheckAcknowledged(request);
+        }
+
         if (state.IsRepairing)
         {
             // The leader trusts the acknowledgements from before the damage, and has no reason to ask. The damage may have uncovered
             // entries that another leader had superseded. Only resent entries prove that the log matches the leader's.
             state.Outbox.Send(
                 new AppendReply(state.Id, request.From, state.Term, IsAccepted: false, Index: 0, state.Log.Last, IsRepairing: true));
-        }
-        else
-        {
-            state.Verify(Math.Min(request.Commit, state.Log.Last.Index));
         }
 
         state.AdvanceCommitAsTold(request.LeaderCommit);
@@ -89,6 +90,30 @@ internal sealed class Following(MemberState state, RoleSwitch roles)
         state.HearLeader();
         state.RestartElectionTimer();
         return true;
+    }
+
+    /// <summary>
+    /// Checks the leader's claim that this node acknowledged entries before it restarted. The claim proves nothing by itself, because the
+    /// disk may have been restored from an older copy that has other entries at those indexes.
+    /// </summary>
+    private void CheckAcknowledged(HeartbeatRequest request)
+    {
+        var last = state.Log.Last;
+        if (last.Index < request.Commit)
+        {
+            state.BeginRepair(new LogPosition(request.Term, request.LeaderCommit));
+        }
+        else if (last.Term == request.Term)
+        {
+            // Only this leader creates entries of its term, so the whole log matches the leader's (log matching, Raft paper 5.3).
+            state.Verify(request.Commit);
+        }
+        else
+        {
+            // Terms can't settle it. A hint below the claim makes the leader probe this log again.
+            var hint = state.Log.PositionOf(request.Commit - 1);
+            state.Outbox.Send(new AppendReply(state.Id, request.From, state.Term, IsAccepted: false, Index: 0, hint, IsRepairing: true));
+        }
     }
 
     private void Take(IReadOnlyList<LogEntry> entries, int first)

@@ -17,7 +17,7 @@ internal sealed class LeaderLog(MemberState state)
     /// <summary>The term begins, with an entry without which nothing of earlier terms can be committed (Raft paper 5.4.2).</summary>
     public void Begin()
     {
-        for (var index = state.Commit + 1; index <= state.Log.Last.Index; index++)
+        for (var index = Math.Max(state.Commit + 1, state.Log.FirstCached); index <= state.Log.Last.Index; index++)
         {
             _uncommittedBytes += state.Log.Cached(index).Size;
         }

@@ -71,6 +71,7 @@ internal sealed class Leadership
     {
         _heartbeats.Reads.RefuseAll();
         _transfer.End();
+        _state.Replicated = long.MaxValue;
     }
 
     public Proposal Propose(ReadOnlyMemory<byte> payload)

@@ -22,6 +22,7 @@ internal sealed class MemberState
         Settings = settings;
         _random = random;
         Now = now;
+        CacheLimit = settings.CachedBytes;
         Log = new RaftLog(disk);
         Snapshot = recovered.Snapshot;
         Commit = Applied = Verified = Snapshot.Position.Index;
@@ -99,6 +100,18 @@ internal sealed class MemberState
 
     /// <summary>Whether this member has lost acknowledged entries to damage.</summary>
     public bool IsRepairing => HardState.MustReach != LogPosition.Origin;
+
+    /// <summary>Whether this node has led a group of its own from an outdated disk. Its log can never be repaired.</summary>
+    public bool HasDiverged => HardState.MustReach == HardState.Unreachable;
+
+    /// <summary>The size up to which entries stay in memory after they are committed and on disk.</summary>
+    public long CacheLimit { get; set; }
+
+    /// <summary>On a leader, the index that every other member has reached. Other roles send no entries.</summary>
+    public long Replicated { get; set; } = long.MaxValue;
+
+    /// <summary>Stops voting and campaigning until the log reaches a position, because acknowledged entries are missing.</summary>
+    public void BeginRepair(LogPosition mustReach) => Save(HardState with { MustReach = mustReach });
 
     /// <summary>Begins a new random election timeout.</summary>
     public void RestartElectionTimer() =>
@@ -180,6 +193,9 @@ internal sealed class MemberState
         Invariant.Holds(index <= Log.Last.Index, "only entries that are there are committed");
         var bytes = 0L;
         CommittedAt = index > Commit ? Now : CommittedAt;
+
+        // Recovered entries may be on disk only.
+        Commit = Math.Max(Commit, Math.Min(index, Log.FirstCached - 1));
         for (; Commit < index; Commit++)
         {
             var entry = Log.Cached(Commit + 1);
@@ -210,8 +226,14 @@ internal sealed class MemberState
         ReleaseMemory();
     }
 
-    /// <summary>Releases persisted entries from memory.</summary>
-    public void ReleaseMemory() => Log.Release(Math.Min(Applied, Outbox.PersistedIndex), Settings.CachedBytes);
+    /// <summary>Releases committed and persisted entries from memory. A node that is slow to apply them reads them from disk.</summary>
+    /// <remarks>Entries that no node is waiting for go early, so that the garbage collector doesn't have to promote them.</remarks>
+    public void ReleaseMemory()
+    {
+        var durable = Math.Min(Commit, Outbox.PersistedIndex);
+        Log.Release(Math.Min(durable, Math.Min(Applied, Replicated)), Settings.IdleCachedBytes);
+        Log.Release(durable, CacheLimit);
+    }
 
     /// <summary>This member took a snapshot and has it on disk.</summary>
     public void NoteSnapshot(long index)
@@ -271,6 +293,12 @@ internal sealed class MemberState
     {
         Log.Reset(recovered.Start);
         _history.Reset(recovered.Snapshot.Position.Index, recovered.Snapshot.Members);
+        foreach (var entry in recovered.Outline)
+        {
+            Log.SkipTo(entry.Position);
+            NoteMembers(entry);
+        }
+
         foreach (var entry in recovered.Entries)
         {
             Log.Append(entry);

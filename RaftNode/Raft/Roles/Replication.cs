@@ -56,8 +56,10 @@ internal sealed class Replication(MemberState state)
     public void Send()
     {
         Deadline = TimeSpan.MaxValue;
+        state.Replicated = long.MaxValue;
         foreach (var progress in Others)
         {
+            state.Replicated = Math.Min(state.Replicated, progress.Match);
             if (progress is { IsFirst: false, IsWaitedFor: false, Mode: ProgressMode.Replicate } && progress.Next <= state.Log.Last.Index)
             {
                 progress.KeptBackSince ??= state.Now;

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using RaftNode.Consensus;
 using RaftNode.Network;
 using RaftNode.Persistence.Snapshots;
+using RaftNode.Server.Metering;
 
 namespace RaftNode.Server.Core;
 
@@ -17,6 +18,9 @@ internal interface IMachine
 
     /// <summary>Whether the process is the server's alone, with its garbage collector and its allocator.</summary>
     bool OwnsProcess => true;
+
+    /// <summary>The memory limit of the container or machine, or null if the server shares its process.</summary>
+    long? MemoryBytes => null;
 
     /// <summary>Is cancelled when a server is killed whose process goes on.</summary>
     CancellationToken Killed => CancellationToken.None;
@@ -37,6 +41,8 @@ internal sealed class Machine(TimeProvider time) : IMachine
     public TimeProvider Time => time;
 
     public INetwork Network { get; } = INetwork.OfThisSystem;
+
+    public long? MemoryBytes => MemoryBudget.ReadSystemBytes();
 
     public StartThread? SnapshotThread => null;
 

@@ -29,6 +29,7 @@ internal class ServerCore
         _testClock = machine.TestClock;
         DataTime = _testClock ?? Time;
         Memory = new UsedMemory(machine.OwnsProcess);
+        Budget = new MemoryBudget(configuration.Server, machine.MemoryBytes);
         Poller = new TlsPoller(machine.Network.CreatePoller());
         Identity = ServerIdentity.Create(DataTime, Configuration.Path);
         Outputs = new Outputs(Settings, Statistics, Errors, log);
@@ -117,6 +118,8 @@ internal class ServerCore
     public SnapshotTaker Snapshots { get; }
 
     public UsedMemory Memory { get; }
+
+    public MemoryBudget Budget { get; }
 
     public Reclaimer Reclaimer { get; } = new();
 

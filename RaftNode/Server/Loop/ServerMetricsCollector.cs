@@ -16,7 +16,7 @@ internal sealed class ServerMetricsCollector(ServerContext server)
     /// <param name="rounds">The times that the rounds of the event loop took.</param>
     public ServerMetrics Collect(LatencyHistogram rounds) => new()
     {
-        WriteProblem = server.Storage.WriteProblem,
+        WriteProblem = server.Storage.WriteProblem ?? server.Group.DiskProblem,
         Clients = Clients(),
         Memory = new MemoryMetrics(UsedMemory.DataBytes, server.Memory.ManagedBytes, server.Memory.PeakBytes, server.Settings.MaxMemory),
         Traffic = Traffic(server.Statistics, server.State.Reads),

@@ -133,8 +133,7 @@ internal sealed class ClientSockets(ServerCore server, Action<Session> forget)
     /// <summary>Updates the events that the poller watches on a socket, if they have changed.</summary>
     public void Watch(Session session)
     {
-        var isFull = session.Holds != Hold.None && session.Reader.UnreadBytes > MostWaitingBytes;
-        var reads = session.ClosesAfterReply || session.EndsWhenServed || session.Holds.HasFlag(Hold.Output) || isFull
+        var reads = session.ClosesAfterReply || session.EndsWhenServed || (session.Holds != Hold.None && IsFull(session))
             ? Readiness.None
             : Readiness.Read;
         var wanted = session.IsWriteBlocked ? reads | Readiness.Write : reads;
@@ -173,6 +172,11 @@ internal sealed class ClientSockets(ServerCore server, Action<Session> forget)
         server.Sessions.Close(session);
     }
 
+    /// <summary>Whether the server stops receiving from a client whose requests are waiting.</summary>
+    private bool IsFull(Session session) => session.Holds == Hold.Output
+        ? session.LongReply is not null || session.OutputBytes > Inputs.MostReplyBytes
+        : session.Reader.UnreadBytes > Math.Min(MostWaitingBytes, server.Budget.ClientBytes(server.Sessions.Count));
+
     private void CloseForOutput(Session session)
     {
         server.Log.OutputBufferExceeded(ClientText.NameOf(session), session.OutputBytes);
@@ -180,16 +184,12 @@ internal sealed class ClientSockets(ServerCore server, Action<Session> forget)
         Close(session);
     }
 
-    /// <summary>
-    /// Moves what is left to the front once it is the smaller part, so that moving costs less than sending did. Output that does not grow
-    /// stays in place.
-    /// </summary>
+    /// <summary>Frees the sent part of the output. Output that does not grow stays in place.</summary>
     private static void DropSent(Session session)
     {
-        if (session.SentBytes > session.OutputBytes && !session.Holds.HasFlag(Hold.Output))
+        if (!session.Holds.HasFlag(Hold.Output))
         {
-            session.Output!.Drop(session.SentBytes);
-            session.SentBytes = 0;
+            session.DropSentOutput();
         }
     }
 }

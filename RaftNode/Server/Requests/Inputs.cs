@@ -62,6 +62,12 @@ internal sealed class Inputs(ServerCore server, Dispatcher dispatcher, IGroupGat
         session.ActiveAt = server.State.Now;
         _statistics.InputBytes += count;
         _statistics.Reads++;
+        if (session.Holds.HasFlag(Hold.Output) && session.LongReply is null && !IsOutputFull(session))
+        {
+            session.DropSentOutput();
+            server.Holds.Release(session, Hold.Output);
+        }
+
         if (session.IsServed)
         {
             KeyPrefetch.Run(session.Reader.Ahead, server.Databases[session.Database].Keys);
@@ -71,6 +77,16 @@ internal sealed class Inputs(ServerCore server, Dispatcher dispatcher, IGroupGat
         Serve(session);
         return session.Reader.UnreadBytes + (session.Transaction?.Bytes ?? 0) <= _settings.MaxQueryBytes || Refuse(session);
     }
+
+    /// <summary>Whether a client's requests must wait until it has read its replies.</summary>
+    /// <remarks>
+    /// Some clients send a whole pipeline before they read. To avoid a deadlock, the server keeps receiving from them, and buffers
+    /// whichever is smaller: their requests or their replies.
+    /// </remarks>
+    private bool IsOutputFull(Session session) =>
+        session.OutputBytes is var bytes && server.Budget.IsOverClientShare(bytes, server.Sessions.Count)
+            ? bytes > Math.Min(MostReplyBytes, session.Reader.UnreadBytes)
+            : bytes > MostReplyBytes;
 
     /// <summary>Serves the clients whose holds have ended.</summary>
     public void ServeReleased()
@@ -97,6 +113,13 @@ internal sealed class Inputs(ServerCore server, Dispatcher dispatcher, IGroupGat
     /// </summary>
     private bool TryServeToEnd(Session session)
     {
+        if (session.Holds.HasFlag(Hold.Output))
+        {
+            // Its remaining requests run once it has read the replies.
+            session.EndsWhenServed = true;
+            return true;
+        }
+
         if (_group is null || WaitsForKey(session))
         {
             return false;
@@ -123,6 +146,11 @@ internal sealed class Inputs(ServerCore server, Dispatcher dispatcher, IGroupGat
 
     private void EndOnceServed(Session session)
     {
+        if (session.Holds.HasFlag(Hold.Output))
+        {
+            return;
+        }
+
         if (WaitsForKey(session))
         {
             // It may be gone, and an element that it was given would be lost.
@@ -169,7 +197,7 @@ internal sealed class Inputs(ServerCore server, Dispatcher dispatcher, IGroupGat
                     session.CommandEnded();
                 }
 
-                if (session.OutputBytes > MostReplyBytes)
+                if (IsOutputFull(session))
                 {
                     ClientHolds.Hold(session, Hold.Output);
                 }

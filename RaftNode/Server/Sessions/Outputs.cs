@@ -21,6 +21,9 @@ internal sealed class Outputs(ServerSettings settings, ServerStatistics statisti
     /// <summary>Writers kept for the next replies.</summary>
     private const int MaxSpareWriters = 256;
 
+    /// <summary>The total capacity of the spare writers.</summary>
+    private const int MaxSpareBytes = 8 << 20;
+
     /// <summary>
     /// The most bytes that may wait for any client: a writer holds 2 GB at most, and this leaves room for the largest string of one reply.
     /// </summary>
@@ -31,6 +34,7 @@ internal sealed class Outputs(ServerSettings settings, ServerStatistics statisti
 
     private readonly Stack<RespWriter> _spareWriters = new();
     private readonly RespWriter _sink = new();
+    private long _spareBytes;
     private List<Session> _pending = [];
     private List<Session> _sending = [];
 
@@ -40,6 +44,7 @@ internal sealed class Outputs(ServerSettings settings, ServerStatistics statisti
         if (session.Output is null)
         {
             session.Output = _spareWriters.TryPop(out var spare) ? spare : new RespWriter();
+            _spareBytes -= spare?.Capacity ?? 0;
         }
 
         // New output follows the reply to the earlier request.
@@ -132,8 +137,9 @@ internal sealed class Outputs(ServerSettings settings, ServerStatistics statisti
         session.SentBytes = 0;
         session.HeldFrom = Session.NothingHeld;
         writer.Clear();
-        if (_spareWriters.Count < MaxSpareWriters)
+        if (_spareWriters.Count < MaxSpareWriters && _spareBytes < MaxSpareBytes)
         {
+            _spareBytes += writer.Capacity;
             _spareWriters.Push(writer);
         }
     }

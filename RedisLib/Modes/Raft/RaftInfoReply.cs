@@ -29,6 +29,9 @@ internal sealed record RaftInfoReply(
 
     public static RedisCommand Command { get; } = RedisCommand.Create("RAFT.INFO");
 
+    /// <summary>The node's own explanation of why it can't take part in its group, or null.</summary>
+    public string? Problem { get; init; }
+
     /// <summary>Whether it is a member of a group, if only of one whose log it still loads.</summary>
     public bool IsMember => State is "up" or "loading";
 
@@ -52,7 +55,10 @@ internal sealed record RaftInfoReply(
             fields.Number("raft_current_term"),
             fields.Number("raft_commit_index"),
             fields.Number("raft_last_applied_index"),
-            [.. fields.Where(field => IsPeer(field.Key)).Select(field => ParsePeer(field.Value))]);
+            [.. fields.Where(field => IsPeer(field.Key)).Select(field => ParsePeer(field.Value))])
+        {
+            Problem = fields.GetValueOrDefault("raft_problem"),
+        };
     }
 
     /// <summary>The address for clients of the member that it follows, or null while it follows none or leads itself.</summary>

@@ -100,6 +100,7 @@ internal static class RaftJudge
         {
             { IsUninitialized: true } => "is a member of no group",
             { State: "joining" } => "is joining the group",
+            { Problem: { } reported } => reported,
             { State: "loading" } => "is loading its log",
             _ when leader is not null && !IsOfGroup(report, leader) => $"is a member of another group than {leader.Endpoint}",
             { IsLeader: true } when !isLeader => $"says that it leads, in term {info.Term}, but {leader!.Endpoint} was elected after it",

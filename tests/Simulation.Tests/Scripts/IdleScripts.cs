@@ -53,6 +53,9 @@ public sealed class IdleScripts
 
         Assert.StartsWith("-ERR no snapshot can be taken", script.Ask(full, "RAFT.SNAPSHOT"), StringComparison.Ordinal);
 
+        Assert.StartsWith("-CLUSTERDOWN No raft leader: this node's disk is full", script.Ask(full, "GET", "a"), StringComparison.Ordinal);
+        Assert.Contains("raft_problem:this node's disk is full", script.Ask(full, "RAFT.INFO"), StringComparison.Ordinal);
+
         // Enough to start again, and not for what others have written meanwhile.
         full.Disk.Room = 500;
         script.Run(milliseconds: 3000);

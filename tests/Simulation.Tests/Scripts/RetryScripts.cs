@@ -1,3 +1,6 @@
+using RaftNode.Consensus.Retries;
+using RaftNode.Transport.Handshakes;
+
 namespace Simulation.Tests.Scripts;
 
 /// <summary>Writes that come more than once (RAFT.ONCE).</summary>
@@ -19,6 +22,46 @@ public sealed class RetryScripts
         script.Life.RunUntil(() => script.Life.Leader == next, "the next leader");
         Assert.Equal("_", script.Ask(next, pop));
         Assert.Equal("[$a]", script.Ask(next, "LRANGE", "list", "0", "-1"));
+        script.Settle();
+    }
+
+    [Theory]
+    [InlineData(ProtocolVersions.Users)]
+    [InlineData(ProtocolVersions.Newest)]
+    public void A_retry_of_an_evicted_session_is_rejected_after_a_snapshot_and_a_restart(int version)
+    {
+        var tuning = new Tuning { Retries = new RetryLimits { SessionsPerUser = 1 }, OldestVersion = version };
+        using var script = new ScriptedLife(founders: 3, tuning);
+        string[] increment = ["RAFT.ONCE", "7", "1", "0", "INCR", "n"];
+        script.Ask(script.Leader, increment);
+        script.Ask(script.Leader, "RAFT.ONCE", "8", "1", "0", "INCR", "other");
+        script.Settle();
+        var nodes = script.Life.Nodes.Where(node => node.IsUp).ToList();
+        nodes.ForEach(node => Assert.Equal("+OK", script.Ask(node, "RAFT.SNAPSHOT")));
+        nodes.ForEach(node => node.Crash(losesPower: false));
+        nodes.ForEach(node => node.StartAgain());
+        script.Settle();
+
+        Assert.StartsWith("-TIMEOUT session evicted", script.Ask(script.Leader, increment), StringComparison.Ordinal);
+        Assert.Equal(":2", script.Ask(script.Leader, "RAFT.ONCE", "7", "2", "1", "INCR", "n"));
+    }
+
+    [Fact]
+    public void A_retry_across_the_upgrade_runs_once_and_later_sessions_belong_to_their_user()
+    {
+        var tuning = new Tuning { OldestVersion = ProtocolVersions.Users };
+        using var script = new ScriptedLife(founders: 3, tuning);
+        script.Ask(script.Leader, "ACL", "SETUSER", "bob", "on", ">secret", "+@all", "~*");
+        var bob = script.Connect(script.Leader);
+        bob(["AUTH", "bob", "secret"]);
+        string[] before = ["RAFT.ONCE", "7", "1", "0", "INCR", "n"];
+        string[] after = ["RAFT.ONCE", "8", "1", "0", "INCR", "n"];
+        Assert.Equal(":1", bob(before));
+
+        tuning.OldestVersion = ProtocolVersions.Newest;
+
+        Assert.Equal((":1", ":2"), (bob(before), bob(after)));
+        Assert.Equal((":3", ":2"), (script.Ask(script.Leader, after), bob(after)));
         script.Settle();
     }
 }

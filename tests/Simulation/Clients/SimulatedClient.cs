@@ -148,6 +148,12 @@ internal sealed class SimulatedClient
 
         if (reply.IsError && HonestErrors.IsUnknown(reply.AsString()))
         {
+            if (reply.AsString().StartsWith("TIMEOUT session evicted", StringComparison.Ordinal))
+            {
+                // No retry can find out. The write stays in the history with an unknown outcome.
+                End(null);
+            }
+
             _connection!.Close();
             Lost(wasConnected: true);
             return;

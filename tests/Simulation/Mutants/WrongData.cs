@@ -70,7 +70,7 @@ internal sealed class WrongData(IGroupData data) : IGroupData
         done.WriteBulkInteger(int.MaxValue);
         done.WriteBulkInteger(1);
         done.WriteBulkInteger(0);
-        done.WriteBulkInteger(data.Time + (2 * RetryTable.ForgottenAfter));
+        done.WriteBulkInteger(data.Time + (2 * RetryLimits.TombstoneTime));
         done.WriteBulkString("+OK\r\n"u8);
         var entry = new EntryWriter();
         entry.Add(effects, data.Time);

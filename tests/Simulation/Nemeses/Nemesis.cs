@@ -9,6 +9,7 @@ internal sealed class Nemesis
     private readonly (int Weight, Action Action)[] _actions;
     private readonly NetworkNemesis _network;
     private readonly DiskNemesis _disk;
+    private readonly RestoreNemesis _restores;
     private readonly MomentNemesis _moments;
     private readonly OperatorNemesis _operators;
     private readonly HashSet<SimulatedNode> _starting = [];
@@ -25,6 +26,7 @@ internal sealed class Nemesis
             LeaderPercent = isUnrest ? 40 : Chance(30) ? Random.Next(60) : 0,
         };
         _disk = new DiskNemesis(life);
+        _restores = new RestoreNemesis(life, _network);
         _operators = new OperatorNemesis(life, _network);
         (int Weight, Action Action)[] all =
         [
@@ -40,6 +42,7 @@ internal sealed class Nemesis
             (2, () => With(node => node.IsUp, node => ForAWhile(() => _disk.Fill(node), () => DiskNemesis.Empty(node)))),
             (2, _disk.FailSync),
             (4, _disk.Decay),
+            (4, _restores.Begin),
             (5, _operators.Transfer),
             (5, _operators.TakeSnapshot),
             (4, _operators.Add),
@@ -84,6 +87,7 @@ internal sealed class Nemesis
     {
         _life.Trace("all trouble ends");
         _moments.Rest();
+        _restores.IsStopped = true;
         _network.Heal();
         _network.EndFaults();
         _life.Network.TransferDelay = TimeSpan.Zero;

@@ -189,6 +189,17 @@ internal sealed class SimulatedNode
         IsLost = false;
     }
 
+    /// <summary>Kills the process and replaces its disk with an older copy.</summary>
+    public void Restore(FaultyDisk copy)
+    {
+        var last = Core!.Last.Index;
+        Crash(losesPower: false);
+        _life.Trace($"the disk of {Name} is restored from a copy");
+        Disk = copy;
+        Damage();
+        _wholeAt = Math.Max(_wholeAt, last);
+    }
+
     /// <summary>Its disk has lost something, or all.</summary>
     public void Damage()
     {
@@ -417,6 +428,8 @@ internal sealed class SimulatedNode
         group.LongRequestBytes = tuning.LongRequestBytes;
         group.ChunkBytes = tuning.ChunkBytes;
         group.ChunksInFlightBytes = tuning.ChunksInFlightBytes;
+        group.Retries = tuning.Retries;
+        group.LeasePenalty = tuning.LeasePenalty;
         setup.Configuration.Server.Port = 0;
 
         // The time stands still while a server does something.

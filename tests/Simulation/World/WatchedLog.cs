@@ -18,7 +18,7 @@ internal sealed class WatchedLog : IGroupLog
         _log = log;
         _machinery = machinery;
         _positions.Add(state.Start);
-        _positions.AddRange(state.Entries.Select(entry => entry.Position));
+        _positions.AddRange(state.Outline.Concat(state.Entries).Select(entry => entry.Position));
     }
 
     public long Durable => _log.Durable;

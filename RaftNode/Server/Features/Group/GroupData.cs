@@ -25,6 +25,9 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
     /// <summary>The field with the replies to numbered requests.</summary>
     private const string RetriesField = "raft-retries";
 
+    /// <summary>The field with each user's retry sessions. Snapshots of older versions lack it.</summary>
+    private const string UserRetriesField = "raft-user-retries";
+
     /// <summary>The field with the users that the group has changed. Snapshots of older versions lack it.</summary>
     private const string UsersField = "raft-users";
 
@@ -96,7 +99,8 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
         [
             .. RdbAuxiliaryFields.Of(_state, isAofBase: false),
             (TimeField, Time.ToString(CultureInfo.InvariantCulture)),
-            (RetriesField, RetryTableCodec.Encode(retries)),
+            (RetriesField, RetryTableCodec.EncodeShared(retries)),
+            (UserRetriesField, RetryTableCodec.EncodeUsers(retries)),
             (UsersField, users.Executed.Text),
             .. server.GroupFields.Where(field => field.Text.Length > 0).Select(field => (field.Name, field.Text)),
         ],
@@ -170,8 +174,8 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
             {
                 var state = server.State;
                 state.LeastNow = Math.Max(state.LeastNow, long.Parse(loader.Auxiliary[TimeField], CultureInfo.InvariantCulture));
-                RetryTableCodec.Decode(loader.Auxiliary[RetriesField], retries);
                 users.Load(UserChanges.Parse(loader.Auxiliary.GetValueOrDefault(UsersField, "")));
+                RetryTableCodec.Decode(loader.Auxiliary[RetriesField], loader.Auxiliary.GetValueOrDefault(UserRetriesField), retries);
                 server.GroupFields.ForEach(field => field.Text = loader.Auxiliary.GetValueOrDefault(field.Name, ""));
                 return false;
             }

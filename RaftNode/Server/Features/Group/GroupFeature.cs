@@ -20,7 +20,7 @@ internal sealed class GroupFeature : Feature
     public override FeatureParts Join(ServerContext server)
     {
         var (settings, state) = (server.Configuration.Group, server.State);
-        var retries = new RetryTable();
+        var retries = new RetryTable(settings.Retries, () => Math.Min(RetryLimits.MaxBytes, settings.BufferBytes));
         var users = new GroupUsers(server);
         var lifecycle = CreateLifecycle(server, new GroupData(server, retries, users));
         var group = new GroupView(lifecycle, settings, server.Context);
@@ -35,7 +35,7 @@ internal sealed class GroupFeature : Feature
         var maintenance = new MaintenanceWindow(server, group, handover, notifications, new RoleSeekers(server, events.PromptSearch));
         var gate = new GroupGate(server, group, handover, longRequests, new FollowerProxy(proxies, group, server), maintenance);
         var waits = new GroupBlockedClients(server.Blocked);
-        var caches = new LeasedCaches(server.Tracking, server.Outputs);
+        var caches = new LeasedCaches(server.Tracking, server.Outputs, settings);
         var cutOff = new CutOffCaches(server, group);
         var section = new RaftSection(group, server.Held, proxies, caches);
         server.Group = new GroupRounds(
@@ -56,7 +56,7 @@ internal sealed class GroupFeature : Feature
                 new SentinelCommands(group, events).Rows,
                 [new CacheCommand(caches, group, settings, handover).Row, notifications.Row, version.Row],
                 userCommands.Rows,
-                new OnceCommands(retries, server).Rows,
+                new OnceCommands(retries, version, server).Rows,
                 new SessionCommands(group).Rows))
                 .Concat(CommandGroup.Generic.Of(new WaitCommand(group, waits).Rows))
                 .Concat(CommandGroup.Server.Of([roles.Row])),

@@ -213,7 +213,7 @@ internal sealed class GroupGate(
     {
         GroupPhase.None or GroupPhase.Joining => group.NoGroupError,
         GroupPhase.Removed => GroupView.RemovedError,
-        GroupPhase.Loading => "LOADING Raft log and snapshot are being loaded",
+        GroupPhase.Loading when group.DiskProblem is null => "LOADING Raft log and snapshot are being loaded",
         _ when group.Master is { } master =>
             $"{Moved} {SlotOf(command, request)} {group.AddressOf(master, session.Socket.IsEncrypted).Unbracketed}",
         _ => group.NoLeaderError,

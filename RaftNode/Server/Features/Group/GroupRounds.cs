@@ -48,6 +48,8 @@ internal sealed class GroupRounds(
 
     public GroupMetrics? Metrics => GroupMetricsCollector.Collect(group, _held);
 
+    public string? DiskProblem => group.DiskProblem;
+
     public bool MayRemove => !group.IsOn || gate.TakesWrites;
 
     public long LogBytes => lifecycle.Node?.Core.CachedBytes ?? 0;

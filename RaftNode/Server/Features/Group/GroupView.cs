@@ -70,14 +70,23 @@ internal sealed class GroupView(GroupLifecycle lifecycle, GroupSettings settings
     /// <summary>Whether a member was last seen with the first release, which knows no chunks and fewer commands.</summary>
     public bool HasOlderMember => Node?.Peers.OldestVersion < ProtocolVersions.Chunks;
 
+    /// <summary>Whether no member is known to run a release that can vote while a near cache has a lease.</summary>
+    public bool DoAllHonorLeases => Node?.Peers.OldestVersion >= ProtocolVersions.Users;
+
     /// <summary>The reason why this member is useless to its group, if waiting will not change that; else null.</summary>
-    public string? LastingProblem => Phase == GroupPhase.Removed ? WasRemoved : Leader is null ? Node?.Peers.Exclusion : null;
+    public string? LastingProblem =>
+        Phase == GroupPhase.Removed ? WasRemoved : DiskProblem ?? (Leader is null ? Node?.Peers.Exclusion : null);
+
+    /// <summary>The reason why this node's disk keeps it out of the group, or null.</summary>
+    public string? DiskProblem => Node is { Core.HasDiverged: true } ? GroupNode.DivergedProblem
+        : lifecycle.IsDiskFull ? "this node's disk is full. It rejoins the group once there is free space in its data directory"
+        : null;
 
     public string NoGroupError => Phase == GroupPhase.Joining
         ? $"{NoGroup}: joining now"
         : $"{NoGroup}: RAFT.CLUSTER INIT makes one, and RAFT.CLUSTER JOIN address joins one";
 
-    public string NoLeaderError => Node?.Peers.Exclusion is { } reason ? $"{NoLeader}: {reason}"
+    public string NoLeaderError => (DiskProblem ?? Node?.Peers.Exclusion) is { } reason ? $"{NoLeader}: {reason}"
         : Members.Members.IsEmpty ? $"{NoLeader}: this member knows no other one, RAFT.CLUSTER JOIN address names one"
         : NoLeader;
 

@@ -1,3 +1,4 @@
+using RaftNode.Acl;
 using RaftNode.Commands;
 using RaftNode.Consensus.Retries;
 using RaftNode.Server.Sessions;
@@ -6,7 +7,7 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Group;
 
 /// <summary>RAFT.ONCE: a numbered request takes effect once, however often it is sent.</summary>
-internal sealed class OnceCommands(RetryTable retries, ServerContext server)
+internal sealed class OnceCommands(RetryTable retries, GroupVersion version, ServerContext server)
 {
     /// <summary>The words before the request: the command's name, session, sequence, acknowledged.</summary>
     public const int FirstInner = 4;
@@ -17,10 +18,10 @@ internal sealed class OnceCommands(RetryTable retries, ServerContext server)
 
     public IEnumerable<Command> Rows =>
     [
-        RaftRow.Own("raft.done", 6, Flags, Done) with
+        RaftRow.Own("raft.done", -6, Flags, Done) with
         {
             Summary = "An internal command of the log, for what RAFT.ONCE has answered",
-            Arguments = "session:integer sequence:integer acknowledged:integer time:integer reply:string",
+            Arguments = "session:integer sequence:integer acknowledged:integer time:integer reply:string [user:string]",
         },
         RaftRow.Own("raft.once", -5, Flags | CommandFlags.AnyUser, Once) with
         {
@@ -56,7 +57,8 @@ internal sealed class OnceCommands(RetryTable retries, ServerContext server)
             return;
         }
 
-        switch (retries.Find(session, sequence, acknowledged, out var known))
+        var user = version.IsSupportedByAll ? ((Session)context.Client).User.Name : RetryTable.AnyUser;
+        switch (retries.Find(user, session, sequence, acknowledged, context.Now, out var known))
         {
             case RetryOutcome.Executed:
                 context.Reply.WriteRaw(known);
@@ -64,17 +66,23 @@ internal sealed class OnceCommands(RetryTable retries, ServerContext server)
             case RetryOutcome.Acknowledged:
                 context.Fail($"ERR sequence {sequence} of the session was acknowledged before");
                 break;
-            case RetryOutcome.TooMuch:
+            case RetryOutcome.Evicted:
+                context.Fail("TIMEOUT session evicted: the request was not run again, and an earlier attempt may have been applied"u8);
+                break;
+            case RetryOutcome.TooManySessions:
+                context.Fail("ERR this user has opened too many RAFT.ONCE sessions in ten minutes: reuse connections"u8);
+                break;
+            case RetryOutcome.TooManyBytes:
                 context.Fail(
-                    $"ERR {RetryTable.MaxSessionBytes >> 20} MB of replies are not acknowledged: acknowledge those that have arrived");
+                    $"ERR {RetryLimits.MaxSessionBytes >> 20} MB of replies are not acknowledged: acknowledge those that have arrived");
                 break;
             default:
-                Execute(context, session, sequence, acknowledged);
+                Execute(context, user, session, sequence, acknowledged);
                 break;
         }
     }
 
-    private void Execute(CommandContext context, ulong session, long sequence, long acknowledged)
+    private void Execute(CommandContext context, string user, ulong session, long sequence, long acknowledged)
     {
         var start = context.Reply.WrittenCount;
         if (!server.Dispatcher.ExecuteWithin((Session)context.Client, context.Request.From(FirstInner), context.Reply))
@@ -89,29 +97,35 @@ internal sealed class OnceCommands(RetryTable retries, ServerContext server)
         }
 
         var reply = KeptOf(context.Reply.Written.Span[start..]);
-        retries.Record(session, sequence, acknowledged, context.Now, reply);
-        var effect = context.Propagation.Add(6);
+        var isOwned = user != RetryTable.AnyUser && version.TryRaise();
+        retries.Record(isOwned ? user : RetryTable.AnyUser, session, sequence, acknowledged, context.Now, reply);
+        var effect = context.Propagation.Add(isOwned ? 7 : 6);
         effect.WriteBulkString("RAFT.DONE"u8);
         effect.WriteBulkInteger((long)session);
         effect.WriteBulkInteger(sequence);
         effect.WriteBulkInteger(acknowledged);
         effect.WriteBulkInteger(context.Now);
         effect.WriteBulkString(reply);
+        if (isOwned)
+        {
+            effect.WriteBulkString(AclText.Encode(user));
+        }
     }
 
     /// <summary>Returns the reply to remember. A very long one would not fit into a snapshot's field.</summary>
-    private static byte[] KeptOf(ReadOnlySpan<byte> reply) => reply.Length <= RetryTable.MaxBytes ? reply.ToArray() : NotKept.ToArray();
+    private static byte[] KeptOf(ReadOnlySpan<byte> reply) => reply.Length <= RetryLimits.MaxBytes ? reply.ToArray() : NotKept.ToArray();
 
     private void Done(CommandContext context)
     {
-        if (!context.State.IsReplaying)
+        if (!((Session)context.Client).IsOfLog)
         {
             context.Fail("ERR RAFT.DONE is for the log alone"u8);
         }
         else if (TryRead(context, out var session, out var sequence, out var acknowledged)
             && context.TryReadAtLeast(4, 0, "ERR invalid time"u8, out var time))
         {
-            retries.Record(session, sequence, acknowledged, time, context[5].ToArray());
+            var user = context.Count > 6 ? AclText.Decode(context[6]) : RetryTable.AnyUser;
+            retries.Record(user, session, sequence, acknowledged, time, context[5].ToArray());
         }
     }
 

@@ -38,7 +38,7 @@ internal sealed class KeyEviction
     /// memory that is not data yet.
     /// </summary>
     public bool IsExceeded =>
-        _server.Settings.MaxMemory is > 0 and var most
+        _server.Budget.DataBytes is var most
         && !_server.Memory.IgnoresLimit
         && _server.Memory.Bytes > most
         && _server.Memory.Bytes - _server.Reclaimer.PendingBytes - _server.State.LeavingBytes - _server.State.StringAhead.Bytes > most;
@@ -65,7 +65,7 @@ internal sealed class KeyEviction
     /// <summary>Takes the figures of memory; to be called each tick.</summary>
     public void Tick()
     {
-        _server.Memory.Sample(_server.Settings.MaxMemory, isReached: _wasExceeded || IsExceeded, _server.State.Now);
+        _server.Memory.Sample(_server.Budget.DataBytes, isReached: _wasExceeded || IsExceeded, _server.State.Now);
         _wasExceeded = false;
         if (_server.State.FollowsMaster && IsExceeded)
         {

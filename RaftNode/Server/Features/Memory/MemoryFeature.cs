@@ -44,14 +44,18 @@ internal sealed class MemoryFeature : Feature
         server.State.Uses = new KeyUses(_settings, server.Context.Random);
         server.Memory.Passing = () => PassingBytes(server);
         var eviction = _eviction = new KeyEviction(server, _settings, _effort);
-        _limit = new MemoryLimit(server, eviction) { IsOn = server.Settings.MaxMemory > 0 };
+        var limit = _limit = new MemoryLimit(server, eviction);
+        limit.Update();
+        var tick = (Action)eviction.Tick + limit.Update;
+        var ownsMemory = server.Machine.MemoryBytes is not null;
         return new FeatureParts
         {
             Commands = CommandGroup.Server.Of(new MemoryCommands(server).Rows),
             Info = [new MemorySection(server, () => Policy).Section, new EvictionSection(server).Section],
             Guard = _limit,
             Alarm = eviction.Alarm,
-            Tick = server.Machine.OwnsProcess ? (Action)eviction.Tick + new MemoryRelease(server.Memory).Tick : eviction.Tick,
+            Tick = server.Machine.OwnsProcess ? tick + new MemoryRelease(server.Memory).Tick : tick,
+            EndRound = ownsMemory ? new GarbageLimit(server.Budget).Check : null,
         };
     }
 
@@ -67,7 +71,7 @@ internal sealed class MemoryFeature : Feature
     private void Limit(ServerSettings server, long bytes)
     {
         server.MaxMemory = bytes;
-        _limit?.IsOn = bytes > 0;
+        _limit?.Update();
         _eviction?.Begin();
     }
 }

@@ -8,6 +8,17 @@ namespace RaftNode.Server.Features.Memory;
 /// <summary>Evicts keys before a command runs, and refuses commands that take memory beyond <c>maxmemory</c>.</summary>
 internal sealed class MemoryLimit(ServerContext server, KeyEviction eviction) : Guard
 {
+    /// <summary>More than a server can allocate between two ticks.</summary>
+    private const long SafeDistanceBytes = 1L << 30;
+
+    /// <summary>Applies the current budget. Without <c>maxmemory</c>, commands skip this guard until the system's limit is near.</summary>
+    public void Update()
+    {
+        server.Configuration.Group.BufferBytes = server.Budget.BufferBytes;
+        IsOn = server.Settings.MaxMemory > 0 || server.Memory.Bytes > server.Budget.SafeBytes - SafeDistanceBytes;
+        server.Memory.IsShort &= IsOn;
+    }
+
     public override void Prepare()
     {
         // No key goes in the middle of a script: the commands that it calls find memory as it was when the script began.

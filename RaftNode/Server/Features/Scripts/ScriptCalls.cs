@@ -28,7 +28,7 @@ internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
     }
 
     /// <summary>Whether used memory exceeded the limit when the running command began.</summary>
-    public bool IsMemoryShort => server.Settings.MaxMemory > 0 && server.Memory.IsShort;
+    public bool IsMemoryShort => server.Memory.IsShort;
 
     /// <summary>Returns the error with which replication refuses a script before it starts, or null.</summary>
     public string? RefusalByRole(Session session, ScriptFlags flags) => (server.ReplicaRefusal ?? server.MasterRefusal)?.Invoke(

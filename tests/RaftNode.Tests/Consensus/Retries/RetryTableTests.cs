@@ -1,127 +1,162 @@
+using System.Text;
 using RaftNode.Consensus.Retries;
 
 namespace RaftNode.Tests.Consensus.Retries;
 
-/// <summary>B13: what was answered to numbered requests, and for how long.</summary>
+/// <summary>B13: the recorded replies to numbered requests, and their limits.</summary>
 public sealed class RetryTableTests
 {
-    private readonly RetryTable _table = new();
+    private const string Alice = "alice";
+    private const string Bob = "bob";
+    private const long MaxBytes = 1 << 20;
+
+    private static readonly RetryLimits Limits = new() { SessionsPerUser = 3, TombstonesPerUser = 5 };
+
+    private RetryTable _table = new(Limits, () => MaxBytes);
 
     [Fact]
-    public void A_request_that_was_executed_has_its_answer_until_its_client_has_it()
+    public void A_reply_is_kept_until_it_is_acknowledged()
     {
-        Record(session: 7, sequence: 1, acknowledged: 0, "one");
-        Record(session: 7, sequence: 2, acknowledged: 0, "two");
-        Assert.Equal("one", Answer(7, 1));
-        Assert.Equal("two", Answer(7, 2));
-        Assert.Equal(RetryOutcome.New, _table.Find(7, 3, 0, out _));
-        Assert.Equal(RetryOutcome.New, _table.Find(8, 1, 0, out _));
+        Record(Alice, session: 7, sequence: 1, reply: "one");
+        Record(Alice, session: 7, sequence: 2, reply: "two");
+        Assert.Equal(("one", "two"), (Reply(Alice, 7, 1), Reply(Alice, 7, 2)));
+        Assert.Equal((RetryOutcome.New, RetryOutcome.New), (Find(Alice, 7, 3), Find(Alice, 8, 1)));
 
-        Record(session: 7, sequence: 3, acknowledged: 1, "three");
-        Assert.Equal(RetryOutcome.Acknowledged, _table.Find(7, 1, 0, out _));
-        Assert.Equal("two", Answer(7, 2));
+        Record(Alice, session: 7, sequence: 3, acknowledged: 1);
+        Assert.Equal(RetryOutcome.Acknowledged, Find(Alice, 7, 1));
+        Assert.Equal("two", Reply(Alice, 7, 2));
     }
 
     [Fact]
-    public void Who_was_not_heard_of_for_the_longest_time_is_forgotten_first()
+    public void Users_with_the_same_session_id_do_not_see_each_others_replies()
     {
-        for (var session = 1UL; session <= RetryTable.MaxSessions; session++)
-        {
-            Record(session, 1, 0, "x");
-        }
+        Record(Alice, 7, 1, reply: "secret");
 
-        Record(1, 2, 1, "again");
-        Record(ulong.MaxValue, 1, 0, "one more");
-
-        Assert.Equal(RetryTable.MaxSessions, _table.Count);
-        Assert.Equal("again", Answer(1, 2));
-        Assert.Equal(RetryOutcome.New, _table.Find(2, 1, 0, out _));
+        Assert.Equal(RetryOutcome.New, Find(Bob, 7, 1));
     }
 
     [Fact]
-    public void Who_was_not_heard_of_for_an_hour_of_the_logs_time_is_forgotten()
+    public void A_write_recorded_before_the_upgrade_is_found_for_its_user()
     {
-        Record(1, 1, 0, "x", time: 1000);
-        Record(2, 1, 0, "y", time: 1000 + RetryTable.ForgottenAfter);
-        Assert.Equal(2, _table.Count);
-        Record(2, 2, 0, "z", time: 1001 + RetryTable.ForgottenAfter);
-        Assert.Equal(1, _table.Count);
+        Record(RetryTable.AnyUser, 7, 1, reply: "old");
+        Record(Alice, 7, 2, reply: "new");
+
+        Assert.Equal(("old", "new"), (Reply(Alice, 7, 1), Reply(Alice, 7, 2)));
     }
 
     [Fact]
-    public void A_client_that_acknowledges_nothing_is_refused_until_it_does()
+    public void An_evicted_session_rejects_retries_and_accepts_new_writes()
+    {
+        Record(Bob, 1, 4);
+        Record(Alice, 1, 4);
+        Open(Alice, first: 100, count: 3);
+
+        Assert.Equal((RetryOutcome.Evicted, RetryOutcome.New), (Find(Alice, 1, 4), Find(Alice, 1, 5)));
+        Assert.Equal(RetryOutcome.Executed, Find(Bob, 1, 4));
+
+        Record(Alice, 1, 5);
+        Assert.Equal((RetryOutcome.Evicted, RetryOutcome.Executed), (Find(Alice, 1, 4), Find(Alice, 1, 5)));
+    }
+
+    [Fact]
+    public void A_user_opens_no_more_sessions_than_can_be_remembered_for_the_retry_window()
+    {
+        Open(Alice, first: 1, count: 8);
+
+        Assert.Equal(RetryOutcome.TooManySessions, Find(Alice, 9, 1, time: RetryLimits.RetryWindow));
+        Assert.Equal((RetryOutcome.Evicted, RetryOutcome.New), (Find(Alice, 1, 1), Find(Alice, 1, 2)));
+        Assert.Equal(RetryOutcome.New, Find(Bob, 9, 1));
+        Assert.Equal(RetryOutcome.New, Find(Alice, 9, 1, time: RetryLimits.RetryWindow + 1));
+    }
+
+    [Fact]
+    public void A_session_that_is_evicted_twice_is_remembered_from_its_last_write()
+    {
+        const long Later = RetryLimits.RetryWindow + 1;
+        Open(Alice, first: 1, count: 4);
+        Record(Alice, 1, 2, time: Later);
+        Open(Alice, first: 100, count: 6, Later);
+
+        Assert.Equal(RetryOutcome.Evicted, Find(Alice, 1, 2, Later));
+    }
+
+    [Fact]
+    public void The_sessions_of_an_idle_user_expire()
+    {
+        Record(Alice, 1, 1);
+        Record(Bob, 1, 1, time: RetryLimits.IdleTime + 1);
+        Assert.Equal(RetryOutcome.Evicted, Find(Alice, 1, 1));
+
+        Record(Bob, 1, 2, time: RetryLimits.TombstoneTime + 1);
+        Assert.Equal([Bob], _table.Users.Keys);
+    }
+
+    [Fact]
+    public void A_client_that_acknowledges_nothing_is_rejected_until_it_does()
     {
         var sequence = 0L;
-        while (_table.Find(1, sequence + 1, 0, out _) == RetryOutcome.New)
+        while (Find(Alice, 1, sequence + 1) == RetryOutcome.New)
         {
-            Record(1, ++sequence, 0, "x");
+            Record(Alice, 1, ++sequence);
         }
 
         Assert.InRange(sequence, 100_000, 200_000);
-        Assert.Equal(RetryOutcome.TooMuch, _table.Find(1, sequence + 1, 0, out _));
-        Assert.Equal(RetryOutcome.Executed, _table.Find(1, 1, 0, out _));
-        Assert.Equal(RetryOutcome.New, _table.Find(1, sequence + 1, acknowledged: sequence, out _));
+        Assert.Equal((RetryOutcome.TooManyBytes, RetryOutcome.Executed), (Find(Alice, 1, sequence + 1), Find(Alice, 1, 1)));
+        Assert.Equal(RetryOutcome.New, _table.Find(Alice, 1, sequence + 1, acknowledged: sequence, time: 0, out _));
     }
 
-    /// <summary>All members come to the same table, so what a snapshot brings back counts as what was recorded.</summary>
     [Fact]
-    public void Answers_take_no_more_memory_than_the_limit_and_who_was_not_heard_of_for_the_longest_time_goes_first()
+    public void The_user_with_the_most_memory_loses_sessions_first()
     {
-        const int Fitting = 31;
-        var reply = new string('x', 2 << 20);
-        for (var session = 1UL; session <= Fitting; session++)
+        var large = new string('x', (int)MaxBytes);
+        Record(Bob, 1, 1);
+        Record(Alice, 1, 1, reply: large);
+        Record(Alice, 2, 1, reply: large);
+        Assert.Equal((RetryOutcome.Evicted, RetryOutcome.Executed), (Find(Alice, 1, 1), Find(Alice, 2, 1)));
+
+        Record(Bob, 2, 1);
+        Assert.Equal((RetryOutcome.Evicted, RetryOutcome.Executed), (Find(Alice, 2, 1), Find(Bob, 1, 1)));
+        Assert.InRange(_table.Bytes, 1, MaxBytes);
+    }
+
+    [Fact]
+    public void A_snapshot_keeps_replies_owners_and_tombstones()
+    {
+        Record(RetryTable.AnyUser, 50, 1, reply: "old");
+        Open(Alice, first: 1, count: 4);
+        Record(Bob, 2, 5, acknowledged: 4, reply: "b");
+        var (shared, users, bytes) = (RetryTableCodec.EncodeShared(_table), RetryTableCodec.EncodeUsers(_table), _table.Bytes);
+
+        Decode(shared, users);
+        Assert.Equal((users, bytes), (RetryTableCodec.EncodeUsers(_table), _table.Bytes));
+        Assert.Equal(("old", "b"), (Reply(Bob, 50, 1), Reply(Bob, 2, 5)));
+        Assert.Equal((RetryOutcome.Evicted, RetryOutcome.Acknowledged), (Find(Alice, 1, 1), Find(Bob, 2, 4)));
+
+        Decode(shared, users: null);
+        Assert.Equal("old", Reply(Alice, 50, 1));
+        Assert.Throws<FormatException>(() => Decode(shared, users[..^8]));
+        Assert.Throws<FormatException>(() => Decode("AgAAAAA=", users: null));
+    }
+
+    private void Decode(string shared, string? users) => RetryTableCodec.Decode(shared, users, _table = new(Limits, () => MaxBytes));
+
+    private void Open(string user, ulong first, ulong count, long time = 0)
+    {
+        for (var session = first; session < first + count; session++)
         {
-            Record(session, 1, 0, reply);
-        }
-
-        Record(1, 2, 1, reply);
-        Assert.Equal(Fitting, _table.Count);
-        var copy = new RetryTable();
-        RetryTableCodec.Decode(RetryTableCodec.Encode(_table), copy);
-        foreach (var table in new[] { _table, copy })
-        {
-            table.Record(99, 1, 0, 0, new byte[2 << 20]);
-
-            Assert.Equal(Fitting, table.Count);
-            Assert.Equal(RetryOutcome.New, table.Find(2, 1, 0, out _));
-            Assert.Equal(RetryOutcome.Executed, table.Find(1, 2, 0, out _));
+            Record(user, session, 1, time: time);
         }
     }
 
-    [Fact]
-    public void An_answer_that_is_longer_than_the_limit_is_kept_for_its_client()
+    private void Record(string user, ulong session, long sequence, long acknowledged = 0, string reply = "x", long time = 0) =>
+        _table.Record(user, session, sequence, acknowledged, time, Encoding.UTF8.GetBytes(reply));
+
+    private RetryOutcome Find(string user, ulong session, long sequence, long time = 0) =>
+        _table.Find(user, session, sequence, acknowledged: 0, time, out _);
+
+    private string Reply(string user, ulong session, long sequence)
     {
-        Record(1, 1, 0, "x");
-        _table.Record(2, 1, 0, 0, new byte[RetryTable.MaxBytes + 1]);
-
-        Assert.Equal(1, _table.Count);
-        Assert.Equal(RetryOutcome.Executed, _table.Find(2, 1, 0, out _));
-        Assert.Equal(RetryOutcome.New, _table.Find(2, 2, acknowledged: 1, out _));
-    }
-
-    [Fact]
-    public void A_snapshot_brings_all_back()
-    {
-        Record(1, 1, 0, "a");
-        Record(2, 5, 4, "b");
-        Record(1, 3, 1, "c");
-        var copy = new RetryTable();
-        RetryTableCodec.Decode(RetryTableCodec.Encode(_table), copy);
-
-        Assert.Equal(RetryTableCodec.Encode(_table), RetryTableCodec.Encode(copy));
-        Assert.Equal(RetryOutcome.Acknowledged, copy.Find(1, 1, 0, out _));
-        Assert.Equal(RetryOutcome.Executed, copy.Find(1, 3, 0, out _));
-        Assert.Equal([2UL, 1UL], copy.Sessions.Select(session => session.Id));
-        Assert.Throws<FormatException>(() => RetryTableCodec.Decode(RetryTableCodec.Encode(_table)[..^8], new RetryTable()));
-        Assert.Throws<FormatException>(() => RetryTableCodec.Decode("AgAAAAA=", new RetryTable()));
-    }
-
-    private void Record(ulong session, long sequence, long acknowledged, string reply, long time = 0) =>
-        _table.Record(session, sequence, acknowledged, time, System.Text.Encoding.UTF8.GetBytes(reply));
-
-    private string Answer(ulong session, long sequence)
-    {
-        Assert.Equal(RetryOutcome.Executed, _table.Find(session, sequence, 0, out var reply));
-        return System.Text.Encoding.UTF8.GetString(reply!);
+        Assert.Equal(RetryOutcome.Executed, _table.Find(user, session, sequence, acknowledged: 0, time: 0, out var reply));
+        return Encoding.UTF8.GetString(reply!);
     }
 }

@@ -13,7 +13,7 @@ public sealed class DataAgeTests
     [Fact]
     public void It_counts_from_when_all_was_here_that_the_leader_had_committed()
     {
-        _member.Receive(new HeartbeatRequest(2, 1, 5, 1, 1));
+        _member.Receive(new AppendRequest(2, 1, 5, _member.Raft.Last, 1, []));
         var then = _member.Now;
         Assert.Equal(then, _member.Raft.CaughtUpAt);
 
@@ -28,7 +28,7 @@ public sealed class DataAgeTests
     [Fact]
     public void What_may_have_waited_while_this_process_stood_still_does_not_make_it_younger()
     {
-        _member.Receive(new HeartbeatRequest(2, 1, 5, 1, 1));
+        _member.Receive(new AppendRequest(2, 1, 5, _member.Raft.Last, 1, []));
         var then = _member.Now;
         _member.Wait(1000);
 

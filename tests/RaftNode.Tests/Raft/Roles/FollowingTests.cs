@@ -164,6 +164,20 @@ public sealed class FollowingTests
     }
 
     [Fact]
+    public void A_sole_voter_that_hears_an_unknown_leader_stops_for_good()
+    {
+        var member = new TestMember(recovered: TestMember.Log(1, term: 2, 2));
+        member.Wait(1000);
+        Assert.Equal(RaftRole.Leader, member.Raft.Role);
+
+        member.Receive(new HeartbeatRequest(2, TestMember.Id, Term: 2, Commit: 0, Round: 1));
+        member.Receive(Append(9, new LogPosition(2, 2), TestMember.Entry(9, 3)));
+        member.Wait(10_000);
+
+        Assert.Equal((true, RaftRole.Follower, 0UL), (member.Raft.HasDiverged, member.Raft.Role, member.Raft.Leader));
+    }
+
+    [Fact]
     public void A_second_leader_in_a_term_ends_the_member()
     {
         var member = new TestMember();

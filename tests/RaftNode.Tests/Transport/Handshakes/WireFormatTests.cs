@@ -20,17 +20,26 @@ public sealed class WireFormatTests
     private const string ChallengeBytes = "0300" + "0200000000000000" + "02000000000000000000000000000000" + AcceptorNonce;
 
     [Fact]
-    public void The_bytes_of_a_handshake_never_change()
+    public void A_released_dialer_gets_the_same_bytes_as_from_its_own_release()
+    {
+        var acceptor = ProtocolEnd.Of(HandshakePair.Self(2), target: null, Convert.FromHexString(AcceptorNonce));
+
+        acceptor.Feed(FrameOf(FrameKind.Hello, HelloBytes));
+        Sends(acceptor, FrameKind.Challenge, ChallengeBytes);
+        acceptor.Feed(FrameOf(FrameKind.Proof, "AAA6C81B77BB319566A72CCD95C2CC253AD7849F32D0BEE7E962BE6B2FD61208"));
+        Sends(acceptor, FrameKind.Welcome, "18C4AD94616EECB42FFF0926CBA07C7526443B6D31BB23BC6CE4D8C8507D39FE");
+        Assert.True(acceptor.Protocol.IsEstablished);
+    }
+
+    [Fact]
+    public void The_greeting_differs_from_a_released_one_only_in_the_newest_version()
     {
         var dialer = ProtocolEnd.Of(HandshakePair.Self(1), target: 2, Convert.FromHexString(DialerNonce));
-        var acceptor = ProtocolEnd.Of(HandshakePair.Self(2), target: null, Convert.FromHexString(AcceptorNonce));
         dialer.Protocol.Begin();
 
-        Passes(dialer, acceptor, FrameKind.Hello, HelloBytes);
-        Passes(acceptor, dialer, FrameKind.Challenge, ChallengeBytes);
-        Passes(dialer, acceptor, FrameKind.Proof, "AAA6C81B77BB319566A72CCD95C2CC253AD7849F32D0BEE7E962BE6B2FD61208");
-        Passes(acceptor, dialer, FrameKind.Welcome, "18C4AD94616EECB42FFF0926CBA07C7526443B6D31BB23BC6CE4D8C8507D39FE");
-        Assert.True(dialer.Protocol.IsEstablished && acceptor.Protocol.IsEstablished);
+        Sends(dialer, FrameKind.Hello, HelloBytes.Replace("01000300", "01000400", StringComparison.Ordinal));
+        dialer.Feed(FrameOf(FrameKind.Challenge, ChallengeBytes));
+        Assert.Equal(ProtocolVersions.Users, dialer.Protocol.Version);
     }
 
     [Fact]
@@ -90,12 +99,16 @@ public sealed class WireFormatTests
         Assert.Equal("a refusal is cut off", ProblemOf(FrameKind.Refusal, [1]));
     }
 
-    private static void Passes(ProtocolEnd from, ProtocolEnd to, FrameKind kind, string payload)
+    private static void Passes(ProtocolEnd from, ProtocolEnd to, FrameKind kind, string payload) => to.Feed(Sends(from, kind, payload));
+
+    private static byte[] Sends(ProtocolEnd from, FrameKind kind, string payload)
     {
         var sent = from.Take(int.MaxValue);
-        Assert.Equal(Convert.ToHexString(FrameStreams.Frame(kind, Convert.FromHexString(payload))), Convert.ToHexString(sent));
-        to.Feed(sent);
+        Assert.Equal(Convert.ToHexString(FrameOf(kind, payload)), Convert.ToHexString(sent));
+        return sent;
     }
+
+    private static byte[] FrameOf(FrameKind kind, string payload) => FrameStreams.Frame(kind, Convert.FromHexString(payload));
 
     private static string ProblemOf(FrameKind kind, byte[] payload)
     {

@@ -31,6 +31,21 @@ public sealed class RaftRetryTests
         Assert.Contains("RAFT.ONCE", _writes.First(), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("INCR")]
+    [InlineData("EVAL")]
+    public async Task A_retry_of_an_evicted_session_fails_with_an_unknown_outcome(string command)
+    {
+        await using var peer = Serve("", "-TIMEOUT session evicted: the request was not run again\r\n", "+OK\r\n");
+        await using var connection = Connect(peer);
+
+        var exception = await Assert.ThrowsAsync<RedisUnavailableException>(
+            async () => await connection.ExecuteAsync(RedisCommand.Create(command, "text", 0, "value")));
+
+        Assert.True(exception.MayHaveBeenApplied);
+        Assert.Equal(2, _writes.Count);
+    }
+
     [Fact]
     public async Task The_next_write_has_the_next_number_and_acknowledges_the_one_before()
     {

@@ -16,7 +16,7 @@ internal sealed class RaftSection(GroupView group, HeldReplies held, ProxyConnec
 
     public IEnumerable<(string Name, object Value)> Lines() => group.Node is { } node
         ? LinesOf(node, node.Core, node.Log.Statistics)
-        : [("raft_version", ServerVersion.Own), ("raft_state", State), ("raft_role", "(none)"), ("raft_node_id", 0)];
+        : [("raft_version", ServerVersion.Own), ("raft_state", State), ("raft_role", "(none)"), ("raft_node_id", 0), .. Problem];
 
     private string State => group.Phase switch
     {
@@ -38,6 +38,7 @@ internal sealed class RaftSection(GroupView group, HeldReplies held, ProxyConnec
         ("raft_state", State),
         ("raft_role", core.Role == RaftRole.PreCandidate ? "pre-candidate" : core.Role.ToString().ToLowerInvariant()),
         ("raft_is_voting", YesNo(core.Members.IsVoter(core.Id))),
+        ("raft_is_repairing", YesNo(core.IsRepairing)),
         ("raft_leader_id", core.Leader == 0 ? -1 : (long)core.Leader),
         ("raft_current_term", core.Term),
         ("raft_num_nodes", core.Members.Members.Length),
@@ -74,6 +75,7 @@ internal sealed class RaftSection(GroupView group, HeldReplies held, ProxyConnec
         ("raft_cache_waits", node.LeaseStatistics.Waits),
         ("raft_cache_wait_usec", (long)node.LeaseStatistics.WaitTime.TotalMicroseconds),
         ("raft_cache_timeouts", node.LeaseStatistics.Timeouts),
+        ("raft_cache_refusals", node.LeaseStatistics.Refusals),
     ];
 
     private IEnumerable<(string Name, object Value)> OtherMembers(Dictionary<ulong, PeerStatistics> peers) => group.Members.Members

@@ -15,9 +15,11 @@ internal sealed class CacheCommand(LeasedCaches caches, GroupView group, GroupSe
         Categories = AclCategories.Connection,
     };
 
+    private TimeSpan LongestLease => TimeSpan.FromMilliseconds(settings.CacheLeaseMilliseconds);
+
     private static ReadOnlySpan<byte> WrongCount => "ERR RAFT.CACHE takes the number of invalidations that this connection has received"u8;
 
-    private static void Acknowledge(CommandContext context)
+    private void Acknowledge(CommandContext context)
     {
         if (TakeCount(context) is not null)
         {
@@ -29,14 +31,14 @@ internal sealed class CacheCommand(LeasedCaches caches, GroupView group, GroupSe
     {
         if (FindCache(context) is { Lease: var lease })
         {
-            (lease.End, lease.Acknowledged) = (TimeSpan.Zero, lease.Sent);
+            lease.Release();
             LeasedCaches.Forget((Session)context.Client);
             context.Reply.WriteOk();
         }
     }
 
     /// <summary>Takes the acknowledgement of a request and returns its cache, or answers an error and returns null.</summary>
-    private static LeasedCache? TakeCount(CommandContext context)
+    private LeasedCache? TakeCount(CommandContext context)
     {
         if (FindCache(context) is not { } cache || !context.TryReadAtLeast(2, 0, WrongCount, out var count))
         {
@@ -49,7 +51,7 @@ internal sealed class CacheCommand(LeasedCaches caches, GroupView group, GroupSe
             return null;
         }
 
-        cache.Lease.Acknowledged = Math.Max(cache.Lease.Acknowledged, count);
+        cache.Acknowledge(count, slow: LongestLease / 4);
         return cache;
     }
 
@@ -108,7 +110,7 @@ internal sealed class CacheCommand(LeasedCaches caches, GroupView group, GroupSe
     {
         if (TakeCount(context) is { } cache)
         {
-            var length = handover.IsOn ? TimeSpan.Zero : cache.Renew(TimeSpan.FromMilliseconds(settings.CacheLeaseMilliseconds));
+            var length = handover.IsOn || !group.DoAllHonorLeases ? TimeSpan.Zero : cache.Renew(LongestLease);
             context.Reply.WriteInteger((long)length.TotalMilliseconds);
         }
     }

@@ -1,13 +1,15 @@
 using RaftNode.Consensus;
+using RaftNode.Consensus.Leases;
 using RaftNode.Server.Sessions;
 using RaftNode.Server.Tracking;
 
 namespace RaftNode.Server.Features.Group.Caches;
 
 /// <summary>The near caches of this leader's term. A cache outlives its connection by the rest of its lease.</summary>
-internal sealed class LeasedCaches(KeyTracking tracking, Outputs outputs)
+internal sealed class LeasedCaches(KeyTracking tracking, Outputs outputs, GroupSettings settings)
 {
     private readonly List<LeasedCache> _caches = [];
+    private readonly Dictionary<string, MissAllowance> _allowances = new(StringComparer.Ordinal);
 
     public int Count => _caches.Count;
 
@@ -27,7 +29,9 @@ internal sealed class LeasedCaches(KeyTracking tracking, Outputs outputs)
     public void Open(Session owner, GroupNode node)
     {
         var client = GroupSession.Of(owner);
-        client.Cache = new LeasedCache(owner, node, outputs);
+        var allowance = _allowances.GetValueOrDefault(owner.User.Name)
+            ?? (_allowances[owner.User.Name] = new MissAllowance(refillTime: 2 * settings.LeasePenalty));
+        client.Cache = new LeasedCache(owner, node, outputs, new LeasePenalty(settings.LeasePenalty, allowance));
         client.HasOpenedCache = true;
         _caches.Add(client.Cache);
         tracking.Add(client.Cache, owner);
@@ -60,5 +64,6 @@ internal sealed class LeasedCaches(KeyTracking tracking, Outputs outputs)
         }
 
         _caches.Clear();
+        _allowances.Clear();
     }
 }

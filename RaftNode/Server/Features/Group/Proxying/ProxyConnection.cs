@@ -322,7 +322,10 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCont
     /// <summary>Updates the poller. Receiving pauses while the client's output is full.</summary>
     private void Watch()
     {
-        var reads = session.OutputBytes > Inputs.MostReplyBytes ? Readiness.None : Readiness.Read;
+        // A client that is held may be unable to read before it has sent its whole pipeline.
+        var isSlow = session is { IsWriteBlocked: true, Holds: Hold.None }
+            && server.Budget.IsOverClientShare(session.OutputBytes, server.Sessions.Count);
+        var reads = isSlow || session.OutputBytes > Inputs.MostReplyBytes ? Readiness.None : Readiness.Read;
         var wanted = _isBlocked ? reads | Readiness.Write : reads;
         if (_socket is not null && wanted != _watched)
         {

@@ -1,0 +1,121 @@
+using System.Diagnostics;
+using System.Net.Sockets;
+using System.Text;
+using RedisLib;
+using RedisLib.Connections;
+using TestServers;
+
+namespace RaftNode.Tests.Server.Features.Memory;
+
+/// <summary>Buffers follow <c>maxmemory</c> and the container's limit.</summary>
+public sealed class MemoryBudgetTests
+{
+    private const int ValueBytes = 10_000;
+    private const long ContainerBytes = 256L << 20;
+
+    private static readonly string Value = new('x', ValueBytes);
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task A_full_group_stays_within_twice_maxmemory_also_after_a_restart()
+    {
+        await using var group = await RaftGroupServers.FormAsync(3, "--maxmemory", "128mb", "--raft.election-timeout", "3000");
+
+        await FillAsync(await group.LeaderAsync());
+        Assert.All(group.Servers, server => Assert.InRange(PeakOf(server), 0, ContainerBytes));
+
+        var (leader, follower) = (await group.LeaderAsync(), group.Servers[^1]);
+        await group.RestartAsync(follower);
+        await Eventually.Is(async () => await RaftGroupServers.InfoAsync(follower, "raft_last_applied_index")
+            == await RaftGroupServers.InfoAsync(leader, "raft_commit_index"));
+        Assert.InRange(PeakOf(follower), 0, ContainerBytes);
+    }
+
+    [Fact]
+    public async Task Without_maxmemory_writes_are_rejected_before_the_container_is_full()
+    {
+        var environment = new Dictionary<string, string> { ["DOTNET_GCTotalPhysicalMemory"] = $"{ContainerBytes:x}" };
+        await using var server = await RaftNodeProcess.StartAsync(environment, "--save", "");
+
+        await FillAsync(server);
+
+        Assert.InRange(PeakOf(server), ContainerBytes / 2, ContainerBytes);
+    }
+
+    [Fact]
+    public async Task A_client_that_does_not_read_is_paused_and_gets_every_reply_after_it_has_stopped_sending()
+    {
+        const int Reads = 4000;
+        await using var server = await RaftNodeProcess.StartAsync("--maxmemory", "32mb");
+        await using var observer = await TextClient.ConnectAsync(server.Endpoint);
+        await observer.AskAsync($"SET key {Value}");
+        using var client = await ConnectAsync(server);
+
+        await client.SendAsync(Encoding.ASCII.GetBytes(string.Concat(Enumerable.Repeat("GET key\r\n", Reads)) + "SET last 1\r\n"));
+        client.Shutdown(SocketShutdown.Send);
+        await Eventually.Is(async () => (await observer.TextAsync("CLIENT LIST")).Contains("events=w", StringComparison.Ordinal));
+
+        Assert.Equal(":0", await observer.AskAsync("EXISTS last"));
+        Assert.Equal((Reads * $"${ValueBytes}\r\n{Value}\r\n".Length) + "+OK\r\n".Length, await CountToEndAsync(client));
+        Assert.Equal(":1", await observer.AskAsync("EXISTS last"));
+    }
+
+    [Fact]
+    public async Task A_client_that_sends_a_large_pipeline_before_it_reads_does_not_deadlock()
+    {
+        const int Pairs = 4000;
+        await using var server = await RaftNodeProcess.StartAsync("--maxmemory", "32mb");
+        using var client = await ConnectAsync(server);
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+
+        var pipeline = string.Concat(Enumerable.Repeat($"ECHO {Value}\r\n", Pairs)) + "QUIT\r\n";
+        await client.SendAsync(Encoding.ASCII.GetBytes(pipeline), timeout.Token);
+
+        Assert.Equal((Pairs * $"${ValueBytes}\r\n{Value}\r\n".Length) + "+OK\r\n".Length, await CountToEndAsync(client));
+    }
+
+    private static long PeakOf(RaftNodeProcess server)
+    {
+        using var process = Process.GetProcessById(server.ProcessId);
+        return process.PeakWorkingSet64;
+    }
+
+    private static async Task<Socket> ConnectAsync(RaftNodeProcess server)
+    {
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        await socket.ConnectAsync(server.Endpoint.Host, server.Endpoint.Port);
+        return socket;
+    }
+
+    private static async Task<long> CountToEndAsync(Socket client)
+    {
+        var (buffer, total) = (new byte[1 << 16], 0L);
+        while (await client.ReceiveAsync(buffer) is > 0 and var count)
+        {
+            total += count;
+        }
+
+        return total;
+    }
+
+    /// <summary>Writes pipelined values until the server replies with OOM.</summary>
+    private static async Task FillAsync(RaftNodeProcess server)
+    {
+        const int Pipeline = 100;
+        await using var connection = new NodeConnection(
+            new NodeConnectionOptions { Endpoint = server.Endpoint, CommandTimeout = TimeSpan.FromMinutes(1) });
+        await connection.WaitUntilConnectedAsync();
+        for (var first = 0; first < ContainerBytes / ValueBytes; first += Pipeline)
+        {
+            var replies = await Task.WhenAll(
+                Enumerable.Range(first, Pipeline).Select(key => connection.SendAsync(RedisCommand.Create("SET", key, Value)).AsTask()));
+            if (replies[^1].IsError)
+            {
+                Assert.Equal("OOM", replies[^1].ErrorCode);
+                return;
+            }
+        }
+
+        Assert.Fail("The server accepted more data than fits in its memory.");
+    }
+}

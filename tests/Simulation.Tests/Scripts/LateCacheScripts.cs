@@ -1,0 +1,94 @@
+using RaftNode.Transport.Handshakes;
+
+namespace Simulation.Tests.Scripts;
+
+/// <summary>The caches that get no lease: those that keep delaying writes, and all of them while the group has older nodes.</summary>
+public sealed class LateCacheScripts
+{
+    private const string NoLease = ":0";
+
+    [Fact]
+    public void A_cache_that_keeps_missing_its_lease_is_suspended_and_others_are_not()
+    {
+        using var script = new ScriptedLife(founders: 3);
+        var (late, prompt) = (new Cache(script), new Cache(script));
+
+        Assert.Equal(2, Enumerable.Range(0, 10).Count(_ => late.TryDelayWrite(milliseconds: 300)));
+        Assert.NotEqual(NoLease, prompt.Renew());
+
+        script.Run(milliseconds: 5000);
+        Assert.NotEqual(NoLease, late.Renew());
+    }
+
+    [Fact]
+    public void A_cache_that_always_acknowledges_just_in_time_is_suspended()
+    {
+        using var script = new ScriptedLife(founders: 3, new Tuning { ElectionMilliseconds = 600 });
+        var slow = new Cache(script);
+
+        Assert.Equal(6, Enumerable.Range(0, 20).Count(_ => slow.TryDelayWrite(milliseconds: 80)));
+    }
+
+    [Fact]
+    public void A_prompt_cache_keeps_its_lease()
+    {
+        using var script = new ScriptedLife(founders: 3);
+        var prompt = new Cache(script);
+
+        Assert.Equal(20, Enumerable.Range(0, 20).Count(_ => prompt.TryDelayWrite(milliseconds: 10)));
+    }
+
+    [Fact]
+    public void Reconnecting_does_not_lift_the_suspension_and_other_users_are_not_affected()
+    {
+        using var script = new ScriptedLife(founders: 3);
+        script.Ask(script.Leader, "ACL", "SETUSER", "other", "on", "nopass", "+@all", "~*");
+
+        Assert.Equal(4, Enumerable.Range(0, 10).Count(_ => new Cache(script).TryDelayWrite(milliseconds: 300)));
+        Assert.NotEqual(NoLease, new Cache(script, "other").Renew());
+    }
+
+    [Fact]
+    public void No_lease_is_granted_while_a_node_of_an_older_release_could_vote_during_it()
+    {
+        var tuning = new Tuning { OldestVersion = ProtocolVersions.Chunks };
+        using var script = new ScriptedLife(founders: 3, tuning);
+        var cache = new Cache(script);
+        Assert.Equal(NoLease, cache.Renew());
+
+        tuning.OldestVersion = ProtocolVersions.Users;
+        Assert.NotEqual(NoLease, cache.Renew());
+    }
+
+    private sealed class Cache
+    {
+        private readonly ScriptedLife _script;
+        private readonly Func<string[], string> _leases;
+        private readonly Func<string[], string> _data;
+        private int _invalidations;
+
+        public Cache(ScriptedLife script, string user = "default")
+        {
+            (_script, _leases, _data) = (script, script.Connect(script.Leader), script.Connect(script.Leader));
+            _leases(["HELLO", "3", "AUTH", user, "any"]);
+            _data(["CLIENT", "TRACKING", "ON", "REDIRECT", _leases(["RAFT.CACHE", "OPEN"])[1..]]);
+        }
+
+        public string Renew() => _leases(["RAFT.CACHE", "LEASE", $"{_invalidations}"]);
+
+        /// <summary>Caches a key, has it written, and acknowledges after a delay. Returns false if the cache got no lease.</summary>
+        public bool TryDelayWrite(double milliseconds)
+        {
+            if (Renew() == NoLease)
+            {
+                return false;
+            }
+
+            _data(["GET", "key"]);
+            _script.Begin(_script.Leader, ["SET", "key", "1"], _ => { });
+            _script.Run(milliseconds);
+            _leases(["RAFT.CACHE", "ACK", $"{++_invalidations}"]);
+            return true;
+        }
+    }
+}
