@@ -6,9 +6,9 @@ internal sealed record BenchSettings(string Measure)
 {
     public const string Usage =
         "RaftNode.Bench throughput|group|failing-follower|long-value|migration|memory|expiry|snapshot|loading|connections"
-        + "|starting|tests|log|tls"
+        + "|starting|tests|log|tls|peak-memory|soak"
         + " [--rounds N] [--shorten N] [--setting LINE]"
-        + " [--only TEST|PROGRAM] [--aof everysec|always] [--against FOLDER] [--members N]";
+        + " [--only TEST|PROGRAM] [--aof everysec|always] [--against FOLDER] [--members N] [--megabytes N]";
 
     /// <summary>The number of times that each is measured, by turns.</summary>
     public int Rounds { get; init; } = 5;
@@ -24,6 +24,9 @@ internal sealed record BenchSettings(string Measure)
 
     /// <summary>The number of members of the measured Raft group; the one of another build has three.</summary>
     public int Members { get; init; } = 3;
+
+    /// <summary>The <c>maxmemory</c> of the memory measurements, in MiB.</summary>
+    public int Megabytes { get; init; } = 128;
 
     /// <summary>Lines of redis.conf for both servers.</summary>
     public string[] Lines { get; init; } = [];
@@ -41,6 +44,7 @@ internal sealed record BenchSettings(string Measure)
                 "--rounds" when int.TryParse(value, out var rounds) && rounds > 0 => settings with { Rounds = rounds },
                 "--members" when int.TryParse(value, out var members) && members is 3 or 5 or 7 => settings with { Members = members },
                 "--shorten" when int.TryParse(value, out var divisor) && divisor is > 0 and <= 20 => settings with { Shorten = divisor },
+                "--megabytes" when int.TryParse(value, out var size) && size > 0 => settings with { Megabytes = size },
                 "--setting" => settings with { Lines = [.. settings.Lines, value] },
                 "--only" => settings with { Only = value },
                 "--against" when File.Exists(Path.Combine(value, "RaftNode.dll")) => settings with { Against = Path.GetFullPath(value) },

@@ -9,6 +9,8 @@ try
     {
         "throughput" => Throughput.RunAsync(settings),
         "memory" => Memory.RunAsync(settings),
+        "peak-memory" => PeakMemory.RunAsync(settings),
+        "soak" => Soak.RunAsync(settings),
         "expiry" => Expiry.RunAsync(settings),
         "snapshot" => Snapshot.RunAsync(settings),
         "loading" => Loading.RunAsync(settings),

@@ -76,9 +76,12 @@ internal sealed class ServerUnderTest : IAsyncDisposable
     }
 
     /// <summary>A connection to it.</summary>
-    public async Task<NodeConnection> ConnectAsync()
+    public Task<NodeConnection> ConnectAsync() => ConnectAsync(Endpoint);
+
+    /// <summary>Opens a connection that tolerates slow commands.</summary>
+    public static async Task<NodeConnection> ConnectAsync(RedisEndpoint endpoint)
     {
-        var connection = new NodeConnection(new NodeConnectionOptions { Endpoint = Endpoint, CommandTimeout = TimeSpan.FromMinutes(1) });
+        var connection = new NodeConnection(new NodeConnectionOptions { Endpoint = endpoint, CommandTimeout = TimeSpan.FromMinutes(1) });
         await connection.WaitUntilConnectedAsync();
         return connection;
     }
