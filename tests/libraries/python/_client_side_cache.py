@@ -42,7 +42,7 @@ def main():
     sys.stdin.readline()
     change("3")
     writer.execute_command("HGETDEL", "prices", "FIELDS", 1, "tea")
-    eventually("the price is gone", lambda: reads_from_cache(None))
+    eventually("the price is gone", lambda: reader.hget("prices", "tea") is None)
 
 
 if __name__ == "__main__":

@@ -82,11 +82,11 @@ internal sealed class ClientFilter(ServerContext server, CommandContext context,
         return next;
     }
 
-    /// <summary>Reads IDs up to the next filter name.</summary>
+    /// <summary>Reads one or more IDs.</summary>
     private List<long> ReadIds(int first, out int next)
     {
         var ids = new List<long>();
-        for (next = first; next < context.Count && (next == first || !Names.Contains(NameAt(next))); next++)
+        for (next = first; next < context.Count && (next == first || IsFurtherId(next)); next++)
         {
             if (!IntegerText.TryParse(context[next], out var id) || (isKill && id < 1))
             {
@@ -99,6 +99,9 @@ internal sealed class ClientFilter(ServerContext server, CommandContext context,
 
         return ids;
     }
+
+    /// <summary>As in Redis 7.0, an unknown word after an ID is a syntax error for CLIENT KILL and an invalid ID for CLIENT LIST.</summary>
+    private bool IsFurtherId(int at) => isKill ? IntegerText.TryParse(context[at], out _) : !Names.Contains(NameAt(at));
 
     /// <summary>Returns the test of a filter without its negation, or null after replying with an error.</summary>
     private Func<Session, bool>? TestOf(string name, bool isNegated, int at)
