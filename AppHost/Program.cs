@@ -4,6 +4,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 DeferredRecompilation.Apply();
+ProxyExemption.Apply();
 try
 {
     var builder = DistributedApplication.CreateBuilder(args);

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 
 namespace RedisTopologies.Testing;
@@ -17,7 +18,7 @@ internal static class ApplicationReport
         report.AppendLine("Their last lines:");
         foreach (var line in lines.All)
         {
-            report.Append("  ").Append($"{line.Time:HH:mm:ss.fff} {line.Resource}: ").AppendLine(line.Text);
+            report.Append("  ").Append(CultureInfo.InvariantCulture, $"{line.Time:HH:mm:ss.fff} {line.Resource}: ").AppendLine(line.Text);
         }
 
         return report.ToString();

@@ -62,7 +62,11 @@ internal static class ProgramReadiness
     /// </summary>
     private static async Task WaitUntilAnsweredAsync(Uri address, CancellationToken cancellationToken)
     {
-        using var client = new HttpClient { Timeout = AnswerPatience };
+        // The response must come from the program itself, and not from the machine's proxy or the target of a redirect.
+        using var client = new HttpClient(new HttpClientHandler { UseProxy = false, AllowAutoRedirect = false })
+        {
+            Timeout = AnswerPatience,
+        };
         while (!await IsAnsweredAsync(client, address, cancellationToken).ConfigureAwait(false))
         {
             await Task.Delay(PollInterval, cancellationToken).ConfigureAwait(false);

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using RaftNode.Embedding;
-using RaftNode.Server;
 using RaftNode.Server.Configuration;
 using RedisLib;
 using RedisLib.Connections;
@@ -129,7 +128,7 @@ public sealed class RaftNodeServer : IAsyncDisposable
         await StopAsync().ConfigureAwait(false);
         try
         {
-            var setup = ServerSetup.Read(_settings);
+            var setup = EmbeddedServer.ReadSetup(_settings);
             _configuration = setup.Configuration;
             var run = new EmbeddedServer(setup, _options.Clock, new LineLogger($"{Endpoint}", _options.Log));
             await run.Opened.ConfigureAwait(false);
@@ -178,7 +177,7 @@ public sealed class RaftNodeServer : IAsyncDisposable
     [
         "bind 127.0.0.1",
         $"port {(_options.HasPort ? _place.ReservePort() : 0)}",
-        $"unixsocket {ConfigurationLine.Quoted(_options.HasPort ? "" : Path.Combine(_place.Folder, "socket"))}",
+        $"unixsocket {ConfigurationLine.Quoted(_options.HasPort ? "" : _place.ReserveSocketPath())}",
         $"dir {ConfigurationLine.Quoted(_place.Folder)}",
         "save \"\"",
         "enable-debug-command local",

@@ -115,6 +115,7 @@ public sealed class TestApplication : IAsyncDisposable
     internal static async Task<TestApplication> BuildAsync(IDistributedApplicationTestingBuilder builder, Action<string>? output = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
+        LoopbackBypassProxy.Install();
         var lines = new RecentLines();
         builder.Services.AddLogging(logging => logging.AddProvider(lines).AddFilter<RecentLines>(category: null, LogLevel.Information));
         AbsentDashboard.KeepProgramsFromLookingForIt(builder);

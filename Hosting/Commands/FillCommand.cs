@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -66,9 +67,10 @@ internal static class FillCommand
         var text = new StringBuilder("| master | slots | keys |\n| --- | --- | --- |\n");
         foreach (var share in result.Masters)
         {
-            text.Append($"| {controller.NameOf(share.Master)} | {string.Join(' ', share.Slots)} | {share.Count:N0} |\n");
+            var slots = string.Join(' ', share.Slots);
+            text.Append(CultureInfo.InvariantCulture, $"| {controller.NameOf(share.Master)} | {slots} | {share.Count:N0} |\n");
         }
 
-        return text.Append($"\n{result.Count:N0} keys in {elapsed.TotalSeconds:0.0} s.\n").ToString();
+        return text.Append(CultureInfo.InvariantCulture, $"\n{result.Count:N0} keys in {elapsed.TotalSeconds:0.0} s.\n").ToString();
     }
 }

@@ -13,10 +13,10 @@ internal static class TemporaryRoot
 
     /// <summary>
     /// A path that no other AppHost, and no other application in this process, uses. The process id in it helps with debugging. The
-    /// directory is not created here.
+    /// directory is not created here. The path is absolute even if TMPDIR is relative, because nodes run in other directories.
     /// </summary>
     public static string NewPath() =>
-        Path.Combine(Path.GetTempPath(), $"{Prefix}{Environment.ProcessId}-{Path.GetRandomFileName().Split('.')[0]}");
+        Path.GetFullPath(Path.Combine(Path.GetTempPath(), $"{Prefix}{Environment.ProcessId}-{Path.GetRandomFileName().Split('.')[0]}"));
 
     /// <summary>Removes the directories of killed AppHosts: those whose lock is free.</summary>
     /// <param name="removeVolumes">Removes the volumes that a directory has notes of.</param>

@@ -3,6 +3,7 @@ using System.Globalization;
 using Microsoft.Extensions.Logging;
 using RaftNode.Observability.Logs;
 using RaftNode.Server;
+using RaftNode.Server.Configuration;
 using RaftNode.Server.Http;
 using RaftNode.Server.Metrics;
 using RaftNode.Store.Memory;
@@ -48,6 +49,22 @@ internal sealed class EmbeddedServer
     public long LeakedBytes { get; private set; }
 
     public bool IsPaused => Volatile.Read(ref _pause) is not null;
+
+    /// <summary>Reads the settings of a run in the invariant culture, which the server has in its own process.</summary>
+    /// <exception cref="ConfigurationException">A setting is invalid.</exception>
+    public static ServerSetup ReadSetup(CommandLine settings)
+    {
+        var culture = CultureInfo.CurrentCulture;
+        CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
+        try
+        {
+            return ServerSetup.Read(settings);
+        }
+        finally
+        {
+            CultureInfo.CurrentCulture = culture;
+        }
+    }
 
     /// <summary>Asks for an orderly end, as SIGTERM does. A server that cannot save its data refuses.</summary>
     public void Stop()

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace RaftNode.Server.Configuration;
 
 /// <summary>A setting of redis.conf: how it is read and changed, at the start and by CONFIG.</summary>
@@ -64,8 +66,8 @@ internal sealed record Setting(string Name, Func<string> Read, Func<IReadOnlyLis
     /// <summary>A whole number within bounds.</summary>
     public static Setting Number(string name, Func<long> read, Action<long> write, long least, long most) => Of(
         name,
-        () => read().ToString(),
-        word => long.TryParse(word, out var number)
+        () => read().ToString(CultureInfo.InvariantCulture),
+        word => long.TryParse(word, CultureInfo.InvariantCulture, out var number)
             ? Within(number, least, most)
             : throw new SettingException("argument couldn't be parsed into an integer"),
         write);
@@ -73,7 +75,7 @@ internal sealed record Setting(string Name, Func<string> Read, Func<IReadOnlyLis
     /// <summary>An amount of memory, in bytes or with a unit such as <c>kb</c> (1,024) or <c>k</c> (1,000).</summary>
     public static Setting Memory(string name, Func<long> read, Action<long> write, long least = 0, long most = long.MaxValue) => Of(
         name,
-        () => read().ToString(),
+        () => read().ToString(CultureInfo.InvariantCulture),
         word => MemorySize.TryParse(word, out var bytes)
             ? Within(bytes, least, most)
             : throw new SettingException("argument must be a memory value"),

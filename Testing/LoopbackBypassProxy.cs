@@ -1,0 +1,31 @@
+using System.Net;
+
+namespace RedisTopologies.Testing;
+
+/// <summary>
+/// The machine's HTTP proxy, except for this machine's own addresses. .NET sends even requests for localhost to the proxy in
+/// <c>HTTP_PROXY</c> unless <c>NO_PROXY</c> lists it, and that proxy can't reach the application under test.
+/// </summary>
+internal sealed class LoopbackBypassProxy(IWebProxy inner) : IWebProxy
+{
+    public ICredentials? Credentials { get => inner.Credentials; set => inner.Credentials = value; }
+
+    /// <summary>
+    /// Wraps the default proxy of the process. A narrower change isn't enough, because Aspire creates its own clients for the orchestrator
+    /// and for health checks.
+    /// </summary>
+    public static void Install()
+    {
+        if (HttpClient.DefaultProxy is not LoopbackBypassProxy and var proxy)
+        {
+            HttpClient.DefaultProxy = new LoopbackBypassProxy(proxy);
+        }
+    }
+
+    public Uri? GetProxy(Uri destination) => IsLocal(destination) ? null : inner.GetProxy(destination);
+
+    public bool IsBypassed(Uri host) => IsLocal(host) || inner.IsBypassed(host);
+
+    private static bool IsLocal(Uri address) =>
+        address.IsLoopback || address.Host is "0.0.0.0" or "[::]" || address.Host.EndsWith(".localhost", StringComparison.Ordinal);
+}
