@@ -26,6 +26,9 @@ internal static partial class ReplicaLog
     [LoggerMessage(866, LogLevel.Error, "The link to master {Master} has stopped: {Problem}. Remove the cause, and send REPLICAOF again")]
     public static partial void MasterLinkStopped(this ILogger log, string master, string problem);
 
+    [LoggerMessage(868, LogLevel.Error, "The snapshot of master {Master} was rejected, and the link has stopped: {Problem}")]
+    public static partial void MasterSnapshotRejected(this ILogger log, string master, string problem);
+
     [LoggerMessage(867, LogLevel.Information, "MASTER MODE enabled")]
     public static partial void MasterModeEnabled(this ILogger log);
 }

@@ -31,7 +31,7 @@ internal sealed class GroupImport : IDisposable
         _target = new ImportTarget(server, _record, _window);
         _link = new MasterLink(server, settings, _target) { UsesTls = () => own.UsesTls(server.Settings) };
         _guard = new ImportGuard(server, _record, () => _link.Phase == LinkPhase.Streaming);
-        server.GroupFields.Add(_record);
+        server.GroupFields.AddRange([_record, _record.Origin]);
     }
 
     public FeatureParts Parts => _link.Parts with
@@ -79,10 +79,19 @@ internal sealed class GroupImport : IDisposable
             ("import_master_port", port),
             ("import_replid", state.Position?.Id ?? ""),
             ("import_offset", state.Offset),
+            ("import_sync_read_bytes", _link.Transfer?.ReadBytes ?? 0),
+            ("import_sync_total_bytes", _link.Transfer?.TotalBytes ?? -1),
             ("import_loading_perc", (int)(100 * _target.Progress)),
+            ("import_data_protected", _link.IsProtectingData ? 1 : 0),
             ("import_last_error", _link.Problem ?? ""),
         ]
-        : [("import_state", "none")];
+        : [("import_state", "none"), .. DescribeLastImport()];
+
+    /// <summary>The offset is -1 if the group has never followed a master. The fields are absent if the position is unknown.</summary>
+    private (string, object)[] DescribeLastImport() =>
+        _record.State.EndedAt is var (id, offset) ? [("import_ended_replid", id), ("import_ended_offset", offset)]
+        : _record.IsInLog ? []
+        : [("import_ended_offset", -1)];
 
     private void Follow(CommandContext context, HostAndPort? master)
     {
@@ -107,7 +116,9 @@ internal sealed class GroupImport : IDisposable
             var position = _link.Phase == LinkPhase.Stopped ? null : _record.State.Position;
             Unlink();
             Group.Node!.Peers.RequireVersion(ProtocolVersions.Users);
-            _record.Set(_record.State with { Group = Group.Identity.ClusterId, Master = address, Position = position });
+
+            // Naming a master is the operator's decision to accept its data, so the previous source is forgotten.
+            _record.Set(_record.State with { Group = Group.Identity.ClusterId, Master = address, Position = position, Source = null });
             context.Reply.WriteOk();
         }
     }

@@ -26,15 +26,19 @@ internal sealed class ImportRecord(ServerContext server) : IGroupField
         get => IsInLog ? State.Text : "";
         set
         {
-            (State, IsInLog) = (ImportState.Parse(value), value.Length > 0);
+            var next = ImportState.Parse(value);
+            (State, IsInLog) = (next.Master is null ? next with { EndedAt = State.Position } : next, value.Length > 0);
             Changed();
         }
     }
 
+    /// <summary>The snapshot field for <see cref="ImportState.OriginText"/>. It must be loaded after this one.</summary>
+    public IGroupField Origin => new OriginField(this);
+
     public Command Row => new("raft.import", -2, CommandFlags.Admin | CommandFlags.NoScript, KeySpecification.None, Replay)
     {
         Summary = "An internal command of the log, for the master that the group follows and the offset in its stream",
-        Since = "7.0.0", Complexity = "O(1)", Arguments = "state-or-offset:string [database:integer]",
+        Since = "7.0.0", Complexity = "O(1)", Arguments = "state-or-offset:string [database:integer [source:string]]",
         Difference = "is RaftNode's own; it is unknown unless raft.enabled is yes",
     };
 
@@ -44,16 +48,20 @@ internal sealed class ImportRecord(ServerContext server) : IGroupField
     {
         Text = state.Text;
         Add(CommandName, Encoding.UTF8.GetBytes(Text));
+        if (state is { Source: { } source, Position: not null })
+        {
+            // Nodes of protocol version 3 read this as an unchanged offset, and ignore the last argument.
+            State = State with { Source = source };
+            AddOffset(arguments: 4).WriteBulkString(Encoding.ASCII.GetBytes(source));
+        }
+
         server.Propagation.Hasten();
     }
 
     public void Advance(long bytes, int database)
     {
         State = State.At(State.Offset + bytes, database);
-        var effect = server.Propagation.Add(3);
-        effect.WriteBulkString(CommandName);
-        effect.WriteBulkInteger(State.Offset);
-        effect.WriteBulkInteger(database);
+        AddOffset(arguments: 3);
     }
 
     /// <summary>Removes the keys and functions, to make room for a snapshot.</summary>
@@ -86,6 +94,15 @@ internal sealed class ImportRecord(ServerContext server) : IGroupField
         Add("FUNCTION"u8, "FLUSH"u8);
     }
 
+    private EffectWriter AddOffset(int arguments)
+    {
+        var effect = server.Propagation.Add(arguments);
+        effect.WriteBulkString(CommandName);
+        effect.WriteBulkInteger(State.Offset);
+        effect.WriteBulkInteger(State.Database);
+        return effect;
+    }
+
     private void Add(ReadOnlySpan<byte> command, ReadOnlySpan<byte> argument)
     {
         var effect = server.Propagation.Add(2);
@@ -106,6 +123,20 @@ internal sealed class ImportRecord(ServerContext server) : IGroupField
         else if (context.TryReadInteger(1, out var offset) && context.TryReadInt32(2, out var database))
         {
             State = State.At(offset, database);
+            State = context.Count > 3 ? State with { Source = Encoding.ASCII.GetString(context[3]) } : State;
+        }
+    }
+
+    private sealed class OriginField(ImportRecord record) : IGroupField
+    {
+        public string Name => "raft-import-origin";
+
+        public bool IsDataPartial => false;
+
+        public string Text
+        {
+            get => record.State.OriginText;
+            set => record.State = record.State.WithOrigin(value);
         }
     }
 }

@@ -12,11 +12,18 @@ internal sealed record ImportState(UInt128 Group, HostAndPort? Master)
 {
     private const string Version = "1";
     private const int Words = 8;
+    private const string NewerVersion = "a newer server wrote the state of REPLICAOF, so update this one";
 
     public static ImportState None { get; } = new(0, Master: null);
 
     /// <summary>The place of the data in the master's stream; null if it needs a snapshot.</summary>
     public ReplicationPosition? Position { get; init; }
+
+    /// <summary>The identity of the master that the data came from, or null after REPLICAOF. It is not part of the text.</summary>
+    public string? Source { get; init; }
+
+    /// <summary>The position at which the last import ended with complete data, or null. It is not part of the text.</summary>
+    public ReplicationPosition? EndedAt { get; init; }
 
     /// <summary>The database that the stream has selected.</summary>
     public int Database { get; init; }
@@ -32,6 +39,14 @@ internal sealed record ImportState(UInt128 Group, HostAndPort? Master)
             $"{Version} {Group:x} {(IsLoading ? "loading" : "whole")} {Position?.Id ?? "?"} {Offset} {Database} {port} {host}")
         : $"{Version} none";
 
+    /// <summary>
+    /// <see cref="Source"/> or <see cref="EndedAt"/> as <c>1 source identity</c> or <c>1 ended id offset</c>. They are separate from
+    /// <see cref="Text"/> so that nodes of protocol version 3 can ignore them.
+    /// </summary>
+    public string OriginText => Source is not null ? $"{Version} source {Source}"
+        : EndedAt is var (id, offset) ? string.Create(CultureInfo.InvariantCulture, $"{Version} ended {id} {offset}")
+        : "";
+
     /// <summary>Reads a <see cref="Text"/>.</summary>
     /// <exception cref="FormatException">The text is of another version.</exception>
     public static ImportState Parse(string text) => text.Split(' ', Words) switch
@@ -44,7 +59,17 @@ internal sealed record ImportState(UInt128 Group, HostAndPort? Master)
                 Database = (int)Number(database),
                 IsLoading = data == "loading",
             },
-        _ => throw new FormatException("a newer server wrote the state of REPLICAOF, so update this one"),
+        _ => throw new FormatException(NewerVersion),
+    };
+
+    /// <summary>Returns this state with the values of an <see cref="OriginText"/>.</summary>
+    /// <exception cref="FormatException">The text is of another version.</exception>
+    public ImportState WithOrigin(string text) => text.Split(' ') switch
+    {
+        [""] => this with { Source = null, EndedAt = null },
+        [Version, "source", var source] => this with { Source = source },
+        [Version, "ended", var id, var offset] => this with { EndedAt = new ReplicationPosition(id, Number(offset)) },
+        _ => throw new FormatException(NewerVersion),
     };
 
     public ImportState At(long offset, int database) =>

@@ -11,6 +11,8 @@ internal sealed class ImportTarget(ServerContext server, ImportRecord record, Im
 
     public ReplicationPosition? Position => record.State.Position;
 
+    public ReplicaCopy? Copy => ReplicaCopy.Of(server, Position, record.State.Source);
+
     /// <summary>An offset under another id may be of another history, and would satisfy a WAIT that it should not.</summary>
     public long AcknowledgedOffset => window.Committed.Position is { } committed && committed.Id == Position?.Id ? committed.Offset : 0;
 
@@ -20,16 +22,16 @@ internal sealed class ImportTarget(ServerContext server, ImportRecord record, Im
     /// <summary>The part of a snapshot that is in the log, from 0 to 1.</summary>
     public double Progress => _staged?.Progress ?? (Position is null ? 0 : 1);
 
-    public void Continue(string id)
+    public void Continue(string id, string source)
     {
-        if (id != Position?.Id)
+        if (id != Position?.Id || source != record.State.Source)
         {
-            record.Set(record.State with { Position = new ReplicationPosition(id, record.State.Offset) });
+            record.Set(record.State with { Position = new ReplicationPosition(id, record.State.Offset), Source = source });
             server.Propagation.Complete();
         }
     }
 
-    public IEnumerable<long> Load(Stream snapshot, ReplicationPosition position)
+    public IEnumerable<long> Load(Stream snapshot, ReplicationPosition position, string source)
     {
         var length = snapshot.Length;
         var staged = _staged = new StagedSnapshot(snapshot, server);
@@ -54,7 +56,7 @@ internal sealed class ImportTarget(ServerContext server, ImportRecord record, Im
             }
 
             _executor.SelectFrom(auxiliary);
-            record.Set(record.State with { IsLoading = false, Position = position, Database = _executor.Database });
+            record.Set(record.State with { IsLoading = false, Position = position, Source = source, Database = _executor.Database });
             server.Propagation.Complete();
         }
         finally

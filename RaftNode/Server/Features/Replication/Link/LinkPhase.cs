@@ -14,6 +14,6 @@ internal enum LinkPhase
     Loading,
     Streaming,
 
-    /// <summary>The master has sent something that cannot be applied. Only an operator starts the link again.</summary>
+    /// <summary>The master's data can't be applied, or may be older than the replica's. Only an operator starts the link again.</summary>
     Stopped,
 }

@@ -17,13 +17,21 @@ internal sealed class MasterHandshake
 
     private readonly Queue<string[]> _requests = new([["PING"]]);
     private readonly ReplicationPosition? _position;
+    private readonly ReplicaSettings _settings;
 
     public MasterHandshake(ReplicaSettings settings, int ownPort, ReplicationPosition? position, bool isFailover)
     {
-        _position = position;
+        (_position, _settings) = (position, settings);
         if (settings.Password.Length > 0)
         {
             _requests.Enqueue(settings.User.Length > 0 ? ["AUTH", settings.User, settings.Password] : ["AUTH", settings.Password]);
+        }
+
+        if (settings.ProtectsData)
+        {
+            // Redis 6.2 takes only one section at a time.
+            _requests.Enqueue(["INFO"]);
+            _requests.Enqueue(["INFO", "raft"]);
         }
 
         _requests.Enqueue(["REPLCONF", "listening-port", $"{(settings.AnnouncedPort > 0 ? settings.AnnouncedPort : ownPort)}"]);
@@ -41,9 +49,32 @@ internal sealed class MasterHandshake
     /// <summary>The request whose reply comes next.</summary>
     public string[] Request => _requests.Peek();
 
+    public MasterInfo Master { get; } = new();
+
     /// <summary>Takes a reply. Returns null while there is another <see cref="Request"/>.</summary>
     /// <exception cref="IOException">The master refuses.</exception>
-    public SyncAnswer? Take(string reply) => (_requests.Dequeue()[0], reply.Split(' ', StringSplitOptions.RemoveEmptyEntries)) switch
+    public SyncAnswer? Take(string reply)
+    {
+        var command = _requests.Dequeue()[0];
+        if (command != "INFO")
+        {
+            return Interpret(command, reply.Split(' ', StringSplitOptions.RemoveEmptyEntries), reply);
+        }
+
+        Master.Add(reply);
+        return null;
+    }
+
+    /// <inheritdoc cref="DataProtection.Check"/>
+    public void CheckSnapshot(ReplicaCopy? copy, ReplicationPosition offered)
+    {
+        if (_settings.ProtectsData && copy is { } complete)
+        {
+            DataProtection.Check(complete, Master, offered);
+        }
+    }
+
+    private SyncAnswer? Interpret(string request, string[] words, string reply) => (request, words) switch
     {
         ("PSYNC", ["+CONTINUE"]) when _position is { } known => new(known, IsFull: false),
         ("PSYNC", ["+CONTINUE", var id]) when _position is { } known && IsId(id) => new(known with { Id = id }, IsFull: false),

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 
 namespace RaftNode.Server.Features.Replication.Link;
@@ -10,6 +11,9 @@ internal sealed class MasterInput
 
     /// <summary>Longer than any reply of a handshake, the refusal of protected mode included.</summary>
     private const int MaxLineBytes = 4096;
+
+    /// <summary>The maximum size of an INFO reply. A master with 16 databases sends about 6 KB.</summary>
+    private const int MaxBulkBytes = 4 * 1024 * 1024;
 
     private byte[] _buffer = [];
     private int _start;
@@ -39,6 +43,33 @@ internal sealed class MasterInput
     public void Advance(int count) => _end += count;
 
     public void Drop(int count) => _start += count;
+
+    /// <summary>Takes the next handshake reply, or returns null if it is incomplete. A bulk string includes its header.</summary>
+    /// <exception cref="IOException">The reply is too long.</exception>
+    public string? TakeReply()
+    {
+        var start = _start;
+        var line = TakeLine();
+        if (line is not ['$', .. var digits] || !int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var length))
+        {
+            return line;
+        }
+
+        if (length > MaxBulkBytes)
+        {
+            throw new IOException($"it sends a reply of {length} bytes during the handshake");
+        }
+
+        if (Unread.Count < length + "\r\n".Length)
+        {
+            _start = start;
+            return null;
+        }
+
+        var text = Encoding.UTF8.GetString(_buffer, _start, length);
+        Drop(length + "\r\n".Length);
+        return $"{line}\r\n{text}";
+    }
 
     /// <summary>Takes the next line, or returns null. Empty lines only keep the connection alive, and are passed over.</summary>
     /// <exception cref="IOException">The line is too long.</exception>

@@ -52,6 +52,12 @@ internal sealed class MasterLink : IDisposable
     /// <summary>The reason why the link is down, in one line, or null.</summary>
     public string? Problem { get; private set; }
 
+    /// <summary>Whether the link stopped because the master's snapshot could have replaced newer data.</summary>
+    public bool IsProtectingData { get; private set; }
+
+    /// <summary>The snapshot that is being received or loaded, or null.</summary>
+    public SnapshotTransfer? Transfer => _sync?.Transfer;
+
     /// <summary>The link's part in the event loop.</summary>
     public FeatureParts Parts => new() { Alarm = _alarm, Tick = Wake, Forget = Forget, Close = Dispose };
 
@@ -80,6 +86,7 @@ internal sealed class MasterLink : IDisposable
                 var seconds = _lostAt is { } lostAt ? (long)_server.Time.GetElapsedTime(lostAt).TotalSeconds : -1;
                 yield return ("master_link_down_since_seconds", seconds);
                 yield return ("master_link_stopped", Phase == LinkPhase.Stopped ? 1 : 0);
+                yield return ("master_link_data_protected", IsProtectingData ? 1 : 0);
                 yield return ("master_link_error", Problem ?? "");
             }
         }
@@ -103,6 +110,7 @@ internal sealed class MasterLink : IDisposable
     {
         Disconnect(LinkPhase.Off);
         (Master, Problem, _failover, _lostAt, _failures) = (null, null, null, null, 0);
+        IsProtectingData = false;
     }
 
     /// <summary>Has the link go on in this round or the next.</summary>
@@ -142,6 +150,11 @@ internal sealed class MasterLink : IDisposable
             {
                 Wake();
             }
+        }
+        catch (DataProtectedException rejection)
+        {
+            IsProtectingData = true;
+            Fail(rejection.Message, LinkPhase.Stopped);
         }
         catch (Exception problem) when (problem is NotAppliedException or RdbException or RespProtocolException)
         {
@@ -191,7 +204,11 @@ internal sealed class MasterLink : IDisposable
     private void Fail(string problem, LinkPhase next)
     {
         problem = problem.ReplaceLineEndings(" ").TrimEnd();
-        if (next == LinkPhase.Stopped)
+        if (IsProtectingData)
+        {
+            _server.Log.MasterSnapshotRejected($"{Master}", problem);
+        }
+        else if (next == LinkPhase.Stopped)
         {
             _server.Log.MasterLinkStopped($"{Master}", problem);
         }

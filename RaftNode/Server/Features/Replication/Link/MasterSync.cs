@@ -92,7 +92,7 @@ internal sealed class MasterSync(
 
     private void Shake()
     {
-        while (_phase == LinkPhase.Handshake && connection.Input.TakeLine() is { } reply)
+        while (_phase == LinkPhase.Handshake && connection.Input.TakeReply() is { } reply)
         {
             switch (handshake.Take(reply))
             {
@@ -100,13 +100,14 @@ internal sealed class MasterSync(
                     connection.Send(handshake.Request);
                     break;
                 case { IsFull: true, Position: var position }:
+                    handshake.CheckSnapshot(target.Copy, position);
                     server.Log.FullResync(position.Id, position.Offset);
                     Transfer = new SnapshotTransfer(CreateFile(), position);
                     Enter(LinkPhase.Transfer);
                     break;
                 case { Position: var position }:
                     server.Log.PartialResync(position.Id, position.Offset);
-                    target.Continue(position.Id);
+                    target.Continue(position.Id, handshake.Master.Identity);
                     Enter(LinkPhase.Streaming);
                     break;
             }
@@ -124,7 +125,7 @@ internal sealed class MasterSync(
         {
             server.Log.LoadingFromMaster(Transfer.ReadBytes);
             Transfer.File.Position = 0;
-            _load = target.Load(Transfer.File, Transfer.Position).GetEnumerator();
+            _load = target.Load(Transfer.File, Transfer.Position, handshake.Master.Identity).GetEnumerator();
             Enter(LinkPhase.Loading);
         }
     }

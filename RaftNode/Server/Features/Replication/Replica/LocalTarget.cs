@@ -18,19 +18,28 @@ internal sealed class LocalTarget(ServerContext server, IDownstream downstream) 
     private readonly StreamExecutor _executor = new(server);
     private readonly StoreState _state = server.State;
 
+    /// <summary>The identity of the master that the data came from, or null after REPLICAOF.</summary>
+    public string? Source { get; set; }
+
     public int Database => _executor.Database;
 
     public ReplicationPosition? Position => downstream.HasHistory ? downstream.Position : null;
+
+    public ReplicaCopy? Copy => ReplicaCopy.Of(server, Position, Source);
 
     public long AcknowledgedOffset => downstream.Position.Offset;
 
     /// <summary>The stream waits during CLIENT PAUSE, and while the append-only file cannot be written.</summary>
     public bool IsReady => server.IsLoading || _state.MayChange;
 
-    public void Continue(string id) => downstream.Continue(id);
+    public void Continue(string id, string source)
+    {
+        downstream.Continue(id);
+        Source = source;
+    }
 
     /// <summary>Loads beside the old data, which stays if the snapshot turns out to be unusable.</summary>
-    public IEnumerable<long> Load(Stream snapshot, ReplicationPosition position)
+    public IEnumerable<long> Load(Stream snapshot, ReplicationPosition position, string source)
     {
         Keyspace[] loaded = [.. server.Databases.Select(database => new Keyspace(_state, database.Number))];
         try
@@ -48,6 +57,7 @@ internal sealed class LocalTarget(ServerContext server, IDownstream downstream) 
             _executor.SelectFrom(loader.Auxiliary);
             Adopt(loaded, loader);
             downstream.Restart(position);
+            Source = source;
         }
         finally
         {

@@ -78,6 +78,8 @@ internal sealed class ReplicaRole : IUpstream, IDisposable
             _downstream.Demoted();
         }
 
+        // Naming a master is the operator's decision to accept its data.
+        _target.Source = null;
         _link.Start(master, failover);
         ApplyRules();
     }

@@ -17,6 +17,9 @@ internal sealed class ReplicaSettings
 
     public bool IsReadOnly { get; set; } = true;
 
+    /// <summary>Whether the link stops instead of copying a master that may have restarted with older data.</summary>
+    public bool ProtectsData { get; set; } = true;
+
     public bool ServesStaleData { get; set; } = true;
 
     public bool IgnoresMaxMemory { get; set; } = true;

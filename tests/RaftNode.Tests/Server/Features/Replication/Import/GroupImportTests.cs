@@ -205,6 +205,18 @@ public sealed class GroupImportTests(ImportServers servers) : IClassFixture<Impo
     }
 
     [Fact]
+    public async Task A_master_that_changes_its_replication_id_without_a_restart_is_copied_again()
+    {
+        _master.Do("SET early 1");
+        await servers.FollowAsync();
+
+        _master.Do("MULTI", "DEBUG CHANGE-REPL-ID", "CLIENT KILL TYPE replica", "SET late 1", "EXEC");
+
+        await servers.AllHaveTheMastersDataAsync();
+        Assert.Equal("2", servers.MasterInfo("sync_full"));
+    }
+
+    [Fact]
     public void A_group_does_not_follow_its_own_member() =>
         Assert.StartsWith("ERR REPLICAOF names a member", Ask($"REPLICAOF 127.0.0.1 {_member.Endpoint.Port}"));
 

@@ -54,6 +54,32 @@ public sealed class ImportRestartTests : IAsyncLifetime
         Assert.Equal("1", _servers.MasterInfo("sync_full"));
     }
 
+    [Theory]
+    [InlineData("PING")]
+    [InlineData("RAFT.SNAPSHOT")]
+    public async Task A_restarted_group_does_not_copy_a_master_that_restarted_with_older_data(string compaction)
+    {
+        await _servers.FollowAsync();
+        _servers.Master.Do("SET early 1");
+        await Eventually.Is(() => _servers.Master.Text("SAVE") == "OK");
+        _servers.Master.Do("SET late 1");
+        await _servers.CatchesUpAsync();
+        var offset = await _servers.InfoAsync("import_offset");
+        await _servers.AskAsync(compaction);
+
+        await _servers.Member.KillAsync();
+        await _servers.Redis.RestartAsync();
+        await RestartAsync();
+
+        await _servers.ReachesAsync("stopped");
+        Assert.Equal("1", await _servers.InfoAsync("import_data_protected"));
+        Assert.Equal("OK", await _servers.AskAsync("REPLICAOF NO ONE"));
+        await _servers.AskAsync(compaction);
+        await RestartAsync();
+        Assert.Equal("1", await _servers.AskAsync("GET late"));
+        Assert.Equal(offset, await _servers.InfoAsync("import_ended_offset"));
+    }
+
     [Fact]
     public async Task A_restored_group_has_the_data_and_follows_no_master()
     {

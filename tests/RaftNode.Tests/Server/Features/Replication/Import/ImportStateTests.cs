@@ -22,6 +22,19 @@ public sealed class ImportStateTests
     }
 
     [Fact]
+    public void Each_origin_has_its_text()
+    {
+        (ImportState State, string Text)[] cases =
+        [
+            (ImportState.None, ""),
+            (ImportState.None with { Source = "f00" }, "1 source f00"),
+            (ImportState.None with { EndedAt = new ReplicationPosition("f00", 77) }, "1 ended f00 77"),
+        ];
+
+        Assert.All(cases, one => Assert.Equal(one, (ImportState.None.WithOrigin(one.Text), one.State.OriginText)));
+    }
+
+    [Fact]
     public void A_later_version_is_refused() =>
         Assert.Contains("update", Assert.Throws<FormatException>(() => ImportState.Parse("2 none")).Message, StringComparison.Ordinal);
 }
