@@ -23,7 +23,7 @@ public static class RedisConnection
         var loggers = loggerFactory ?? NullLoggerFactory.Instance;
         return valid.MigrationTarget is null
             ? Connect(valid)
-            : new MigratingConnection(valid, Connect, loggers.CreateLogger<MigratingConnection>());
+            : new MigratingConnection(valid, Connect, loggers);
 
         IRedisConnection Connect(RedisOptions side) => TopologyModes.Get(side.Mode).CreateConnection(side, loggers);
     }

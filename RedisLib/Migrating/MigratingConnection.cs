@@ -8,7 +8,7 @@ namespace RedisLib.Migrating;
 
 /// <summary>
 /// A connection that follows a migration in both directions. It leaves a side only when that side itself says that it has handed over:
-/// an outage must not lead it to a target that lacks the data.
+/// an outage must not lead it to a target that lacks the data. If a switch is interrupted, it keeps reading and then recovers the switch.
 /// </summary>
 internal sealed class MigratingConnection : IRedisConnection
 {
@@ -16,22 +16,25 @@ internal sealed class MigratingConnection : IRedisConnection
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly Func<RedisOptions, IRedisConnection> _connect;
+    private readonly ILoggerFactory _loggerFactory;
     private readonly ILogger _logger;
     private readonly CallGate _gate;
     private readonly RefreshLoop _watch;
     private MigrationSide _present;
     private MigrationSide _other;
+    private Retirement? _retirement;
     private bool _isRefusalLogged;
 
-    public MigratingConnection(RedisOptions options, Func<RedisOptions, IRedisConnection> connect, ILogger logger)
+    public MigratingConnection(RedisOptions options, Func<RedisOptions, IRedisConnection> connect, ILoggerFactory loggerFactory)
     {
         Options = options;
         _connect = connect;
-        _logger = logger;
+        _loggerFactory = loggerFactory;
+        _logger = loggerFactory.CreateLogger<MigratingConnection>();
         _present = new MigrationSide(options);
         _other = new MigrationSide(options.MigrationTarget!);
         _gate = new CallGate(Connect(_present));
-        _watch = new RefreshLoop(Name, LookAsync, logger);
+        _watch = new RefreshLoop(Name, LookAsync, _logger);
     }
 
     public RedisOptions Options { get; }
@@ -46,34 +49,37 @@ internal sealed class MigratingConnection : IRedisConnection
 
     public NearCacheStatistics? NearCacheStatistics => _gate.Connection.NearCacheStatistics;
 
+    private string WhyRetired => $"{_present.Options} is retired by a migration, and {_other.Options} does not answer as a master";
+
     public ValueTask<ReadResult> ReadAsync(string key, CancellationToken cancellationToken = default) =>
-        _gate.RunAsync(side => side.ReadAsync(key, cancellationToken), cancellationToken);
+        _gate.RunAsync(isRead: true, side => side.ReadAsync(key, cancellationToken), cancellationToken);
 
     public ValueTask<ReadResult> ReadRandomAsync(string key, CancellationToken cancellationToken = default) =>
-        _gate.RunAsync(side => side.ReadRandomAsync(key, cancellationToken), cancellationToken);
+        _gate.RunAsync(isRead: true, side => side.ReadRandomAsync(key, cancellationToken), cancellationToken);
 
     public ValueTask<FieldsResult> ReadFieldsAsync(
         string key, ReadOnlyMemory<string> fields, CancellationToken cancellationToken = default) =>
-        _gate.RunAsync(side => side.ReadFieldsAsync(key, fields, cancellationToken), cancellationToken);
+        _gate.RunAsync(isRead: true, side => side.ReadFieldsAsync(key, fields, cancellationToken), cancellationToken);
 
     public ValueTask<WriteResult> WriteAsync(string key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default) =>
-        _gate.RunAsync(side => side.WriteAsync(key, value, cancellationToken), cancellationToken);
+        _gate.RunAsync(isRead: false, side => side.WriteAsync(key, value, cancellationToken), cancellationToken);
 
     public ValueTask<RespValue> ExecuteAsync(RedisCommand command, CancellationToken cancellationToken = default) =>
-        _gate.RunAsync(side => side.ExecuteAsync(command, cancellationToken), cancellationToken);
+        _gate.RunAsync(isRead: false, side => side.ExecuteAsync(command, cancellationToken), cancellationToken);
 
     public ValueTask<RespValue> QueryAsync(RedisCommand command, CancellationToken cancellationToken = default) =>
-        _gate.RunAsync(side => side.QueryAsync(command, cancellationToken), cancellationToken);
+        _gate.RunAsync(isRead: true, side => side.QueryAsync(command, cancellationToken), cancellationToken);
 
     public ValueTask<IReadOnlyList<RespValue>> ExecuteTransactionAsync(
         IReadOnlyList<RedisCommand> commands, bool isRepeatable = false, CancellationToken cancellationToken = default) =>
-        _gate.RunAsync(side => side.ExecuteTransactionAsync(commands, isRepeatable, cancellationToken), cancellationToken);
+        _gate.RunAsync(isRead: false, side => side.ExecuteTransactionAsync(commands, isRepeatable, cancellationToken), cancellationToken);
 
     public async ValueTask<TopologyDescription> DescribeAsync(CancellationToken cancellationToken = default)
     {
         try
         {
-            return await _gate.RunAsync(side => side.DescribeAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
+            return await _gate.RunAsync(isRead: true, side => side.DescribeAsync(cancellationToken), cancellationToken)
+                .ConfigureAwait(false);
         }
         catch (RedisUnavailableException closed)
         {
@@ -98,13 +104,28 @@ internal sealed class MigratingConnection : IRedisConnection
         var present = await LookAtAsync(_present, cancellationToken).ConfigureAwait(false);
         if (present is { IsRetired: true })
         {
-            // Reads wait too, since the data of a retired side stands still.
-            _gate.Close($"{_present.Options} is retired by a migration, and {_other.Options} does not answer as a master");
+            return await WatchRetiredAsync(present, cancellationToken).ConfigureAwait(false);
         }
-        else if (present is not null || _present.IsRefused)
+
+        if (present is not null || _present.IsRefused)
         {
-            // One unanswered look must not let reads through to a retired side.
+            _retirement = null;
+            if (_gate.Connection is RetiredConnection)
+            {
+                await _gate.ReplaceAsync(Connect(_present)).ConfigureAwait(false);
+            }
+
             _gate.Open();
+        }
+        else if (_retirement is { Side: var retired })
+        {
+            // The side crashed or is cut off after its retirement. Only a target that was promoted from its stream can take over.
+            _gate.Set(WhyRetired, passesReads: false);
+            if (await LookAtAsync(_other, cancellationToken).ConfigureAwait(false) is { IsWritable: true, FormerId: { } id } promoted
+                && id == retired.StreamId && promoted.FormerOffset >= retired.Offset)
+            {
+                await MoveAsync(promoted).ConfigureAwait(false);
+            }
         }
 
         if (present is not { Followed: { } followed })
@@ -113,14 +134,101 @@ internal sealed class MigratingConnection : IRedisConnection
         }
 
         if (await LookAtAsync(_other, cancellationToken).ConfigureAwait(false) is { IsWritable: true } other
-            && (present.IsRetired || present.IsCopyOf(other) || _other.Options.Endpoints.Contains(followed)))
+            && (present.IsCopyOf(other) || _other.Options.Endpoints.Contains(followed)))
         {
-            await _gate.ReplaceAsync(Connect(_other)).ConfigureAwait(false);
-            (_present, _other) = (_other, _present);
-            _logger.MigrationFollowed(Name, other.Endpoint);
+            await MoveAsync(other).ConfigureAwait(false);
         }
 
         return TimeSpan.Zero;
+    }
+
+    private async Task<TimeSpan> WatchRetiredAsync(ServerState present, CancellationToken cancellationToken)
+    {
+        if (_retirement is not { } retirement || retirement.Side.StreamId != present.StreamId)
+        {
+            _retirement = retirement = new Retirement(present);
+            _gate.Set(WhyRetired, passesReads: false);
+        }
+
+        var other = await LookAtAsync(_other, cancellationToken).ConfigureAwait(false);
+        if (other is { IsWritable: true })
+        {
+            return await FollowIfIntactAsync(retirement, cancellationToken).ConfigureAwait(false);
+        }
+
+        // The retired side has the latest data only for as long as the other side is known not to be promoted.
+        var recovery = new SwitchRecovery(_present, _other);
+        if (other is null || !recovery.IsInterrupted(present, other))
+        {
+            _gate.Set(WhyRetired, passesReads: false);
+            return TimeSpan.Zero;
+        }
+
+        var isRecoveryDue = retirement.ObserveInterrupted();
+        var isOlder = Lineage.IsSourceOlder(present, other);
+        var reason = isOlder
+            ? $"{_present.Options} restarted during a migration, and may have older data than {_other.Options}"
+            : WhyRetired;
+        await HoldWritesAsync(present, reason, passesReads: retirement.MayRead && !isOlder).ConfigureAwait(false);
+        if (isRecoveryDue)
+        {
+            try
+            {
+                _logger.RecoveringSwitch(Name);
+                await recovery.RecoverAsync(recovery.IsInterrupted, cancellationToken).ConfigureAwait(false);
+            }
+            catch (RedisAdministrationException failure)
+            {
+                _logger.SwitchNotRecovered(Name, failure.Message);
+            }
+        }
+
+        return TimeSpan.Zero;
+    }
+
+    private async Task<TimeSpan> FollowIfIntactAsync(Retirement retirement, CancellationToken cancellationToken)
+    {
+        if (await _present.InspectAsync(cancellationToken).ConfigureAwait(false) is not { IsRetired: true } from
+            || await _other.InspectAsync(cancellationToken).ConfigureAwait(false) is not { IsWritable: true } to)
+        {
+            _gate.Set(WhyRetired, passesReads: false);
+            return TimeSpan.Zero;
+        }
+
+        if (Lineage.FindLoss(from, to, retirement.WasFollowed) is not { } loss)
+        {
+            await MoveAsync(to).ConfigureAwait(false);
+            return TimeSpan.Zero;
+        }
+
+        var reason = $"{_present.Options} is retired by a migration, and {_other.Options} lacks its data: {loss}. "
+            + "Cancel the migration to go on with the retired side, or make the other side the only connection string";
+        if (!retirement.IsLossLogged)
+        {
+            retirement.IsLossLogged = true;
+            _logger.MigrationNotFollowed(Name, reason);
+        }
+
+        await HoldWritesAsync(from, reason, retirement.MayRead).ConfigureAwait(false);
+        return RefreshIntervals.Unsettled;
+    }
+
+    private async Task HoldWritesAsync(ServerState retired, string reason, bool passesReads)
+    {
+        if (passesReads && (_gate.Connection as RetiredConnection)?.MasterEndpoint != retired.Endpoint)
+        {
+            var reader = new RetiredConnection(_present.Options with { Name = Name }, retired.Endpoint, _loggerFactory);
+            await _gate.ReplaceAsync(reader, reason).ConfigureAwait(false);
+        }
+
+        _gate.Set(reason, passesReads);
+    }
+
+    private async Task MoveAsync(ServerState master)
+    {
+        await _gate.ReplaceAsync(Connect(_other)).ConfigureAwait(false);
+        (_present, _other, _retirement) = (_other, _present, null);
+        _logger.MigrationFollowed(Name, master.Endpoint);
     }
 
     private async Task<ServerState?> LookAtAsync(MigrationSide side, CancellationToken cancellationToken)

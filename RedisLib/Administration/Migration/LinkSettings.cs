@@ -46,6 +46,7 @@ internal sealed class LinkSettings(RedisOptions source, MigrationSide target)
     private (string Name, string Value, string Default)[] Wanted(ServerState head) =>
     [
         (head.IsInGroup ? "raft.import-tls" : "tls-replication", source.Tls is null ? "no" : "yes", head.IsInGroup ? "auto" : "no"),
+        .. head.IsRaftNode ? [("replica-protect-data", "yes", "yes")] : Array.Empty<(string, string, string)>(),
         ("masteruser", source.User ?? "", ""),
         ("masterauth", source.Password ?? "", ""),
     ];

@@ -53,7 +53,8 @@ internal static class MigrationChecks
             keys + libraries == 0,
             target,
             $"it holds data that the copy would replace (keys: {keys}, function libraries: {libraries}). "
-            + "Empty it with FLUSHALL and FUNCTION FLUSH, or ask RedisMigration to overwrite it.");
+            + "Empty it with FLUSHALL and FUNCTION FLUSH, or ask RedisMigration to overwrite it. "
+            + "If it holds the writes made since an earlier switch, retire the source instead.");
     }
 
     /// <summary>Refuses a target that would answer writes with OOM. A replica ignores its limit until it is promoted.</summary>
@@ -66,23 +67,6 @@ internal static class MigrationChecks
             limit == 0 || used <= limit || info.GetValueOrDefault("maxmemory_policy") != "noeviction",
             target,
             $"the copy takes {used} bytes and its maxmemory is {limit}, so it would refuse writes. Raise maxmemory.");
-    }
-
-    /// <summary>Any master beside a retired source looks like the target of a finished switch, even a new and empty one.</summary>
-    public static async Task CheckMovedAsync(MigrationSide source, MigrationSide target, CancellationToken cancellationToken)
-    {
-        Require(
-            await HasKeysAsync(target).ConfigureAwait(false) || !await HasKeysAsync(source).ConfigureAwait(false),
-            target,
-            $"it is empty, and {source.Options.Name} is retired already and has keys. "
-            + $"If no other server has newer data, run REPLICAOF NO ONE on {source.Options.Name} and migrate again.");
-
-        async Task<bool> HasKeysAsync(MigrationSide side)
-        {
-            var head = await side.HeadAsync(cancellationToken).ConfigureAwait(false);
-            var reply = await side.RunAsync(head.Endpoint, KeyCounts.Command, cancellationToken).ConfigureAwait(false);
-            return KeyCounts.Parse(reply.AsString()) > 0;
-        }
     }
 
     /// <summary>Checks one side, and returns the run id of its head.</summary>

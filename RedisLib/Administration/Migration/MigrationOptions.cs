@@ -23,4 +23,13 @@ public sealed record MigrationOptions
     /// by which Redis delays a copy. The time of the copy itself does not count.
     /// </summary>
     public TimeSpan LinkTimeout { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>
+    /// The number of full synchronizations that one wait for the target may take. If yet another one starts, the migration is canceled and
+    /// fails with the cause. The default is 5.
+    /// </summary>
+    public int MaxFullSyncs { get; init; } = 5;
+
+    /// <summary>Receives the progress while the target catches up: at each change of phase, and once a second.</summary>
+    public IProgress<MigrationProgress>? Progress { get; init; }
 }

@@ -23,4 +23,16 @@ public enum MigrationPhase
 
     /// <summary>The target takes the writes, and the source is retired.</summary>
     Switched,
+
+    /// <summary>
+    /// The source has restarted or was replaced, and may have older data than the target's copy. Choose the data to keep with
+    /// <see cref="RedisMigration.KeepTargetAsync"/> or <see cref="RedisMigration.CancelAsync"/>.
+    /// </summary>
+    SourceRestarted,
+
+    /// <summary>
+    /// The source is retired, and the target is writable but lacks the source's data. <see cref="RedisMigration.CancelAsync"/> gives the
+    /// writes back to the source.
+    /// </summary>
+    TargetLostData,
 }

@@ -6,19 +6,10 @@ namespace RedisLib.Administration.Migration;
 /// <summary>The servers of one side of a migration. Its head is the master or leader, which gets the commands.</summary>
 internal sealed class MigrationSide(RedisOptions options) : IAsyncDisposable
 {
-    private static readonly RedisCommand[] Question = [RedisCommand.Create("INFO", "replication")];
+    private static readonly RedisCommand[] ReplicationInfo = [RedisCommand.Create("INFO", "replication")];
+    private static readonly RedisCommand[] FullInfo = [RedisCommand.Create("INFO")];
 
-    private readonly NodePool _nodes = new(endpoint => new NodeConnection(new NodeConnectionOptions
-    {
-        Endpoint = endpoint,
-        User = options.User,
-        Password = options.Password,
-        Tls = options.Tls?.For(endpoint, options.Endpoints),
-        ConnectTimeout = options.ConnectTimeout,
-        CommandTimeout = options.CommandTimeout + AdministeredNodes.CommandTimeout,
-        TopologyName = options.Name,
-        Mode = options.Mode,
-    }));
+    private readonly NodePool _nodes = new(endpoint => new NodeConnection(NodeOptions(options, endpoint)));
 
     private ServerState? _head;
 
@@ -35,30 +26,46 @@ internal sealed class MigrationSide(RedisOptions options) : IAsyncDisposable
     public static RedisCommand Follow(RedisEndpoint master) => RedisCommand.Create("REPLICAOF", master.Host, master.Port);
 
     /// <summary>Returns the state of the head, or null. The last head is asked first, so a silent member adds nothing to a pause.</summary>
-    public async Task<ServerState?> LookAsync(CancellationToken cancellationToken)
-    {
-        if (_head is { } last
-            && await LookAtAsync([last.Endpoint], cancellationToken).ConfigureAwait(false) is { } same
-            && (same.IsMaster || same.IsRetired || same.Followed == last.Followed))
-        {
-            return _head = same;
-        }
+    public Task<ServerState?> LookAsync(CancellationToken cancellationToken) => LookAsync(ReplicationInfo, cancellationToken);
 
-        return _head = await LookAtAsync(options.Endpoints, cancellationToken).ConfigureAwait(false);
-    }
+    /// <summary>Returns the state of the head with its details, or null.</summary>
+    public Task<ServerState?> InspectAsync(CancellationToken cancellationToken) => LookAsync(FullInfo, cancellationToken);
 
-    /// <summary>Returns the state of the head, and waits for an election if need be.</summary>
-    public async Task<ServerState> HeadAsync(CancellationToken cancellationToken)
+    /// <summary>Returns the state of the head with its details, and waits for an election if need be.</summary>
+    public Task<ServerState> HeadAsync(CancellationToken cancellationToken) => HeadAsync(TimeSpan.Zero, cancellationToken);
+
+    /// <summary>Returns the state of the head with its details. It waits for the given time, or the operation timeout if longer.</summary>
+    public async Task<ServerState> HeadAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         ServerState? head = null;
         await AdministeredNodes.UntilAsync(
-            async token => (head = await LookAsync(token).ConfigureAwait(false)) is not null ? null
+            async token => (head = await InspectAsync(token).ConfigureAwait(false)) is not null ? null
                 : IsRefused ? throw new RedisAdministrationException(Problem)
                 : Problem,
-            options.OperationTimeout,
+            timeout > options.OperationTimeout ? timeout : options.OperationTimeout,
             $"looking for the master of {options.Name}",
             cancellationToken).ConfigureAwait(false);
         return head!;
+    }
+
+    /// <summary>Opens a connection that never reconnects, so that CLIENT KILL prevents every later command on it.</summary>
+    public async Task<NodeConnection> ConnectOnceAsync(RedisEndpoint server, CancellationToken cancellationToken)
+    {
+        var connection = new NodeConnection(NodeOptions(options, server) with
+        {
+            StateChanged = static (node, state) => _ = state.IsConnected ? Task.CompletedTask : node.DisposeAsync().AsTask(),
+        });
+        try
+        {
+            await connection.WaitUntilConnectedAsync(cancellationToken).ConfigureAwait(false);
+            return connection;
+        }
+        catch (Exception failure)
+        {
+            await connection.DisposeAsync().ConfigureAwait(false);
+            cancellationToken.ThrowIfCancellationRequested();
+            throw new RedisAdministrationException($"{options.Name} is unreachable: {failure.Message}", failure);
+        }
     }
 
     /// <summary>Makes the side follow a master, or none, through elections and lost replies.</summary>
@@ -106,10 +113,35 @@ internal sealed class MigrationSide(RedisOptions options) : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _nodes.DisposeAsync();
 
-    private async Task<ServerState?> LookAtAsync(IReadOnlyList<RedisEndpoint> servers, CancellationToken cancellationToken)
+    private static NodeConnectionOptions NodeOptions(RedisOptions options, RedisEndpoint endpoint) => new()
+    {
+        Endpoint = endpoint,
+        User = options.User,
+        Password = options.Password,
+        Tls = options.Tls?.For(endpoint, options.Endpoints),
+        ConnectTimeout = options.ConnectTimeout,
+        CommandTimeout = options.CommandTimeout + AdministeredNodes.CommandTimeout,
+        TopologyName = options.Name,
+        Mode = options.Mode,
+    };
+
+    private async Task<ServerState?> LookAsync(RedisCommand[] question, CancellationToken cancellationToken)
+    {
+        if (_head is { } last
+            && await LookAtAsync([last.Endpoint], question, cancellationToken).ConfigureAwait(false) is { } same
+            && (same.IsMaster || same.IsRetired || same.Followed == last.Followed))
+        {
+            return _head = same;
+        }
+
+        return _head = await LookAtAsync(options.Endpoints, question, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task<ServerState?> LookAtAsync(
+        IReadOnlyList<RedisEndpoint> servers, RedisCommand[] question, CancellationToken cancellationToken)
     {
         var answers = await NodeQuery.RunAsync(
-            servers.Select(_nodes.Get), Question, (server, answer) => (server, answer), options.CommandTimeout, cancellationToken)
+            servers.Select(_nodes.Get), question, (server, answer) => (server, answer), options.CommandTimeout, cancellationToken)
             .ConfigureAwait(false);
         var states = answers.Where(one => one.answer.Problem is null)
             .Select(one => new ServerState(one.server, one.answer.Replies[0].AsString()));
@@ -119,6 +151,11 @@ internal sealed class MigrationSide(RedisOptions options) : IAsyncDisposable
         {
             Problem = answers.Select(one => one.answer.Problem).FirstOrDefault(problem => problem is not null)
                 ?? $"not exactly one of {string.Join(", ", servers)} is the master or leader: name all servers of {options.Name}";
+        }
+        else if (head.IsStarting)
+        {
+            Problem = $"{head.Endpoint} is loading its data";
+            return null;
         }
 
         return head;

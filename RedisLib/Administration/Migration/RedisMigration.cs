@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using RedisLib.Connections;
 
 namespace RedisLib.Administration.Migration;
 
@@ -15,34 +14,36 @@ namespace RedisLib.Administration.Migration;
 /// </remarks>
 public sealed class RedisMigration : IAsyncDisposable
 {
-    /// <summary>One switch may meet an election or a slow disk. Several failures in a row have a cause that needs an operator.</summary>
-    private const int SwitchAttempts = 3;
+    /// <summary>One attempt may meet an election or a restart. Several failures in a row have a cause that needs an operator.</summary>
+    private const int Attempts = 3;
 
-    /// <summary>The lag up to which a target counts as caught up: half of the usual pause.</summary>
-    private static readonly TimeSpan MaxLag = TimeSpan.FromMilliseconds(200);
-
-    /// <summary>Several looks fit into <see cref="MaxLag"/>.</summary>
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(40);
+    /// <summary>The time between attempts, in which the calls that waited during a failed switch get through.</summary>
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
 
     private readonly MigrationOptions _options;
     private readonly MigrationSide _source;
     private readonly MigrationSide _target;
     private readonly LinkSettings _settings;
+    private readonly MigrationReader _reader;
+    private readonly SwitchRecovery _recovery;
     private readonly ILogger _logger;
 
     /// <summary>Prepares a migration, and changes nothing yet.</summary>
     /// <param name="options">The sides and the limits.</param>
-    /// <param name="logger">The log of the phases, or null for none.</param>
+    /// <param name="logger">The log of the phases and the progress, or null for none.</param>
     /// <exception cref="RedisConfigurationException">An option is wrong, or a side is a cluster or has sentinels.</exception>
     public RedisMigration(MigrationOptions options, ILogger? logger = null)
     {
         ArgumentNullException.ThrowIfNull(options);
         RedisOptions.RequirePositive(options.MaxPause, nameof(options.MaxPause));
         RedisOptions.RequirePositive(options.LinkTimeout, nameof(options.LinkTimeout));
-        _options = options;
+        RedisConfigurationException.ThrowUnless(options.MaxFullSyncs > 0, nameof(options.MaxFullSyncs), "it must be at least 1.");
         _source = new MigrationSide(options.Source.ValidatedForMigration(nameof(options.Source)));
         _target = new MigrationSide(options.Target.ValidatedForMigration(nameof(options.Target)));
+        _options = options with { Source = _source.Options, Target = _target.Options };
         _settings = new LinkSettings(_source.Options, _target);
+        _reader = new MigrationReader(_options, _source, _target);
+        _recovery = new SwitchRecovery(_source, _target);
         _logger = logger ?? NullLogger.Instance;
     }
 
@@ -55,97 +56,89 @@ public sealed class RedisMigration : IAsyncDisposable
         await side.SetMasterAsync(ServerState.Nowhere, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Runs the steps that remain. A switch that is given up is tried twice more.</summary>
+    /// <summary>
+    /// Runs the steps that remain, also after an earlier process was interrupted. It makes up to three attempts if a switch is given up or
+    /// the target restarts.
+    /// </summary>
     /// <inheritdoc cref="PointAsync" path="/param"/>
     public async Task<SwitchResult> RunAsync(bool overwrite = false, CancellationToken cancellationToken = default)
     {
         for (var attempt = 1; ; attempt++)
         {
-            var phase = await ReadPhaseAsync(cancellationToken).ConfigureAwait(false);
-            if (phase is not (MigrationPhase.Interrupted or MigrationPhase.Switched))
+            var state = await _reader.WatchAsync(cancellationToken).ConfigureAwait(false);
+            if (state.Phase == MigrationPhase.Interrupted)
+            {
+                await _recovery.RecoverAsync(state.IsInterrupted, cancellationToken).ConfigureAwait(false);
+                state = await _reader.WatchAsync(cancellationToken).ConfigureAwait(false);
+            }
+
+            state.RequireIntactData();
+            if (state.Phase != MigrationPhase.Switched)
             {
                 await PointAsync(overwrite, cancellationToken).ConfigureAwait(false);
-                await WaitUntilCaughtUpAsync(cancellationToken).ConfigureAwait(false);
+                if (!await TryCatchUpAsync(mayRestart: attempt < Attempts, cancellationToken).ConfigureAwait(false))
+                {
+                    continue;
+                }
             }
 
             try
             {
                 return await SwitchAsync(cancellationToken).ConfigureAwait(false);
             }
-            catch (RedisAdministrationException failure) when (attempt < SwitchAttempts)
+            catch (RedisAdministrationException failure) when (attempt < Attempts)
             {
-                if (await ReadPhaseAsync(cancellationToken).ConfigureAwait(false) == MigrationPhase.Switched)
-                {
-                    throw;
-                }
-
                 _logger.SwitchFailed(failure.Message);
+                await _reader.WatchAsync(cancellationToken).ConfigureAwait(false);
+                await Task.Delay(RetryDelay, cancellationToken).ConfigureAwait(false);
             }
         }
     }
 
     /// <summary>Asks both sides for the phase.</summary>
     public async Task<MigrationPhase> ReadPhaseAsync(CancellationToken cancellationToken = default) =>
-        (await LookAsync(cancellationToken).ConfigureAwait(false)).Phase;
+        (await _reader.ReadAsync(cancellationToken).ConfigureAwait(false)).Phase;
 
     /// <summary>Makes the target follow the source. The target refuses writes from now on; the source goes on serving.</summary>
-    /// <param name="overwrite">Whether data of the target may be replaced. Otherwise a target with keys or functions is refused.</param>
+    /// <param name="overwrite">
+    /// Whether data of the target may be replaced. Otherwise a target with keys or functions is refused. It doesn't apply in the phase
+    /// <see cref="MigrationPhase.SourceRestarted"/>.
+    /// </param>
     /// <param name="cancellationToken">Ends the wait. A target that follows goes on until <see cref="CancelAsync"/>.</param>
     public async Task PointAsync(bool overwrite = false, CancellationToken cancellationToken = default)
     {
         await MigrationChecks.CheckSidesAsync(_source, _target, cancellationToken).ConfigureAwait(false);
-        var (from, to, phase) = await LookAsync(cancellationToken).ConfigureAwait(false);
-        await MigrationChecks.CheckSourceAsync(_source, from, cancellationToken).ConfigureAwait(false);
+        var state = await _reader.ReadAsync(cancellationToken).ConfigureAwait(false);
+        state.RequireIntactData();
+        await MigrationChecks.CheckSourceAsync(_source, state.From, cancellationToken).ConfigureAwait(false);
+        _reader.IsSwitching = false;
         try
         {
-            if (!overwrite && !IsPointed(phase))
+            if (!overwrite && !state.IsPointed)
             {
                 // A write between the check and REPLICAOF would be acknowledged and then replaced.
-                await _target.PauseAsync(to, _target.Options.OperationTimeout, cancellationToken).ConfigureAwait(false);
-                await MigrationChecks.CheckEmptyAsync(_target, to, cancellationToken).ConfigureAwait(false);
+                await _target.PauseAsync(state.To, _target.Options.OperationTimeout, cancellationToken).ConfigureAwait(false);
+                var paused = await _target.HeadAsync(cancellationToken).ConfigureAwait(false);
+                if (!Lineage.IsUnusedCopy(state.From, paused))
+                {
+                    await MigrationChecks.CheckEmptyAsync(_target, state.To, cancellationToken).ConfigureAwait(false);
+                }
             }
 
-            await LinkAsync(from, to, cancellationToken).ConfigureAwait(false);
+            await LinkAsync(state, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
-            await _target.UnpauseAsync(to).ConfigureAwait(false);
+            await _target.UnpauseAsync(state.To).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Waits until the target is at most 200 ms behind. After a failover of either side it points the target again.</summary>
-    public async Task WaitUntilCaughtUpAsync(CancellationToken cancellationToken = default)
-    {
-        (ServerState Source, Deadline Due)? mark = null;
-        var unlinked = new Stopwatch();
-        MigrationPhase? logged = null;
-        while (true)
-        {
-            var (from, to, phase) = await LookAsync(cancellationToken).ConfigureAwait(false);
-            Require(IsPointed(phase), phase, "Point the target at a source that takes writes first.");
-            Require(!to.HasStopped, phase, $"{to.Endpoint} has stopped following: {to.LinkError}");
-            if (phase != logged)
-            {
-                _logger.MigrationReached(_source.Options.Name, _target.Options.Name, (logged = phase).Value);
-            }
-
-            mark = mark is { Due.HasPassed: false } ? mark : (from, new Deadline(TimeProvider.System, MaxLag));
-            if (phase == MigrationPhase.Following && to.HasAllOf(mark.Value.Source))
-            {
-                return;
-            }
-
-            unlinked.Stop();
-            if (phase == MigrationPhase.Connecting || to.Followed != _options.AddressForTarget(from.Endpoint))
-            {
-                unlinked.Start();
-                Require(unlinked.Elapsed < _options.LinkTimeout, phase, DescribeMissingLink(to));
-                await LinkAsync(from, to, cancellationToken).ConfigureAwait(false);
-            }
-
-            await Task.Delay(PollInterval, cancellationToken).ConfigureAwait(false);
-        }
-    }
+    /// <summary>
+    /// Waits until the target is at most 200 ms behind, and reports to <see cref="MigrationOptions.Progress"/>. After a failover of either
+    /// side it points the target again.
+    /// </summary>
+    public Task WaitUntilCaughtUpAsync(CancellationToken cancellationToken = default) =>
+        TryCatchUpAsync(mayRestart: false, cancellationToken);
 
     /// <summary>
     /// Pauses the writes, retires the source, and promotes the target once it has every write. If the target does not get there within
@@ -153,42 +146,53 @@ public sealed class RedisMigration : IAsyncDisposable
     /// </summary>
     public async Task<SwitchResult> SwitchAsync(CancellationToken cancellationToken = default)
     {
-        var (from, to, phase) = await LookAsync(cancellationToken).ConfigureAwait(false);
-        var pause = TimeSpan.Zero;
-        if (phase == MigrationPhase.Switched)
+        var state = await _reader.WatchAsync(cancellationToken).ConfigureAwait(false);
+        state.RequireIntactData();
+        if (state.Phase == MigrationPhase.Switched)
         {
-            await MigrationChecks.CheckMovedAsync(_source, _target, cancellationToken).ConfigureAwait(false);
-        }
-        else
-        {
-            Require(phase is MigrationPhase.Following or MigrationPhase.Interrupted, phase, "Point the target and let it catch up first.");
-            await MigrationChecks.CheckRoomAsync(_target, to, cancellationToken).ConfigureAwait(false);
-            var start = Stopwatch.GetTimestamp();
-            to = await new Switchover(_source, _target, _options.MaxPause).RunAsync(from, cancellationToken).ConfigureAwait(false);
-            pause = Stopwatch.GetElapsedTime(start);
+            return await CompleteAsync(state, TimeSpan.Zero).ConfigureAwait(false);
         }
 
-        var isSaved = await _source.SaveRoleAsync(from).ConfigureAwait(false);
-        await _settings.RestoreAsync().ConfigureAwait(false);
-        await _target.SaveRoleAsync(to).ConfigureAwait(false);
-        _logger.MigrationReached(_source.Options.Name, _target.Options.Name, MigrationPhase.Switched);
-        return new SwitchResult(from.Endpoint, to.Endpoint, pause, isSaved);
+        state.Require(state.Phase is MigrationPhase.Following or MigrationPhase.Interrupted, "Point the target and let it catch up first.");
+        await MigrationChecks.CheckRoomAsync(_target, state.To, cancellationToken).ConfigureAwait(false);
+        var promotion = await _target.ConnectOnceAsync(state.To.Endpoint, cancellationToken).ConfigureAwait(false);
+        await using var closing = promotion.ConfigureAwait(false);
+        _reader.IsSwitching = true;
+        var start = Stopwatch.GetTimestamp();
+        var to = await new Switchover(_source, _target, _options.MaxPause)
+            .RunAsync(state with { WasFollowing = true }, promotion, cancellationToken).ConfigureAwait(false);
+        return await CompleteAsync(state with { To = to }, Stopwatch.GetElapsedTime(start)).ConfigureAwait(false);
     }
 
-    /// <summary>Ends a migration before its switch. The source takes the writes, and a target that follows it is retired.</summary>
+    /// <summary>
+    /// Switches to the target's copy after the source has restarted, without comparing the two. The source is retired with its data. Writes
+    /// that it has accepted since its restart don't reach the target.
+    /// </summary>
+    public async Task<SwitchResult> KeepTargetAsync(CancellationToken cancellationToken = default)
+    {
+        var state = await _reader.ReadAsync(cancellationToken).ConfigureAwait(false);
+        state.Require(
+            state is { Phase: MigrationPhase.SourceRestarted or MigrationPhase.TargetRetired, To.HasCopy: true },
+            "Only a target whose source has restarted can be kept. Run the migration instead.");
+        var start = Stopwatch.GetTimestamp();
+        await _source.SetMasterAsync(ServerState.Nowhere, cancellationToken).ConfigureAwait(false);
+        await _target.SetMasterAsync(master: null, CancellationToken.None).ConfigureAwait(false);
+        return await CompleteAsync(state, Stopwatch.GetElapsedTime(start)).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Ends a migration before its switch, or one whose target has lost its data. The source takes the writes, and the target is retired
+    /// with the data that it has.
+    /// </summary>
     public async Task CancelAsync(CancellationToken cancellationToken = default)
     {
-        var phase = await ReadPhaseAsync(cancellationToken).ConfigureAwait(false);
-        Require(phase != MigrationPhase.Switched, phase, "The target may have newer data: migrate back instead.");
-        if (phase == MigrationPhase.Interrupted)
+        var state = await _reader.ReadAsync(cancellationToken).ConfigureAwait(false);
+        state.Require(state.Phase != MigrationPhase.Switched, "The target may have newer data: migrate back instead.");
+        if (state.Phase is not (MigrationPhase.Apart or MigrationPhase.TargetRetired))
         {
-            // A promotion that is still on its way must not come after the source takes writes again.
-            await _target.SetMasterAsync(ServerState.Nowhere, cancellationToken).ConfigureAwait(false);
-            await _source.SetMasterAsync(master: null, CancellationToken.None).ConfigureAwait(false);
-        }
-        else if (IsPointed(phase))
-        {
-            await _target.SetMasterAsync(ServerState.Nowhere, cancellationToken).ConfigureAwait(false);
+            await (state.From.IsRetired
+                ? _recovery.RollBackAsync(state.From, state.To)
+                : _target.SetMasterAsync(ServerState.Nowhere, cancellationToken)).ConfigureAwait(false);
         }
 
         await _settings.RestoreAsync().ConfigureAwait(false);
@@ -201,45 +205,56 @@ public sealed class RedisMigration : IAsyncDisposable
         await _target.DisposeAsync().ConfigureAwait(false);
     }
 
-    private static bool IsPointed(MigrationPhase phase) =>
-        phase is MigrationPhase.Connecting or MigrationPhase.Copying or MigrationPhase.Following;
-
-    private async Task<(ServerState From, ServerState To, MigrationPhase Phase)> LookAsync(CancellationToken cancellationToken)
+    /// <summary>Returns false if the target has restarted as a master and <paramref name="mayRestart"/> allows that.</summary>
+    private async Task<bool> TryCatchUpAsync(bool mayRestart, CancellationToken cancellationToken)
     {
-        var from = await _source.HeadAsync(cancellationToken).ConfigureAwait(false);
-        var to = await _target.HeadAsync(cancellationToken).ConfigureAwait(false);
-        var follows = _source.Options.Endpoints.Any(server => _options.AddressForTarget(server) == to.Followed);
-        var phase = to.IsRetired ? MigrationPhase.TargetRetired
-            : to.IsWritable && from.IsRetired ? MigrationPhase.Switched
-            : !follows ? MigrationPhase.Apart
-            : from.IsRetired ? MigrationPhase.Interrupted
-            : to.IsCopying ? MigrationPhase.Copying
-            : to.IsLinkUp ? MigrationPhase.Following
-            : MigrationPhase.Connecting;
-        return (from, to, phase);
-    }
-
-    private async Task LinkAsync(ServerState from, ServerState to, CancellationToken cancellationToken)
-    {
-        await _settings.ApplyAsync(to, cancellationToken).ConfigureAwait(false);
-        var address = _options.AddressForTarget(from.Endpoint);
-        if (to.Followed != address || to.HasStopped)
+        var catchUp = new CatchUp(_options, _logger);
+        while (true)
         {
-            await _target.SetMasterAsync(address, cancellationToken).ConfigureAwait(false);
+            var state = await _reader.WatchAsync(cancellationToken).ConfigureAwait(false);
+            if (mayRestart && state is { Phase: MigrationPhase.Apart, To.IsWritable: true })
+            {
+                return false;
+            }
+
+            if (catchUp.Observe(state))
+            {
+                return true;
+            }
+
+            if (catchUp.RepeatedFailure is { } cause)
+            {
+                // Each further attempt would cost the source a snapshot.
+                await CancelAsync(cancellationToken).ConfigureAwait(false);
+                throw new RedisAdministrationException(
+                    $"The migration from {_source.Options.Name} to {_target.Options.Name} was canceled after {cause}");
+            }
+
+            if (catchUp.NeedsLink)
+            {
+                await LinkAsync(state, cancellationToken).ConfigureAwait(false);
+            }
+
+            await Task.Delay(CatchUp.PollInterval, cancellationToken).ConfigureAwait(false);
         }
     }
 
-    private string DescribeMissingLink(ServerState to) =>
-        $"{to.Endpoint} had no link to {to.Followed} for {_options.LinkTimeout.TotalSeconds:0.#} s (LinkTimeout): "
-        + $"{to.LinkError ?? "its log has the cause"}. "
-        + "Check that it reaches this address, trusts the certificate, and that the user may run PSYNC and REPLCONF.";
-
-    private void Require(bool condition, MigrationPhase phase, string advice)
+    private async Task LinkAsync(MigrationState state, CancellationToken cancellationToken)
     {
-        if (!condition)
+        await _settings.ApplyAsync(state.To, cancellationToken).ConfigureAwait(false);
+        if (state.To.Followed != state.SourceAddress || state.To.HasStopped)
         {
-            throw new RedisAdministrationException(
-                $"The migration from {_source.Options.Name} to {_target.Options.Name} is in the phase {phase}. {advice}");
+            await _target.SetMasterAsync(state.SourceAddress, cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    private async Task<SwitchResult> CompleteAsync(MigrationState state, TimeSpan pause)
+    {
+        _reader.IsSwitching = false;
+        var isSaved = await _source.SaveRoleAsync(state.From).ConfigureAwait(false);
+        await _settings.RestoreAsync().ConfigureAwait(false);
+        await _target.SaveRoleAsync(state.To).ConfigureAwait(false);
+        _logger.MigrationReached(_source.Options.Name, _target.Options.Name, MigrationPhase.Switched);
+        return new SwitchResult(state.From.Endpoint, state.To.Endpoint, pause, isSaved);
     }
 }

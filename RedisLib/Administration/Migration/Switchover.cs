@@ -11,40 +11,59 @@ internal sealed class Switchover(MigrationSide source, MigrationSide target, Tim
     /// <summary>The shortest wait there is: each one adds to the pause.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(1);
 
+    /// <summary>The time after the retirement in which the source can simply be made writable again: no application recovers yet.</summary>
+    private static readonly TimeSpan UndoWindow = SwitchRecovery.ApplicationDelay * 0.7;
+
+    /// <summary>The longest wait for the target once the source is retired. It leaves half of the window for the undo.</summary>
+    private static readonly TimeSpan VerificationTimeout = UndoWindow / 2;
+
     private readonly Deadline _deadline = new(TimeProvider.System, maxPause);
+    private readonly SwitchRecovery _recovery = new(source, target);
 
     /// <summary>Switches, and returns the new master. A failure gives the writes back to the source wherever that is safe.</summary>
-    public async Task<ServerState> RunAsync(ServerState from, CancellationToken cancellationToken)
+    /// <param name="state">The state before the switch.</param>
+    /// <param name="promotion">A connection to the target that never reconnects. See <see cref="SwitchRecovery"/>.</param>
+    /// <param name="cancellationToken">Gives the switch up, unless the promotion has been sent.</param>
+    public async Task<ServerState> RunAsync(MigrationState state, NodeConnection promotion, CancellationToken cancellationToken)
     {
-        var mayBeRetired = false;
+        var from = state.From;
+        Deadline? undo = null;
         try
         {
             await source.PauseAsync(from, maxPause, cancellationToken).ConfigureAwait(false);
             await WaitUntilEqualAsync(mustBeRetired: false, cancellationToken).ConfigureAwait(false);
-            mayBeRetired = true;
+            undo = new Deadline(TimeProvider.System, UndoWindow);
             await source.RunAsync(from.Endpoint, MigrationSide.Follow(ServerState.Nowhere), default).ConfigureAwait(false);
-            var to = await WaitUntilEqualAsync(mustBeRetired: true, cancellationToken).ConfigureAwait(false);
-            if (!to.IsWritable && await TryPromoteAsync(to).ConfigureAwait(false))
+            var to = await VerifyAsync(cancellationToken).ConfigureAwait(false);
+
+            // A source that crashes from here on must not come back as a master. If it has crashed already, it will.
+            if (!await source.SaveRoleAsync(from).ConfigureAwait(false)
+                && await source.LookAsync(cancellationToken).ConfigureAwait(false) is not { IsRetired: true })
+            {
+                throw new RedisAdministrationException($"{from.Endpoint} stopped or restarted during the switch.");
+            }
+
+            if (!to.IsWritable && await TryPromoteAsync(promotion).ConfigureAwait(false))
             {
                 return to;
             }
         }
         catch (Exception failure) when (failure is RedisException or OperationCanceledException)
         {
-            if (from.IsRetired)
+            // Applications may already use a target that has restarted as a master.
+            if (undo is not null && await IsTargetWritableAsync().ConfigureAwait(false))
             {
-                // The promotion of an earlier attempt may still arrive.
+                return await SettleAsync(state).ConfigureAwait(false);
+            }
+
+            // If the source was retired before, the promotion of an earlier attempt may still arrive.
+            if (from.IsRetired || (undo is { } window && !await TryUndoAsync(window).ConfigureAwait(false)))
+            {
                 throw Interrupted(failure);
             }
 
-            if (mayBeRetired)
-            {
-                await InsistAsync(source).ConfigureAwait(false);
-            }
-
             cancellationToken.ThrowIfCancellationRequested();
-            throw new RedisAdministrationException(
-                $"The switch was given up. {source.Options.Name} keeps the writes, and nothing is lost. {failure.Message}", failure);
+            throw GivenUp(failure.Message, failure);
         }
         finally
         {
@@ -52,7 +71,37 @@ internal sealed class Switchover(MigrationSide source, MigrationSide target, Tim
             await source.UnpauseAsync(from).ConfigureAwait(false);
         }
 
-        return await SettlePromotionAsync(from).ConfigureAwait(false);
+        return await SettleAsync(state).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns false where the outcome is unknown, and throws where the target certainly was not promoted.</summary>
+    private static async Task<bool> TryPromoteAsync(NodeConnection promotion)
+    {
+        try
+        {
+            await AdministeredNodes.RunAsync(promotion, MigrationSide.Promote, CancellationToken.None).ConfigureAwait(false);
+            return true;
+        }
+        catch (RedisAdministrationException failure) when (failure.InnerException
+            is RedisConnectionException { MayHaveBeenApplied: true } or RedisServerException { Code: not ("ERR" or "NOPERM") })
+        {
+            return false;
+        }
+    }
+
+    private async Task<ServerState> VerifyAsync(CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(VerificationTimeout);
+        try
+        {
+            return await WaitUntilEqualAsync(mustBeRetired: true, limit.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new RedisAdministrationException(
+                $"The sides did not confirm the last writes within {VerificationTimeout.TotalMilliseconds:F0} ms. Try again.");
+        }
     }
 
     private async Task<ServerState> WaitUntilEqualAsync(bool mustBeRetired, CancellationToken cancellationToken)
@@ -62,8 +111,8 @@ internal sealed class Switchover(MigrationSide source, MigrationSide target, Tim
             var from = await source.LookAsync(cancellationToken).ConfigureAwait(false);
             var to = await target.LookAsync(cancellationToken).ConfigureAwait(false);
 
-            // A writable target beside a retired source has been promoted meanwhile, and applications may use it already.
-            if (from is not null && to is not null
+            // A writable target beside a retired source was promoted or has restarted. A retired target is being rolled back.
+            if (from is not null && to is { IsRetired: false }
                 && (to.IsWritable ? from.IsRetired : (from.IsRetired || !mustBeRetired) && to.HasAllOf(from)))
             {
                 return to;
@@ -80,45 +129,71 @@ internal sealed class Switchover(MigrationSide source, MigrationSide target, Tim
         }
     }
 
-    /// <summary>Returns false where the outcome is unknown, and throws where the target certainly was not promoted.</summary>
-    private async Task<bool> TryPromoteAsync(ServerState to)
+    private async Task<bool> IsTargetWritableAsync()
     {
+        using var limit = new CancellationTokenSource(AdministeredNodes.AnswerTimeout);
         try
         {
-            await target.RunAsync(to.Endpoint, MigrationSide.Promote, CancellationToken.None).ConfigureAwait(false);
-            return true;
+            return await target.LookAsync(limit.Token).ConfigureAwait(false) is { IsWritable: true };
         }
-        catch (RedisAdministrationException failure) when (failure.InnerException
-            is RedisConnectionException { MayHaveBeenApplied: true } or RedisServerException { Code: not ("ERR" or "NOPERM") })
+        catch (OperationCanceledException)
         {
             return false;
         }
     }
 
-    /// <summary>The target may have taken writes by now, so the only safe way leads forward.</summary>
-    private async Task<ServerState> SettlePromotionAsync(ServerState from)
+    /// <summary>Makes the source writable again. Returns false if that did not succeed in time.</summary>
+    private async Task<bool> TryUndoAsync(Deadline window)
     {
-        await InsistAsync(target).ConfigureAwait(false);
-        var to = await target.HeadAsync(CancellationToken.None).ConfigureAwait(false);
-        return to.IsInGroup || to.Offset >= from.Offset ? to : throw new RedisAdministrationException(
-            $"{to.Endpoint} restarted during the switch. It takes the writes, but may lack data that {source.Options.Name} still has. "
-            + "Compare the two before you remove either.");
+        while (!window.HasPassed)
+        {
+            if (await source.LookAsync(CancellationToken.None).ConfigureAwait(false) is { } head && !window.HasPassed
+                && (await source.AskAsync(head.Endpoint, MigrationSide.Promote, default).ConfigureAwait(false)).Problem is null)
+            {
+                await source.SaveRoleAsync(head).ConfigureAwait(false);
+                return true;
+            }
+
+            await Task.Delay(PollInterval, CancellationToken.None).ConfigureAwait(false);
+        }
+
+        return false;
     }
 
-    private async Task InsistAsync(MigrationSide side)
+    /// <summary>Finds out whether the target was promoted with its data. It may have taken writes by now.</summary>
+    private async Task<ServerState> SettleAsync(MigrationState before)
     {
+        MigrationState state;
         try
         {
-            await side.SetMasterAsync(master: null, CancellationToken.None).ConfigureAwait(false);
+            await _recovery.RecoverAsync(before.IsInterrupted, CancellationToken.None).ConfigureAwait(false);
+            state = before with
+            {
+                From = await source.HeadAsync(CancellationToken.None).ConfigureAwait(false),
+                To = await target.HeadAsync(CancellationToken.None).ConfigureAwait(false),
+            };
         }
         catch (RedisAdministrationException failure)
         {
             throw Interrupted(failure);
         }
+
+        if (state.Phase == MigrationPhase.TargetLostData && (state.To.Keys == 0 || Lineage.IsUnusedCopy(state.From, state.To)))
+        {
+            await _recovery.RollBackAsync(state.From, state.To).ConfigureAwait(false);
+            await target.SetMasterAsync(state.SourceAddress, CancellationToken.None).ConfigureAwait(false);
+            throw GivenUp($"{state.To.Endpoint} restarted without its data.");
+        }
+
+        state.RequireIntactData();
+        return state.Phase == MigrationPhase.Switched ? state.To : throw GivenUp("The promotion did not take effect.");
     }
 
+    private RedisAdministrationException GivenUp(string cause, Exception? failure = null) =>
+        new($"The switch was given up. {source.Options.Name} keeps the writes. {cause}", failure);
+
     private RedisAdministrationException Interrupted(Exception failure) => new(
-        "The switch is interrupted: nothing is lost, but possibly neither side takes writes. Switch again or cancel when both answer. "
+        "The switch is interrupted, and possibly neither side takes writes. Run the migration again or cancel it when both answer. "
         + $"If {target.Options.Name} is gone for good, run REPLICAOF NO ONE on {source.Options.Name}. {failure.Message}",
         failure);
 }

@@ -1,0 +1,43 @@
+namespace RedisLib.Administration.Migration;
+
+/// <summary>Counts the full synchronizations of a target from successive states, and explains why they fail. Pure.</summary>
+/// <remarks>
+/// Only the source has a counter, and it includes other replicas. So an increase counts only if the target was seen to start over.
+/// </remarks>
+internal sealed class FullSyncCounter
+{
+    private MigrationState? _last;
+    private bool _hasStartedOver;
+    private bool _hasOverflowed;
+    private string? _linkError;
+
+    public int Count { get; private set; }
+
+    /// <summary>The most specific cause that the servers have reported. Redis and Valkey write theirs only to their logs.</summary>
+    public string Cause => _last switch
+    {
+        _ when _hasOverflowed => "the source disconnects the target during the copy. Raise client-output-buffer-limit replica there",
+        { From.HasFailedToSave: true } => "the source can't write a snapshot. Its log has the cause, such as a full disk",
+        _ when _linkError is not null => _linkError,
+        _ => $"the target ({_last?.To.Product}) doesn't load or keep the snapshot of the source ({_last?.From.Product}). "
+            + "Its log has the cause: usually an RDB version or data type that it doesn't support, or a lack of disk space. "
+            + "If it only loses the link, raise client-output-buffer-limit replica on the source",
+    };
+
+    public void Observe(MigrationState state)
+    {
+        var (from, to) = (state.From, state.To);
+        _hasStartedOver |= !to.IsLinkUp && (!to.IsCopying || to.ReceivedBytes == 0 || to.ReceivedBytes < _last?.To.ReceivedBytes);
+        _linkError = to.LinkError ?? _linkError;
+        if (_last is { From: var before } && before.RunId == from.RunId)
+        {
+            _hasOverflowed |= from.BufferOverflows > before.BufferOverflows;
+            if (from.FullSyncs > before.FullSyncs && _hasStartedOver)
+            {
+                (Count, _hasStartedOver) = (Count + 1, false);
+            }
+        }
+
+        _last = state;
+    }
+}

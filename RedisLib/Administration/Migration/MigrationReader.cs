@@ -1,0 +1,64 @@
+namespace RedisLib.Administration.Migration;
+
+/// <summary>Reads the state of a running migration, and keeps a Redis or Valkey target from copying a restarted source.</summary>
+internal sealed class MigrationReader(MigrationOptions options, MigrationSide source, MigrationSide target)
+{
+    /// <summary>The last state in which the target followed the source, or null.</summary>
+    private MigrationState? _following;
+
+    /// <summary>Whether this process has started a switch whose outcome it has not confirmed.</summary>
+    public bool IsSwitching { get; set; }
+
+    /// <summary>A side may be down for as long as the link may be, which leaves it time to restart.</summary>
+    private TimeSpan Timeout => options.LinkTimeout;
+
+    /// <summary>Reads the state without changing a server.</summary>
+    public async Task<MigrationState> ReadAsync(CancellationToken cancellationToken)
+    {
+        var from = await source.HeadAsync(cancellationToken).ConfigureAwait(false);
+        var state = StateOf(from, await target.HeadAsync(cancellationToken).ConfigureAwait(false));
+        _following = state.IsFollowingSource ? _following ?? state : null;
+        return state;
+    }
+
+    /// <summary>Reads the state, and waits for a side that is restarting.</summary>
+    public async Task<MigrationState> WatchAsync(CancellationToken cancellationToken)
+    {
+        var from = await source.InspectAsync(cancellationToken).ConfigureAwait(false);
+        if (_following is { From: { IsInGroup: false } before, To.IsRaftNode: false } && from?.RunId != before.RunId)
+        {
+            _following = null;
+            await DetachUntilVerifiedAsync(before, cancellationToken).ConfigureAwait(false);
+            from = null;
+        }
+
+        from ??= await source.HeadAsync(Timeout, cancellationToken).ConfigureAwait(false);
+        var state = StateOf(from, await target.HeadAsync(Timeout, cancellationToken).ConfigureAwait(false));
+        _following = state.IsFollowingSource ? state : null;
+        return state;
+    }
+
+    private MigrationState StateOf(ServerState from, ServerState to) => new(options, from, to) { WasFollowing = IsSwitching };
+
+    /// <summary>Redis and Valkey copy whatever comes back at their master's address, so the target follows nothing meanwhile.</summary>
+    private async Task DetachUntilVerifiedAsync(ServerState before, CancellationToken cancellationToken)
+    {
+        if (await target.InspectAsync(cancellationToken).ConfigureAwait(false) is not { HasCopy: true, IsRetired: false })
+        {
+            return;
+        }
+
+        await target.SetMasterAsync(ServerState.Nowhere, cancellationToken).ConfigureAwait(false);
+        var from = await source.HeadAsync(Timeout, cancellationToken).ConfigureAwait(false);
+        var to = await target.HeadAsync(Timeout, cancellationToken).ConfigureAwait(false);
+        var state = StateOf(from, to);
+        var isPromotedReplica = from.Endpoint != before.Endpoint && from.FormerId == to.CopyId;
+        var hasAllWrites = from.FormerId == to.CopyId ? from.FormerOffset >= to.CopyOffset : to.HasAllOf(from) && from.IsRetired;
+        state.Require(
+            from.RunId == before.RunId || isPromotedReplica || hasAllWrites,
+            $"{options.Source.Name} (keys: {from.Keys}) has restarted, and may have older data than the copy in {options.Target.Name} "
+            + $"(keys: {to.Keys}), which no longer follows it. To go on with the copy, keep the target. "
+            + $"To go on with the data of {options.Source.Name}, migrate again with overwrite.");
+        await target.SetMasterAsync(state.SourceAddress, cancellationToken).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,27 @@
+using Microsoft.Extensions.Logging;
+using RedisLib.Administration;
+using RedisLib.Routing;
+
+namespace RedisLib.Migrating;
+
+/// <summary>Reads from the retired side of an interrupted switch. That side has the latest data, but no longer a master.</summary>
+internal sealed class RetiredConnection : SingleMasterConnection
+{
+    private readonly RedisEndpoint _head;
+
+    public RetiredConnection(RedisOptions options, RedisEndpoint head, ILoggerFactory loggerFactory)
+        : base(options with { NearCache = null }, loggerFactory)
+    {
+        _head = head;
+        Absence = $"{head} is retired by a migration, and doesn't respond";
+        Serving = ReplicationView.Of(head, [], Nodes);
+        StartRefresh();
+    }
+
+    protected override bool MayReplicasLag => false;
+
+    public override ValueTask<TopologyDescription> DescribeAsync(CancellationToken cancellationToken = default) => new(
+        new TopologyDescription(Mode, TopologyHealth.Unhealthy, [$"{_head} is retired by a migration, and serves only reads"], [], [], []));
+
+    protected override Task<TimeSpan> RefreshAsync(CancellationToken cancellationToken) => Task.FromResult(RefreshIntervals.Settled);
+}

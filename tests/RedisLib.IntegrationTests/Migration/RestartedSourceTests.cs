@@ -1,0 +1,77 @@
+using RedisLib.Administration.Migration;
+using TestServers;
+using static RedisLib.IntegrationTests.Migration.Sides;
+
+namespace RedisLib.IntegrationTests.Migration;
+
+/// <summary>The source is replaced while the target follows it.</summary>
+public sealed class RestartedSourceTests
+{
+    [Fact]
+    public async Task A_redis_target_is_detached_while_its_source_is_down_and_keeps_its_copy()
+    {
+        await using var source = await StartAsync();
+        await using var target = await StartAsync();
+        await using var migration = new RedisMigration(source.Options().To(target.Options()));
+        await CopyAsync(migration, () => source.AskAsync("SET", "key", 1));
+
+        await source.KillAsync();
+        var running = migration.RunAsync(overwrite: true);
+        await Eventually.Is(async () => (await target.AskAsync("INFO", "replication")).Contains("master_port:0", StringComparison.Ordinal));
+        await source.RestartAsync();
+
+        await AssertRefusedAsync("has restarted", running);
+        await migration.KeepTargetAsync();
+        Assert.Equal(("2", "READONLY"), (await target.AskAsync("INCR", "key"), await source.AskAsync("INCR", "key")));
+    }
+
+    [Fact]
+    public async Task A_group_copies_a_restarted_source_only_after_a_cancellation_and_with_overwrite()
+    {
+        await using var source = await Side.StartAsync(isGroup: false);
+        await using var target = await Side.StartAsync(isGroup: true);
+        await using var migration = new RedisMigration(source.Options.To(target.Options));
+        await CopyAsync(migration, () => source.AskAsync("SET key old"));
+
+        await source.CrashAsync();
+        await source.AskAsync("SET key new");
+
+        await AssertRefusedAsync(nameof(MigrationPhase.SourceRestarted), migration.RunAsync(overwrite: true));
+        await migration.CancelAsync();
+        await AssertRefusedAsync("holds data", migration.RunAsync());
+        Assert.Equal("old", await target.AskAsync("GET key"));
+        await migration.RunAsync(overwrite: true);
+        Assert.Equal("new", await target.AskAsync("GET key"));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_target_is_pointed_at_another_master_only_if_that_was_a_replica_of_the_source(bool wasReplica)
+    {
+        await using var first = await StartAsync();
+        await using var second = await StartAsync($"replicaof 127.0.0.1 {first.Endpoint.Port}");
+        await using var target = await Side.StartAsync(isGroup: true);
+        await using var migration = new RedisMigration(
+            (first.Options() with { Endpoints = [first.Endpoint, second.Endpoint] }).To(target.Options));
+        await CopyAsync(migration, () => first.AskAsync("SET", "key", 1));
+        await Eventually.Is(async () => await second.AskAsync("EXISTS", "key") == "1");
+
+        await first.KillAsync();
+        await (wasReplica ? Task.CompletedTask : second.RestartAsync());
+        await second.AskAsync("REPLICAOF", "NO", "ONE");
+
+        await (wasReplica ? migration.RunAsync() : AssertRefusedAsync("was replaced", migration.RunAsync()));
+        Assert.Equal(wasReplica ? "2" : "READONLY", await target.AskAsync("INCR key"));
+        Assert.Equal("1", await target.AskAsync("EXISTS key"));
+    }
+
+    /// <summary>Writes after the full synchronization, so that the RDB files that it leaves behind are out of date.</summary>
+    private static async Task CopyAsync(RedisMigration migration, Func<Task> write)
+    {
+        await migration.PointAsync();
+        await migration.WaitUntilCaughtUpAsync();
+        await write();
+        await migration.WaitUntilCaughtUpAsync();
+    }
+}
