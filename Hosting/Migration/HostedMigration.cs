@@ -20,9 +20,13 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
     /// <summary>This file says that the source is retired. It lies beside the target's data, so it lasts as long as that data.</summary>
     private string RecordPath => Path.Combine(target.Plan!.Directory.Path, $"migrated-from-{Source.Name}");
 
-    public Task<ExecuteCommandResult> MoveInAsync(ExecuteCommandContext context) => ExecuteAsync(context, Source, target);
+    public Task<ExecuteCommandResult> MoveInAsync(ExecuteCommandContext context) => ExecuteAsync(context, Source, MoveAsync);
 
-    public Task<ExecuteCommandResult> MoveBackAsync(ExecuteCommandContext context) => ExecuteAsync(context, target, Source);
+    public Task<ExecuteCommandResult> MoveBackAsync(ExecuteCommandContext context) => ExecuteAsync(context, target, MoveAsync);
+
+    public Task<ExecuteCommandResult> CancelAsync(ExecuteCommandContext context) => ExecuteAsync(context, from: null, CancelAsync);
+
+    public Task<ExecuteCommandResult> KeepCopyAsync(ExecuteCommandContext context) => ExecuteAsync(context, from: null, KeepCopyAsync);
 
     /// <summary>Retires a source again that has started as a master. Programs that wait for it start afterwards.</summary>
     public async Task KeepRetiredAsync(CancellationToken cancellationToken)
@@ -41,31 +45,23 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
     private static bool IsInContainers(IResource side) =>
         side is ContainerResource or RedisTopologyResource { Plan.Decision.IsContainer: true };
 
+    /// <summary>Runs a command on the migration from one side, or on the unfinished one if <paramref name="from"/> is null.</summary>
     private async Task<ExecuteCommandResult> ExecuteAsync(
-        ExecuteCommandContext context, IResourceWithConnectionString from, IResourceWithConnectionString to)
+        ExecuteCommandContext context, IResourceWithConnectionString? from, Func<Way, CancellationToken, Task<string>> command)
     {
         if (Interlocked.Exchange(ref _isRunning, value: true))
         {
-            return CommandResults.Failure($"A migration is under way. The console log of {target.Name} shows its phase.");
+            return CommandResults.Failure($"A migration is under way. The details and the console log of {target.Name} show its progress.");
         }
 
         try
         {
-            var options = new MigrationOptions
-            {
-                Source = await OptionsAsync(from, context.CancellationToken).ConfigureAwait(false),
-                Target = await OptionsAsync(to, context.CancellationToken).ConfigureAwait(false),
-                AddressForTarget = server =>
-                    IsInContainers(to) && IsLocal(server) ? server with { Host = AnnounceAddresses.ContainerHost } : server,
-            };
-            var migration = new RedisMigration(options, context.Services.GetRequiredService<ResourceLoggerService>().GetLogger(target));
-            await using var closing = migration.ConfigureAwait(false);
-            var result = await MoveAsync(migration, from, to, context.CancellationToken).ConfigureAwait(false);
-            var warning = result.IsSaved || from is RedisTopologyResource or ContainerResource
-                ? string.Empty
-                : $" {from.Name} could not save its role: add 'replicaof 127.0.0.1 0' to its configuration before it restarts.";
-            var when = result.Pause == TimeSpan.Zero ? " already" : $", after a pause of {result.Pause.TotalMilliseconds:F0} ms";
-            var message = $"{to.Name} takes the writes{when}. {from.Name} is read-only.{warning}";
+            var progress = new ProgressProperty(context.Services.GetRequiredService<ResourceNotificationService>(), target);
+            await using var shown = progress.ConfigureAwait(false);
+            var way = await OpenAsync(context, from ?? await UnfinishedSourceAsync(context).ConfigureAwait(false), progress)
+                .ConfigureAwait(false);
+            await using var closing = way.Migration.ConfigureAwait(false);
+            var message = await command(way, context.CancellationToken).ConfigureAwait(false);
             return CommandResults.Success(message, message, CommandResultFormat.Markdown, displayImmediately: true);
         }
         catch (RedisException refusal)
@@ -78,8 +74,40 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
         }
     }
 
-    private async Task<SwitchResult> MoveAsync(RedisMigration migration, IResource from, IResource to, CancellationToken cancellationToken)
+    private async Task<Way> OpenAsync(ExecuteCommandContext context, IResourceWithConnectionString from, ProgressProperty? progress)
     {
+        var to = from == target ? Source : target;
+        var options = new MigrationOptions
+        {
+            Source = await OptionsAsync(from, context.CancellationToken).ConfigureAwait(false),
+            Target = await OptionsAsync(to, context.CancellationToken).ConfigureAwait(false),
+            AddressForTarget = server =>
+                IsInContainers(to) && IsLocal(server) ? server with { Host = AnnounceAddresses.ContainerHost } : server,
+            Progress = progress,
+        };
+        var logger = context.Services.GetRequiredService<ResourceLoggerService>().GetLogger(target);
+        return new Way(new RedisMigration(options, logger), from, to);
+    }
+
+    private async Task<IResourceWithConnectionString> UnfinishedSourceAsync(ExecuteCommandContext context)
+    {
+        foreach (var from in new[] { Source, target })
+        {
+            var migration = (await OpenAsync(context, from, progress: null).ConfigureAwait(false)).Migration;
+            await using var closing = migration.ConfigureAwait(false);
+            if (await migration.ReadPhaseAsync(context.CancellationToken).ConfigureAwait(false)
+                is not (MigrationPhase.Apart or MigrationPhase.TargetRetired or MigrationPhase.Switched))
+            {
+                return from;
+            }
+        }
+
+        throw new RedisAdministrationException($"There is no unfinished migration between {Source.Name} and {target.Name}.");
+    }
+
+    private async Task<string> MoveAsync(Way way, CancellationToken cancellationToken)
+    {
+        var (migration, from, to) = way;
         var phase = await migration.ReadPhaseAsync(cancellationToken).ConfigureAwait(false);
         if (phase is MigrationPhase.Apart or MigrationPhase.TargetRetired && to == Source && !File.Exists(RecordPath))
         {
@@ -97,17 +125,61 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
 
         try
         {
-            var result = await migration.RunAsync(overwrite: false, cancellationToken).ConfigureAwait(false);
-            Record(to, isRetired: false);
-            Record(from, isRetired: true);
-            return result;
+            return Complete(way, await migration.RunAsync(overwrite: false, cancellationToken).ConfigureAwait(false));
         }
         catch (Exception failure) when (failure is RedisException or OperationCanceledException)
         {
             // The first failure is the one to report. A migration that cannot be cancelled goes on with the next command.
-            await migration.CancelAsync(CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var ending = EndAfterFailureAsync(way);
+            await ((Task)ending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (ending.IsCompletedSuccessfully && await ending.ConfigureAwait(false) is { } advice)
+            {
+                throw new RedisAdministrationException($"{failure.Message} {advice}", failure);
+            }
+
             throw;
         }
+    }
+
+    /// <summary>Cancels a failed migration, unless the user has to choose the data to keep. Returns advice in that case.</summary>
+    private async Task<string?> EndAfterFailureAsync(Way way)
+    {
+        switch (await way.Migration.ReadPhaseAsync(CancellationToken.None).ConfigureAwait(false))
+        {
+            case MigrationPhase.SourceRestarted:
+                return "The commands are migrate-keep-copy and migrate-cancel.";
+            case MigrationPhase.TargetLostData:
+                return "The command is migrate-cancel.";
+            case MigrationPhase.Switched:
+                return Complete(way, await way.Migration.SwitchAsync(CancellationToken.None).ConfigureAwait(false));
+            default:
+                await way.Migration.CancelAsync(CancellationToken.None).ConfigureAwait(false);
+                return null;
+        }
+    }
+
+    private async Task<string> CancelAsync(Way way, CancellationToken cancellationToken)
+    {
+        await way.Migration.CancelAsync(cancellationToken).ConfigureAwait(false);
+        Record(way.From, isRetired: false);
+        Record(way.To, isRetired: true);
+        return $"{way.From.Name} takes the writes. {way.To.Name} is read-only.";
+    }
+
+    private async Task<string> KeepCopyAsync(Way way, CancellationToken cancellationToken) =>
+        Complete(way, await way.Migration.KeepTargetAsync(cancellationToken).ConfigureAwait(false));
+
+    /// <summary>Records a switch, and returns the message for the user.</summary>
+    private string Complete(Way way, SwitchResult result)
+    {
+        var (_, from, to) = way;
+        Record(to, isRetired: false);
+        Record(from, isRetired: true);
+        var warning = result.IsSaved || from is RedisTopologyResource or ContainerResource
+            ? string.Empty
+            : $" {from.Name} could not save its role: add 'replicaof 127.0.0.1 0' to its configuration before it restarts.";
+        var when = result.Pause == TimeSpan.Zero ? " already" : $", after a pause of {result.Pause.TotalMilliseconds:F0} ms";
+        return $"{to.Name} takes the writes{when}. {from.Name} is read-only.{warning}";
     }
 
     private void Record(IResource side, bool isRetired)
@@ -144,4 +216,7 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
 
         return options with { Name = side.Name, Tls = tls };
     }
+
+    /// <summary>A migration in one of the two directions.</summary>
+    private sealed record Way(RedisMigration Migration, IResource From, IResource To);
 }

@@ -10,7 +10,8 @@ public static class RedisMigrationExtensions
     /// <summary>
     /// Adds the commands <c>migrate-in</c> and <c>migrate-back</c>. Each copies the data, waits until the copy has caught up, switches the
     /// writes, and leaves the other side read-only. A program that refers to both sides gets <c>Redis:{source}:MigrationTarget</c>, by
-    /// which RedisLib follows without a restart.
+    /// which RedisLib follows without a restart. <c>migrate-cancel</c> and <c>migrate-keep-copy</c> resolve a migration in which one side
+    /// has restarted.
     /// </summary>
     /// <param name="builder">The new side, such as a Raft group.</param>
     /// <param name="source">The old side: a topology, Aspire's own Redis resource, or a connection string.</param>
@@ -49,12 +50,27 @@ public static class RedisMigrationExtensions
         source.OnResourceReady((_, _, cancellationToken) => migration.KeepRetiredAsync(cancellationToken));
         builder.AddCommand("migrate-in", $"Migrate from {from}", migration.MoveInAsync, Options(from, to, "ArrowImport"));
         builder.AddCommand("migrate-back", $"Migrate back to {from}", migration.MoveBackAsync, Options(to, from, "ArrowExport"));
+        builder.AddCommand("migrate-cancel", "Cancel unfinished migration", migration.CancelAsync, new()
+        {
+            Description = "Gives the writes to the source of an unfinished migration, and leaves its target read-only.",
+            ConfirmationMessage = "Go on with the data of the migration's source? The next migration replaces the target's data.",
+            IconName = "ArrowUndo",
+            UpdateState = TopologyCommands.WhenServing,
+        });
+        builder.AddCommand("migrate-keep-copy", "Finish migration with the copy", migration.KeepCopyAsync, new()
+        {
+            Description = "Switches to the target's copy after the source of a migration has restarted.",
+            ConfirmationMessage = "Go on with the target's copy? It lacks the writes that the source has accepted since its restart.",
+            IconName = "Checkmark",
+            UpdateState = TopologyCommands.WhenServing,
+        });
         return builder.WithAnnotation(migration);
     }
 
     private static CommandOptions Options(string from, string to, string icon) => new()
     {
-        Description = $"Copies the data of {from} to {to} while applications run, and switches the writes with a pause below a second.",
+        Description = $"Copies the data of {from} to {to} while applications run, and switches the writes with a pause below a second. "
+            + "The resource's details and console log show the progress.",
         ConfirmationMessage = $"Move the data and the writes from {from} to {to}? {from} is read-only afterwards. "
             + $"Data that an earlier migration left in {to} is replaced.",
         IconName = icon,

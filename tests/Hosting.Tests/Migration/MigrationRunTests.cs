@@ -1,6 +1,7 @@
 using RedisLib;
 using RedisLib.Connections;
 using RedisTopologies.Hosting.Dashboard;
+using RedisTopologies.Hosting.Migration;
 using TestServers;
 
 namespace Hosting.Tests.Migration;
@@ -57,6 +58,58 @@ public sealed class MigrationRunTests
         var seen = Path.Combine(folder.Path, "seen");
         await Eventually.Is(() => File.Exists(seen));
         Assert.Contains("Redis__old__MigrationTarget=group", await File.ReadAllLinesAsync(seen));
+    }
+
+    [Fact]
+    public async Task A_migration_shows_its_progress_and_the_user_decides_after_the_source_has_restarted()
+    {
+        await using var server = await RedisProcess.StartAsync("repl-diskless-sync-delay 3600");
+        await using var application = await TestApplication.StartAsync(builder =>
+        {
+            builder.Configuration["ConnectionStrings:old"] = server.Endpoint.ToString();
+            return builder.AddRedisRaft("group", nodes: 1).WithMigrationFrom(builder.AddConnectionString("old"));
+        });
+        await using var direct = RedisConnection.Create(new() { Mode = RedisMode.MasterReplica, Endpoints = [server.Endpoint] });
+        await direct.WriteAsync("count", "1"u8.ToArray());
+
+        var moving = application.ExecuteAsync("group", "migrate-in");
+        await application.WaitForPropertyAsync(
+            "group", ProgressProperty.Name, text => text == "Connecting: waiting for the link, 0 of 1 keys");
+        await direct.ExecuteAsync(RedisCommand.Create("CONFIG", "SET", "repl-diskless-sync-delay", 0));
+        await moving;
+
+        await application.RunAsync("group-1", "REPLICAOF", "127.0.0.1", 0);
+        await using (var retired = new NodeConnection(new() { Endpoint = server.Endpoint }))
+        {
+            await retired.ExecuteAsync(RedisCommand.Create("REPLICAOF", "NO", "ONE"));
+            await retired.ExecuteAsync(RedisCommand.Create("CONFIG", "REWRITE"));
+        }
+
+        await application.RunAsync("group-1", "REPLICAOF", "127.0.0.1", server.Endpoint.Port);
+        await Eventually.Is(async () =>
+            (await application.RunAsync("group-1", "INFO", "replication")).AsString().Contains("streaming", StringComparison.Ordinal));
+        await server.RestartAsync();
+
+        Assert.Contains("migrate-keep-copy", (await application.TryExecuteAsync("group", "migrate-in")).Message, StringComparison.Ordinal);
+        await application.ExecuteAsync("group", "migrate-keep-copy");
+        Assert.Equal(2, (await application.RunAsync("group-1", "INCR", "count")).AsInt64());
+        Assert.Contains("no unfinished", (await application.TryExecuteAsync("group", "migrate-cancel")).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Canceling_gives_the_writes_back_to_a_source_whose_target_has_lost_its_data()
+    {
+        await using var application = await TestApplication.StartAsync(builder => builder.AddRedisRaft("group", nodes: 1)
+            .WithMigrationFrom(builder.AddRedisServer("old").WithRuntime(RedisRuntime.Process)));
+        await application.WaitUntilHealthyAsync("old");
+        await application.RunAsync("old-1", "INCR", "count");
+        await application.RunAsync("old-1", "REPLICAOF", "127.0.0.1", 0);
+
+        Assert.Contains("migrate-cancel", (await application.TryExecuteAsync("group", "migrate-in")).Message, StringComparison.Ordinal);
+        await application.ExecuteAsync("group", "migrate-cancel");
+
+        Assert.Equal(2, (await application.RunAsync("old-1", "INCR", "count")).AsInt64());
+        await AssertReadOnlyAsync(application, "group-1");
     }
 
     private static async Task AssertReadOnlyAsync(TestApplication application, string node) =>
