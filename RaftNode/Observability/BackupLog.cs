@@ -23,4 +23,10 @@ internal static partial class BackupLog
 
     [LoggerMessage(904, LogLevel.Warning, "The server ends, and the backup may lack its last writes until a leader copies them: {Problem}")]
     public static partial void BackupLeftBehind(this ILogger log, string problem);
+
+    [LoggerMessage(905, LogLevel.Error, "The backup is damaged, and the leader is repairing it: {Problem}")]
+    public static partial void BackupDamaged(this ILogger log, string problem);
+
+    [LoggerMessage(906, LogLevel.Warning, "This node found no usable credentials, which it needs to back up as the leader: {Problem}")]
+    public static partial void BackupLacksCredentials(this ILogger log, string problem);
 }

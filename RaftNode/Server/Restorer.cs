@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging.Abstractions;
 using RaftNode.Backups;
 using RaftNode.Backups.Layout;
@@ -31,12 +32,7 @@ internal static class Restorer
         }
 
         using var archive = new Archive(options.Location, StoreVariables.OfProcess);
-        var groups = archive.ListAsync(options.Group).GetAwaiter().GetResult()
-            .GroupBy(name => name.Split('/')[0])
-            .Where(names => BackupObject.IsGroup(names.Key))
-            .Select(names => (Id: names.Key, Catalog: Catalog.Of(names)))
-            .OrderBy(group => group.Catalog.LastRun?.Time)
-            .ToList();
+        var groups = List(archive, options.Group);
         var list = string.Join(Environment.NewLine, groups.Select(group => $"{options.Location}/{group.Id}: {group.Catalog}"));
         switch (groups)
         {
@@ -51,6 +47,20 @@ internal static class Restorer
             default:
                 throw new BackupException($"Several groups have backups there. Give --restore one of them:{Environment.NewLine}{list}");
         }
+    }
+
+    /// <summary>Returns the backups at the location, oldest first.</summary>
+    private static List<(string Id, Catalog Catalog)> List(Archive archive, string? group)
+    {
+        var groups = new Dictionary<string, List<BackupObject>>(StringComparer.Ordinal);
+        archive.ListAsync(group, found =>
+        {
+            if (found.Name.Split('/')[0] is var id && BackupObject.IsGroup(id) && BackupObject.Parse(found.Name) is { } parsed)
+            {
+                (CollectionsMarshal.GetValueRefOrAddDefault(groups, id, out _) ??= []).Add(parsed);
+            }
+        }).GetAwaiter().GetResult();
+        return [.. groups.Select(one => (one.Key, Catalog: new Catalog(one.Value))).OrderBy(one => one.Catalog.LastRun?.Time)];
     }
 
     private static void Run(ServerSetup setup, Archive archive, string group, Catalog catalog, long? until, TextWriter output)

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Backs up to an S3-compatible store and to Azure's emulator, both started here on loopback, and restores from each.
+# It also runs the tests of the credential chains, which use mocks on loopback, against the same program.
 #   tests/backup/check-stores.sh [RAFTNODE]    the default is the trimmed program that the Dockerfile publishes
 # It needs Linux, and on the PATH: redis-cli, curl, openssl, weed (SeaweedFS) and azurite-blob (npm install azurite).
 set -euo pipefail
@@ -14,6 +15,9 @@ raftnode=${1:-$work/app/RaftNode}
 [ $# -gt 0 ] || dotnet publish "$(dirname "$0")/../../RaftNode" -c Release --use-current-runtime --self-contained \
   -p:RunAnalyzers=false -o "$work/app"
 
+RAFTNODE_PROGRAM=$(realpath "$raftnode") \
+  dotnet test "${RAFTNODE_TESTS:-$(dirname "$0")/../RaftNode.Tests}" --filter Backups.Cloud.CredentialTests
+
 # Ports from here on, and those 10000 higher.
 port=${FIRST_PORT:-8640}
 s3=$((port + 1)) azure=$((port + 2)) master=$((port + 3))
@@ -21,6 +25,8 @@ secret=$(openssl rand -hex 16) wrong=$(openssl rand -hex 16)
 
 # The clients get no address or credential but these.
 unset "${!AWS_@}" "${!AZURE_@}"
+mkdir "$work/home"
+export HOME=$work/home AZURE_POD_IDENTITY_AUTHORITY_HOST=http://127.0.0.1:$azure AZURE_AUTHORITY_HOST=https://127.0.0.1:$azure
 export no_proxy=127.0.0.1 NO_PROXY=127.0.0.1 AWS_EC2_METADATA_DISABLED=true AWS_CONFIG_FILE=$work/none AWS_SHARED_CREDENTIALS_FILE=$work/none
 export AWS_ENDPOINT_URL=http://127.0.0.1:$s3 AWS_REGION=us-east-1 AWS_ACCESS_KEY_ID=check
 sign_in() {
@@ -97,6 +103,7 @@ check() {
   start "$old" --raft.backup "$location" --raft.backup-interval 1s --raft.backup-snapshot-interval 2s --raft.backup-retention 1s
   eventually answers backup_status:ok INFO backup
   eventually differs "$first" INFO backup
+  if grep 'backup is damaged' "$work/member.log"; then fail 'an intact backup was reported as damaged'; fi
   stop
 
   refused "$1://no-such-place"

@@ -10,12 +10,16 @@ namespace RaftNode.Backups.Copying;
 /// Copies committed entries in passes, from where the store's own list ends. Each pass ends with an empty entry, whose time proves that
 /// the backup lacks no earlier write, even in a quiet group.
 /// </summary>
-internal sealed class LogCopier(CopyContext context)
+internal sealed class LogCopier(CopyContext context, Integrity integrity)
 {
     /// <summary>The store is listed again after this many milliseconds, so that objects which have vanished are noticed.</summary>
     private const long ListInterval = TimeSpan.MillisecondsPerHour;
 
     private readonly RaftMember _core = context.Node.Core;
+    private readonly ObjectBuffer _buffer = new();
+
+    /// <summary>The first entries of the holes that this term has tried to fill. If a hole returns, a new snapshot repairs it.</summary>
+    private readonly HashSet<long> _filled = [];
     private long _listsAt;
     private long _passesAt;
     private long _passEnd;
@@ -33,6 +37,15 @@ internal sealed class LogCopier(CopyContext context)
     /// <summary>Whether a pass waits for the store or for its last entry's commit.</summary>
     public bool IsBusy => Job.IsRunning || _passEnd > _core.Commit;
 
+    /// <summary>The time at which the catalog's listing began.</summary>
+    public long ListedAt { get; private set; }
+
+    /// <summary>A range of entries that the backup lacks and this node's log still has, or null.</summary>
+    public (long First, long Last)? FillableHole => Catalog is null ? null : integrity.HolesOf(Catalog)
+        .Where(hole => hole.First > _core.LogStart.Index && hole.Last <= _core.Commit && !_filled.Contains(hole.First))
+        .Select(hole => ((long, long)?)hole)
+        .FirstOrDefault();
+
     public void Refresh() => _listsAt = 0;
 
     /// <summary>Has the next pass begin at once.</summary>
@@ -48,7 +61,13 @@ internal sealed class LogCopier(CopyContext context)
         if (Catalog is not { } catalog || _isListing || now >= _listsAt)
         {
             (_isListing, _listsAt) = (true, now + ListInterval);
-            Job.Begin(() => ListAsync(now));
+            BeginListing(now);
+        }
+        else if (FillableHole is var (first, last))
+        {
+            _filled.RemoveWhere(index => index <= _core.LogStart.Index);
+            _filled.Add(first);
+            Write(first, last, now);
         }
         else if (catalog.LastIndex >= _passEnd)
         {
@@ -68,7 +87,7 @@ internal sealed class LogCopier(CopyContext context)
         {
             if (Catalog is not { } catalog || _isListing)
             {
-                Job.Begin(() => ListAsync(now));
+                BeginListing(now);
             }
             else if (catalog.LastIndex >= _core.Commit)
             {
@@ -88,25 +107,29 @@ internal sealed class LogCopier(CopyContext context)
         return false;
     }
 
-    private async Task<Action> ListAsync(long now)
+    private void BeginListing(long now)
     {
-        var catalog = Catalog.Of(await context.Archive.ListAsync(context.Group));
-        var last = catalog.After(catalog.LastIndex - 1).FirstOrDefault() is { } range
-            ? (await context.Archive.ReadAsync(context.Group, range))[^1]
-            : null;
-        return () =>
+        var (previous, damaged, logStart) = (integrity.Watermark, Catalog?.Damaged.ToArray() ?? [], _core.LogStart.Index);
+        Job.Begin(async () =>
         {
-            if (last is null || FitsLog(last))
-            {
-                (Catalog, _isListing) = (catalog, false);
-                return;
-            }
+            var listing = await Listing.ReadAsync(context, previous, damaged, logStart, _buffer);
+            return () => Accept(listing, now);
+        });
+    }
 
+    private void Accept(Listing listing, long now)
+    {
+        if (listing.LastIndex > _core.Last.Index || (listing.LastEntry is { } last && !FitsLog(last)))
+        {
             Job.Fail(
                 $"The backup of group {context.Group} has entries that this leader lacks. If an earlier group had the same id, "
                 + "set raft.backup to another location",
                 now);
-        };
+            return;
+        }
+
+        integrity.Accept(listing, Catalog);
+        (Catalog, ListedAt, _isListing) = (listing.Catalog, now, false);
     }
 
     /// <summary>RAFT.CLUSTER takes any id, and folders can be put back from copies. Two histories must not mix in one backup.</summary>
@@ -129,7 +152,7 @@ internal sealed class LogCopier(CopyContext context)
 
     private void Copy(Catalog catalog, long now)
     {
-        var copied = catalog.LastIndex;
+        var (copied, before) = (catalog.LastIndex, catalog.LastRun);
         var first = 1 + (copied > 0 && copied >= _core.LogStart.Index ? copied : _core.Snapshot.Position.Index);
         if (first > _core.Commit)
         {
@@ -137,25 +160,38 @@ internal sealed class LogCopier(CopyContext context)
             return;
         }
 
+        Write(first, _core.Commit, now, () =>
+        {
+            if (before is not null && first > copied + 1)
+            {
+                context.Logger.BackupHasGap(copied + 1, first - 1, Moment.Text(before.Time));
+            }
+        });
+    }
+
+    /// <summary>Writes one object with as many entries of a committed range as fit.</summary>
+    private void Write(long first, long last, long now, Action? written = null)
+    {
         if (_core.Read(first, BackupObject.FullBytes) is not { } read)
         {
             Job.Fail($"Entry {first} cannot be read from this member's disk. Hand over with RAFT.TRANSFER_LEADER", now);
             return;
         }
 
-        var entries = Array.FindAll(read, entry => entry.Index <= _core.Commit);
+        var entries = Array.FindAll(read, entry => entry.Index <= last);
         Job.Begin(async () =>
         {
             var range = new LogRange(first, entries[^1].Index, entries.Max(EntryReader.TimeOf));
-            await context.Archive.WriteAsync(range.NameIn(context.Group), ObjectCodec.Encode(entries));
+            var content = ObjectCodec.Encode(entries, _buffer.Reset());
+
+            // A slow upload must not keep entries alive that the log has dropped from memory.
+            entries = [];
+            await context.Archive.WriteAsync(range.NameIn(context.Group), content);
             return () =>
             {
-                if (catalog.LastRun is { } before && first > copied + 1)
-                {
-                    context.Logger.BackupHasGap(copied + 1, first - 1, Moment.Text(before.Time));
-                }
-
-                catalog.Add(range);
+                written?.Invoke();
+                Catalog!.Add(range);
+                integrity.Unverified.Add(range);
                 Job.Problem = null;
             };
         });

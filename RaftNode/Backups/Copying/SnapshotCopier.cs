@@ -3,9 +3,11 @@ using RaftNode.Observability;
 
 namespace RaftNode.Backups.Copying;
 
-/// <summary>Copies the leader's latest snapshot piece by piece: at the start of a backup, after a gap, and at intervals.</summary>
-internal sealed class SnapshotCopier(CopyContext context, LogCopier log) : IDisposable
+/// <summary>Copies the leader's latest snapshot piece by piece: at the start, after a gap or damage, and at intervals.</summary>
+internal sealed class SnapshotCopier(CopyContext context, LogCopier log, Integrity integrity) : IDisposable
 {
+    private readonly ObjectBuffer _buffer = new();
+
     /// <summary>The open file outlasts its removal, so a slow store never has to begin again.</summary>
     private Stream? _file;
     private SnapshotPiece? _next;
@@ -26,7 +28,8 @@ internal sealed class SnapshotCopier(CopyContext context, LogCopier log) : IDisp
             Job.Begin(() => CopyAsync(file, piece));
         }
         else if (log is { IsFresh: true, Catalog: { LastRun: { Time: > 0 } run, Base: var latest } }
-            && (latest is null || run.Time - latest.Time >= context.Settings.SnapshotInterval))
+            && (latest is null || latest.Index < integrity.SnapshotIndex || run.Time - latest.Time >= context.Settings.SnapshotInterval)
+            && !integrity.IsPausing && log.FillableHole is null)
         {
             Choose(run, latest, now);
         }
@@ -41,7 +44,9 @@ internal sealed class SnapshotCopier(CopyContext context, LogCopier log) : IDisp
     private void Choose(LogRange run, BackupSnapshot? latest, long now)
     {
         var index = context.Node.Core.Snapshot.Position.Index;
-        if (index <= Math.Max(latest?.Index ?? 0, _damagedIndex) || index + 1 < run.First)
+
+        // The replacement of a damaged snapshot gets a later index, and so other names: a store may refuse to overwrite objects.
+        if (index <= Math.Max(latest?.Index ?? 0, Math.Max(_damagedIndex, integrity.SnapshotIndex)) || index + 1 < run.First)
         {
             _isTaking = true;
             context.Node.Snapshots.Request(problem =>
@@ -85,8 +90,9 @@ internal sealed class SnapshotCopier(CopyContext context, LogCopier log) : IDisp
     private async Task<Action> CopyAsync(Stream file, SnapshotPiece piece)
     {
         file.Position = (piece.Number - 1) * BackupObject.FullBytes;
-        var content = new byte[Math.Min(BackupObject.FullBytes, file.Length - file.Position)];
-        await file.ReadExactlyAsync(content);
+        var content = _buffer.Reset();
+        content.SetLength(Math.Min(BackupObject.FullBytes, file.Length - file.Position));
+        await file.ReadExactlyAsync(content.GetBuffer().AsMemory(0, (int)content.Length));
         await context.Archive.WriteAsync(piece.NameIn(context.Group), content);
         return () =>
         {

@@ -6,33 +6,33 @@ internal readonly record struct BackupWindow(long From, long Until)
     public override string ToString() => $"{Moment.Text(From)}/{Moment.Text(Until)}";
 }
 
-/// <summary>The content of one group's backup, as the names of its objects tell it.</summary>
+/// <summary>The content of one group's backup, derived from the names of its objects. Damaged objects count as missing.</summary>
 internal sealed class Catalog
 {
-    private readonly List<LogRange> _logs = [];
-    private readonly SnapshotPiece[] _pieces;
+    private readonly List<LogRange> _logs;
+    private readonly List<SnapshotPiece> _pieces;
+    private readonly HashSet<BackupObject> _damaged = [];
 
     /// <summary>The log objects, joined where no entry is missing between them. Objects of two leaders may overlap.</summary>
     private readonly List<LogRange> _runs = [];
 
     /// <summary>The snapshots that have all their pieces, oldest first.</summary>
-    private readonly BackupSnapshot[] _snapshots;
+    private BackupSnapshot[] _snapshots = [];
 
     public Catalog(IReadOnlyCollection<BackupObject> objects)
     {
-        _pieces = [.. objects.OfType<SnapshotPiece>()];
-        _snapshots =
-        [
-            .. from found in _pieces.CountBy(piece => piece.Snapshot)
-               where found.Value == found.Key.Pieces
-               orderby found.Key.Time, found.Key.Index
-               select found.Key,
-        ];
-        foreach (var range in objects.OfType<LogRange>().OrderBy(range => range.First))
-        {
-            Add(range);
-        }
+        (_logs, _pieces) = ([.. objects.OfType<LogRange>()], [.. objects.OfType<SnapshotPiece>()]);
+        Rebuild();
     }
+
+    /// <summary>The objects that are in the store but are known to be unusable.</summary>
+    public IReadOnlySet<BackupObject> Damaged => _damaged;
+
+    /// <summary>All objects in the store, including the damaged ones.</summary>
+    public IEnumerable<BackupObject> Objects => _pieces.Concat<BackupObject>(_logs).Concat(_damaged);
+
+    /// <summary>The usable log objects, ordered by their first entry.</summary>
+    public IReadOnlyList<LogRange> Logs => _logs;
 
     /// <summary>The latest entries that follow each other; null without any.</summary>
     public LogRange? LastRun => _runs.LastOrDefault();
@@ -53,23 +53,67 @@ internal sealed class Catalog
 
     public int Gaps => Math.Max(0, _runs.Count - 1);
 
-    public static Catalog Of(IEnumerable<string> names) => new([.. names.Select(BackupObject.Parse).OfType<BackupObject>()]);
+    /// <summary>The ranges of entries that are missing between a run or a snapshot and the next run.</summary>
+    public IEnumerable<(long First, long Last)> Holes =>
+        from end in _snapshots.Select(snapshot => snapshot.Index).Where(index => !_runs.Exists(run => run.Continues(index)))
+            .Concat(_runs.Select(run => run.Last))
+        let next = _runs.Find(run => run.First > end + 1)
+        where next is not null
+        select (end + 1, next.First - 1);
 
-    public Catalog Without(LogRange range) => new([.. _pieces, .. _logs.Where(other => other != range)]);
-
-    /// <summary>Notes a log object that begins no earlier than the others.</summary>
-    public void Add(LogRange range)
+    /// <summary>Records an object that was written or was found intact.</summary>
+    public void Add(BackupObject intact)
     {
-        _logs.Add(range);
-        if (LastRun is { } run && range.First <= run.Last + 1)
+        _damaged.Remove(intact);
+        switch (intact)
         {
-            _runs[^1] = run with { Last = Math.Max(run.Last, range.Last), Time = Math.Max(run.Time, range.Time) };
-        }
-        else
-        {
-            _runs.Add(range);
+            case LogRange range when range.First > LastIndex:
+                _logs.Add(range);
+                Join(range);
+                break;
+            case LogRange range when !_logs.Contains(range):
+                _logs.Add(range);
+                Rebuild();
+                break;
+            case SnapshotPiece piece when !_pieces.Contains(piece):
+                _pieces.Add(piece);
+                Rebuild();
+                break;
         }
     }
+
+    /// <summary>Marks objects as damaged. Objects that aren't in the store are ignored.</summary>
+    public void Exclude(IEnumerable<BackupObject> damaged)
+    {
+        if (damaged.ToHashSet() is { Count: > 0 } wanted)
+        {
+            _damaged.UnionWith([.. Objects.Where(wanted.Contains)]);
+            _logs.RemoveAll(wanted.Contains);
+            _pieces.RemoveAll(wanted.Contains);
+            Rebuild();
+        }
+    }
+
+    /// <summary>Returns the objects that a restore reads to get from a snapshot to a moment. Null means as far as the log goes.</summary>
+    public IEnumerable<BackupObject> ChainOf(BackupSnapshot snapshot, long? moment)
+    {
+        for (var number = 1; number <= snapshot.Pieces; number++)
+        {
+            yield return new SnapshotPiece(snapshot, number);
+        }
+
+        foreach (var range in After(snapshot.Index))
+        {
+            yield return range;
+            if (range.Time > moment)
+            {
+                break;
+            }
+        }
+    }
+
+    /// <summary>Returns the latest restorable snapshot that is not later than a time, or null.</summary>
+    public BackupSnapshot? BaseAt(long time) => _runs.SelectMany(BasesOf).LastOrDefault(snapshot => snapshot.Time <= time);
 
     /// <summary>Returns the snapshots from which the log leads to a moment, latest first. Null means the end of the backup.</summary>
     public IReadOnlyList<BackupSnapshot> BasesFor(long? moment) =>
@@ -109,16 +153,11 @@ internal sealed class Catalog
     }
 
     /// <summary>Returns the objects that no moment from a time on needs. Deleted in this order, they never leave a gap.</summary>
-    public IReadOnlyList<BackupObject> NeedlessFrom(long time)
-    {
-        var bases = _runs.SelectMany(BasesOf).ToList();
-        if (bases.FindLast(snapshot => snapshot.Time <= time) is not { } kept)
-        {
-            return [];
-        }
-
-        return [.. _pieces.Where(piece => piece.Snapshot.Time < kept.Time), .. _logs.Where(range => range.Last < kept.Index)];
-    }
+    public IReadOnlyList<BackupObject> NeedlessFrom(long time) => BaseAt(time) is not { } kept ? [] :
+    [
+        .. Objects.OfType<SnapshotPiece>().Where(piece => piece.Snapshot.Time < kept.Time),
+        .. Objects.OfType<LogRange>().Where(range => range.Last < kept.Index),
+    ];
 
     /// <summary>Names the moments that can be restored, and all that is missing.</summary>
     public override string ToString() => string.Join("; ", (IEnumerable<string>)
@@ -130,4 +169,30 @@ internal sealed class Catalog
     ]);
 
     private IEnumerable<BackupSnapshot> BasesOf(LogRange run) => _snapshots.Where(snapshot => run.Continues(snapshot.Index));
+
+    private void Rebuild()
+    {
+        _snapshots =
+        [
+            .. from found in _pieces.CountBy(piece => piece.Snapshot)
+               where found.Value == found.Key.Pieces
+               orderby found.Key.Time, found.Key.Index
+               select found.Key,
+        ];
+        _logs.Sort((one, other) => (one.First, -one.Last).CompareTo((other.First, -other.Last)));
+        _runs.Clear();
+        _logs.ForEach(Join);
+    }
+
+    private void Join(LogRange range)
+    {
+        if (LastRun is { } run && range.First <= run.Last + 1)
+        {
+            _runs[^1] = run with { Last = Math.Max(run.Last, range.Last), Time = Math.Max(run.Time, range.Time) };
+        }
+        else
+        {
+            _runs.Add(range);
+        }
+    }
 }

@@ -9,6 +9,8 @@ namespace RaftNode.Backups.Restoring;
 /// <summary>Brings data to a moment of a backup, as a follower would. It blocks, since the data belongs to one thread.</summary>
 internal sealed class BackupReplay(Archive archive, string group, Catalog catalog, IGroupData data, TextWriter output)
 {
+    private readonly ObjectBuffer _buffer = new();
+
     /// <summary>Loads the first intact one of some snapshots through a temporary file, and returns its index.</summary>
     public long Load(IReadOnlyList<BackupSnapshot> snapshots, string temporaryPath)
     {
@@ -29,26 +31,50 @@ internal sealed class BackupReplay(Archive archive, string group, Catalog catalo
     /// <summary>Executes the entries after an index, and stops before the first that is later than the moment.</summary>
     public void Execute(long index, long? until)
     {
-        foreach (var entry in catalog.After(index).SelectMany(Read).TakeWhile(entry => until is null || EntryReader.TimeOf(entry) <= until))
+        foreach (var entry in EntriesAfter(index).TakeWhile(entry => until is null || EntryReader.TimeOf(entry) <= until))
         {
-            if (entry.Index > index && entry.Kind != EntryKind.Members)
+            if (entry.Kind != EntryKind.Members)
             {
                 // A new term drops the chunks of the former leader.
                 data.Execute(entry.Kind == EntryKind.Data ? entry.Payload : EntryChunk.End(data.Time), isNews: false);
-                index = entry.Index;
             }
         }
     }
 
-    private List<LogEntry> Read(LogRange range)
+    /// <summary>Returns each entry once. A damaged object is skipped only if other objects contain its entries.</summary>
+    private IEnumerable<LogEntry> EntriesAfter(long index)
+    {
+        var damaged = new List<(LogRange Range, string Problem)>();
+        foreach (var range in catalog.Logs)
+        {
+            if (range.Continues(index) && range.Last > index && TryRead(range, damaged) is { } entries)
+            {
+                foreach (var entry in entries.Skip((int)(index + 1 - range.First)))
+                {
+                    yield return entry;
+                }
+
+                index = range.Last;
+            }
+        }
+
+        if (damaged.Find(one => one.Range.Last > index).Problem is { } problem)
+        {
+            catalog.Exclude(damaged.Select(one => one.Range));
+            throw new BackupException($"{problem}. As for the rest of the backup, {catalog}");
+        }
+    }
+
+    private List<LogEntry>? TryRead(LogRange range, List<(LogRange, string)> damaged)
     {
         try
         {
-            return archive.ReadAsync(group, range).GetAwaiter().GetResult();
+            return archive.ReadAsync(group, range, _buffer).GetAwaiter().GetResult();
         }
         catch (BackupException problem)
         {
-            throw new BackupException($"{problem.Message}. As for the rest of the backup, {catalog.Without(range)}");
+            damaged.Add((range, problem.Message));
+            return null;
         }
     }
 
@@ -57,7 +83,7 @@ internal sealed class BackupReplay(Archive archive, string group, Catalog catalo
         using var file = DataFiles.CreateTemporary(temporaryPath, bufferBytes: 0);
         for (var number = 1; number <= snapshot.Pieces; number++)
         {
-            file.Write(archive.ReadAsync(new SnapshotPiece(snapshot, number).NameIn(group)).GetAwaiter().GetResult().Span);
+            file.Write(archive.ReadAsync(new SnapshotPiece(snapshot, number).NameIn(group), _buffer).GetAwaiter().GetResult().Span);
         }
 
         file.Position = 0;

@@ -1,3 +1,4 @@
+using RaftNode.Backups.Layout;
 using RaftNode.Persistence.Files;
 
 namespace RaftNode.Backups.Stores;
@@ -5,25 +6,38 @@ namespace RaftNode.Backups.Stores;
 /// <summary>Objects as files. The folder is made only within an existing one, since a missing parent may be an unmounted volume.</summary>
 internal sealed class FolderStore(string root) : IObjectStore
 {
-    /// <summary>Objects lie two folders deep. A mistaken path such as <c>/</c> is not searched any further.</summary>
-    private static readonly EnumerationOptions Search = new() { RecurseSubdirectories = true, MaxRecursionDepth = 2 };
+    /// <summary>Objects are one directory below their group's. An unreadable directory is an error, not an empty backup.</summary>
+    private static readonly EnumerationOptions Search =
+        new() { RecurseSubdirectories = true, MaxRecursionDepth = 1, IgnoreInaccessible = false };
 
-    public Task PutAsync(string name, byte[] bytes, CancellationToken token)
+    public Task PutAsync(string name, ArraySegment<byte> bytes, CancellationToken token)
     {
         Put(Path.Combine(root, name), bytes);
         return Task.CompletedTask;
     }
 
-    public Task<byte[]> GetAsync(string name, CancellationToken token) => File.ReadAllBytesAsync(Path.Combine(root, name), token);
+    public Task<Stream?> OpenReadAsync(string name, CancellationToken token)
+    {
+        try
+        {
+            return Task.FromResult<Stream?>(
+                new FileStream(Path.Combine(root, name), FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete, bufferSize: 0));
+        }
+        catch (FileNotFoundException)
+        {
+            return Task.FromResult<Stream?>(null);
+        }
+    }
 
-    public IAsyncEnumerable<string> ListAsync(string folder, CancellationToken token)
+    public IAsyncEnumerable<StoredObject> ListAsync(string folder, CancellationToken token)
     {
         RequireParent();
-        var path = Path.Combine(root, folder);
-
-        // The search skips unreadable folders such as lost+found. The first call fails if this one is unreadable itself.
-        var files = Directory.Exists(path) && Directory.GetDirectories(path).Length > 0 ? Directory.EnumerateFiles(path, "*", Search) : [];
-        return files.Select(file => Path.GetRelativePath(root, file).Replace(Path.DirectorySeparatorChar, '/')).ToAsyncEnumerable();
+        return (
+            from directory in Groups()
+            where folder.Length == 0 || folder == $"{directory.Name}/"
+            from file in directory.EnumerateFiles("*", Search)
+            let name = Path.GetRelativePath(root, file.FullName).Replace(Path.DirectorySeparatorChar, '/')
+            select new StoredObject(name, new DateTimeOffset(file.LastWriteTimeUtc))).ToAsyncEnumerable();
     }
 
     public Task DeleteAsync(string name, CancellationToken token)
@@ -47,7 +61,24 @@ internal sealed class FolderStore(string root) : IObjectStore
         }
     }
 
-    private void Put(string path, byte[] bytes)
+    /// <summary>Returns the groups' directories. Others, such as lost+found, are never searched.</summary>
+    private DirectoryInfo[] Groups()
+    {
+        try
+        {
+            return Array.FindAll(new DirectoryInfo(root).GetDirectories(), directory => BackupObject.IsGroup(directory.Name));
+        }
+        catch (DirectoryNotFoundException) when (!File.Exists(root))
+        {
+            return [];
+        }
+        catch (DirectoryNotFoundException problem)
+        {
+            throw new IOException($"{root} is a file, not a directory", problem);
+        }
+    }
+
+    private void Put(string path, ReadOnlySpan<byte> bytes)
     {
         RequireParent();
         Create(Directory.GetParent(path)!);

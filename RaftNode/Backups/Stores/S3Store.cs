@@ -1,4 +1,7 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Net;
 using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
 using Amazon;
 using Amazon.Runtime;
 using Amazon.S3;
@@ -6,67 +9,154 @@ using Amazon.S3.Model;
 
 namespace RaftNode.Backups.Stores;
 
-/// <summary>A bucket of S3 or of a compatible store. No other type names the client package, so it is loaded only for this store.</summary>
+/// <summary>A bucket of S3 or of a compatible store. Only the S3 types name the client package, so it is loaded only for them.</summary>
 internal sealed class S3Store : IObjectStore
 {
-    /// <summary>The region that stores without regions expect in signatures.</summary>
-    private const string UsualRegion = "us-east-1";
+    /// <summary>The suffix of Amazon's directory buckets, which don't support Content-MD5.</summary>
+    private const string DirectoryBucketSuffix = "--x-s3";
 
-    /// <summary>A restore survives a hiccup, and a failure is still reported within seconds.</summary>
-    private const int Retries = 2;
+    /// <summary>The error codes with which providers demand the bucket's name in the host name.</summary>
+    private static readonly string[] PathStyleErrors =
+    [
+        "InvalidPathAccess", "PathStyleDomainForbidden", "PathStyleRequestNotAllowed", "SecondLevelDomainForbidden",
+        "VirtualHostDomainRequired",
+    ];
 
-    private readonly AmazonS3Client _client;
     private readonly string _bucket;
+    private readonly S3Credentials _credentials;
+    private readonly S3Options _options;
+    private readonly AmazonS3Client _configured;
+
+    /// <summary>The client for virtual-hosted requests, once the provider has rejected path-style requests.</summary>
+    private readonly Lazy<AmazonS3Client> _virtualHosted;
 
     public S3Store(string bucket, StoreVariables variables)
     {
-        var (key, secret) = (variables.Require(StoreVariables.AccessKey), variables.Require(StoreVariables.SecretKey));
-        var region = variables.Find("AWS_REGION") ?? variables.Find("AWS_DEFAULT_REGION");
-
-        // Many compatible stores refuse the trailing checksums that the client sends by default.
-        var settings = new AmazonS3Config
-        {
-            MaxErrorRetry = Retries,
-            RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
-            ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
-        };
-        if ((variables.FindUrl("AWS_ENDPOINT_URL_S3") ?? variables.FindUrl("AWS_ENDPOINT_URL")) is { } endpoint)
-        {
-            (settings.ServiceURL, settings.ForcePathStyle, settings.AuthenticationRegion) = (endpoint, true, region ?? UsualRegion);
-        }
-        else
-        {
-            settings.RegionEndpoint = RegionEndpoint.GetBySystemName(
-                region ?? throw new IOException("Set the environment variable AWS_REGION, or AWS_ENDPOINT_URL for a compatible store"));
-        }
-
-        AWSCredentials credentials = variables.Find(StoreVariables.SessionToken) is { } session
-            ? new SessionAWSCredentials(key, secret, session)
-            : new BasicAWSCredentials(key, secret);
-        (_client, _bucket) = (new AmazonS3Client(credentials, settings), bucket);
+        // This setting is global because it must also reach the STS client that the credential chain creates.
+        AWSConfigs.HttpClientFactory = new S3Http(variables);
+        (_bucket, _credentials) = (bucket, new S3Credentials(variables));
+        _options = new S3Options(variables, mayUseInstanceMetadata: _credentials.UsesChain);
+        _configured = new AmazonS3Client(_credentials, _options.CreateConfig(_options.ForcePathStyle));
+        _virtualHosted = new(() => new AmazonS3Client(_credentials, _options.CreateConfig(forcePathStyle: false)));
     }
 
-    public Task PutAsync(string name, byte[] bytes, CancellationToken token) => _client.PutObjectAsync(
-        new PutObjectRequest { BucketName = _bucket, Key = name, InputStream = new MemoryStream(bytes), UseChunkEncoding = false }, token);
+    public IEnumerable<string?> Secrets => _credentials.Secrets;
 
-    public async Task<byte[]> GetAsync(string name, CancellationToken token)
+    public Task AuthenticateAsync(CancellationToken token) => _credentials.GetCredentialsAsync().WaitAsync(token);
+
+    public string? DetailOf(Exception problem) =>
+        problem is AmazonServiceException { StatusCode: >= HttpStatusCode.OK } failed
+            ? $"HTTP {(int)failed.StatusCode} {failed.ErrorCode}"
+            : null;
+
+    /// <summary>Uploads in one plain request with a checksum. Object Lock requires the checksum, and many providers lack chunks.</summary>
+    [SuppressMessage("Security", "CA5351", Justification = "Content-MD5 detects transmission errors, and the protocol defines it.")]
+    public Task PutAsync(string name, ArraySegment<byte> bytes, CancellationToken token) => SendAsync(client => client.PutObjectAsync(
+        new PutObjectRequest
+        {
+            BucketName = _bucket,
+            Key = name,
+            InputStream = new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count, writable: false),
+            UseChunkEncoding = false,
+            MD5Digest = _options.SendsCrc || _bucket.EndsWith(DirectoryBucketSuffix, StringComparison.Ordinal)
+                ? null
+                : Convert.ToBase64String(MD5.HashData(bytes)),
+            ServerSideEncryptionMethod = _options.Encryption is { } method ? new ServerSideEncryptionMethod(method) : null,
+            ServerSideEncryptionKeyManagementServiceKeyId = _options.KmsKeyId,
+        },
+        token));
+
+    public async Task<Stream?> OpenReadAsync(string name, CancellationToken token)
     {
-        using var response = await _client.GetObjectAsync(_bucket, name, token);
-        using var bytes = new MemoryStream();
-        await response.ResponseStream.CopyToAsync(bytes, token);
-        return bytes.ToArray();
-    }
-
-    public async IAsyncEnumerable<string> ListAsync(string folder, [EnumeratorCancellation] CancellationToken token)
-    {
-        var pages = _client.Paginators.ListObjectsV2(new ListObjectsV2Request { BucketName = _bucket, Prefix = folder });
-        await foreach (var found in pages.S3Objects.WithCancellation(token))
+        try
         {
-            yield return found.Key;
+            return (await SendAsync(client => client.GetObjectAsync(_bucket, name, token))).ResponseStream;
+        }
+        catch (AmazonS3Exception problem) when (problem.ErrorCode == "NoSuchKey")
+        {
+            return null;
         }
     }
 
-    public Task DeleteAsync(string name, CancellationToken token) => _client.DeleteObjectAsync(_bucket, name, token);
+    public async IAsyncEnumerable<StoredObject> ListAsync(string folder, [EnumeratorCancellation] CancellationToken token)
+    {
+        var page = await ListFirstPageAsync(folder, token);
+        while (true)
+        {
+            foreach (var found in page.Objects)
+            {
+                yield return new StoredObject(found.Key, found.LastModified is { } time ? new DateTimeOffset(time) : null);
+            }
 
-    public void Dispose() => _client.Dispose();
+            if (page.Next is null)
+            {
+                break;
+            }
+
+            page = await page.Next();
+        }
+    }
+
+    public Task DeleteAsync(string name, CancellationToken token) => SendAsync(client => client.DeleteObjectAsync(_bucket, name, token));
+
+    public void Dispose()
+    {
+        _configured.Dispose();
+        if (_virtualHosted.IsValueCreated)
+        {
+            _virtualHosted.Value.Dispose();
+        }
+    }
+
+    private async Task<Page> ListFirstPageAsync(string folder, CancellationToken token)
+    {
+        try
+        {
+            return await ListV2Async(folder, continuation: null, token);
+        }
+        catch (AmazonS3Exception problem) when (problem.StatusCode == HttpStatusCode.NotImplemented)
+        {
+            return await ListV1Async(folder, marker: null, token);
+        }
+    }
+
+    /// <summary>A provider without ListObjectsV2 may reply in the older format, which has no continuation token.</summary>
+    private async Task<Page> ListV2Async(string folder, string? continuation, CancellationToken token)
+    {
+        var request = new ListObjectsV2Request { BucketName = _bucket, Prefix = folder, ContinuationToken = continuation };
+        var response = await SendAsync(client => client.ListObjectsV2Async(request, token));
+        return new Page(response.S3Objects ?? [], response switch
+        {
+            { NextContinuationToken: [_, ..] next, IsTruncated: not false } => () => ListV2Async(folder, next, token),
+            { IsTruncated: true } => () => ListV1Async(folder, response.S3Objects?.LastOrDefault()?.Key, token),
+            _ => null,
+        });
+    }
+
+    private async Task<Page> ListV1Async(string folder, string? marker, CancellationToken token)
+    {
+        var request = new ListObjectsRequest { BucketName = _bucket, Prefix = folder, Marker = marker };
+        var response = await SendAsync(client => client.ListObjectsAsync(request, token));
+        return new Page(response.S3Objects ?? [], response switch
+        {
+            { IsTruncated: not true } => null,
+            { NextMarker: [_, ..] next } when next != marker => () => ListV1Async(folder, next, token),
+            _ => throw new IOException("The store truncates the listing, but supports neither continuation tokens nor markers"),
+        });
+    }
+
+    private async Task<T> SendAsync<T>(Func<AmazonS3Client, Task<T>> send)
+    {
+        try
+        {
+            return await send(_virtualHosted.IsValueCreated ? _virtualHosted.Value : _configured);
+        }
+        catch (AmazonS3Exception problem) when (_options.ForcePathStyle is null && PathStyleErrors.Contains(problem.ErrorCode))
+        {
+            return await send(_virtualHosted.Value);
+        }
+    }
+
+    /// <summary>One page of a listing, and the request for the next page if there is one.</summary>
+    private sealed record Page(List<S3Object> Objects, Func<Task<Page>>? Next);
 }

@@ -9,6 +9,14 @@ internal sealed class StoreVariables(Func<string, string?> read)
     public const string SecretKey = "AWS_SECRET_ACCESS_KEY";
     public const string SessionToken = "AWS_SESSION_TOKEN";
     public const string ConnectionString = "AZURE_STORAGE_CONNECTION_STRING";
+    public const string AccountKey = "AZURE_STORAGE_KEY";
+    public const string SasToken = "AZURE_STORAGE_SAS_TOKEN";
+
+    private static readonly string[] SecretNames =
+    [
+        SecretKey, SessionToken, AccountKey, "AWS_CONTAINER_AUTHORIZATION_TOKEN", "AZURE_CLIENT_SECRET",
+        "AZURE_CLIENT_CERTIFICATE_PASSWORD", "AZURE_PASSWORD", "IDENTITY_HEADER", "MSI_SECRET",
+    ];
 
     public static StoreVariables OfProcess { get; } = new(Environment.GetEnvironmentVariable);
 
@@ -21,15 +29,18 @@ internal sealed class StoreVariables(Func<string, string?> read)
         : Uri.TryCreate(text, UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", UserInfo: "", Query: "" } ? text
         : throw new IOException($"{name} must be an http:// or https:// address without credentials");
 
-    /// <summary>Removes the credentials from a text. A store may quote the request in its error.</summary>
-    public string Redact(string text)
+    public bool? FindBoolean(string name) => Find(name)?.ToUpperInvariant() switch
     {
-        var ofAzure =
-            from part in (Find(ConnectionString) ?? "").Split(';', '&', '?')
-            let pair = part.Replace("SharedAccessSignature=", "", StringComparison.OrdinalIgnoreCase).Split('=', 2)
-            where pair is [_, [_, ..]] && pair[0].Trim().ToUpperInvariant() is "ACCOUNTKEY" or "SIG"
-            select pair[1];
-        return ofAzure.Concat([Find(SecretKey), Find(SessionToken)]).OfType<string>()
-            .Aggregate(text, (rest, secret) => rest.Replace(secret, "(redacted)"));
-    }
+        null => null,
+        "TRUE" or "YES" or "1" => true,
+        "FALSE" or "NO" or "0" => false,
+        _ => throw new IOException($"{name} must be true or false"),
+    };
+
+    /// <summary>Returns the secrets in the variables. A store may quote the request in its error.</summary>
+    public IEnumerable<string?> Secrets() => SecretNames.Select(Find).Concat(
+        from part in $"{Find(ConnectionString)};{Find(SasToken)}".Split(';', '&', '?')
+        let pair = part.Replace("SharedAccessSignature=", "", StringComparison.OrdinalIgnoreCase).Split('=', 2)
+        where pair is [_, [_, ..]] && pair[0].Trim().ToUpperInvariant() is "ACCOUNTKEY" or "SIG"
+        select pair[1]);
 }

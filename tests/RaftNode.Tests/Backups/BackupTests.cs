@@ -191,6 +191,24 @@ public sealed class BackupTests : IDisposable
         Assert.Equal("fe6677352d5025c712dc7f379fd1c4e478a7a3c1", restored.Do("DEBUG DIGEST"));
     }
 
+    /// <summary>Release 2a7e919a wrote this backup: two snapshots, with log objects before and after the second.</summary>
+    [Fact]
+    public async Task A_backup_of_layout_version_1_restores()
+    {
+        var group = Directory.GetDirectories(await ReleasedAsync("backup")).Single();
+        using var restored = await SoleMember.RestoreAsync(NewFolder(), group, until: null);
+
+        Assert.Equal("509f69dc53e57897307230e40d898a598bbde532", restored.Do("DEBUG DIGEST"));
+    }
+
+    [Fact]
+    public async Task A_file_in_place_of_the_backup_directory_is_named_as_the_cause()
+    {
+        await File.WriteAllTextAsync(Store, "");
+
+        Assert.Contains("is a file, not a directory", Refusal());
+    }
+
     /// <summary>The server is a process, since other tests load these packages into this one.</summary>
     [Fact]
     public async Task A_backup_to_a_folder_loads_no_client_of_a_cloud()

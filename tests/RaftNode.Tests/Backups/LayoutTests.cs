@@ -15,16 +15,48 @@ public sealed class LayoutTests
     private static readonly LogRange[] Logs = [new(1, 10, 100), new(11, 20, 200), new(11, 15, 150), new(16, 30, 300), new(31, 40, 400)];
 
     [Fact]
-    public void The_names_and_bytes_of_version_1_never_change()
+    public async Task The_names_and_bytes_of_version_1_never_change()
     {
         var (range, entry) = (new LogRange(7, 7, 99), new LogEntry(new LogPosition(2, 7), EntryKind.Data, "hi"u8.ToArray()));
         var bytes = Convert.FromHexString("02000000000000000102000000686985d9e958");
 
         Assert.Equal(range, BackupObject.Parse("g/v1/log-0000000000000000007-0000000000000000007-99"));
         Assert.Equal(Early, BackupObject.Parse("g/v1/snapshot-0000000000000000005-100-2-1-1"));
-        Assert.Equal(bytes, ObjectCodec.Seal(range.NameIn("g"), ObjectCodec.Encode([entry])));
-        Assert.Equal([entry], ObjectCodec.Decode(range, ObjectCodec.Open(range.NameIn("g"), bytes)));
-        Assert.Throws<BackupException>(() => ObjectCodec.Open(range.NameIn("other"), bytes));
+        Assert.Equal(bytes, ObjectCodec.Seal(range.NameIn("g"), ObjectCodec.Encode([entry], new MemoryStream())).ToArray());
+        Assert.Equal([entry], ObjectCodec.Decode(range, await OpenAsync(range.NameIn("g"), bytes)));
+        Assert.Null(await OpenAsync(range.NameIn("other"), bytes));
+    }
+
+    [Fact]
+    public async Task The_checksum_is_found_wherever_a_read_ends_and_truncation_is_detected()
+    {
+        foreach (var length in Enumerable.Range(1, 6).Concat(Enumerable.Range(65_528, 12)))
+        {
+            var content = new byte[length];
+            new Random(length).NextBytes(content);
+            using var buffer = new MemoryStream();
+            await buffer.WriteAsync(content);
+            var bytes = ObjectCodec.Seal("name", buffer).ToArray();
+
+            Assert.Equal(content, await OpenAsync("name", bytes));
+            Assert.Null(await OpenAsync("name", bytes[..^1]));
+        }
+
+        Assert.Null(await OpenAsync("name", []));
+    }
+
+    [Fact]
+    public void Damaged_objects_count_as_missing_until_they_expire()
+    {
+        var catalog = new Catalog([Early, Late, .. Logs]);
+
+        catalog.Exclude([Late]);
+        Assert.Empty(catalog.NeedlessFrom(999));
+
+        catalog.Add(Late);
+        catalog.Exclude([Early, Logs[1], Logs[2]]);
+        Assert.Equal([(11L, 15L)], catalog.Holes);
+        Assert.Equal(new HashSet<BackupObject>([Early, .. Logs[..3]]), [.. catalog.NeedlessFrom(999)]);
     }
 
     [Fact]
@@ -81,6 +113,21 @@ public sealed class LayoutTests
     [InlineData(StoreVariables.SecretKey, "hunter2==\r\n")]
     [InlineData(StoreVariables.ConnectionString, "AccountName=a;AccountKey=hunter2==;")]
     [InlineData(StoreVariables.ConnectionString, "SharedAccessSignature=sv=1&sig=hunter2==")]
-    public void A_store_s_error_loses_the_credentials(string variable, string value) =>
-        Assert.Equal("a (redacted) b", new StoreVariables(name => name == variable ? value : null).Redact("a hunter2== b"));
+    [InlineData(StoreVariables.SasToken, "?sv=1&sig=hunter2%3D%3D")]
+    [InlineData("AZURE_CLIENT_SECRET", "hunter2==")]
+    public void An_error_names_its_inner_causes_without_credentials(string variable, string value)
+    {
+        var cause = new IOException("hunter2== and eyJhbGc.eyJzdWI.c2ln failed\nat http://user:password@proxy.\nHeaders:\nDate: today");
+        var problem = new AggregateException(new IOException("No connection, see inner exception.", cause));
+
+        Assert.Equal(
+            "No connection: (redacted) and (redacted) failed at http://(redacted)@proxy",
+            StoreErrors.Describe(problem, new StoreVariables(name => name == variable ? value : null)));
+    }
+
+    private static async Task<byte[]?> OpenAsync(string name, byte[] bytes)
+    {
+        using var content = new MemoryStream();
+        return await ObjectCodec.OpenAsync(name, new MemoryStream(bytes), content, default) is null ? null : content.ToArray();
+    }
 }

@@ -72,6 +72,8 @@ internal sealed class BackupCommand(ServerContext server, GroupBackup backup)
             context.ErrorCounts.Add(error);
             reply.WriteError(error);
         });
-        _waits.Add((session, session.Blocked!, () => backup.Term != term || term.Reaches(moment) || term.Obstacle is not null));
+        _waits.Add((session, session.Blocked!, IsOver));
+
+        bool IsOver() => backup.Term != term || (term.Reaches(moment) && term.IsVerifiedSince(moment)) || term.Obstacle is not null;
     }
 }

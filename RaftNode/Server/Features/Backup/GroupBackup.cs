@@ -26,6 +26,7 @@ internal sealed class GroupBackup(ServerContext server, BackupSettings settings)
     private BackupTerm? _responsible;
     private long _withoutSuccessorAt;
     private Archive? _archive;
+    private Task? _authentication;
     private long _failures;
     private long? _warnedAt;
 
@@ -40,8 +41,12 @@ internal sealed class GroupBackup(ServerContext server, BackupSettings settings)
 
     private long Now => server.State.Now;
 
-    /// <summary>Makes the store's client. Missing credentials stop each member's start, not a later leader's backup.</summary>
-    public void Open() => _archive = new Archive(settings.Location!, StoreVariables.OfProcess);
+    /// <summary>Creates the store's client and checks its credentials, so that a follower reports a problem before it leads.</summary>
+    public void Open()
+    {
+        var archive = _archive = new Archive(settings.Location!, StoreVariables.OfProcess);
+        _authentication = Task.Run(archive.AuthenticateAsync);
+    }
 
     /// <summary>Begins or ends <see cref="Term"/> with the member's lead.</summary>
     public void FollowLead()
@@ -63,6 +68,12 @@ internal sealed class GroupBackup(ServerContext server, BackupSettings settings)
 
     public void Step()
     {
+        if (_authentication is { Exception.InnerException: { } problem })
+        {
+            _authentication = null;
+            server.Log.BackupLacksCredentials(problem.Message);
+        }
+
         FollowLead();
         Term?.Step(Now);
         Alarm.At = Term is { IsBusy: true } ? Now + BusyInterval : null;
@@ -84,6 +95,7 @@ internal sealed class GroupBackup(ServerContext server, BackupSettings settings)
             ("backup_index", term.Catalog?.LastIndex ?? 0),
             ("backup_windows", string.Join(',', term.Catalog?.Windows ?? [])),
             ("backup_gaps", term.Catalog?.Gaps ?? 0),
+            ("backup_damaged_objects", term.Catalog?.Damaged.Count ?? 0),
             ("backup_failures", _failures),
             ("backup_problem", term.Problem ?? ""),
         ];

@@ -1,0 +1,80 @@
+using System.Net.Security;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Amazon.Runtime;
+using RaftNode.Network.Tls.Files;
+
+namespace RaftNode.Backups.Stores;
+
+/// <summary>Creates the HTTP clients of the AWS SDK, which by itself ignores <c>AWS_CA_BUNDLE</c>.</summary>
+internal sealed class S3Http(StoreVariables variables) : HttpClientFactory
+{
+    private const string CaBundle = "AWS_CA_BUNDLE";
+    private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
+
+    public override HttpClient CreateHttpClient(IClientConfig clientConfig)
+    {
+        var sockets = new SocketsHttpHandler
+        {
+            AllowAutoRedirect = clientConfig.AllowAutoRedirect,
+            SslOptions = { RemoteCertificateValidationCallback = Validate },
+        };
+
+        // S3 calls are limited by their cancellation tokens. The credential chain passes none, so its clients keep their timeout.
+        var client = new HttpClient(new ETagRemover { InnerHandler = sockets });
+        client.Timeout = clientConfig.Timeout ?? client.Timeout;
+        return client;
+    }
+
+    /// <summary>Lets the SDK reuse one HTTP client, although it creates an STS client for each renewal of credentials.</summary>
+    public override string GetConfigUniqueString(IClientConfig clientConfig) =>
+        $"{clientConfig.ServiceId} {clientConfig.AllowAutoRedirect}";
+
+    /// <summary>Trusts the system's CAs and those in the bundle. It throws instead of returning false, to report the reason.</summary>
+    private bool Validate(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
+    {
+        if (errors == SslPolicyErrors.None)
+        {
+            return true;
+        }
+
+        if (errors != SslPolicyErrors.RemoteCertificateChainErrors || certificate is not X509Certificate2 leaf || chain is null)
+        {
+            throw new AuthenticationException($"The server's certificate is not valid for {((SslStream)sender).TargetHostName}: {errors}");
+        }
+
+        if (variables.Find(CaBundle) is not { } path)
+        {
+            throw new AuthenticationException($"{Describe(leaf, chain)}. For a private CA, set {CaBundle} to its PEM file");
+        }
+
+        // The file is read for each connection, so a renewed bundle needs no restart.
+        using var custom = new X509Chain
+        {
+            ChainPolicy = { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck },
+        };
+        custom.ChainPolicy.CustomTrustStore.AddRange(PemFile.Read(CaBundle, "", path).Certificates());
+        custom.ChainPolicy.ExtraStore.AddRange(chain.ChainPolicy.ExtraStore);
+        custom.ChainPolicy.ApplicationPolicy.Add(new Oid(ServerAuthentication));
+        return custom.Build(leaf) ? true : throw new AuthenticationException($"{Describe(leaf, custom)}. {CaBundle} is {path}");
+    }
+
+    private static string Describe(X509Certificate2 leaf, X509Chain chain) =>
+        $"The server's certificate, issued by {leaf.Issuer}, is not trusted: "
+        + string.Join(", ", chain.ChainStatus.Select(status => $"{status.Status} ({status.StatusInformation.Trim()})"));
+
+    /// <summary>
+    /// Stops the SDK from comparing ETags with MD5 hashes. Some providers use other ETags, and a mismatch would look like a failed
+    /// download instead of a damaged object. Uploads carry a checksum, and each object has its own.
+    /// </summary>
+    private sealed class ETagRemover : DelegatingHandler
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var response = await base.SendAsync(request, cancellationToken);
+            response.Headers.Remove("ETag");
+            return response;
+        }
+    }
+}

@@ -1,0 +1,66 @@
+using Amazon;
+using Amazon.Runtime;
+using Amazon.S3;
+
+namespace RaftNode.Backups.Stores;
+
+/// <summary>The options of the S3 client, from environment variables and the AWS profile.</summary>
+internal sealed class S3Options
+{
+    /// <summary>The region that stores without regions expect in signatures.</summary>
+    private const string DefaultRegion = "us-east-1";
+
+    /// <summary>A restore survives a transient failure, and a lasting one is still reported within seconds.</summary>
+    private const int Retries = 2;
+
+    private readonly string? _endpoint;
+    private readonly string _region;
+
+    public S3Options(StoreVariables variables, bool mayUseInstanceMetadata)
+    {
+        _endpoint = variables.FindUrl("AWS_ENDPOINT_URL_S3") ?? variables.FindUrl("AWS_ENDPOINT_URL")
+            ?? (new AmazonS3Config().ServiceURL is [_, ..] ofProfile ? ofProfile : null);
+        _region = variables.Find("AWS_REGION") ?? variables.Find("AWS_DEFAULT_REGION")
+            ?? FallbackRegionFactory.GetRegionEndpoint(mayUseInstanceMetadata && _endpoint is null)?.SystemName
+            ?? (_endpoint is null ? null : DefaultRegion)
+            ?? throw new IOException("Set the environment variable AWS_REGION, or AWS_ENDPOINT_URL for a compatible store");
+        ForcePathStyle = variables.FindBoolean("AWS_S3_FORCE_PATH_STYLE");
+        SendsCrc = variables.Find("AWS_REQUEST_CHECKSUM_CALCULATION")?.ToUpperInvariant() is "WHEN_SUPPORTED";
+        KmsKeyId = variables.Find("AWS_S3_SSE_KMS_KEY_ID");
+        Encryption = variables.Find("AWS_S3_SSE") ?? (KmsKeyId is null ? null : "aws:kms");
+    }
+
+    /// <summary>Whether the bucket is in the path instead of the host name, or null to choose automatically.</summary>
+    public bool? ForcePathStyle { get; }
+
+    /// <summary>Whether uploads carry a CRC-32 header instead of Content-MD5. Many compatible stores reject that header.</summary>
+    public bool SendsCrc { get; }
+
+    /// <summary>The server-side encryption that uploads request, or null for the bucket's default.</summary>
+    public string? Encryption { get; }
+
+    public string? KmsKeyId { get; }
+
+    /// <summary>Creates the client's configuration.</summary>
+    /// <param name="forcePathStyle">The addressing style, or null for path style at a custom endpoint only.</param>
+    public AmazonS3Config CreateConfig(bool? forcePathStyle)
+    {
+        var config = new AmazonS3Config
+        {
+            MaxErrorRetry = Retries,
+            ForcePathStyle = forcePathStyle ?? _endpoint is not null,
+            RequestChecksumCalculation = SendsCrc ? RequestChecksumCalculation.WHEN_SUPPORTED : RequestChecksumCalculation.WHEN_REQUIRED,
+            ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
+        };
+        if (_endpoint is null)
+        {
+            config.RegionEndpoint = RegionEndpoint.GetBySystemName(_region);
+        }
+        else
+        {
+            (config.ServiceURL, config.AuthenticationRegion) = (_endpoint, _region);
+        }
+
+        return config;
+    }
+}

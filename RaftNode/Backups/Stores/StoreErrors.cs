@@ -1,0 +1,58 @@
+using System.Text.RegularExpressions;
+
+namespace RaftNode.Backups.Stores;
+
+/// <summary>Turns the exception of a store's client into one line that names the cause and contains no secrets.</summary>
+internal static partial class StoreErrors
+{
+    /// <summary>Long enough for a credential chain, which reports why each of its sources failed.</summary>
+    private const int MaxLength = 1500;
+    private const string Redacted = "(redacted)";
+
+    public static string Describe(Exception problem, StoreVariables variables, IObjectStore? store = null)
+    {
+        var secrets = variables.Secrets().Concat(store?.Secrets ?? []).OfType<string>().Where(secret => secret.Length > 0)
+            .SelectMany(secret => new[] { secret, Uri.EscapeDataString(secret), Uri.UnescapeDataString(secret) })
+            .OrderByDescending(secret => secret.Length)
+            .ToList();
+        var text = "";
+        for (var cause = problem; cause is not null; cause = cause.InnerException)
+        {
+            // An aggregate's message repeats the same error for each retry.
+            var message = cause is AggregateException ? "" : Clean(cause.Message, secrets);
+            if (!text.Contains(message, StringComparison.Ordinal))
+            {
+                text += text.Length == 0 ? message : $": {message}";
+            }
+
+            if (store?.DetailOf(cause) is { } detail)
+            {
+                text += $" ({Clean(detail, secrets)})";
+            }
+        }
+
+        return text.Length == 0 ? problem.GetType().Name : text.Length > MaxLength ? $"{text[..MaxLength]}..." : text.Trim();
+    }
+
+    private static string Clean(string message, List<string> secrets)
+    {
+        var redacted = Token().Replace(secrets.Aggregate(message, (rest, secret) => rest.Replace(secret, Redacted)), Redacted);
+        var words = Noise().Replace(redacted, "").Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
+        return string.Join(' ', words).TrimEnd('.');
+    }
+
+    /// <summary>Matches secrets that no variable holds: JSON web tokens, session tokens, signatures, and the user info of a URL.</summary>
+    [GeneratedRegex(
+        @"eyJ[\w-]+\.[\w.-]+|[A-Za-z0-9+/=%]{100,}|(?<=\b(sig|Signature)=)[^&\s,]+|(?<=://)[^/@\s]+(?=@)",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 5000)]
+    private static partial Regex Token();
+
+    /// <summary>Matches text without information, and the response dump that Azure's client appends.</summary>
+    [GeneratedRegex(
+        @", see inner exception|^Exception of type '\S+' was thrown\.|\n(RequestId|Time|Status|ErrorCode):.*"
+        + @"|\n(Additional Information|Content|Headers):[\s\S]*|See the troubleshooting guide for more information\. \S+",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 5000)]
+    private static partial Regex Noise();
+}

@@ -1,0 +1,168 @@
+using RaftNode.Backups.Layout;
+using TestServers;
+
+namespace RaftNode.Tests.Backups;
+
+/// <summary>The leader finds damage in its backup, reports it, and repairs it.</summary>
+public sealed class DamageTests : IDisposable
+{
+    private const string BackUp = "RAFT.BACKUP";
+    private const string Id = "0123456789abcdef0123456789abcdef";
+
+    private readonly TemporaryDirectory _root = new();
+
+    public enum Harm
+    {
+        /// <summary>One byte changes, and the file keeps its size and modification time.</summary>
+        Rot,
+        Truncate,
+        Delete,
+    }
+
+    public static TheoryData<Harm> Harms => [.. Enum.GetValues<Harm>()];
+
+    private string Store => Path.Combine(_root.Path, "store");
+
+    public void Dispose() => _root.Dispose();
+
+    [Theory]
+    [MemberData(nameof(Harms))]
+    public async Task A_damaged_snapshot_is_replaced(Harm harm)
+    {
+        using var leader = await StartAsync();
+        leader.Do("SET key 1", BackUp);
+
+        Apply(harm, Objects("snapshot-*").Single());
+        var moment = leader.Do(BackUp);
+
+        await AssertRepairedAsync(leader);
+        Assert.Equal(harm == Harm.Delete ? "0" : "1", leader.Info("backup_damaged_objects"));
+        Assert.Equal("1", await RestoreKeyAsync(moment));
+    }
+
+    [Theory]
+    [MemberData(nameof(Harms))]
+    public async Task Damaged_log_objects_are_copied_again_and_no_moment_is_lost(Harm harm)
+    {
+        using var leader = await StartAsync();
+        leader.Do(BackUp);
+        string[] moments = [leader.Do("SET key 1", BackUp), leader.Do("SET key 2", BackUp), leader.Do("SET key 3", BackUp)];
+
+        Apply(harm, LogWith("2"));
+        leader.Do(BackUp);
+        await AssertRepairedAsync(leader);
+        Apply(harm, Objects("log-*")[^1]);
+        var last = leader.Do("SET key 4", BackUp);
+
+        await AssertRepairedAsync(leader);
+        Assert.Equal("0", leader.Info("backup_gaps"));
+        Assert.Equal(["1", "2", "3", "4"], await Task.WhenAll(moments.Append(last).Select(RestoreKeyAsync)));
+    }
+
+    [Theory]
+    [Trait("Duration", "Long")]
+    [MemberData(nameof(Harms))]
+    public async Task A_log_object_that_the_leader_cannot_copy_again_leaves_a_gap_and_a_new_snapshot(Harm harm)
+    {
+        using var leader = await StartAsync("raft.backup-backlog 1");
+        leader.Do(BackUp);
+        var early = leader.Do("SET key 1", BackUp);
+        leader.Do("SET key 2", BackUp, "SET key 3", BackUp, "RAFT.SNAPSHOT", BackUp, "RAFT.SNAPSHOT", BackUp, "RAFT.SNAPSHOT", BackUp);
+
+        Apply(harm, LogWith("2"));
+        var late = leader.Do(BackUp);
+
+        await AssertRepairedAsync(leader);
+        Assert.Equal("1", leader.Info("backup_gaps"));
+        Assert.Equal(("1", "3"), (await RestoreKeyAsync(early), await RestoreKeyAsync(late)));
+    }
+
+    [Theory]
+    [MemberData(nameof(Harms))]
+    public async Task A_backup_in_which_every_object_is_damaged_recovers(Harm harm)
+    {
+        using var leader = await StartAsync();
+        leader.Do(BackUp, "SET key 1", BackUp);
+
+        Array.ForEach(Objects("*-*"), path => Apply(harm, path));
+        var moment = leader.Do(BackUp);
+
+        await AssertRepairedAsync(leader);
+        Assert.Equal("1", await RestoreKeyAsync(moment));
+    }
+
+    [Fact]
+    public async Task Retention_keeps_an_expired_snapshot_until_its_successor_is_intact()
+    {
+        using var leader = await StartAsync();
+        leader.Do(BackUp);
+        var latest = ((SnapshotPiece)BackupObject.Parse(Path.GetRelativePath(Store, Objects("snapshot-*").Single()))!).Snapshot;
+
+        // Both are years old and unmodified, so only retention has a reason to read one.
+        var successor = WriteOld(latest with { Time = 2 });
+        Apply(Harm.Rot, successor);
+        var expired = WriteOld(latest with { Time = 1 });
+        leader.Do(BackUp, BackUp);
+
+        Assert.Equal("1", leader.Info("backup_damaged_objects"));
+        Assert.True(File.Exists(expired));
+
+        WriteOld(latest with { Time = 2 });
+        await Eventually.Is(() => leader.Do(BackUp).Length > 0 && !File.Exists(expired));
+        Assert.Equal("0", leader.Info("backup_damaged_objects"));
+    }
+
+    private static void Apply(Harm harm, string path)
+    {
+        var (bytes, modified) = (File.ReadAllBytes(path), File.GetLastWriteTimeUtc(path));
+        bytes[bytes.Length / 2] ^= 1;
+        switch (harm)
+        {
+            case Harm.Rot:
+                File.WriteAllBytes(path, bytes);
+                File.SetLastWriteTimeUtc(path, modified);
+                break;
+            case Harm.Truncate:
+                File.WriteAllBytes(path, bytes.AsSpan(0, bytes.Length / 2));
+                break;
+            default:
+                File.Delete(path);
+                break;
+        }
+    }
+
+    private static async Task AssertRepairedAsync(SoleMember leader)
+    {
+        await Eventually.Is(() => leader.Info("backup_status") == "ok");
+        Assert.NotEqual("0", leader.Info("backup_failures"));
+        Assert.Contains(leader.Logs.Entries, line => line.Text.Contains("The backup is damaged"));
+    }
+
+    private string WriteOld(BackupSnapshot snapshot)
+    {
+        var name = new SnapshotPiece(snapshot, Number: 1).NameIn(Id);
+        var (draft, path) = (Path.Combine(_root.Path, "draft"), Path.Combine(Store, name));
+        using var content = new MemoryStream();
+        content.Write("an old snapshot"u8);
+        File.WriteAllBytes(draft, ObjectCodec.Seal(name, content));
+        File.SetLastWriteTimeUtc(draft, DateTime.UnixEpoch);
+        File.Move(draft, path, overwrite: true);
+        return path;
+    }
+
+    private string[] Objects(string pattern) =>
+        [.. Directory.GetFiles(Path.Combine(Store, Id, "v1"), pattern).Order(StringComparer.Ordinal)];
+
+    private string LogWith(string value) => Objects("log-*").Single(path => File.ReadAllText(path).Contains($"key\r\n$1\r\n{value}"));
+
+    private string NewFolder(string name) => Directory.CreateDirectory(Path.Combine(_root.Path, name)).FullName;
+
+    private Task<SoleMember> StartAsync(params string[] settings) =>
+        SoleMember.StartAsync(NewFolder("leader"), [$"raft.backup {Store}", "raft.backup-interval 1h", .. settings], Id);
+
+    private async Task<string> RestoreKeyAsync(string moment)
+    {
+        using var restored = await SoleMember.RestoreAsync(NewFolder($"{Guid.NewGuid():n}"), Store, moment);
+        return restored.Do("GET key");
+    }
+}
