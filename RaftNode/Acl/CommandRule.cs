@@ -8,6 +8,9 @@ namespace RaftNode.Acl;
 /// <param name="Category">The category that it names, if any.</param>
 internal sealed record CommandRule(bool Allows, string Subject, AclCategories Category = AclCategories.None)
 {
+    /// <summary>Whether it names a category in which this server has no commands.</summary>
+    public bool NamesAbsentCategory => Subject is ['@', ..] && Category == AclCategories.None;
+
     /// <summary>Whether the rule decides on all requests of a command.</summary>
     public bool Covers(Command command) => (command.AllCategories & Category) != AclCategories.None || Includes(command.Name);
 

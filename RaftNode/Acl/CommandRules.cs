@@ -25,6 +25,8 @@ internal sealed class CommandRules
 
     public bool AllowAll => _allowsOthers && _rules.IsEmpty;
 
+    public bool NameAbsentCategory => _rules.Exists(static rule => rule.NamesAbsentCategory);
+
     /// <summary>Adds a rule, and drops those that have no effect then.</summary>
     public CommandRules With(CommandRule rule) => new(
         _allowsOthers, [.. _rules.Where(one => !rule.Includes(one.Subject)).Append(rule).SkipWhile(one => one.Allows == _allowsOthers)]);

@@ -5,7 +5,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Acl;
 
-/// <summary>A set of commands, keys and channels. One selector has to allow a whole request.</summary>
+/// <summary>A set of commands, keys, channels and databases. One selector has to allow a whole request.</summary>
 internal sealed record Selector
 {
     public CommandRules Commands { get; init; } = CommandRules.None;
@@ -18,7 +18,10 @@ internal sealed record Selector
 
     public ImmutableArray<byte[]> Channels { get; init; } = [];
 
-    public bool IsUnrestricted => Commands.AllowAll && HasAllKeys && HasAllChannels;
+    /// <summary>The allowed databases, or null for all.</summary>
+    public DatabaseRule? Databases { get; init; }
+
+    public bool IsUnrestricted => Commands.AllowAll && HasAllKeys && HasAllChannels && Databases is null;
 
     public bool ReadsAllKeys => HasAllKeys || Keys.Any(static pattern => pattern is { Reads: true, MatchesAll: true });
 
@@ -26,9 +29,14 @@ internal sealed record Selector
 
     public string ChannelRules => HasAllChannels ? "&*" : string.Join(' ', Channels.Select(channel => $"&{AclText.Decode(channel)}"));
 
-    /// <summary>Returns the first right that a request with these keys lacks, or null.</summary>
-    public Denial? Judge(Command command, in RespRequest request, List<KeyPosition> keys)
+    /// <summary>Returns the first right that a request with these keys lacks in the selected database, or null.</summary>
+    public Denial? Judge(Command command, in RespRequest request, List<KeyPosition> keys, int database)
     {
+        if (Databases?.Judge(command, request, database) is { } denial)
+        {
+            return denial;
+        }
+
         if (!Commands.Allow(command, request))
         {
             return new Denial(Right.Command, command);
@@ -81,7 +89,7 @@ internal sealed record Selector
     }
 
     public override string ToString() =>
-        string.Join(' ', AclText.WordsOf($"{KeyRules} {(HasAllChannels ? "" : "resetchannels")} {ChannelRules} {Commands}"));
+        string.Join(' ', AclText.WordsOf($"{KeyRules} {(HasAllChannels ? "" : "resetchannels")} {ChannelRules} {Databases} {Commands}"));
 
     private static int LastChannelOf(Command command, in RespRequest request) => command.Name switch
     {

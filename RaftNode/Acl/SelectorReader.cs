@@ -3,7 +3,7 @@ using RaftNode.Commands.Introspection;
 
 namespace RaftNode.Acl;
 
-/// <summary>Applies the rules about commands, keys and channels.</summary>
+/// <summary>Applies the rules about commands, keys, channels and databases.</summary>
 /// <param name="commands">The commands that rules may name; null accepts any name.</param>
 internal sealed class SelectorReader(CommandTable? commands)
 {
@@ -15,9 +15,9 @@ internal sealed class SelectorReader(CommandTable? commands)
         "resetchannels" => selector with { HasAllChannels = false, Channels = [] },
         "allcommands" or "+@all" => selector with { Commands = CommandRules.All },
         "nocommands" or "-@all" => selector with { Commands = CommandRules.None },
-
-        // Valkey writes this rule for a user of all databases, which every user is here.
-        "alldbs" => selector,
+        "alldbs" => selector with { Databases = null },
+        "resetdbs" => selector with { Databases = DatabaseRule.None },
+        ['d', 'b', '=', .. var numbers] => selector with { Databases = DatabaseRule.Parse(numbers) },
         _ when !AclText.IsWord(rule) => throw new RuleException(RuleException.Syntax),
         ['~' or '%', ..] => selector.HasAllKeys ? throw Superfluous("keys", "patterns") : WithKeys(selector, PatternOf(rule)),
         ['&', ..] => selector.HasAllChannels ? throw Superfluous("channels", "channels") : WithChannel(selector, AclText.Encode(rule[1..])),
@@ -59,7 +59,9 @@ internal sealed class SelectorReader(CommandTable? commands)
     {
         if (subject is ['@', .. var word])
         {
-            return new CommandRule(allows, subject, CommandWords.CategoryOf(word) ?? throw new RuleException(RuleException.UnknownName));
+            return CommandWords.CategoryOf(word) is { } category ? new CommandRule(allows, subject, category)
+                : AbsentCommands.IncludeCategory(word) ? new CommandRule(allows, subject)
+                : throw new RuleException(RuleException.UnknownName);
         }
 
         var problem = commands is null || Find(subject) is not null || AbsentCommands.Include(subject) ? null
@@ -73,6 +75,7 @@ internal sealed class SelectorReader(CommandTable? commands)
         { } command when command.Name.Contains('|') => "Allowing first-arg of a subcommand is not supported",
         not null when subject.EndsWith('|') => RuleException.Syntax,
         { Subcommands.Count: 0 } => null,
+        null when subject.Split('|') is [var name, not ""] && AbsentCommands.Include(name) => null,
         _ => RuleException.UnknownName,
     };
 

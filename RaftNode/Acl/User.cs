@@ -27,6 +27,10 @@ internal sealed record User(string Name, ImmutableArray<Selector> Selectors)
 
     public bool IsUnrestricted => Selectors.Any(static selector => selector.IsUnrestricted);
 
+    /// <summary>Whether it has a rule that nodes of peer protocol 3 can't parse.</summary>
+    public bool NeedsUpgradedGroup =>
+        Selectors.Any(static selector => selector.Databases is not null || selector.Commands.NameAbsentCategory);
+
     public string[] Flags => AclText.WordsOf($"{(IsEnabled ? "on" : "off")} {(Passwords.AreWaived ? "nopass" : "")} {Sanitizing}");
 
     /// <summary>The line of ACL LIST and of files, from which <see cref="RuleReader"/> makes the same user.</summary>
@@ -42,7 +46,8 @@ internal sealed record User(string Name, ImmutableArray<Selector> Selectors)
     /// <param name="command">The command of the request.</param>
     /// <param name="request">The request.</param>
     /// <param name="keys">A buffer for the keys.</param>
-    public Denial? Judge(Command command, in RespRequest request, List<KeyPosition> keys)
+    /// <param name="database">The database that is selected when the request runs.</param>
+    public Denial? Judge(Command command, in RespRequest request, List<KeyPosition> keys, int database)
     {
         if ((command.Flags & (CommandFlags.NoAuthentication | CommandFlags.AnyUser)) != CommandFlags.None)
         {
@@ -50,10 +55,10 @@ internal sealed record User(string Name, ImmutableArray<Selector> Selectors)
         }
 
         FindKeys(command, request, keys);
-        var closest = new Denial(Right.Command, command);
+        var closest = new Denial(Right.Database, command);
         foreach (var selector in Selectors)
         {
-            if (selector.Judge(command, request, keys) is not { } denial)
+            if (selector.Judge(command, request, keys, database) is not { } denial)
             {
                 return null;
             }
@@ -65,11 +70,11 @@ internal sealed record User(string Name, ImmutableArray<Selector> Selectors)
     }
 
     /// <summary>Whether a selector that allows a request may also read keys that the request does not name.</summary>
-    public bool MayReadAllKeys(Command command, RespRequest request)
+    public bool MayReadAllKeys(Command command, RespRequest request, int database)
     {
         var keys = new List<KeyPosition>();
         FindKeys(command, request, keys);
-        return Selectors.Any(selector => selector.ReadsAllKeys && selector.Judge(command, request, keys) is null);
+        return Selectors.Any(selector => selector.ReadsAllKeys && selector.Judge(command, request, keys, database) is null);
     }
 
     public bool MayRead(ReadOnlySpan<byte> key)

@@ -280,7 +280,7 @@ internal sealed class Dispatcher(
     private string? ProblemOfUser(Session session, Command command, in RespRequest request)
     {
         var isUnknown = server.Authentication.IsDue(session) && !command.Flags.Has(CommandFlags.NoAuthentication);
-        var problem = isUnknown ? Errors.NotAuthenticated : permissions.Judge(session.User, command, request)?.Error;
+        var problem = isUnknown ? Errors.NotAuthenticated : permissions.Judge(session, command, request)?.Error;
 
         // A request that was sent ahead was accepted before the rights changed. If refused, the next one would be taken for it.
         if (problem is null || _group?.Decide(session, command, request).IsSentAhead == true)

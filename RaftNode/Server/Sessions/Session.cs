@@ -125,7 +125,7 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     public void SetUser(User user, bool isAuthenticated) =>
         (User, IsAuthenticated, MayDoAll) = (user, isAuthenticated, isAuthenticated && user.IsUnrestricted);
 
-    public bool MayReadAllKeys(Command command, in RespRequest request) => MayDoAll || User.MayReadAllKeys(command, request);
+    public bool MayReadAllKeys(Command command, in RespRequest request) => MayDoAll || User.MayReadAllKeys(command, request, Database);
 
     /// <summary>The name of the command that it sent last, whether that was executed or refused.</summary>
     public string LastCommand { get; set; } = NoCommand;

@@ -1,3 +1,5 @@
+using System.Buffers.Text;
+using System.Text;
 using RaftNode.Commands;
 using RedisLib.Resp;
 
@@ -38,8 +40,16 @@ internal sealed class Transaction
     /// <summary>The flags of all queued commands together.</summary>
     public CommandFlags Flags { get; private set; }
 
+    /// <summary>The database of the last queued SELECT, or null if there is none.</summary>
+    public int? SelectedDatabase { get; private set; }
+
     public void Queue(in RespRequest request, CommandFlags flags)
     {
+        if (request.Count == 2 && Ascii.EqualsIgnoreCase(request[0], "SELECT"u8) && Utf8Parser.TryParse(request[1], out int number, out _))
+        {
+            SelectedDatabase = number;
+        }
+
         Flags |= flags;
         _lacking |= Allowances & ~flags;
         _requests.Add(request.Copy());

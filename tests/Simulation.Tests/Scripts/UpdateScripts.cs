@@ -51,4 +51,20 @@ public sealed class UpdateScripts
 
         Assert.EndsWith(UpdateFirst, script.Ask(script.Leader, request.Split(' ')), StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("db=0")]
+    [InlineData("(resetdbs +ping)")]
+    [InlineData("+@json")]
+    public void A_user_rule_that_the_third_release_cannot_parse_is_rejected_until_the_update(string rule)
+    {
+        var tuning = new Tuning { OldestVersion = ProtocolVersions.Users };
+        using var script = new ScriptedLife(founders: 3, tuning);
+        Assert.Equal("+OK", script.Ask(script.Leader, "ACL", "SETUSER", "orders", "alldbs", "+@read", "-hgetdel", "+json.get"));
+        Assert.EndsWith(UpdateFirst, script.Ask(script.Leader, "ACL", "SETUSER", "orders", rule), StringComparison.Ordinal);
+
+        tuning.OldestVersion = ProtocolVersions.Newest;
+        script.Run(milliseconds: 200);
+        Assert.Equal("+OK", script.Ask(script.Leader, "ACL", "SETUSER", "orders", rule));
+    }
 }

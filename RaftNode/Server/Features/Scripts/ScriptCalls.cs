@@ -102,7 +102,7 @@ internal sealed class ScriptCalls(ServerContext server, ScriptSettings settings)
             throw new LuaException(RedisLibrary.Error("Invalid command passed to redis.acl_check_cmd()"));
         }
 
-        return server.Permissions.Judge(_session.User, command, _request.Request) is null;
+        return server.Permissions.Judge(_session, command, _request.Request) is null;
     }
 
     /// <summary>Makes a request of arguments, if they are strings and numbers.</summary>

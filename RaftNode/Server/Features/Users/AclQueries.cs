@@ -66,7 +66,7 @@ internal sealed class AclQueries(ServerContext server)
             return;
         }
 
-        reply.WriteMapHeader(6);
+        reply.WriteMapHeader(3 + FieldCountOf(user.Selectors[0]));
         Write(reply, "flags");
         reply.WriteSetHeader(user.Flags.Length);
         Write(reply, user.Flags);
@@ -77,7 +77,7 @@ internal sealed class AclQueries(ServerContext server)
         reply.WriteArrayHeader(user.Selectors.Length - 1);
         foreach (var selector in user.Selectors.Skip(1))
         {
-            reply.WriteMapHeader(3);
+            reply.WriteMapHeader(FieldCountOf(selector));
             WriteFields(reply, selector);
         }
     }
@@ -97,10 +97,11 @@ internal sealed class AclQueries(ServerContext server)
         {
             context.Fail(Errors.WrongArity(command.Name));
         }
-        else if (server.Permissions.Judge(user, command, request) is { } denial)
+        else if (server.Permissions.Judge(user, command, request, context.Client.Database) is { } denial)
         {
             var (verb, name) = (denial.Right == Right.Command ? "run" : "access", AclText.Decode(denial.ObjectIn(request)));
-            Write(context.Reply, $"This user has no permissions to {verb} the '{name}' {denial.Reason}");
+            var denied = denial is { Right: Right.Database, Position: 0 } ? $"the database of '{name}'" : $"the '{name}' {denial.Reason}";
+            Write(context.Reply, $"This user has no permissions to {verb} {denied}");
         }
         else
         {
@@ -141,8 +142,17 @@ internal sealed class AclQueries(ServerContext server)
     private UserChanges VisibleChanges(CommandContext context) =>
         server.Users.Log?.HasPendingChange((Session)context.Client) == true ? server.Users.Latest : server.Users.OfGroup;
 
-    private static void WriteFields(RespWriter reply, Selector selector) =>
+    private static int FieldCountOf(Selector selector) => selector.Databases is null ? 3 : 4;
+
+    /// <summary>Redis has no <c>databases</c> field, so it appears only where Valkey's rules limit them.</summary>
+    private static void WriteFields(RespWriter reply, Selector selector)
+    {
         Write(reply, "commands", selector.Commands.ToString(), "keys", selector.KeyRules, "channels", selector.ChannelRules);
+        if (selector.Databases is { } databases)
+        {
+            Write(reply, "databases", databases == DatabaseRule.None ? "" : $"{databases}");
+        }
+    }
 
     private static void WriteArray(RespWriter reply, string[] texts)
     {

@@ -39,7 +39,8 @@ internal sealed class GroupUserCommands(ServerContext server, GroupView group, G
                     : change),
         ];
         var next = users.Executed.With(stored);
-        if (IsAllowed(context, next))
+        var needsUpgrade = Array.Exists(stored, change => change.User is { NeedsUpgradedGroup: true });
+        if (IsAllowed(context, next) && (!needsUpgrade || context.RequireUpgradedGroup()))
         {
             AddRecord(context, "KEEP"u8, string.Join('\n', stored.Select(change => change.Line)));
             users.Propose(next, NamesOf(stored), (Session)context.Client);
