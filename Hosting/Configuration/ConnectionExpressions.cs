@@ -84,7 +84,7 @@ internal static class ConnectionExpressions
 
         yield return new("Endpoints", Endpoints(servers));
         yield return new("Mode", ReferenceExpression.Create($"{ModeNames.Of(topology.Mode)}"));
-        if (topology.ServiceName is { } serviceName)
+        if (topology.DiscoveryName is { } serviceName)
         {
             yield return new("ServiceName", ReferenceExpression.Create($"{serviceName}"));
         }

@@ -15,6 +15,10 @@ internal sealed record NodeUser(string Name, string Rules, string Password)
     public const string ClientRules = "+ping +echo +role +info +command +readonly +readwrite +asking +cluster|slots +cluster|nodes "
         + "+cluster|shards +cluster|info +client|setname +client|id +client|tracking +client|caching";
 
+    /// <summary>The read-only SENTINEL subcommands with which clients find the primary and its replicas.</summary>
+    public const string SentinelQueries =
+        "+sentinel|get-master-addr-by-name +sentinel|master +sentinel|masters +sentinel|replicas +sentinel|slaves +sentinel|sentinels";
+
     public void AddTo(ConfigurationText text, string rules) =>
         text.Add("user", $"{Name} on {ConfigurationText.Quote($">{Password}")} {rules}");
 

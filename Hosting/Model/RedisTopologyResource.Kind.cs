@@ -64,6 +64,9 @@ public abstract partial class RedisTopologyResource
     /// <summary>Whether the nodes write every change to disk before they reply, and take snapshots without being configured to.</summary>
     internal virtual bool PersistsEveryWrite => false;
 
+    /// <summary>The name by which Sentinel clients find the primary, or null if the topology doesn't serve such clients.</summary>
+    internal virtual string? DiscoveryName => ServiceName;
+
     /// <summary>The command that a node needs before it serves clients of the relay, or null.</summary>
     internal virtual RedisCommand? RelayPreparation => null;
 

@@ -29,6 +29,12 @@ internal sealed class GroupSettings
     /// <summary><c>raft.secret</c>: members prove that they know it. If it is empty, any process can pose as a member.</summary>
     public string Secret { get; set; } = "";
 
+    /// <summary>
+    /// <c>cluster-service-name</c>: the name under which SENTINEL MASTERS lists the leader besides <c>mymaster</c>. An AppHost sets it for
+    /// any image, so it has the <c>cluster-</c> prefix that older versions ignore. They fail to start on an unknown <c>raft.</c> setting.
+    /// </summary>
+    public string ServiceName { get; set; } = "";
+
     /// <summary>The folder of log and snapshots, in the server's own (<c>raft.folder</c>).</summary>
     public string FolderName { get; set; } = "raft";
 

@@ -7,14 +7,25 @@ namespace RedisTopologies.Hosting.Topologies.Raft;
 /// </summary>
 internal static class RaftConfiguration
 {
-    public static void AddTo(ConfigurationText text, NodeConfiguration node)
+    /// <summary>The permissions that RedisLib and Sentinel clients need to find the leader.</summary>
+    public const string ClientRules = $"{NodeUser.ClientRules} +raft.info +raft.cache {NodeUser.SentinelQueries} {SentinelEvents}";
+
+    /// <summary>
+    /// A selector for the failover events that Sentinel clients subscribe to. It doesn't extend the user's access to other channels.
+    /// node-redis subscribes by pattern, and a pattern has to match a rule literally.
+    /// </summary>
+    private const string SentinelEvents = "(+subscribe +unsubscribe +psubscribe +punsubscribe resetchannels &+switch-master &+slave "
+        + "&+sentinel &+slave-reconf-done &+replica-reconf-done &switch-master &[-+]sdown &[-+]odown)";
+
+    public static void AddTo(ConfigurationText text, NodeConfiguration node, string serviceName)
     {
         // The group keeps this address, so it stays when TLS comes on beside it. Each client is told the port of its own kind.
         var clientPort = node.Address.ClearPort == 0 ? node.Address.Port : node.Address.ClearPort;
         text.Add("raft.enabled", "yes")
             .Add("raft.port", node.Address.BusPort)
             .Add("raft.addr", $"{node.AnnouncedHost}:{node.Address.BusPort}")
-            .Add("raft.client-addr", $"{node.AnnouncedHost}:{clientPort}");
+            .Add("raft.client-addr", $"{node.AnnouncedHost}:{clientPort}")
+            .AddText("cluster-service-name", serviceName);
         if (node.Departures > 0)
         {
             text.Add("raft.folder", $"raft-{node.Departures + 1}");

@@ -38,6 +38,9 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
 
     internal override string BusEndpointName => "raft";
 
+    /// <summary>The connection string omits it: with <c>serviceName</c>, StackExchange.Redis would switch to Sentinel mode.</summary>
+    internal override string DiscoveryName => Name;
+
     internal override string LagUnit => "{entry}";
 
     internal override ParameterResource? PeerSecret => SecretParameter;
@@ -63,8 +66,8 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
             + "log and save snapshots by themselves. Leave it out.";
 
     internal override string ConfigurationOf(IRedisNodeResource node, NodeConfiguration configuration) =>
-        (configuration with { ClientRules = $"{NodeUser.ClientRules} +raft.info +raft.cache" })
-            .Server(text => RaftConfiguration.AddTo(text, configuration));
+        (configuration with { ClientRules = RaftConfiguration.ClientRules })
+            .Server(text => RaftConfiguration.AddTo(text, configuration, DiscoveryName));
 
     internal override NodeScript ScriptOf(IRedisNodeResource node) => new("raft.sh");
 

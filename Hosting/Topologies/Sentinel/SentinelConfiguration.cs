@@ -11,8 +11,7 @@ internal static class SentinelConfiguration
 {
     /// <summary>Clients sign in to sentinels as they do to servers. They may ask and listen there, and change nothing.</summary>
     private const string UserRules = "&* +ping +role +info +subscribe +psubscribe +unsubscribe +punsubscribe +client|setname +client|id "
-        + "+sentinel|get-master-addr-by-name +sentinel|master +sentinel|masters +sentinel|replicas +sentinel|slaves +sentinel|sentinels "
-        + "+sentinel|myid +sentinel|ckquorum";
+        + $"{NodeUser.SentinelQueries} +sentinel|myid +sentinel|ckquorum";
 
     public static string Of(NodeConfiguration node)
     {

@@ -117,6 +117,7 @@ public sealed class NodeConfigurationTests
         raft.port 20002
         raft.addr 127.0.0.1:20002
         raft.client-addr 127.0.0.1:20001
+        cluster-service-name cache
         raft.secret known-to-members
         enable-debug-command local
         raft.election-timeout 600

@@ -27,6 +27,7 @@ internal static class GroupSettingRows
     /// <summary>The settings that only the start can set.</summary>
     private static IEnumerable<Setting> FixedOf(GroupSettings settings) =>
     [
+        Setting.Text("cluster-service-name", () => settings.ServiceName, value => settings.ServiceName = ServiceName(value)),
         Setting.Text("raft.addr", () => settings.Address, value => settings.Address = Address(value)),
         Setting.Text("raft.client-addr", () => settings.ClientAddress, value => settings.ClientAddress = Address(value)),
         Milliseconds(
@@ -47,6 +48,11 @@ internal static class GroupSettingRows
     private static string Address(string value) => value.Length == 0 || HostAndPort.Parse(value) is not null
         ? value
         : throw new SettingException("argument must be host:port");
+
+    /// <summary>Sentinel events separate their fields with spaces.</summary>
+    private static string ServiceName(string value) => value.All(character => character is > ' ' and <= '~')
+        ? value
+        : throw new SettingException("argument must consist of printable ASCII characters without spaces");
 
     private static string Name(string value) => value.Length > 0 && Path.GetFileName(value) == value
         ? value

@@ -57,7 +57,7 @@ internal sealed class SentinelCommands(GroupView group, SentinelEvents events)
     }
 
     private void Masters(CommandContext context) =>
-        context.Reply.Write(group.Master is { } master ? List(MasterOf(master, SentinelEvents.UsualName)) : List());
+        context.Reply.Write(group.Master is { } master ? List(events.ListedNames.Select(name => MasterOf(master, name))) : List());
 
     private void Replicas(CommandContext context) => context.Reply.Write(List(group.Replicas.Select(ReplicaOf)));
 

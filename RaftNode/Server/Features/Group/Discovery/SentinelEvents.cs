@@ -1,4 +1,5 @@
 using System.Text;
+using RaftNode.Consensus;
 using RaftNode.Raft.Membership;
 using RaftNode.Server.Sessions;
 
@@ -11,7 +12,7 @@ namespace RaftNode.Server.Features.Group.Discovery;
 internal sealed class SentinelEvents(GroupView group, ServerContext server)
 {
     /// <summary>The default name in clients and in sentinel.conf.</summary>
-    public const string UsualName = "mymaster";
+    private const string UsualName = "mymaster";
 
     /// <summary>
     /// A message here makes StackExchange.Redis look for the master again. Its writes would fail until it is disconnected otherwise.
@@ -24,8 +25,11 @@ internal sealed class SentinelEvents(GroupView group, ServerContext server)
     private const int MaxNames = 16;
     private const int MaxNameBytes = 256;
 
-    private readonly HashSet<string> _names = new(StringComparer.Ordinal) { UsualName };
+    private readonly HashSet<string> _names = new(ListedNamesOf(server.Configuration.Group), StringComparer.Ordinal);
     private Member? _master;
+
+    /// <summary>The names in SENTINEL MASTERS. Some clients, such as redis-py, look for theirs in that list.</summary>
+    public IEnumerable<string> ListedNames => ListedNamesOf(server.Configuration.Group);
 
     /// <summary>Remembers and returns a client's name for the group. The client ignores events with another name.</summary>
     public string RememberName(ReadOnlySpan<byte> name)
@@ -57,6 +61,9 @@ internal sealed class SentinelEvents(GroupView group, ServerContext server)
             PublishSwitch(name, former!, master, isEncrypted: true);
         }
     }
+
+    private static string[] ListedNamesOf(GroupSettings settings) =>
+        settings.ServiceName is "" or UsualName ? [UsualName] : [settings.ServiceName, UsualName];
 
     /// <summary>Publishes to the subscribers with TLS, or to those without, with the ports of their kind.</summary>
     private void PublishSwitch(string name, Member former, Member master, bool isEncrypted)

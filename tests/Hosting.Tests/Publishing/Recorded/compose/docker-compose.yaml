@@ -217,7 +217,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "39ef16bf"
+      redis-topologies.script: df590f10
     stop_grace_period: "40s"
     restart: unless-stopped
   group-2:
@@ -276,6 +276,7 @@ services:
       GROUP_URI: redis://:${GROUP_PASSWORD:?set it in .env}@group-1:6379
       GROUP_ENDPOINTS: group-1:6379,group-2:6379,group-3:6379
       GROUP_MODE: raft
+      GROUP_SERVICENAME: group
       ConnectionStrings__existing: ${EXISTING_CONNECTIONSTRING:?set it in .env}
     ports:
       - "5180:5180"

@@ -158,6 +158,8 @@ spec:
               value: group-1:6379,group-2:6379,group-3:6379
             - name: GROUP_MODE
               value: raft
+            - name: GROUP_SERVICENAME
+              value: group
             - name: ConnectionStrings__existing
               valueFrom:
                 secretKeyRef:

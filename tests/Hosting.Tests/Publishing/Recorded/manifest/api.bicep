@@ -63,15 +63,15 @@ var secrets = [
   { name: 'value-24', value: 'group-1:6379,group-2:6379,group-3:6379,password=${group_password_value}' }
   { name: 'value-27', value: group_password_value }
   { name: 'value-28', value: 'redis://:${uriComponent(group_password_value)}@group-1:6379' }
-  { name: 'value-31', value: existing_connectionstring_value }
-  { name: 'value-32', value: single_redis::database.listKeys().primaryKey }
-  { name: 'value-33', value: 'rediss://:${uriComponent(single_redis::database.listKeys().primaryKey)}@${single_redis.properties.hostName}:10000' }
-  { name: 'value-34', value: pair_redis::database.listKeys().primaryKey }
-  { name: 'value-35', value: 'rediss://:${uriComponent(pair_redis::database.listKeys().primaryKey)}@${pair_redis.properties.hostName}:10000' }
-  { name: 'value-36', value: watched_redis::database.listKeys().primaryKey }
-  { name: 'value-37', value: 'rediss://:${uriComponent(watched_redis::database.listKeys().primaryKey)}@${watched_redis.properties.hostName}:10000' }
-  { name: 'value-38', value: cluster_redis::database.listKeys().primaryKey }
-  { name: 'value-39', value: 'rediss://:${uriComponent(cluster_redis::database.listKeys().primaryKey)}@${cluster_redis.properties.hostName}:10000' }
+  { name: 'value-32', value: existing_connectionstring_value }
+  { name: 'value-33', value: single_redis::database.listKeys().primaryKey }
+  { name: 'value-34', value: 'rediss://:${uriComponent(single_redis::database.listKeys().primaryKey)}@${single_redis.properties.hostName}:10000' }
+  { name: 'value-35', value: pair_redis::database.listKeys().primaryKey }
+  { name: 'value-36', value: 'rediss://:${uriComponent(pair_redis::database.listKeys().primaryKey)}@${pair_redis.properties.hostName}:10000' }
+  { name: 'value-37', value: watched_redis::database.listKeys().primaryKey }
+  { name: 'value-38', value: 'rediss://:${uriComponent(watched_redis::database.listKeys().primaryKey)}@${watched_redis.properties.hostName}:10000' }
+  { name: 'value-39', value: cluster_redis::database.listKeys().primaryKey }
+  { name: 'value-40', value: 'rediss://:${uriComponent(cluster_redis::database.listKeys().primaryKey)}@${cluster_redis.properties.hostName}:10000' }
 ]
 
 resource app 'Microsoft.App/containerApps@2025-10-02-preview' = {
@@ -131,15 +131,16 @@ resource app 'Microsoft.App/containerApps@2025-10-02-preview' = {
             { name: 'GROUP_URI', secretRef: 'value-28' }
             { name: 'GROUP_ENDPOINTS', value: 'group-1:6379,group-2:6379,group-3:6379' }
             { name: 'GROUP_MODE', value: 'raft' }
-            { name: 'ConnectionStrings__existing', secretRef: 'value-31' }
-            { name: 'SINGLE_PASSWORD', secretRef: 'value-32' }
-            { name: 'SINGLE_URI', secretRef: 'value-33' }
-            { name: 'PAIR_PASSWORD', secretRef: 'value-34' }
-            { name: 'PAIR_URI', secretRef: 'value-35' }
-            { name: 'WATCHED_PASSWORD', secretRef: 'value-36' }
-            { name: 'WATCHED_URI', secretRef: 'value-37' }
-            { name: 'CLUSTER_PASSWORD', secretRef: 'value-38' }
-            { name: 'CLUSTER_URI', secretRef: 'value-39' }
+            { name: 'GROUP_SERVICENAME', value: 'group' }
+            { name: 'ConnectionStrings__existing', secretRef: 'value-32' }
+            { name: 'SINGLE_PASSWORD', secretRef: 'value-33' }
+            { name: 'SINGLE_URI', secretRef: 'value-34' }
+            { name: 'PAIR_PASSWORD', secretRef: 'value-35' }
+            { name: 'PAIR_URI', secretRef: 'value-36' }
+            { name: 'WATCHED_PASSWORD', secretRef: 'value-37' }
+            { name: 'WATCHED_URI', secretRef: 'value-38' }
+            { name: 'CLUSTER_PASSWORD', secretRef: 'value-39' }
+            { name: 'CLUSTER_URI', secretRef: 'value-40' }
             { name: 'AZURE_CLIENT_ID', value: redisenvironment_outputs_managed_identity_client_id }
             { name: 'SECRETS_DIGEST', value: guid(redisenvironment_salt_value, string(secrets)) }
           ]

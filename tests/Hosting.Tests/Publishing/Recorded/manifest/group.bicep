@@ -182,6 +182,7 @@ raft.enabled yes
 raft.port 16379
 raft.addr $node:16379
 raft.client-addr $node:6379
+cluster-service-name group
 raft.secret "$peer_secret"
 END
 }

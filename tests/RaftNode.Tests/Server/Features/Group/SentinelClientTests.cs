@@ -23,6 +23,20 @@ public sealed class SentinelClientTests
         Assert.Equal(["message", "+switch-master", $"cache {change}"], subscriber.Receive().AsArray().Select(part => part.AsString()));
     }
 
+    [Theory]
+    [InlineData("orders", "orders mymaster")]
+    [InlineData("mymaster", "mymaster")]
+    public async Task Sentinel_masters_lists_the_leader_under_the_service_name_and_mymaster(string setting, string names)
+    {
+        await using var group = await InProcess.FormGroupAsync(1, "--cluster-service-name", setting);
+        var leader = await group.LeaderAsync();
+
+        var masters = (await RaftGroupServers.AskAsync(leader, "SENTINEL", "MASTERS")).AsArray().Select(one => one.AsMap()).ToArray();
+
+        Assert.Equal(names.Split(' '), masters.Select(master => master["name"].AsString()));
+        Assert.All(masters, master => Assert.Equal($"{leader.Endpoint.Port}", master["port"].AsString()));
+    }
+
     [Fact]
     public async Task A_client_that_goes_on_writing_to_the_former_leader_is_sent_away_and_one_that_has_come_to_a_follower_stays()
     {
