@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using RaftNode.Commands;
 using RaftNode.Raft.Membership;
+using RaftNode.Server.Sessions;
 using RaftNode.Store.Keys;
 using RaftNode.Store.Tables;
 using RedisLib.Slots;
@@ -128,12 +129,19 @@ internal sealed class ClusterCommands(GroupView group, IReadOnlyList<Keyspace> d
 
     private void KeySlot(CommandContext context) => context.Reply.WriteInteger(HashSlot.Of(context[2]));
 
+    /// <summary>Returns the only database of a cluster. A leader's keys may be uncommitted, so the reply is held like a read.</summary>
+    private Keyspace ReadDatabase(CommandContext context)
+    {
+        ((Session)context.Client).TellsOfData = true;
+        return databases[0];
+    }
+
     private void CountKeys(CommandContext context)
     {
         if (context.TryReadInteger(2, out var slot) && slot is >= 0 and < HashSlot.Count)
         {
             var count = 0L;
-            Blocks.ForEach(databases[0].Keys.Scan, block => count += HashSlot.Of(new Entry(block).Key) == slot ? 1 : 0);
+            Blocks.ForEach(ReadDatabase(context).Keys.Scan, block => count += HashSlot.Of(new Entry(block).Key) == slot ? 1 : 0);
             context.Reply.WriteInteger(count);
         }
         else if (!context.HasFailed)
@@ -156,7 +164,7 @@ internal sealed class ClusterCommands(GroupView group, IReadOnlyList<Keyspace> d
         }
 
         var keys = new List<byte[]>();
-        Blocks.ForEach(databases[0].Keys.Scan, block =>
+        Blocks.ForEach(ReadDatabase(context).Keys.Scan, block =>
         {
             var key = new Entry(block).Key;
             if (keys.Count < count && HashSlot.Of(key) == slot)
