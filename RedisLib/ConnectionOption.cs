@@ -99,5 +99,5 @@ internal static class ConnectionOption
     private static TimeSpan Milliseconds(string name, string value, string setting) =>
         Number(value) is > 0 and var milliseconds
             ? TimeSpan.FromMilliseconds(milliseconds)
-            : throw new RedisConfigurationException(setting, $"{name}: write a whole number of milliseconds above 0.");
+            : throw new RedisConfigurationException(setting, $"{name}: write a whole number of milliseconds above 0 and under a day.");
 }

@@ -32,10 +32,12 @@ public sealed record NearCacheOptions
             return new() { MaxEntries = (int)number, MaxBytes = long.MaxValue };
         }
 
-        return isNumber && BytesOf(text[digits..].TrimStart()) is { } unit && number <= long.MaxValue / unit
-            ? new() { MaxBytes = number * unit }
-            : throw new RedisConfigurationException(
-                setting, $"'{text}' is not a limit: write a number of entries (10000), a size in B, KB, MB or GB (64MB), or off.");
+        var unit = BytesOf(text[digits..].TrimStart());
+        return isNumber && unit is not null && number <= long.MaxValue / unit
+            ? new() { MaxBytes = number * unit.Value }
+            : throw new RedisConfigurationException(setting, digits > 0 && (digits == text.Length || unit is not null)
+                ? $"'{text}' is too large: write at most {int.MaxValue} entries, or a size that fits in memory (64MB)."
+                : $"'{text}' is not a limit: write a number of entries (10000), a size in B, KB, MB or GB (64MB), or off.");
     }
 
     /// <summary>A bare K or M is no unit: <c>10k</c> may mean entries as well as bytes.</summary>

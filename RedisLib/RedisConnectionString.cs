@@ -90,8 +90,7 @@ public static class RedisConnectionString
             ? endpoint
             : throw new RedisConfigurationException(
                 setting,
-                $"{shown ?? Quoted(text)} is not an endpoint: write host:port with a port from 1 to 65535, "
-                + $"such as localhost:{defaultPort}.");
+                $"{shown ?? Quoted(text)} is not an endpoint: {RedisEndpoint.AdviceFor(complete)}, such as localhost:{defaultPort}.");
     }
 
     /// <summary>

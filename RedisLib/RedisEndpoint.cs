@@ -18,6 +18,17 @@ public readonly record struct RedisEndpoint(string Host, int Port)
             ? path
             : null;
 
+    /// <summary>The reason why this isn't a valid address, as a phrase that follows the address in an error; otherwise null.</summary>
+    internal string? Problem => this switch
+    {
+        _ when string.IsNullOrWhiteSpace(Host) => "has an empty host: write host:port.",
+        { Port: >= 1 and <= 65535 } or { SocketPath: not null } => null,
+        { Port: 0, Host: ['!', .. var path] } => Path.IsPathRooted(path)
+            ? $"has a Unix socket path that is longer than {MaxSocketPathBytes} bytes: move the socket to a shorter path."
+            : "has a relative Unix socket path: write the full path after the !.",
+        _ => "has no valid port: write one from 1 to 65535.",
+    };
+
     /// <summary>An address that a server names. It is never a Unix socket: a server must not lead a client to local programs.</summary>
     internal static RedisEndpoint Announced(string host, int port) => new(host.TrimStart('!'), port);
 
@@ -25,7 +36,12 @@ public readonly record struct RedisEndpoint(string Host, int Port)
     /// <exception cref="FormatException">The text is not of that form, the host is empty, or the port is not 1 to 65,535.</exception>
     public static RedisEndpoint Parse(string text) => TryParse(text, out var endpoint)
         ? endpoint
-        : throw new FormatException($"'{text}' is not an endpoint: write host:port with a port from 1 to 65535, such as localhost:6379.");
+        : throw new FormatException($"'{text}' is not an endpoint: {AdviceFor(text)}, such as localhost:6379.");
+
+    /// <summary>Says how to correct a text that <see cref="TryParse"/> rejected. The advice doesn't quote the text.</summary>
+    internal static string AdviceFor(string? text) => text?.LastIndexOf(':') is > 0 and var colon && TryParse($"host{text[colon..]}", out _)
+        ? "its host must be a name without spaces or URL punctuation, an IPv4 address, or an IPv6 address in brackets"
+        : "write host:port with a port from 1 to 65535";
 
     /// <summary>Reads the same forms as <see cref="Parse"/>, and returns false instead of throwing.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out RedisEndpoint endpoint)

@@ -96,14 +96,7 @@ public sealed record RedisOptions
         ThrowUnless(Endpoints is { Count: > 0 }, "Redis:ConnectionString", mode.MissingEndpoints);
         foreach (var endpoint in Endpoints!)
         {
-            ThrowUnless(
-                !string.IsNullOrWhiteSpace(endpoint.Host),
-                "Redis:ConnectionString",
-                $"the endpoint '{endpoint}' has an empty host: write host:port.");
-            ThrowUnless(
-                endpoint is { Port: >= 1 and <= 65535 } or { SocketPath: not null },
-                "Redis:ConnectionString",
-                $"the endpoint '{endpoint}' has no valid port: write one from 1 to 65535.");
+            ThrowUnless(endpoint.Problem is null, "Redis:ConnectionString", $"the endpoint '{endpoint}' {endpoint.Problem}");
         }
 
         mode.Validate(this);
@@ -137,8 +130,11 @@ public sealed record RedisOptions
     /// <summary>The name, the mode and the endpoints; never a password.</summary>
     public override string ToString() => $"{Name} ({Mode}: {string.Join(", ", Endpoints)})";
 
-    internal static void RequirePositive(TimeSpan value, string setting) => ThrowUnless(
-        value > TimeSpan.Zero && value < TimeSpan.FromDays(1),
+    internal static void RequirePositive(TimeSpan value, string setting) => RequireTimeout(value.TotalMilliseconds, $"{value}", setting);
+
+    /// <summary>Rejects a timeout that is out of range. <paramref name="text"/> is the value as it was written.</summary>
+    internal static void RequireTimeout(double milliseconds, string text, string setting) => ThrowUnless(
+        milliseconds is > 0 and < TimeSpan.MillisecondsPerDay,
         setting,
-        $"'{value}' is not a time-out: write a time above zero and under a day, such as 00:00:00.500 or 500 (milliseconds).");
+        $"'{text}' is not a time-out: write a time above zero and under a day, such as 00:00:00.500 or 500 (milliseconds).");
 }

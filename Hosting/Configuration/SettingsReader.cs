@@ -67,7 +67,9 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
         {
             settings.Configuration.Add(line.Value is { } value && IsOneLine(value)
                 ? new(line.Key, value)
-                : throw Wrong(line.Path, "a setting of redis.conf is one line"));
+                : throw Wrong(line.Path, line.Value is null
+                    ? "a setting of redis.conf takes one string, not an array, an object or null"
+                    : "a setting of redis.conf is one line"));
         }
     }
 

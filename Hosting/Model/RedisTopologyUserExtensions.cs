@@ -55,7 +55,7 @@ public static class RedisTopologyUserExtensions
 
     private static string? ProblemOf(string name, string[] rules, List<TopologyUser> others) =>
         !name.Split('-', '_').All(part => part.Length > 0 && part.All(char.IsAsciiLetterOrDigit))
-            ? "write a name of letters and digits, with single hyphens or underscores between them"
+            ? "write a name of ASCII letters and digits, with single hyphens or underscores between them"
         : name == "default" ? "the nodes and the AppHost sign in as this user; choose another name"
         : others.Find(other => InParameter(other.Name) == InParameter(name)) is { } same
             ? $"there is the user '{same.Name}' already; choose another name"

@@ -24,7 +24,7 @@ public sealed record NodeConnectionOptions
     /// <summary>The encryption of the connection, or null for none.</summary>
     public RedisTls? Tls { get; init; }
 
-    /// <summary>The name that CLIENT LIST shows, or null for none. No blanks or line breaks.</summary>
+    /// <summary>The name that CLIENT LIST shows, or null for none. Only printable ASCII characters without spaces are allowed.</summary>
     public string? ClientName { get; init; }
 
     /// <summary>The time that connecting and the handshake may take together, each time.</summary>
@@ -92,11 +92,7 @@ public sealed record NodeConnectionOptions
 
     internal void Validate()
     {
-        Require(!string.IsNullOrWhiteSpace(Endpoint.Host), nameof(Endpoint), "the host is empty");
-        Require(
-            Endpoint is { Port: >= 1 and <= 65535 } or { SocketPath: not null },
-            nameof(Endpoint),
-            $"{Endpoint.Port} is no port: write 1 to 65535");
+        Require(Endpoint.Problem is null, nameof(Endpoint), $"'{Endpoint}' {Endpoint.Problem}");
         Require(ConnectTimeout > TimeSpan.Zero, nameof(ConnectTimeout), "write a time longer than zero");
         Require(CommandTimeout > TimeSpan.Zero, nameof(CommandTimeout), "write a time longer than zero");
         Require(TransferTimeout > TimeSpan.Zero, nameof(TransferTimeout), "write a time longer than zero");
@@ -106,10 +102,18 @@ public sealed record NodeConnectionOptions
             nameof(MaxPendingCommands),
             $"write 1 to {HighestMaxPendingCommands}");
         Require(User is null || Password is not null, nameof(Password), "a user needs a password");
-        Require(
-            ClientName is null || !ClientName.AsSpan().ContainsAnyExceptInRange('!', '~'),
-            nameof(ClientName),
-            "blanks and line breaks are not allowed");
+        if (ClientName.AsSpan().IndexOfAnyExceptInRange('!', '~') is >= 0 and var index)
+        {
+            var found = ClientName![index] switch
+            {
+                ' ' => "a space",
+                '\r' or '\n' => "a line break",
+                < ' ' or '\x7f' => "a control character",
+                _ => "a non-ASCII character",
+            };
+            throw new RedisConfigurationException(
+                nameof(ClientName), $"the name has {found} at position {index + 1}. Redis allows only the ASCII characters from ! to ~.");
+        }
     }
 
     private static void Require(bool isMet, string setting, string problem)
