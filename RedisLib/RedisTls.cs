@@ -1,8 +1,7 @@
-using System.Buffers.Text;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
+using RedisLib.CertificateFiles;
 
 namespace RedisLib;
 
@@ -13,25 +12,30 @@ namespace RedisLib;
 /// </summary>
 public sealed record RedisTls
 {
+    private const string CertificateSetting = "Redis:TlsCertificateFile";
+
     /// <summary>
     /// The name that the certificates of the servers must have; null for the one that is connected to. Servers that are known by an address
     /// alone are checked for the name that all configured endpoints share, if they share one.
     /// </summary>
     public string? Host { get; init; }
 
-    /// <summary>A PEM file with the certificates of the authorities that are trusted instead of the machine's; null for those.</summary>
+    /// <summary>A PEM, DER or PKCS #7 file with the CA certificates to trust, or null to use the machine's trust store.</summary>
     public string? AuthorityFile { get; init; }
 
-    /// <summary>The content of such a file, as it is or in Base64. It counts where there is no <see cref="AuthorityFile"/>.</summary>
+    /// <summary>The content of a CA file, as PEM or in Base64. It is used if <see cref="AuthorityFile"/> is null.</summary>
     public string? Authority { get; init; }
 
     /// <summary>
-    /// A PEM file with the certificate of this client, and of intermediate authorities after it; null where the servers ask for none.
+    /// A PEM, DER or PFX file with the client certificate and any intermediate certificates, or null if the servers don't require one.
     /// </summary>
     public string? CertificateFile { get; init; }
 
-    /// <summary>The PEM file with the key of <see cref="CertificateFile"/>; null when that file has the key too.</summary>
+    /// <summary>A PEM, DER or PFX file with the client's private key, or null if <see cref="CertificateFile"/> contains the key.</summary>
     public string? KeyFile { get; init; }
+
+    /// <summary>The password of an encrypted private key or a PFX file, or null if there is none.</summary>
+    public string? KeyPassword { get; init; }
 
     /// <summary>Whether the authorities are asked if a certificate was revoked, which takes a connection to them.</summary>
     public bool ChecksRevocation { get; init; }
@@ -43,6 +47,7 @@ public sealed record RedisTls
     public Func<string, SslClientAuthenticationOptions>? CreateOptions { get; init; }
 
     /// <summary>The policy that trusts the configured authorities alone, or null where the machine's are trusted.</summary>
+    /// <exception cref="CryptographicException">The CA certificates can't be read.</exception>
     public X509ChainPolicy? CreateChainPolicy()
     {
         if (AuthorityFile is null && Authority is null)
@@ -59,6 +64,34 @@ public sealed record RedisTls
         return policy;
     }
 
+    /// <summary>Loads the client certificate with its key and chain, or returns null if <see cref="CertificateFile"/> is null.</summary>
+    /// <exception cref="CryptographicException">A file is unusable, or <see cref="KeyPassword"/> is wrong.</exception>
+    public SslStreamCertificateContext? CreateCertificateContext()
+    {
+        if (CertificateFile is null)
+        {
+            return null;
+        }
+
+        var password = new KeyPassword("Redis:TlsKeyPassword", KeyPassword ?? "");
+        var file = TlsFile.Read(CertificateSetting, CertificateFile);
+        var certificates = CertificateReader.Read(file, password).ConvertAll(entry => entry.Certificate);
+        using var leaf = certificates[0];
+        var certificate = PrivateKeyReader.Attach(leaf, file, KeyFile is null ? file : TlsFile.Read("Redis:TlsKeyFile", KeyFile), password);
+        if (OperatingSystem.IsWindows())
+        {
+            // Windows can't use a key that exists only in memory. Importing it from PKCS #12 puts it into the key store.
+            using var inMemory = certificate;
+            certificate = X509CertificateLoader.LoadPkcs12(inMemory.Export(X509ContentType.Pkcs12), password: null);
+        }
+
+        return SslStreamCertificateContext.Create(certificate, [.. certificates.Skip(1)], offline: true);
+    }
+
+    /// <summary>Returns the host and the paths of the files, never the password.</summary>
+    public override string ToString() =>
+        $"RedisTls {{ Host = {Host}, AuthorityFile = {AuthorityFile}, CertificateFile = {CertificateFile}, KeyFile = {KeyFile} }}";
+
     /// <summary>Returns the options for one server of a topology.</summary>
     internal RedisTls For(RedisEndpoint endpoint, IReadOnlyList<RedisEndpoint> configured)
     {
@@ -66,64 +99,35 @@ public sealed record RedisTls
         return Host is null && IsAddress(endpoint.Host) && names is [var name] && !IsAddress(name) ? this with { Host = name } : this;
     }
 
-    /// <summary>The certificates of <see cref="AuthorityFile"/> or <see cref="Authority"/>.</summary>
-    internal X509Certificate2Collection Authorities()
-    {
-        var authorities = new X509Certificate2Collection();
-        authorities.ImportFromPem(AuthorityFile is null ? Decode(Authority!) : File.ReadAllText(AuthorityFile));
-        return authorities;
-    }
-
-    /// <summary>The certificate of <see cref="CertificateFile"/> with its key.</summary>
-    internal X509Certificate2 Certificate()
-    {
-        var certificate = X509Certificate2.CreateFromPemFile(CertificateFile!, KeyFile);
-        if (!OperatingSystem.IsWindows())
-        {
-            return certificate;
-        }
-
-        // Windows speaks TLS only with keys that went through its own store of keys.
-        using (certificate)
-        {
-            return X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), password: null);
-        }
-    }
-
-    /// <summary>Refuses files that cannot be used, before any call waits for a connection.</summary>
-    /// <exception cref="RedisConfigurationException">One is missing or holds something else.</exception>
+    /// <summary>Rejects unusable files before any call waits for a connection.</summary>
+    /// <exception cref="RedisConfigurationException">A file is missing or invalid.</exception>
     internal void Validate()
-    {
-        Try("Redis:TlsAuthorityFile", AuthorityFile, () =>
-        {
-            var authorities = Authorities();
-            RedisConfigurationException.ThrowUnless(
-                authorities.Count > 0,
-                "Redis:TlsAuthorityFile",
-                $"'{AuthorityFile}' has no certificate in PEM form (-----BEGIN CERTIFICATE-----).");
-        });
-        Try("Redis:TlsAuthority", Authority is null ? null : "TlsAuthority", () => RedisConfigurationException.ThrowUnless(
-            Authorities().Count > 0, "Redis:TlsAuthority", "it has no certificate: write the content of a PEM file, or that in Base64."));
-        Try("Redis:TlsCertificateFile", CertificateFile, () => Certificate().Dispose());
-    }
-
-    private static void Try(string setting, string? file, Action read)
     {
         try
         {
-            if (file is not null)
-            {
-                read();
-            }
+            _ = CreateChainPolicy();
+            CreateCertificateContext()?.TargetCertificate.Dispose();
         }
-        catch (Exception exception)
-            when (exception is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
+        catch (TlsFileException exception)
         {
-            throw new RedisConfigurationException(setting, $"'{file}' cannot be used: {exception.Message}");
+            throw new RedisConfigurationException(exception.Setting, $"{exception.Problem.TrimEnd('.')}.");
+        }
+        catch (CryptographicException exception)
+        {
+            throw new RedisConfigurationException(CertificateSetting, $"{CertificateFile} cannot be used: {exception.Message}");
         }
     }
 
-    private static string Decode(string text) => Base64.IsValid(text) ? Encoding.UTF8.GetString(Convert.FromBase64String(text)) : text;
+    private X509Certificate2[] Authorities()
+    {
+        var file = AuthorityFile is null
+            ? TlsFile.FromValue("Redis:TlsAuthority", Authority!)
+            : TlsFile.Read("Redis:TlsAuthorityFile", AuthorityFile);
+        var trusted = CertificateReader.Read(file, skipsDamaged: true).FindAll(entry => entry.TrustsServers);
+        return trusted.Count > 0
+            ? [.. trusted.Select(entry => entry.Certificate)]
+            : throw file.Problem("has only certificates whose trust settings exclude TLS servers");
+    }
 
     private static bool IsAddress(string host) => System.Net.IPAddress.TryParse(host, out _);
 }

@@ -111,20 +111,27 @@ internal static class StackExchangeExtensions
     {
         client.SslHost = tls.Host;
         client.CheckCertificateRevocation = tls.ChecksRevocation;
-        if (tls.AuthorityFile is { } authority)
+        if (tls.AuthorityFile is not null && tls.CreateChainPolicy()!.CustomTrustStore is [var authority])
         {
             client.TrustIssuer(authority);
         }
-        else if (tls.Authority is not null)
+        else if (tls.AuthorityFile is not null || tls.Authority is not null)
         {
-            // TrustIssuer takes one authority, and there are two while one replaces the other.
+            // TrustIssuer takes one CA, and a bundle has several. Like TrustIssuer, a file adds to the machine's trust store.
             client.CertificateValidation += (_, certificate, sent, errors) =>
-                (errors & ~SslPolicyErrors.RemoteCertificateChainErrors) == SslPolicyErrors.None && IsTrusted(tls, certificate, sent);
+                (errors == SslPolicyErrors.None && tls.AuthorityFile is not null)
+                || ((errors & ~SslPolicyErrors.RemoteCertificateChainErrors) == SslPolicyErrors.None && IsTrusted(tls, certificate, sent));
         }
 
-        if (tls.CertificateFile is { } certificate)
+        if (tls.CertificateFile is not null)
         {
-            client.SetUserPemCertificate(certificate, tls.KeyFile);
+            client.SslClientAuthenticationOptions = host => new()
+            {
+                TargetHost = host,
+                ClientCertificateContext = tls.CreateCertificateContext(),
+                EnabledSslProtocols = client.SslProtocols ?? default,
+                CertificateRevocationCheckMode = tls.ChecksRevocation ? X509RevocationMode.Online : X509RevocationMode.NoCheck,
+            };
         }
     }
 

@@ -13,4 +13,7 @@ internal static partial class TlsLog
 
     [LoggerMessage(552, LogLevel.Warning, "TLS keeps its former settings and certificates: {Problem}")]
     public static partial void CertificatesNotLoaded(this ILogger log, string problem);
+
+    [LoggerMessage(553, LogLevel.Warning, "TLS ignores a CA certificate: {Problem}")]
+    public static partial void AuthoritySkipped(this ILogger log, string problem);
 }

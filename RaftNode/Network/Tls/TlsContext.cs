@@ -6,6 +6,7 @@ using RaftNode.Network.Tls.Engines;
 using RaftNode.Network.Tls.Engines.OpenSsl;
 using RaftNode.Network.Tls.Engines.Portable;
 using RaftNode.Network.Tls.Files;
+using RedisLib.CertificateFiles;
 
 namespace RaftNode.Network.Tls;
 
@@ -24,8 +25,9 @@ internal sealed class TlsContext
             Credentials = new TlsCredentials(files, now);
             if (Platform.UsesLinuxCalls && LibSsl.IsInstalled)
             {
-                var accepting = new OpenSslContext(Credentials, Credentials.Server);
-                _openSsl = (accepting, files.Client is null ? accepting : new OpenSslContext(Credentials, Credentials.Client));
+                var accepting = new OpenSslContext(Credentials, Credentials.Server, Credentials.ClientAuthorities);
+                var isSame = files.Client is null && Credentials.ServerAuthorities.SequenceEqual(Credentials.ClientAuthorities);
+                _openSsl = (accepting, isSame ? accepting : new(Credentials, Credentials.Client, Credentials.ServerAuthorities));
             }
             else
             {
@@ -35,7 +37,8 @@ internal sealed class TlsContext
         }
         catch (Exception problem) when (problem is CryptographicException or NotSupportedException)
         {
-            throw files.Server.Certificate.Problem($"is not usable on this system: {problem.Message}");
+            var cause = problem as TlsFileException ?? files.Server.Certificate.Problem($"is not usable on this system: {problem.Message}");
+            throw new TlsException(cause.Message);
         }
     }
 

@@ -7,6 +7,10 @@ namespace RedisLib.Connections.Tls;
 /// <summary>Says why a server's certificate was refused, and what to do.</summary>
 internal static class CertificateProblem
 {
+    /// <summary>The chain errors that trusting a different CA can fix. Others, such as revocation or a wrong key usage, remain.</summary>
+    private const X509ChainStatusFlags Untrusted =
+        X509ChainStatusFlags.UntrustedRoot | X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.NotSignatureValid;
+
     /// <summary>The reason, or null when the certificate is good.</summary>
     public static string? Of(X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors, string target)
     {
@@ -20,7 +24,8 @@ internal static class CertificateProblem
             return "the server showed no certificate";
         }
 
-        if (chain?.ChainStatus.Any(status => status.Status.HasFlag(X509ChainStatusFlags.NotTimeValid)) == true)
+        var flags = (chain?.ChainStatus ?? []).Aggregate(X509ChainStatusFlags.NoError, (all, status) => all | status.Status);
+        if (flags.HasFlag(X509ChainStatusFlags.NotTimeValid))
         {
             return string.Create(CultureInfo.InvariantCulture,
                 $"the server's certificate or its authority's is not valid now: the server's is from "
@@ -35,8 +40,10 @@ internal static class CertificateProblem
 
         var reasons =
             string.Join(", ", chain?.ChainStatus.Select(status => status.StatusInformation.Trim()).Distinct(StringComparer.Ordinal) ?? []);
-        return $"the server's certificate is of an authority that is not trusted ({reasons}): "
-            + "set Redis:TlsAuthorityFile to the authority's certificate";
+        return flags == X509ChainStatusFlags.NoError || (flags & Untrusted) != X509ChainStatusFlags.NoError
+            ? $"the server's certificate is of an authority that is not trusted ({reasons}): "
+                + "set Redis:TlsAuthorityFile to the authority's certificate"
+            : $"the server's certificate failed validation: {reasons}";
     }
 
     private static string Names(X509Certificate2 certificate)

@@ -84,11 +84,10 @@ internal sealed class TlsChannel : IDisposable
     public void Dispose() => _stream.Dispose();
 
     private static SslClientAuthenticationOptions OptionsOf(
-        RedisTls tls, string target, Action<X509Certificate?, X509Chain?, SslPolicyErrors> note)
-    {
-        var options = new SslClientAuthenticationOptions
+        RedisTls tls, string target, Action<X509Certificate?, X509Chain?, SslPolicyErrors> note) => new()
         {
             TargetHost = target,
+            ClientCertificateContext = tls.CreateCertificateContext(),
             CertificateChainPolicy = tls.CreateChainPolicy(),
             CertificateRevocationCheckMode = tls.ChecksRevocation ? X509RevocationMode.Online : X509RevocationMode.NoCheck,
             RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
@@ -97,13 +96,4 @@ internal sealed class TlsChannel : IDisposable
                 return errors == SslPolicyErrors.None;
             },
         };
-        if (tls.CertificateFile is not null)
-        {
-            var others = new X509Certificate2Collection();
-            others.ImportFromPemFile(tls.CertificateFile);
-            options.ClientCertificateContext = SslStreamCertificateContext.Create(tls.Certificate(), others, offline: true);
-        }
-
-        return options;
-    }
 }

@@ -101,6 +101,40 @@ public sealed class EncryptionTests : IDisposable
     }
 
     [Fact]
+    public async Task A_client_with_a_pfx_file_connects_through_a_router_that_requires_sni()
+    {
+        var (file, keyFile) = _certificates.Issue("named", "localhost");
+        var pfx = Path.ChangeExtension(file, "pfx");
+        await Tool.RunAsync("openssl", ["pkcs12", "-export", "-in", file, "-inkey", keyFile, "-passout", "pass:secret", "-out", pfx]);
+        await using var server = await StartAsync("tls-auth-clients yes", $"tls-cert-file {file}", $"tls-key-file {keyFile}");
+        await using var router = new SniRouter(server.Endpoint.Port);
+        await using var connection = RedisConnection.Create(new()
+        {
+            Mode = RedisMode.MasterReplica,
+            Endpoints = [router.Endpoint],
+            Tls = _certificates.Tls with { CertificateFile = pfx, KeyPassword = "secret" },
+        });
+
+        await connection.WriteAsync("key", "value"u8.ToArray());
+
+        Assert.Equal(0, router.Rejected);
+    }
+
+    [Fact]
+    public async Task A_trusted_certificate_for_the_wrong_purpose_is_not_reported_as_untrusted()
+    {
+        var (file, keyFile) = _certificates.Issue("client-only", "127.0.0.1");
+        const string Request = "req -x509 -new -subj /CN=127.0.0.1 -addext extendedKeyUsage=clientAuth";
+        await Tool.RunAsync("openssl", [.. Request.Split(' '), "-key", keyFile, "-out", file]);
+        var port = FreePorts.Next();
+        await using var server = await RedisProcess.StartAsync(
+            $"tls-port {port}", $"tls-cert-file {file}", $"tls-key-file {keyFile}", "tls-auth-clients no");
+        await using var connection = new NodeConnection(new() { Endpoint = new("127.0.0.1", port), Tls = new() { AuthorityFile = file } });
+
+        Assert.Contains("certificate failed validation", await RefusalAsync(connection), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_port_without_TLS_is_told_as_such()
     {
         await using var server = await RedisProcess.StartAsync();

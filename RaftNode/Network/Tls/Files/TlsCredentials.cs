@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using RedisLib.CertificateFiles;
 
 namespace RaftNode.Network.Tls.Files;
 
@@ -7,13 +8,31 @@ namespace RaftNode.Network.Tls.Files;
 internal sealed class TlsCredentials
 {
     /// <summary>Parses the files.</summary>
-    /// <exception cref="TlsException">A file is unusable.</exception>
+    /// <exception cref="TlsException">No entry of <c>tls-ca-cert-dir</c> is usable.</exception>
+    /// <exception cref="TlsFileException">A file is unusable.</exception>
     public TlsCredentials(TlsFiles files, DateTimeOffset now)
     {
         Files = files;
         Server = TlsIdentity.Parse(files.Server, Settings.Server.Password, now);
         Client = files.Client is { } client ? TlsIdentity.Parse(client, Settings.Client.Password, now) : Server;
-        Authorities = [.. files.Authorities.SelectMany(file => file.Certificates())];
+        var skipped = new List<string>(files.Skipped);
+        var entries = new List<CertificateEntry>();
+        foreach (var file in files.Authorities)
+        {
+            try
+            {
+                entries.AddRange(CertificateReader.Read(file));
+            }
+            catch (TlsFileException problem) when (file.Setting == TlsFiles.DirectorySetting)
+            {
+                skipped.Add(problem.Message);
+            }
+        }
+
+        Skipped = entries.Count == 0 && skipped is [var cause, ..] ? throw new TlsException(cause) : skipped;
+        Authorities = [.. entries.Select(entry => entry.Certificate)];
+        ServerAuthorities = [.. entries.Where(entry => entry.TrustsServers).Select(entry => entry.Certificate)];
+        ClientAuthorities = [.. entries.Where(entry => entry.TrustsClients).Select(entry => entry.Certificate)];
     }
 
     public TlsFiles Files { get; }
@@ -24,8 +43,17 @@ internal sealed class TlsCredentials
 
     public TlsIdentity Client { get; }
 
-    /// <summary>The only trusted certificates. The machine's are never used.</summary>
+    /// <summary>All configured CA certificates. The machine's trust store is never used.</summary>
     public X509Certificate2Collection Authorities { get; }
+
+    /// <summary>The CAs that are trusted for outgoing connections.</summary>
+    public X509Certificate2Collection ServerAuthorities { get; }
+
+    /// <summary>The CAs that are trusted for accepted connections.</summary>
+    public X509Certificate2Collection ClientAuthorities { get; }
+
+    /// <summary>The errors for entries of <c>tls-ca-cert-dir</c> that were ignored.</summary>
+    public IReadOnlyList<string> Skipped { get; }
 
     /// <summary>Returns the reason why a verified certificate is no member's, or null.</summary>
     public string? MemberProblem(X509Certificate2 certificate)

@@ -1,61 +1,107 @@
+using RedisLib.CertificateFiles;
+
 namespace RaftNode.Network.Tls.Files;
 
-/// <summary>All files of the TLS settings, as they were at one moment.</summary>
+/// <summary>The contents of all files that the TLS settings name, read at one point in time.</summary>
 internal sealed class TlsFiles
 {
+    public const string DirectorySetting = "tls-ca-cert-dir";
+
     /// <summary>The hexadecimal digits in the names that <c>openssl rehash</c> gives, such as <c>9d66eef0.0</c>.</summary>
     private const int HashDigits = 8;
 
-    /// <summary>Reads the files. Relative paths count from <paramref name="folder"/>.</summary>
-    /// <exception cref="TlsException">A file is missing or cannot be read.</exception>
+    private readonly List<TlsFile> _authorities = [];
+    private readonly List<string> _skipped = [];
+
+    /// <summary>Reads the files. Relative paths are resolved against <paramref name="folder"/>.</summary>
+    /// <exception cref="TlsException">A required file is missing or cannot be read.</exception>
     public TlsFiles(TlsSettings settings, string folder)
     {
         (Settings, Folder) = (settings, folder);
         Server = Read(settings.Server);
         Client = settings.Client is { Certificate: "", Key: "" } ? null : Read(settings.Client);
-        Authorities = settings.AuthorityFile.Length == 0 ? [] : [PemFile.Read("tls-ca-cert-file", folder, settings.AuthorityFile)];
-        if (settings.AuthorityFolder.Length > 0)
+        if (settings.AuthorityFile.Length > 0)
         {
-            Authorities = [.. Authorities, .. ReadAuthorities(Path.Combine(folder, settings.AuthorityFolder))];
+            _authorities.Add(Read("tls-ca-cert-file", settings.AuthorityFile));
         }
 
-        DhParameters = settings.DhParametersFile.Length == 0 ? null : PemFile.Read("tls-dh-params-file", folder, settings.DhParametersFile);
+        if (settings.AuthorityFolder.Length > 0)
+        {
+            ReadDirectories(settings.AuthorityFolder);
+        }
+
+        DhParameters = settings.DhParametersFile.Length == 0 ? null : Read("tls-dh-params-file", settings.DhParametersFile);
     }
 
     public TlsSettings Settings { get; }
 
     public string Folder { get; }
 
-    public (PemFile Certificate, PemFile Key) Server { get; }
+    public (TlsFile Certificate, TlsFile Key) Server { get; }
 
-    public (PemFile Certificate, PemFile Key)? Client { get; }
+    public (TlsFile Certificate, TlsFile Key)? Client { get; }
 
-    public IReadOnlyList<PemFile> Authorities { get; }
+    public IReadOnlyList<TlsFile> Authorities => _authorities;
 
-    public PemFile? DhParameters { get; }
+    /// <summary>The errors for entries of <c>tls-ca-cert-dir</c> that couldn't be read. OpenSSL ignores such entries too.</summary>
+    public IReadOnlyList<string> Skipped => _skipped;
+
+    public TlsFile? DhParameters { get; }
 
     public bool HasSameContent(TlsFiles other) =>
         (Server, Client, DhParameters) == (other.Server, other.Client, other.DhParameters) && Authorities.SequenceEqual(other.Authorities);
 
-    private (PemFile, PemFile) Read(IdentityFiles files) =>
-        (PemFile.Read($"{files.Prefix}-cert-file", Folder, files.Certificate), PemFile.Read($"{files.Prefix}-key-file", Folder, files.Key));
+    private (TlsFile, TlsFile) Read(IdentityFiles files) =>
+        (Read($"{files.Prefix}-cert-file", files.Certificate), Read($"{files.Prefix}-key-file", files.Key));
 
-    /// <summary>Only files with hashed names are trusted, as in Redis.</summary>
-    private PemFile[] ReadAuthorities(string folder)
+    private TlsFile Read(string setting, string path)
     {
-        string[] names;
         try
         {
-            names = [.. new DirectoryInfo(folder).EnumerateFiles().Select(file => file.Name).Where(IsHashed).Order(StringComparer.Ordinal)];
+            return path.Length > 0 ? TlsFile.Read(setting, path, Folder) : throw new TlsException($"No {setting} configured!");
+        }
+        catch (TlsFileException problem)
+        {
+            throw new TlsException(problem.Message);
+        }
+    }
+
+    /// <summary>As in OpenSSL, the value can list several directories, and only files with hashed names are trusted.</summary>
+    private void ReadDirectories(string value)
+    {
+        var directories = Directory.Exists(Path.Combine(Folder, value))
+            ? [value]
+            : value.Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries);
+        foreach (var path in directories.SelectMany(directory => ListHashedFiles(Path.Combine(Folder, directory))))
+        {
+            try
+            {
+                _authorities.Add(TlsFile.Read(DirectorySetting, path));
+            }
+            catch (TlsFileException problem)
+            {
+                _skipped.Add(problem.Message);
+            }
+        }
+
+        if (_authorities.Count == 0)
+        {
+            throw new TlsException(_skipped.FirstOrDefault()
+                ?? $"{DirectorySetting} {Path.Combine(Folder, value)} has no certificate under a hashed name: run 'openssl rehash' on it");
+        }
+    }
+
+    private string[] ListHashedFiles(string directory)
+    {
+        try
+        {
+            return [.. Directory.EnumerateFiles(directory).Where(path => IsHashed(Path.GetFileName(path))).Order(StringComparer.Ordinal)];
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw new TlsException($"tls-ca-cert-dir {folder} cannot be read: {problem.Message}");
+            _skipped.Add($"{DirectorySetting} {directory} cannot be read: {problem.Message}");
+            return [];
         }
-
-        return names.Length + Authorities.Count == 0
-            ? throw new TlsException($"tls-ca-cert-dir {folder} has no certificate under a hashed name: run 'openssl rehash' on it")
-            : Array.ConvertAll(names, name => PemFile.Read("tls-ca-cert-dir", folder, name));
     }
 
     private static bool IsHashed(string name) =>

@@ -111,5 +111,10 @@ internal sealed class TlsLoader(ServerContext server)
         {
             server.Log.CertificatesLoaded(certificate.Subject, certificate.SerialNumber, $"{certificate.NotAfter.ToUniversalTime():u}");
         }
+
+        foreach (var problem in context?.Credentials.Skipped ?? [])
+        {
+            server.Log.AuthoritySkipped(problem);
+        }
     }
 }

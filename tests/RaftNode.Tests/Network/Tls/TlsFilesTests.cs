@@ -69,6 +69,27 @@ public sealed class TlsFilesTests : IDisposable
         Assert.Equal("CN=Test authority", Assert.Single(Load(settings).Authorities).Subject);
     }
 
+    [Theory]
+    [InlineData("ln -s gone 0123abcd.0", "it links to gone")]
+    [InlineData("ln -s 0123abcd.0 0123abcd.0", "cannot be read")]
+    [InlineData("touch 0123abcd.0", "has no certificate")]
+    [InlineData("head -c 100 ../server.pem >0123abcd.0", "has a damaged certificate")]
+    [InlineData("rmdir ../broken", "broken cannot be read")]
+    public async Task An_unusable_entry_of_a_ca_directory_is_an_error_only_if_no_ca_is_left(string command, string cause)
+    {
+        await Tool.RunAsync("sh", ["-c", $"mkdir broken intact && cp authority.pem intact/0123abcd.0 && cd broken && {command}"], Folder);
+        var settings = new TlsSettings { Server = new("tls", "server.pem", "server.key"), AuthorityFolder = "broken" };
+
+        Assert.Contains(cause, Assert.Throws<TlsException>(() => Load(settings)).Message);
+        Assert.All(
+            [Load(settings with { AuthorityFile = "authority.pem" }), Load(settings with { AuthorityFolder = "broken:intact" })],
+            loaded =>
+            {
+                Assert.Single(loaded.Authorities);
+                Assert.Contains(cause, Assert.Single(loaded.Skipped));
+            });
+    }
+
     [Fact]
     public void A_certificate_has_a_common_name_and_uris()
     {

@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
 using RaftNode.Network.Tls.Files;
+using RedisLib.CertificateFiles;
 using static RaftNode.Network.Tls.Engines.OpenSsl.LibSsl;
 
 namespace RaftNode.Network.Tls.Engines.OpenSsl;
@@ -34,9 +35,9 @@ internal sealed unsafe class OpenSslContext : SafeHandleZeroOrMinusOneIsInvalid
     /// <summary>The options that turn TLS 1.0 to 1.3 off.</summary>
     private static readonly ulong[] NoVersion = [1 << 26, 1 << 28, 1 << 27, 1 << 29];
 
-    /// <summary>Makes a context that shows <paramref name="identity"/>.</summary>
+    /// <summary>Creates a context that presents <paramref name="identity"/> and trusts <paramref name="authorities"/>.</summary>
     /// <exception cref="TlsException">OpenSSL refuses a setting or a file.</exception>
-    public OpenSslContext(TlsCredentials credentials, TlsIdentity identity)
+    public OpenSslContext(TlsCredentials credentials, TlsIdentity identity, X509Certificate2Collection authorities)
         : base(ownsHandle: true)
     {
         ERR_clear_error();
@@ -45,7 +46,7 @@ internal sealed unsafe class OpenSslContext : SafeHandleZeroOrMinusOneIsInvalid
         SetProtocol(credentials.Settings);
         SetSessions(credentials.Settings);
         SetDhParameters(credentials.Files.DhParameters);
-        foreach (var authority in credentials.Authorities)
+        foreach (var authority in authorities)
         {
             Use(authority, "tls-ca-cert-file", native => X509_STORE_add_cert(SSL_CTX_get_cert_store(handle), native));
         }
@@ -91,7 +92,7 @@ internal sealed unsafe class OpenSslContext : SafeHandleZeroOrMinusOneIsInvalid
         _ = SSL_CTX_set_num_tickets(handle, settings.CachesSessions ? 1u : 0u);
     }
 
-    private void SetDhParameters(PemFile? file)
+    private void SetDhParameters(TlsFile? file)
     {
         if (file is null)
         {

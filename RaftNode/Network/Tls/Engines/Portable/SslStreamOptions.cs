@@ -74,7 +74,7 @@ internal sealed class SslStreamOptions(TlsCredentials credentials)
             DisableCertificateDownloads = true,
             VerificationFlags = role == TlsRole.AcceptsMember ? X509VerificationFlags.IgnoreWrongUsage : X509VerificationFlags.NoFlag,
         };
-        policy.CustomTrustStore.AddRange(credentials.Authorities);
+        policy.CustomTrustStore.AddRange(role.IsOutgoing() ? credentials.ServerAuthorities : credentials.ClientAuthorities);
         return policy;
     }
 

@@ -1,0 +1,101 @@
+using System.Formats.Asn1;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+
+namespace RedisLib.CertificateFiles;
+
+/// <summary>Reads the certificates of a PEM, DER, PKCS #7 or PFX file.</summary>
+internal static class CertificateReader
+{
+    /// <summary>The <c>HResult</c> with which .NET reports a wrong PFX password on every platform (ERROR_INVALID_PASSWORD).</summary>
+    private const int InvalidPassword = unchecked((int)0x80070056);
+
+    private static readonly Asn1Tag FirstField = new(TagClass.ContextSpecific, 0, isConstructed: true);
+
+    /// <summary>Returns the certificates of a file, at least one. PEM keeps its order; in other formats, the leaf comes first.</summary>
+    /// <param name="file">The file.</param>
+    /// <param name="password">The password for a PFX file, or null if the setting has none.</param>
+    /// <param name="skipsDamaged">Whether a damaged PEM block is ignored as long as the file has an intact certificate.</param>
+    /// <exception cref="TlsFileException">The file has no certificate, is damaged, or needs a different password.</exception>
+    public static List<CertificateEntry> Read(TlsFile file, KeyPassword? password = null, bool skipsDamaged = false)
+    {
+        var entries = new List<CertificateEntry>();
+        var isDamaged = false;
+        foreach (var block in file.Blocks)
+        {
+            try
+            {
+                entries.AddRange(block.Label switch
+                {
+                    PemBlock.Certificate or "X509 CERTIFICATE" or "TRUSTED CERTIFICATE" => [CertificateEntry.Parse(block.Data ?? [])],
+                    PemBlock.Pkcs7 or "PKCS #7 SIGNED DATA" => LeafFirst(ReadPkcs7(block.Data ?? [])),
+                    PemBlock.Pkcs12 => LeafFirst(ReadPfx(file, block, password)),
+                    _ => [],
+                });
+            }
+            catch (Exception error) when (error is AsnContentException or (CryptographicException and not TlsFileException))
+            {
+                isDamaged = true;
+            }
+        }
+
+        return isDamaged && (!skipsDamaged || entries.Count == 0) ? throw file.Problem("has a damaged certificate")
+            : entries.Count == 0 ? throw file.Problem($"has no certificate in PEM format, and is no DER or PFX certificate{file.Contents}")
+            : entries;
+    }
+
+    /// <summary>Decrypts a PFX file. One of the returned certificates usually has its private key.</summary>
+    /// <exception cref="TlsFileException">The password is wrong, or the file is unusable.</exception>
+    public static List<X509Certificate2> ReadPfx(TlsFile file, PemBlock block, KeyPassword? password)
+    {
+        // macOS can't keep a key only in memory.
+        var storage = X509KeyStorageFlags.Exportable
+            | (OperatingSystem.IsMacOS() ? X509KeyStorageFlags.DefaultKeySet : X509KeyStorageFlags.EphemeralKeySet);
+        try
+        {
+            return [.. X509CertificateLoader.LoadPkcs12Collection(block.Data ?? [], password?.Value, storage)];
+        }
+        catch (CryptographicException error)
+        {
+            throw file.Problem(error.HResult != InvalidPassword ? $"is a PFX file that cannot be loaded: {error.Message}"
+                : password is null ? "is a PFX file with a password: export its certificates with 'openssl pkcs12 -nokeys'"
+                : $"is an encrypted PFX file, and {password.Setting} is missing or wrong");
+        }
+    }
+
+    /// <summary>Reads the certificates of a SignedData structure (RFC 2315, section 9.1).</summary>
+    private static List<X509Certificate2> ReadPkcs7(byte[] data)
+    {
+        var content = new AsnReader(data, AsnEncodingRules.BER).ReadSequence();
+        content.ReadObjectIdentifier();
+        var fields = content.ReadSequence(FirstField).ReadSequence();
+        while (fields.PeekTag() != FirstField)
+        {
+            fields.ReadEncodedValue();
+        }
+
+        var certificates = new List<X509Certificate2>();
+        for (var list = fields.ReadSequence(FirstField); list.HasData;)
+        {
+            certificates.Add(X509CertificateLoader.LoadCertificate(list.ReadEncodedValue().Span));
+        }
+
+        return certificates;
+    }
+
+    /// <summary>Orders the certificates of an unordered container from the leaf to the root, and drops their private keys.</summary>
+    private static IEnumerable<CertificateEntry> LeafFirst(List<X509Certificate2> certificates)
+    {
+        var leaf = certificates.Find(one => one.HasPrivateKey)
+            ?? certificates.Find(one => !certificates.Exists(other => !ReferenceEquals(other, one) && other.Issuer == one.Subject));
+        var chain = new List<X509Certificate2>();
+        for (var next = leaf; next is not null && !chain.Contains(next); next = certificates.Find(one => one.Subject == chain[^1].Issuer))
+        {
+            chain.Add(next);
+        }
+
+        return chain.Concat(certificates)
+            .DistinctBy(one => one.Thumbprint, StringComparer.Ordinal)
+            .Select(one => CertificateEntry.Parse(one.RawData));
+    }
+}

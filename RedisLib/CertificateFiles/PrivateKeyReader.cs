@@ -1,0 +1,98 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+
+namespace RedisLib.CertificateFiles;
+
+/// <summary>Reads an RSA or ECDSA private key from a PEM, DER or PFX file, and pairs it with its certificate.</summary>
+internal static class PrivateKeyReader
+{
+    private const string RsaOid = "1.2.840.113549.1.1.1";
+    private const string EllipticCurveOid = "1.2.840.10045.2.1";
+
+    /// <summary>Returns a copy of <paramref name="certificate"/> that has the matching key from <paramref name="keyFile"/>.</summary>
+    /// <exception cref="TlsFileException">The file has no matching key, or the password is wrong.</exception>
+    public static X509Certificate2 Attach(X509Certificate2 certificate, TlsFile certificateFile, TlsFile keyFile, KeyPassword password)
+    {
+        var isRsa = certificate.GetKeyAlgorithm() switch
+        {
+            RsaOid => true,
+            EllipticCurveOid => false,
+            var oid => throw certificateFile.Problem($"is for an unsupported key type ({new Oid(oid).FriendlyName ?? oid}): "
+                + "use RSA or ECDSA"),
+        };
+        var blocks = keyFile.Blocks.FindAll(
+            block => block.Label == PemBlock.Pkcs12 || block.Label.EndsWith(PemBlock.PrivateKey, StringComparison.Ordinal));
+        var hasKey = false;
+
+        // A key of the other type can't match, but finding one shows that the password and the format are right.
+        foreach (var asRsa in (bool[])[isRsa, !isRsa])
+        {
+            foreach (var block in blocks)
+            {
+                using var key = block.Label == PemBlock.Pkcs12 ? FromPfx(keyFile, block, password, asRsa) : Import(block, password, asRsa);
+                hasKey |= key is not null;
+                if (key is not null && Pair(certificate, key) is { } paired)
+                {
+                    return paired;
+                }
+            }
+        }
+
+        throw keyFile.Problem(hasKey ? $"does not match the first certificate in {certificateFile.Path}" : blocks switch
+        {
+            [{ Data: null }, ..] => "has a damaged private key",
+            [var first, ..] when KeyEncryption.IsEncrypted(first) => KeyEncryption.UnsupportedAlgorithm(first) is { } algorithm
+                ? $"is encrypted with {algorithm}, which is not supported: convert it with 'openssl pkcs8 -topk8'"
+                : $"is encrypted, and {password.Setting} is missing or wrong",
+            [{ Label: PemBlock.Pkcs12 }] or [] or [{ Label: "OPENSSH PRIVATE KEY" }] =>
+                $"must have one private key, RSA or ECDSA, in PEM, DER or PFX format{keyFile.Contents}",
+            _ => "has a key that is neither RSA nor ECDSA, or has compressed points: "
+                + "convert an EC key with 'openssl ec -conv_form uncompressed'",
+        });
+    }
+
+    private static AsymmetricAlgorithm? FromPfx(TlsFile file, PemBlock block, KeyPassword password, bool asRsa) =>
+        CertificateReader.ReadPfx(file, block, password).Find(certificate => certificate.HasPrivateKey) is not { } owner ? null
+        : asRsa ? owner.GetRSAPrivateKey()
+        : owner.GetECDsaPrivateKey();
+
+    /// <summary>Returns null if the block has no key of this type, or can't be decrypted.</summary>
+    private static AsymmetricAlgorithm? Import(PemBlock block, KeyPassword password, bool asRsa)
+    {
+        AsymmetricAlgorithm key = asRsa ? RSA.Create() : ECDsa.Create();
+        try
+        {
+            var data = block.Cipher.Length > 0 ? KeyEncryption.DecryptTraditional(block, password.Value) : block.Data ?? [];
+
+            // The content decides the format, because some tools write the wrong label and OpenSSL accepts it.
+            var label = PemBlock.LabelOf(data) ?? block.Label;
+            if (label == PemBlock.EncryptedKey)
+            {
+                key.ImportEncryptedPkcs8PrivateKey(password.Value, data, out _);
+            }
+            else
+            {
+                key.ImportFromPem(PemEncoding.Write(label, data));
+            }
+
+            return key;
+        }
+        catch (Exception error) when (error is ArgumentException or CryptographicException or FormatException)
+        {
+            key.Dispose();
+            return null;
+        }
+    }
+
+    private static X509Certificate2? Pair(X509Certificate2 certificate, AsymmetricAlgorithm key)
+    {
+        try
+        {
+            return key is RSA rsa ? certificate.CopyWithPrivateKey(rsa) : certificate.CopyWithPrivateKey((ECDsa)key);
+        }
+        catch (Exception error) when (error is ArgumentException or CryptographicException)
+        {
+            return null;
+        }
+    }
+}
