@@ -11,7 +11,8 @@ namespace RedisLib;
 /// <para>These win over the connection string: <c>Redis:ServiceName</c>, <c>User</c>, <c>Password</c>, <c>SentinelUser</c>,
 /// <c>SentinelPassword</c>, <c>ClientName</c>, <c>ReadFrom</c>, the times <c>ConnectTimeout</c>, <c>CommandTimeout</c>,
 /// <c>OperationTimeout</c> (<c>00:00:00.500</c>, or a number of milliseconds), and for encryption <c>Tls</c>, <c>TlsHost</c>,
-/// <c>TlsAuthorityFile</c>, <c>TlsAuthority</c>, <c>TlsCertificateFile</c>, <c>TlsKeyFile</c>.</para>
+/// <c>TlsAuthorityFile</c>, <c>TlsAuthority</c>, <c>TlsCertificateFile</c>, <c>TlsKeyFile</c>, <c>TlsKeyPassword</c>. If an AppHost
+/// turned TLS on by itself, <c>Tls=false</c> selects the non-TLS ports and the other TLS settings are ignored.</para>
 /// <para><c>Redis:NearCache</c> is a number of entries (<c>10000</c>), a size (<c>64MB</c>), <c>on</c> or <c>off</c>.</para>
 /// <para><c>Redis:{name}:MigrationTarget</c> names the connection string of the other side of a migration.</para>
 /// <para>White space and a pair of quotes around a value do not count: files of environment variables leave them there. Of passwords only
@@ -131,10 +132,21 @@ public static class RedisSettings
     private static RedisOptions Merge(
         IConfiguration configuration, RedisMode mode, string name, string text, string setting, params IConfigurationSection[] sections)
     {
-        var options = RedisConnectionString.Read(mode, text, setting, isTlsOff: SettingText.Flag(Text(sections, "Tls")) == false);
+        var usesTls = Flag(sections, "Tls");
+        var options = RedisConnectionString.Read(mode, text, setting, isTlsOff: usesTls == false);
+
+        // The connection string of a reference can also be copied into another setting, so the reference is found by its value.
+        var automatic = configuration.GetSection("ConnectionStrings").GetChildren()
+            .Where(connection => connection.Key.Length > 0 && SettingText.Clean(connection.Value) == text)
+            .Select(connection => AutomaticTls.Find(configuration, VariableName(connection.Key), options))
+            .FirstOrDefault(found => found is not null);
 
         // A reference in an AppHost sets the authority beside its connection string. It says nothing of the servers of another one.
         var authority = setting == $"ConnectionStrings:{name}" ? configuration[$"{VariableName(name)}_TLSAUTHORITY"] : null;
+        options = automatic?.ApplyTo(options, usesTls ?? true) ?? options with
+        {
+            Tls = usesTls ?? options.Tls is not null ? Tls(sections, options.Tls ?? new RedisTls(), SettingText.Clean(authority)) : null,
+        };
         return (options with
         {
             Name = name,
@@ -143,7 +155,6 @@ public static class RedisSettings
             Password = Secret(sections, "Password") ?? options.Password,
             SentinelUser = Text(sections, "SentinelUser") ?? options.SentinelUser,
             SentinelPassword = Secret(sections, "SentinelPassword") ?? options.SentinelPassword,
-            Tls = Tls(sections, options.Tls, SettingText.Clean(authority)),
             ClientName = Find(sections, "ClientName").Value ?? options.ClientName,
             ConnectTimeout = Time(sections, "ConnectTimeout") ?? options.ConnectTimeout,
             CommandTimeout = Time(sections, "CommandTimeout") ?? options.CommandTimeout,
@@ -168,23 +179,26 @@ public static class RedisSettings
     private static IConfigurationSection SectionOf(IConfigurationSection[] sections, string key) =>
         Array.Find(sections, section => section[key] is not null) ?? sections[0];
 
-    private static RedisTls? Tls(IConfigurationSection[] sections, RedisTls? given, string? authority)
+    private static bool? Flag(IConfigurationSection[] sections, string key)
     {
-        var (value, setting) = Find(sections, "Tls");
-        var isEncrypted = string.IsNullOrEmpty(value)
-            ? given is not null
+        var (value, setting) = Find(sections, key);
+        return string.IsNullOrEmpty(value)
+            ? null
             : SettingText.Flag(value) ?? throw new RedisConfigurationException(setting, $"'{value}' is neither true nor false.");
-        var tls = given ?? new RedisTls();
+    }
 
+    private static RedisTls Tls(IConfigurationSection[] sections, RedisTls tls, string? authority)
+    {
         // A file counts before a text, but the file of all connections must not replace the text of this one.
         var trusted = Text(sections[..1], "TlsAuthority") is null ? sections : sections[..1];
-        return !isEncrypted ? null : tls with
+        return tls with
         {
             Host = Text(sections, "TlsHost") ?? tls.Host,
             AuthorityFile = Text(trusted, "TlsAuthorityFile"),
             Authority = Text(sections, "TlsAuthority") ?? (authority is "" ? null : authority),
             CertificateFile = Text(sections, "TlsCertificateFile"),
             KeyFile = Text(sections, "TlsKeyFile"),
+            KeyPassword = Secret(sections, "TlsKeyPassword"),
         };
     }
 
@@ -196,11 +210,14 @@ public static class RedisSettings
             return null;
         }
 
-        return int.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var milliseconds)
-            ? TimeSpan.FromMilliseconds(milliseconds)
+        var milliseconds = double.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
+            && double.IsFinite(number)
+            ? number
             : TimeSpan.TryParse(value, CultureInfo.InvariantCulture, out var time)
-                ? time
+                ? time.TotalMilliseconds
                 : throw new RedisConfigurationException(setting, $"'{value}' is not a time: write 00:00:00.500 or 500 (milliseconds).");
+        RedisOptions.RequireTimeout(milliseconds, value, setting);
+        return TimeSpan.FromMilliseconds(milliseconds);
     }
 
     private static NearCacheOptions? NearCache(IConfigurationSection[] sections)

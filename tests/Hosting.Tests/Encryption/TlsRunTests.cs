@@ -55,6 +55,37 @@ public sealed class TlsRunTests
     }
 
     [Fact]
+    public async Task An_app_with_tls_settings_for_other_servers_connects_when_tls_turns_on_automatically()
+    {
+        using var directory = new TemporaryDirectory();
+        using var foreign = new Certificates();
+        RedisMode[] modes = [RedisMode.MasterReplica, RedisMode.Cluster, RedisMode.Raft];
+        await using var application = await Kit.StartAsync(builder =>
+        {
+            var app = builder.AddExecutable("app", "sh", directory.Path, "-c", "env -0 >partial && mv partial variables");
+            Array.ForEach(modes, mode => app.WithReference(TestTopologies.Add(builder, mode, $"{mode}").WithDeveloperCertificate()));
+        });
+        var variables = Path.Combine(directory.Path, "variables");
+        await Eventually.Is(() => File.Exists(variables), Patience);
+        var environment = (await File.ReadAllTextAsync(variables)).TrimEnd('\0').Split('\0').Select(line => line.Split('=', 2))
+            .ToLookup(pair => pair[0].Replace("__", ":", StringComparison.Ordinal), pair => pair[1], StringComparer.OrdinalIgnoreCase)
+            .ToDictionary(values => values.Key, string? (values) => values.First());
+
+        (string, string)[] settings = [("Tls", "false"), ("TlsHost", "redis.example"), ("TlsAuthorityFile", foreign.AuthorityFile)];
+        foreach (var (setting, value) in settings)
+        {
+            using var configuration = new ConfigurationManager();
+            configuration.AddInMemoryCollection(environment.Append(new($"Redis:{setting}", value)));
+            foreach (var options in modes.Select(mode => RedisSettings.Read(configuration, $"{mode}")))
+            {
+                Assert.Equal(setting == "Tls", options.Tls is null);
+                await using var redis = RedisConnection.Create(options);
+                await Task.WhenAll(((string[])["a", "b", "c"]).Select(key => WritesAsync(redis, key)));
+            }
+        }
+    }
+
+    [Fact]
     public async Task The_emulator_has_the_rules_of_each_policy()
     {
         (AzureManagedRedisClusteringPolicy Policy, string? OfAnotherShard, string? OfTwoSlots)[] rules =

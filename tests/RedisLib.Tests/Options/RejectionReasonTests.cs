@@ -1,0 +1,46 @@
+using Microsoft.Extensions.Configuration;
+using RedisLib.Connections;
+
+namespace RedisLib.Tests.Options;
+
+/// <summary>Checks that the reason for rejecting a setting applies to the value that was given.</summary>
+public sealed class RejectionReasonTests
+{
+    [Theory]
+    [InlineData("my app", "a space at position 3")]
+    [InlineData("app\n", "a line break at position 4")]
+    [InlineData("a\tb", "a control character at position 2")]
+    [InlineData("café", "a non-ASCII character at position 4")]
+    public void A_client_name_is_rejected_for_the_character_that_it_has(string name, string reason) =>
+        AssertRejected(reason, new NodeConnectionOptions { Endpoint = new("localhost", 1), ClientName = name }.Validate);
+
+    [Theory]
+    [InlineData("localhost", 0, "no valid port")]
+    [InlineData("!redis", 0, "relative Unix socket path")]
+    [InlineData("!/", 104, "longer than 103 bytes")]
+    public void An_endpoint_is_rejected_for_the_part_that_is_wrong(string host, int padding, string reason)
+    {
+        var endpoint = new RedisEndpoint(host + new string('x', padding), 0);
+
+        AssertRejected(reason, new NodeConnectionOptions { Endpoint = endpoint }.Validate);
+        AssertRejected(reason, () => new RedisOptions { Mode = RedisMode.Raft, Endpoints = [endpoint] }.Validated());
+    }
+
+    [Theory]
+    [InlineData("ConnectionStrings:raft", "my host:6379", "its host must be a name without spaces")]
+    [InlineData("ConnectionStrings:raft", "host:65536", "a port from 1 to 65535")]
+    [InlineData("ConnectionStrings:raft", "host:1,syncTimeout=99999999999", "under a day")]
+    [InlineData("Redis:raft:CommandTimeout", "99999999999", "Redis:raft:CommandTimeout: '99999999999' is not a time-out")]
+    [InlineData("Redis:raft:ConnectTimeout", "-1", "Redis:raft:ConnectTimeout: '-1' is not a time-out")]
+    [InlineData("Redis:NearCache", "3000000000", "too large")]
+    [InlineData("Redis:NearCache", "99999999999GB", "too large")]
+    public void A_setting_is_rejected_for_a_reason_that_applies(string setting, string value, string reason)
+    {
+        using var settings = new ConfigurationManager { ["ConnectionStrings:raft"] = "host:1", [setting] = value };
+
+        AssertRejected(reason, () => RedisSettings.Read(settings, "raft"));
+    }
+
+    private static void AssertRejected(string reason, Action read) =>
+        Assert.Contains(reason, Assert.Throws<RedisConfigurationException>(read).Message, StringComparison.Ordinal);
+}
