@@ -19,7 +19,7 @@ if [ -n "$TEST_ORCHESTRATOR" ]; then
 fi
 
 # A run in which no test begins or ends for so long hangs: it is ended without a dump, and its log names a running test.
-hang_limit=10min
+hang_limit=${HANG_LIMIT:-10min}
 
 dotnet test "$project/bin/Release/net10.0/$name.dll" --nologo "${@:3}" --results-directory "$results" \
   "--Blame:CollectHangDump;HangDumpType=None;TestTimeout=$hang_limit" \
