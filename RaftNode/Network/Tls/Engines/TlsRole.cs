@@ -17,7 +17,7 @@ internal enum TlsRole : byte
     /// <summary>Requires a server's certificate.</summary>
     DialsMember,
 
-    /// <summary>Connects to the source of an import. The source is outside the group, so its names aren't checked.</summary>
+    /// <summary>Connects to a server outside the group, such as the source of an import. Its names aren't checked.</summary>
     DialsSource,
 }
 
