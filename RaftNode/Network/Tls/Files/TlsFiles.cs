@@ -54,17 +54,7 @@ internal sealed class TlsFiles
     private (TlsFile, TlsFile) Read(IdentityFiles files) =>
         (Read($"{files.Prefix}-cert-file", files.Certificate), Read($"{files.Prefix}-key-file", files.Key));
 
-    private TlsFile Read(string setting, string path)
-    {
-        try
-        {
-            return path.Length > 0 ? TlsFile.Read(setting, path, Folder) : throw new TlsException($"No {setting} configured!");
-        }
-        catch (TlsFileException problem)
-        {
-            throw new TlsException(problem.Message);
-        }
-    }
+    private TlsFile Read(string setting, string path) => PemFile.Read(setting, Folder, path).Content;
 
     /// <summary>As in OpenSSL, the value can list several directories, and only files with hashed names are trusted.</summary>
     private void ReadDirectories(string value)
