@@ -14,6 +14,9 @@ await use('connect-redis', async disturb => {
 
   const first = await fetch(address)
   const cookie = first.headers.get('set-cookie').split(';')[0]
+
+  // express-session sends the headers at once, and ends the response only after it has saved the session.
+  await first.text()
   await disturb()
   await eventually('the session goes on', async () => Number(await (await fetch(address, { headers: { cookie } })).text()) > 1)
 })
