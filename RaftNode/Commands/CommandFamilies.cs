@@ -29,7 +29,7 @@ internal static class CommandFamilies
         .. CommandGroup.SortedSet.Of(SortedSetCommands.Rows, AddCommands.Rows, RangeCommands.Rows, PopCommands.Rows, AlgebraCommands.Rows),
         .. CommandGroup.Stream.Of(
             StreamCommands.Rows, ReadCommands.Rows, GroupCommands.Rows, GroupReadCommands.Rows, PendingCommands.Rows, ClaimCommands.Rows,
-            InfoCommands.Rows),
+            InfoCommands.Rows, DeleteCommands.Rows, ReleaseCommand.Rows, ProducerCommands.Rows),
         .. CommandGroup.Generic.Of(
             KeyCommands.Rows, ObjectCommands.Rows, ExpiryCommands.Rows, SortCommands.Rows, new DumpCommands(rdb).Rows),
     ];

@@ -23,9 +23,6 @@ internal sealed class Propagation
     /// <summary>Whether <see cref="Complete"/> is put off, so that several commands count as one transaction.</summary>
     public bool IsGathering { get; set; }
 
-    /// <summary>Whether changes are left out, since one request will stand for all of them.</summary>
-    public bool IsMuted { set => _writer.IsOn = !value && _followers.Count > 0; }
-
     /// <summary>Whether a follower passes published messages on to replicas.</summary>
     public bool CarriesMessages { get; set; }
 

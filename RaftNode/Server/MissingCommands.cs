@@ -12,12 +12,6 @@ internal static class MissingCommands
         ("Modules, such as JSON, search and time series", ["MODULE"]),
         ("Vector sets", ["V*"]),
         ("Arrays", ["AR*"]),
-        (
-            "Streams",
-            [
-                "XACKDEL", "XDELEX", "XNACK", "XCFGSET", "XIDMPRECORD", "XREADGROUP CLAIM", "XADD IDMP*", "XADD KEEPREF", "XADD DELREF",
-                "XADD ACKED", "XTRIM KEEPREF", "XTRIM DELREF", "XTRIM ACKED",
-            ]),
         ("Diagnostics", ["HOTKEYS", "COMMANDLOG", "SCRIPT DEBUG"]),
         (
             "Cluster administration and slot migration",

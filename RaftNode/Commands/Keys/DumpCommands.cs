@@ -1,5 +1,6 @@
 using RaftNode.Persistence.Rdb;
 using RaftNode.Store.Keys;
+using RaftNode.Store.Values;
 
 namespace RaftNode.Commands.Keys;
 
@@ -99,9 +100,17 @@ internal sealed class DumpCommands(RdbSettings settings)
         {
             var entry = DumpPayload.Read(context[3], aside, context[1], context.State, context.Settings);
 
-            // Logs get the value in this server's own format, which older members of a group read too.
-            var isConverted = DumpPayload.IsForeign(context[3]) && !context.State.IsReplaying;
-            ownPayload = isConverted ? DumpPayload.Create(entry, context.State.Objects, settings) : null;
+            var version = RdbVersions.Of(entry, context.State.Objects);
+            if (version > RdbFormat.VersionWithTimes && !context.RequireUpgradedGroup())
+            {
+                aside.Remove(context[1]);
+                return;
+            }
+
+            // Logs and replicas get the oldest format. Redis and Valkey store field expiration differently, so it follows as commands.
+            var isConverted = DumpPayload.IsForeign(context[3]) && (!context.State.IsReplaying || context.Propagation.CarriesMessages);
+            version = version == RdbFormat.VersionWithTimes ? RdbFormat.Version : version;
+            ownPayload = isConverted ? DumpPayload.Create(entry, context.State.Objects, settings, version) : null;
         }
         catch (IOException)
         {
@@ -152,8 +161,27 @@ internal sealed class DumpCommands(RdbSettings settings)
             Propagate(context, expiresAt, ownPayload ?? context[3]);
         }
 
+        if (ownPayload is not null && entry.Encoding == DataEncoding.TableWithTimes)
+        {
+            PropagateFieldExpiration(context, new HashValue(entry, context.State.Objects));
+        }
+
         context.Changed(context[1], KeyEvents.Generic, "restore"u8);
     }
+
+    private static void PropagateFieldExpiration(CommandContext context, HashValue hash) => hash.ForEach((field, _) =>
+    {
+        if (hash.EndOf(field) is > 0 and var endsAt)
+        {
+            var request = context.Propagation.Add(6);
+            request.WriteBulkString("HPEXPIREAT"u8);
+            request.WriteBulkString(context[1]);
+            request.WriteBulkInteger(endsAt);
+            request.WriteBulkString("FIELDS"u8);
+            request.WriteBulkInteger(1);
+            request.WriteBulkString(field);
+        }
+    });
 
     private static void Propagate(CommandContext context, long expiresAt, ReadOnlySpan<byte> payload)
     {

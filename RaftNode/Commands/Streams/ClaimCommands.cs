@@ -63,7 +63,7 @@ internal static class ClaimCommands
                     gone.Add(id);
                 }
             }
-            else if (entry.IsNone ? options.TakesNew : IsIdle(context, entry, options.LeastIdle))
+            else if (entry.IsNone ? options.TakesNew : entry.IsIdle(options.LeastIdle, context.Now))
             {
                 entry = entry.IsNone ? group.AddPending(id) : entry;
                 var deliveries = options.Deliveries ?? entry.DeliveriesAfter((entry.Owner == 0 ? 1 : 0) + (options.AnswersIds ? 0 : 1));
@@ -102,7 +102,7 @@ internal static class ClaimCommands
                 continue;
             }
 
-            if (IsIdle(context, entry, idle))
+            if (entry.IsIdle(idle, context.Now))
             {
                 var deliveries = entry.DeliveriesAfter(answersIds ? 0 : 1);
                 group.Give(entry, GroupReplies.ConsumerOf(context, context[1], group, context[3]), context.Now, deliveries);
@@ -118,9 +118,6 @@ internal static class ClaimCommands
         AnswerIds(context, gone);
         Propagate(context, group, claimed, gone);
     }
-
-    private static bool IsIdle(CommandContext context, PendingEntry entry, long leastIdle) =>
-        leastIdle <= 0 || context.Now - entry.DeliveredAt >= leastIdle;
 
     private static void AnswerClaimed(CommandContext context, StreamValue stream, List<StreamId> claimed, bool answersIds)
     {
@@ -152,7 +149,9 @@ internal static class ClaimCommands
         GroupReplies.PropagateRemoval(context, context[1], group, CollectionsMarshal.AsSpan(gone));
         if (claimed.Count > 0)
         {
-            GroupReplies.PropagateClaims(context, context[1], group, group.Consumers.Find(context[3])!, CollectionsMarshal.AsSpan(claimed));
+            var consumer = group.Consumers.Find(context[3])!;
+            consumer.ActiveAt = context.Now;
+            GroupReplies.PropagateClaims(context, context[1], group, consumer, CollectionsMarshal.AsSpan(claimed));
         }
     }
 

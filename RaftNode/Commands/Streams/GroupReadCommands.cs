@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using System.Text;
 using RaftNode.Store.Keys;
 using RaftNode.Store.Streams;
 
@@ -18,7 +17,8 @@ internal static class GroupReadCommands
             Summary = "Get entries of streams for a consumer of a group: new ones, or those that it has not acknowledged", Since = "5.0.0",
             Complexity = "O(N*log(M)) of the entries answered and of those that are pending",
             Difference = "entries that a consumer reads again are counted for others too; redis-server's replicas do not get to know.",
-            Arguments = "GROUP (group consumer) [COUNT count:integer] [BLOCK milliseconds:integer] [NOACK] STREAMS (key... id...)",
+            Arguments = "GROUP (group consumer) [COUNT count:integer] [BLOCK milliseconds:integer] [CLAIM min-idle-time:integer] "
+                + "[NOACK] STREAMS (key... id...)",
         },
     ];
 
@@ -34,7 +34,7 @@ internal static class GroupReadCommands
             ? stackalloc StreamId[ReadCommands.StreamsOnStack]
             : new StreamId[options.KeyCount];
         ids = ids[..options.KeyCount];
-        if (!TryReadIds(context, options, ids, out var ready))
+        if (!TryReadIds(context, options, ids, out var ready) || (options.MinIdle is not null && !context.RequireUpgradedGroup()))
         {
             return;
         }
@@ -42,7 +42,14 @@ internal static class GroupReadCommands
         for (var i = 0; i < options.KeyCount; i++)
         {
             // Each stream counts as read once more, as in Redis.
-            context.Database.CountRead(context[options.FirstKey + i], isFound: true);
+            var key = context[options.FirstKey + i];
+            context.Database.CountRead(key, isFound: true);
+            if (options.MinIdle is not null && IsAsked(context, key))
+            {
+                // Redis 8 creates the consumer even if there is nothing to deliver.
+                var group = StreamReplies.Of(context, context.Database.Inspect(key)).Groups.Find(context[options.GroupIndex])!;
+                GroupReplies.ConsumerOf(context, key, group, context[options.GroupIndex + 1]);
+            }
         }
 
         if (ready > 0)
@@ -51,8 +58,8 @@ internal static class GroupReadCommands
         }
         else if (options.Deadline is { } deadline)
         {
-            var group = Encoding.Latin1.GetString(context[options.GroupIndex]);
-            context.Block(DataType.Stream, options.FirstKey, options.KeyCount, deadline, group: group);
+            var queue = ClaimWait.QueueOf(context[options.GroupIndex], options.MinIdle);
+            context.Block(DataType.Stream, options.FirstKey, options.KeyCount, deadline, group: queue);
         }
         else
         {
@@ -118,7 +125,7 @@ internal static class GroupReadCommands
                 return false;
             }
 
-            ready += HasFor(stream, group, ids[i]) ? 1 : 0;
+            ready += HasFor(context, options, stream, group, ids[i]) ? 1 : 0;
         }
 
         return true;
@@ -159,7 +166,9 @@ internal static class GroupReadCommands
         context.ReadyKey is not { } ready || key.SequenceEqual(ready);
 
     /// <summary>Whether there is an answer now: about what the consumer has already there always is.</summary>
-    private static bool HasFor(StreamValue stream, StreamGroup group, StreamId id) => id != New || stream.LastPresentId() > group.LastId;
+    private static bool HasFor(CommandContext context, ReadOptions options, StreamValue stream, StreamGroup group, StreamId id) =>
+        id != New || stream.LastPresentId() > group.LastId
+        || (options.MinIdle is { } idle && stream.Claimable(group, idle, context.Now).Any());
 
     /// <summary>Answers what a stream has for the consumer, if it has something.</summary>
     private static bool TryAnswer(CommandContext context, ReadOptions options, ReadOnlySpan<byte> key, StreamId id)
@@ -171,7 +180,7 @@ internal static class GroupReadCommands
 
         var stream = StreamReplies.Of(context, context.Database.Find(key));
         var group = stream.Groups.Find(context[options.GroupIndex])!;
-        if (!HasFor(stream, group, id))
+        if (!HasFor(context, options, stream, group, id))
         {
             return false;
         }
@@ -191,15 +200,26 @@ internal static class GroupReadCommands
         return true;
     }
 
-    /// <summary>Answers the undelivered entries.</summary>
+    /// <summary>Replies with the entries that CLAIM takes, followed by undelivered entries.</summary>
     private static void AnswerNew(
         CommandContext context, ReadOptions options, ReadOnlySpan<byte> key, StreamValue stream, StreamGroup group, StreamConsumer consumer)
     {
-        group.LastId.TryNext(out var first);
+        var limit = StreamReplies.LimitOf(options.Count);
+        PendingEntry[] claimed = options.MinIdle is { } idle ? [.. stream.Claimable(group, idle, context.Now).Take(limit)] : [];
+        var hasNext = group.LastId.TryNext(out var first) && claimed.Length < limit;
         var cursor = stream.Walk(first, StreamId.Last);
-        var count = cursor.MoveNext() ? cursor.CountUpTo(StreamReplies.LimitOf(options.Count)) : 0;
-        var given = new List<StreamId>(options.NeedsNoAcknowledgement ? 0 : count);
-        context.Reply.WriteArrayHeader(count);
+        var count = hasNext && cursor.MoveNext() ? cursor.CountUpTo(limit - claimed.Length) : 0;
+        var given = new List<StreamId>(claimed.Length + (options.NeedsNoAcknowledgement ? 0 : count));
+        context.Reply.WriteArrayHeader(claimed.Length + count);
+        foreach (var entry in claimed)
+        {
+            var found = stream.Walk(entry.Id, entry.Id);
+            found.MoveNext();
+            StreamReplies.WriteEntry(context.Reply, ref found, (Math.Max(0, context.Now - entry.DeliveredAt), entry.Deliveries));
+            group.Give(entry, consumer, context.Now, entry.DeliveriesAfter(1));
+            given.Add(entry.Id);
+        }
+
         for (var i = 0; i < count; i++)
         {
             stream.Advance(group, cursor.Id);
@@ -209,12 +229,16 @@ internal static class GroupReadCommands
                 given.Add(cursor.Id);
             }
 
-            StreamReplies.WriteEntry(context.Reply, ref cursor);
+            StreamReplies.WriteEntry(context.Reply, ref cursor, options.MinIdle is null ? null : (0, 0));
             cursor.MoveNext();
         }
 
+        consumer.ActiveAt = given.Count > 0 ? context.Now : consumer.ActiveAt;
         GroupReplies.PropagateClaims(context, key, group, consumer, CollectionsMarshal.AsSpan(given));
-        GroupReplies.PropagatePosition(context, key, group);
+        if (count > 0)
+        {
+            GroupReplies.PropagatePosition(context, key, group);
+        }
     }
 
     /// <summary>Notes that a consumer has an entry, which another one may have had if the group was set back.</summary>

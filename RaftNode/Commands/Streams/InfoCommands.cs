@@ -61,7 +61,7 @@ internal static class InfoCommands
 
     private static void AnswerConsumers(CommandContext context)
     {
-        if (!TryFind(context, out var stream))
+        if (!StreamReplies.TryFindExisting(context, context[2], out var stream))
         {
             return;
         }
@@ -75,17 +75,19 @@ internal static class InfoCommands
         context.Reply.WriteArrayHeader(group.Consumers.All.Count);
         foreach (var consumer in group.Consumers.All)
         {
-            context.Reply.WriteMapHeader(3);
+            context.Reply.WriteMapHeader(4);
             Name(context, "name"u8);
             context.Reply.WriteBulkString(consumer.Name);
             Write(context, "pending"u8, consumer.Pending.Count);
             Write(context, "idle"u8, Math.Max(0, context.Now - consumer.SeenAt));
+            var wasActive = consumer.ActiveAt != StreamConsumer.NeverActive;
+            Write(context, "inactive"u8, !wasActive ? -1 : Math.Max(0, context.Now - consumer.ActiveAt));
         }
     }
 
     private static void AnswerGroups(CommandContext context)
     {
-        if (!TryFind(context, out var stream))
+        if (!StreamReplies.TryFindExisting(context, context[2], out var stream))
         {
             return;
         }
@@ -104,12 +106,12 @@ internal static class InfoCommands
 
     private static void AnswerStream(CommandContext context)
     {
-        if (!TryFind(context, out var stream) || !TryReadOptions(context, out var count))
+        if (!StreamReplies.TryFindExisting(context, context[2], out var stream) || !TryReadOptions(context, out var count))
         {
             return;
         }
 
-        context.Reply.WriteMapHeader(count is null ? 10 : 9);
+        context.Reply.WriteMapHeader(count is null ? 16 : 15);
         Write(context, "length"u8, stream.Length);
         Write(context, "radix-tree-keys"u8, stream.Nodes.Count);
         Write(context, "radix-tree-nodes"u8, stream.Nodes.Count + 1);
@@ -117,6 +119,7 @@ internal static class InfoCommands
         Write(context, "max-deleted-entry-id"u8, stream.MaxDeletedId);
         Write(context, "entries-added"u8, stream.EntriesAdded);
         Write(context, "recorded-first-entry-id"u8, stream.FirstId);
+        WriteProducers(context, stream.Producers);
         if (count is { } most)
         {
             Name(context, "entries"u8);
@@ -138,9 +141,20 @@ internal static class InfoCommands
         StreamReplies.AnswerEntry(context.Reply, stream.Walk(StreamId.Zero, StreamId.Last, isReverse: true));
     }
 
+    private static void WriteProducers(CommandContext context, StreamProducers? producers)
+    {
+        var limits = producers?.Limits ?? context.Settings.Producers;
+        Write(context, "idmp-duration"u8, limits.Seconds);
+        Write(context, "idmp-maxsize"u8, limits.Size);
+        Write(context, "pids-tracked"u8, producers?.Producers.Count(one => producers.IsLive(one.Newest.Id, context.Now)) ?? 0);
+        Write(context, "iids-tracked"u8, producers?.CountLive(context.Now) ?? 0);
+        Write(context, "iids-added"u8, producers?.Added ?? 0);
+        Write(context, "iids-duplicates"u8, producers?.Duplicates ?? 0);
+    }
+
     private static void AnswerWhole(CommandContext context, StreamValue stream, StreamGroup group, long most)
     {
-        context.Reply.WriteMapHeader(7);
+        context.Reply.WriteMapHeader(8);
         Name(context, "name"u8);
         context.Reply.WriteBulkString(group.Name);
         WritePosition(context, stream, group);
@@ -149,10 +163,11 @@ internal static class InfoCommands
         context.Reply.WriteArrayHeader(group.Consumers.All.Count);
         foreach (var consumer in group.Consumers.All)
         {
-            context.Reply.WriteMapHeader(4);
+            context.Reply.WriteMapHeader(5);
             Name(context, "name"u8);
             context.Reply.WriteBulkString(consumer.Name);
             Write(context, "seen-time"u8, consumer.SeenAt);
+            Write(context, "active-time"u8, consumer.ActiveAt);
             AnswerPending(context, consumer.Pending, most, group: null);
         }
     }
@@ -161,6 +176,11 @@ internal static class InfoCommands
     private static void AnswerPending(CommandContext context, PendingEntries pending, long most, StreamGroup? group)
     {
         Write(context, "pel-count"u8, pending.Count);
+        if (group is not null)
+        {
+            Write(context, "nacked-count"u8, group.ReleasedCount);
+        }
+
         Name(context, "pending"u8);
         var left = Math.Min(pending.Count, StreamReplies.LimitOf(most));
         context.Reply.WriteArrayHeader(left);
@@ -171,7 +191,7 @@ internal static class InfoCommands
             context.Reply.WriteStreamId(entry.Id);
             if (group is not null)
             {
-                context.Reply.WriteBulkString(group.OwnerOf(entry)!.Name);
+                context.Reply.WriteBulkString(group.OwnerOf(entry)?.Name ?? []);
             }
 
             context.Reply.WriteInteger(entry.DeliveredAt);
@@ -185,24 +205,6 @@ internal static class InfoCommands
         Write(context, "last-delivered-id"u8, group.LastId);
         Write(context, "entries-read"u8, group.EntriesRead);
         Write(context, "lag"u8, stream.LagOf(group));
-    }
-
-    private static bool TryFind(CommandContext context, out StreamValue stream)
-    {
-        stream = null!;
-        if (!StreamReplies.TryFind(context, context[2], out var found))
-        {
-            return false;
-        }
-
-        if (found is null)
-        {
-            context.Fail(Errors.NoSuchKey);
-            return false;
-        }
-
-        stream = found;
-        return true;
     }
 
     /// <summary>Reads <c>[FULL [COUNT count]]</c>, or answers the error; null without FULL, and 0 for all.</summary>

@@ -47,11 +47,7 @@ internal static class PendingCommands
         var acknowledged = 0;
         for (var i = 3; i < context.Count; i++)
         {
-            if (group.Pending.Find(StreamIds.Known(context[i])) is { IsNone: false } entry)
-            {
-                group.Remove(entry);
-                acknowledged++;
-            }
+            acknowledged += group.Acknowledge(StreamIds.Known(context[i])) ? 1 : 0;
         }
 
         context.CountChanges(acknowledged);
@@ -112,7 +108,7 @@ internal static class PendingCommands
                 break;
             }
 
-            if (range.LeastIdle == 0 || context.Now - entry.DeliveredAt >= range.LeastIdle)
+            if (entry.IsIdle(range.LeastIdle, context.Now))
             {
                 found.Add(entry);
             }
@@ -123,8 +119,8 @@ internal static class PendingCommands
         {
             context.Reply.WriteArrayHeader(4);
             context.Reply.WriteStreamId(entry.Id);
-            context.Reply.WriteBulkString(group.OwnerOf(entry)!.Name);
-            context.Reply.WriteInteger(Math.Max(0, context.Now - entry.DeliveredAt));
+            context.Reply.WriteBulkString(group.OwnerOf(entry)?.Name ?? []);
+            context.Reply.WriteInteger(entry.IsReleased ? -1 : Math.Max(0, context.Now - entry.DeliveredAt));
             context.Reply.WriteInteger(entry.Deliveries);
         }
     }

@@ -112,7 +112,7 @@ internal static class ReadCommands
         return !entry.IsNone && StreamReplies.Of(context, entry) is var stream && stream.LastPresentId() > last ? stream : null;
     }
 
-    /// <summary>Reads the ids, of which <c>$</c> is the last of the stream.</summary>
+    /// <summary>Reads the ids, of which <c>$</c> is the last of the stream and <c>+</c> is the one before its last entry.</summary>
     private static bool TryReadIds(CommandContext context, ReadOptions options, Span<StreamId> ids)
     {
         for (var i = 0; i < ids.Length; i++)
@@ -126,6 +126,10 @@ internal static class ReadCommands
             if (id is [(byte)'$'])
             {
                 ids[i] = stream?.LastId ?? StreamId.Zero;
+            }
+            else if (id is [(byte)'+'])
+            {
+                ids[i] = stream is { Length: > 0 } && stream.LastPresentId().TryPrevious(out var before) ? before : StreamId.Zero;
             }
             else if (id is [(byte)'>'])
             {

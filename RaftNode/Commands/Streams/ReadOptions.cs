@@ -22,6 +22,9 @@ internal struct ReadOptions
     /// <summary>Whether entries count as acknowledged when they are given away.</summary>
     public bool NeedsNoAcknowledgement { get; private set; }
 
+    /// <summary>The idle time in milliseconds from which pending entries are claimed, or null without CLAIM.</summary>
+    public long? MinIdle { get; private set; }
+
     /// <summary>The position of the first key; as many ids follow the keys.</summary>
     public int FirstKey { get; private set; }
 
@@ -104,6 +107,13 @@ internal struct ReadOptions
             return isRead;
         }
 
+        if (left > 0 && context.Is(index, "CLAIM"u8))
+        {
+            return isOfGroup
+                ? TryReadMinIdle(context, ++index)
+                : Refuse(context, "ERR The CLAIM option is only supported by XREADGROUP. You called XREAD instead."u8);
+        }
+
         if (left > 0 && context.Is(index, "STREAMS"u8))
         {
             FirstKey = index + 1;
@@ -126,6 +136,13 @@ internal struct ReadOptions
         }
 
         return Refuse(context, Errors.Syntax);
+    }
+
+    private bool TryReadMinIdle(CommandContext context, int index)
+    {
+        var isRead = context.TryReadInteger(index, "ERR min-idle-time is not an integer or out of range"u8, out var idle);
+        MinIdle = idle;
+        return isRead && (idle >= 0 || Refuse(context, "ERR min-idle-time must be a positive integer"u8));
     }
 
     private static bool Refuse(CommandContext context, ReadOnlySpan<byte> error)

@@ -14,7 +14,8 @@ internal static class StreamCommands
             KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Update), Add)
         {
             Summary = "Append an entry to a stream", Since = "5.0.0", Complexity = "O(1), and O(N) of the entries that are trimmed",
-            Arguments = $"key [NOMKSTREAM] [{TrimArguments}] (* | id) (field value)...",
+            Arguments = $"key [NOMKSTREAM] {ReferencePolicies.Syntax} [IDMPAUTO pid | IDMP (pid iid)] [{TrimArguments}] "
+                + "(* | id) (field value)...",
             Tips = ["nondeterministic_output"],
         },
         new("xdel", -3, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete), Delete)
@@ -47,7 +48,7 @@ internal static class StreamCommands
         new("xtrim", -4, CommandFlags.Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete), Trim)
         {
             Summary = "Remove the first entries of a stream", Since = "5.0.0", Complexity = "O(N) of the entries removed",
-            Arguments = $"key ({TrimArguments})",
+            Arguments = $"key ({TrimArguments} {ReferencePolicies.Syntax})",
             Tips = ["nondeterministic_output"],
         },
     ];
@@ -83,10 +84,42 @@ internal static class StreamCommands
             return;
         }
 
-        if (TryChooseId(context, options, stream?.LastId ?? StreamId.Zero, out var id))
+        if (options.IsExtended && !context.RequireUpgradedGroup())
         {
-            Append(context, stream, id, options);
+            return;
         }
+
+        var message = options.ProducerIndex == 0 ? default
+            : options.ComputesMessageId ? Idempotency.IdOf(new RequestFields(context.Request, firstField))
+            : context[options.ProducerIndex + 1];
+        if ((message.IsEmpty || !TryAnswerDuplicate(context, stream, options, message))
+            && TryChooseId(context, options, stream?.LastId ?? StreamId.Zero, out var id))
+        {
+            Append(context, stream, id, options, message);
+        }
+    }
+
+    /// <summary>Replies with the original entry's ID if the producer has already sent this message.</summary>
+    private static bool TryAnswerDuplicate(CommandContext context, StreamValue? stream, TrimOptions options, ReadOnlySpan<byte> message)
+    {
+        var known = stream?.Producers?.Find(context[options.ProducerIndex], message);
+
+        // Redis logs duplicates too. Its log has a new ID only for an entry that it added.
+        var isDuplicate = context.State.IsReplaying
+            ? options.Id is null || options.Id <= stream?.LastId
+            : known is { } id && stream!.Producers!.IsLive(id, context.Now);
+        if (!isDuplicate)
+        {
+            return false;
+        }
+
+        if (stream?.Producers is { } producers)
+        {
+            Idempotency.CountDuplicate(context, producers);
+        }
+
+        context.Reply.WriteStreamId(known ?? StreamId.Zero);
+        return true;
     }
 
     /// <summary>The id of a new entry, as given or as what follows the last one, or answers the error.</summary>
@@ -127,7 +160,7 @@ internal static class StreamCommands
         return false;
     }
 
-    private static void Append(CommandContext context, StreamValue? found, StreamId id, TrimOptions options)
+    private static void Append(CommandContext context, StreamValue? found, StreamId id, TrimOptions options, ReadOnlySpan<byte> message)
     {
         var fields = new RequestFields(context.Request, options.IdIndex + 1);
         var stream = found ?? new StreamValue();
@@ -144,25 +177,43 @@ internal static class StreamCommands
 
         context.Reply.WriteStreamId(id);
         context.Changed(context[1], KeyEvents.Stream, "xadd"u8);
-        if (options.Trim is { } trim && stream.Trim(trim) > 0)
+
+        // The entry's timestamp keeps followers in step with the leader. The clock guards against an explicit ID in the future.
+        stream.Producers?.Expire((long)Math.Min(id.Milliseconds, (ulong)context.Now));
+        if (options.IsExtended)
+        {
+            Propagate(context, stream, id, options.IdIndex + 1, trim: null);
+        }
+
+        if (!message.IsEmpty)
+        {
+            Idempotency.Record(context, stream, context[options.ProducerIndex], message, id);
+        }
+
+        if (Trim(context, stream, options) > 0)
         {
             context.Notify(KeyEvents.Stream, "xtrim"u8, context[1]);
         }
 
-        if (options.Id is null || !options.HasSequence || options.Trim is { IsRough: true })
+        if (!options.IsExtended && (options.Id is null || !options.HasSequence || options.Trim is { IsRough: true }))
         {
-            Propagate(context, stream, id, options);
+            Propagate(context, stream, id, options.IdIndex + 1, options.Trim);
         }
     }
 
+    /// <summary>Returns the number of entries removed. With extended options, the trim is propagated separately.</summary>
+    private static long Trim(CommandContext context, StreamValue? stream, TrimOptions options) =>
+        stream is null || options.Trim is not { } trim ? 0
+        : options.IsExtended ? Trimming.Trim(context, stream, trim, options.Policy ?? ReferencePolicy.Keep)
+        : stream.Trim(trim);
+
     /// <summary>Propagates the id that was chosen, and how much was trimmed.</summary>
-    private static void Propagate(CommandContext context, StreamValue stream, StreamId id, TrimOptions options)
+    private static void Propagate(CommandContext context, StreamValue stream, StreamId id, int firstField, StreamTrim? trim)
     {
-        var firstField = options.IdIndex + 1;
-        var request = context.Propagation.Add(3 + (options.Trim is null ? 0 : 3) + context.Count - firstField);
+        var request = context.Propagation.Add(3 + (trim is null ? 0 : 3) + context.Count - firstField);
         request.WriteBulkString("XADD"u8);
         request.WriteBulkString(context[1]);
-        WriteTrim(request, stream, options.Trim);
+        WriteTrim(request, stream, trim);
         request.WriteStreamId(id);
         for (var i = firstField; i < context.Count; i++)
         {
@@ -192,16 +243,17 @@ internal static class StreamCommands
 
     private static void Trim(CommandContext context)
     {
-        if (!TrimOptions.TryRead(context, isAdd: false, out var options) || !StreamReplies.TryFind(context, context[1], out var stream))
+        if (!TrimOptions.TryRead(context, isAdd: false, out var options) || !StreamReplies.TryFind(context, context[1], out var stream)
+            || (options.IsExtended && !context.RequireUpgradedGroup()))
         {
             return;
         }
 
-        var removed = stream?.Trim(options.Trim!.Value) ?? 0;
+        var removed = Trim(context, stream, options);
         if (removed > 0)
         {
             context.Changed(context[1], KeyEvents.Stream, "xtrim"u8, removed);
-            if (options.Trim!.Value.IsRough)
+            if (options is { IsExtended: false, Trim.IsRough: true })
             {
                 var request = context.Propagation.Add(5);
                 request.WriteBulkString("XTRIM"u8);
@@ -301,14 +353,8 @@ internal static class StreamCommands
     private static void SetId(CommandContext context)
     {
         if (!StreamIds.TryRead(context, 2, out var last) || !TryReadFacts(context, last, out var added, out var deleted)
-            || !StreamReplies.TryFind(context, context[1], out var found))
+            || !StreamReplies.TryFindExisting(context, context[1], out var stream))
         {
-            return;
-        }
-
-        if (found is not { } stream)
-        {
-            context.Fail(Errors.NoSuchKey);
             return;
         }
 

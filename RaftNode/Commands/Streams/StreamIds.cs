@@ -23,6 +23,41 @@ internal static class StreamIds
         return false;
     }
 
+    /// <summary>Parses consecutive IDs, or replies with an error.</summary>
+    public static bool TryReadAll(CommandContext context, int first, int count, out StreamId[] ids)
+    {
+        ids = new StreamId[count];
+        for (var i = 0; i < count; i++)
+        {
+            if (!TryRead(context, first + i, out ids[i]))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>Parses <c>numids</c> and checks that so many arguments follow it, or replies with one of the errors.</summary>
+    public static bool TryReadCount(
+        CommandContext context, int index, ReadOnlySpan<byte> notPositive, ReadOnlySpan<byte> tooMany, out int count)
+    {
+        count = 0;
+        if (!context.TryReadAtLeast(index, 1, notPositive, out var number))
+        {
+            return false;
+        }
+
+        if (number >= context.Count - index)
+        {
+            context.Fail(tooMany);
+            return false;
+        }
+
+        count = (int)number;
+        return true;
+    }
+
     /// <summary>Reads the first id of a range: <c>-</c>, an id, or one after <c>(</c> that is not in the range itself.</summary>
     public static bool TryReadFirst(CommandContext context, int index, out StreamId id)
     {

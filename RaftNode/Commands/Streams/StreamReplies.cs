@@ -19,6 +19,18 @@ internal static class StreamReplies
         return isRight;
     }
 
+    /// <summary>Finds a stream that must exist, or replies with an error.</summary>
+    public static bool TryFindExisting(CommandContext context, ReadOnlySpan<byte> key, out StreamValue stream)
+    {
+        if (TryFind(context, key, out var found) && found is null)
+        {
+            context.Fail(Errors.NoSuchKey);
+        }
+
+        stream = found!;
+        return found is not null;
+    }
+
     public static StreamValue Of(CommandContext context, Entry entry) => (StreamValue)context.State.Objects[entry.ObjectNumber];
 
     /// <summary>Makes a stream under a key that is not there.</summary>
@@ -66,10 +78,13 @@ internal static class StreamReplies
     public static int LimitOf(long most) => most is > 0 and < int.MaxValue ? (int)most : int.MaxValue;
 
     /// <summary>Writes the entry that a walk has come to: its id, and its fields and values by turns.</summary>
-    public static void WriteEntry(RespWriter reply, ref StreamCursor cursor)
+    /// <param name="reply">The reply.</param>
+    /// <param name="cursor">The cursor, positioned on the entry.</param>
+    /// <param name="claim">The idle time and the previous delivery count, which XREADGROUP CLAIM appends.</param>
+    public static void WriteEntry(RespWriter reply, ref StreamCursor cursor, (long Idle, long Deliveries)? claim = null)
     {
         Span<byte> scratch = stackalloc byte[PackedElement.ScratchBytes];
-        reply.WriteArrayHeader(2);
+        reply.WriteArrayHeader(claim is null ? 2 : 4);
         reply.WriteStreamId(cursor.Id);
         reply.WriteArrayHeader(2 * cursor.FieldCount);
         for (var i = 0; i < cursor.FieldCount; i++)
@@ -77,6 +92,12 @@ internal static class StreamReplies
             cursor.ReadField(out var field, out var value);
             reply.WriteBulkString(field.Text(scratch));
             reply.WriteBulkString(value.Text(scratch));
+        }
+
+        if (claim is var (idle, deliveries))
+        {
+            reply.WriteInteger(idle);
+            reply.WriteInteger(deliveries);
         }
     }
 }

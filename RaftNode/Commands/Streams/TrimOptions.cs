@@ -3,7 +3,8 @@ using RaftNode.Store.Streams;
 namespace RaftNode.Commands.Streams;
 
 /// <summary>
-/// The words of XADD before the fields, and those of XTRIM: <c>[NOMKSTREAM] [MAXLEN | MINID [= | ~] threshold [LIMIT count]] [id]</c>.
+/// The options of XADD and XTRIM:
+/// <c>[NOMKSTREAM] [policy] [IDMPAUTO producer | IDMP producer message] [MAXLEN | MINID [= | ~] threshold [LIMIT count]] [id]</c>.
 /// </summary>
 internal struct TrimOptions
 {
@@ -29,6 +30,18 @@ internal struct TrimOptions
     public StreamId? Id { get; private set; }
 
     public bool HasSequence { get; private set; }
+
+    /// <summary>The policy for trimmed entries, or null if the request names none.</summary>
+    public ReferencePolicy? Policy { get; private set; }
+
+    /// <summary>The position of the producer ID, or 0 if the request has none.</summary>
+    public int ProducerIndex { get; private set; }
+
+    /// <summary>Whether the idempotent ID is computed from the fields. Otherwise it follows the producer ID.</summary>
+    public bool ComputesMessageId { get; private set; }
+
+    /// <summary>Whether the request has an option that Redis 7.0 doesn't have.</summary>
+    public readonly bool IsExtended => Policy is not null || ProducerIndex > 0;
 
     /// <summary>Reads the options, or answers the error.</summary>
     public static bool TryRead(CommandContext context, bool isAdd, out TrimOptions options)
@@ -69,6 +82,17 @@ internal struct TrimOptions
             else if (isAdd && context.Is(index, "NOMKSTREAM"u8))
             {
                 options.MayCreate = false;
+            }
+            else if (options.Policy is null && ReferencePolicies.Parse(context, index) is { } policy)
+            {
+                options.Policy = policy;
+            }
+            else if (isAdd && hasMore && (context.Is(index, "IDMPAUTO"u8) || (context.Is(index, "IDMP"u8) && index + 2 < context.Count)))
+            {
+                if (!options.TryReadProducer(context, ref index))
+                {
+                    return false;
+                }
             }
             else if (isAdd)
             {
@@ -130,8 +154,32 @@ internal struct TrimOptions
             return false;
         }
 
+        if (ProducerIndex > 0 && !context.State.IsReplaying)
+        {
+            context.Fail("ERR syntax error, IDMP/IDMPAUTO can be used only with auto-generated IDs"u8);
+            return false;
+        }
+
         Id = id;
         return true;
+    }
+
+    /// <summary>Parses IDMP or IDMPAUTO and moves the index to its last argument, or replies with an error.</summary>
+    private bool TryReadProducer(CommandContext context, ref int index)
+    {
+        ComputesMessageId = context.Is(index, "IDMPAUTO"u8);
+        var problem = ProducerIndex > 0 ? "IDMP/IDMPAUTO specified multiple times"
+            : context[index + 1].IsEmpty ? $"{(ComputesMessageId ? "IDMPAUTO" : "IDMP")} requires a non-empty producer ID"
+            : !ComputesMessageId && context[index + 2].IsEmpty ? "IDMP requires a non-empty idempotent ID"
+            : null;
+        if (problem is not null)
+        {
+            context.Fail($"ERR syntax error, {problem}");
+        }
+
+        ProducerIndex = index + 1;
+        index += ComputesMessageId ? 1 : 2;
+        return problem is null;
     }
 
     private bool TrySetLimit(CommandContext context, bool isAdd, long? limit)

@@ -4,9 +4,4 @@ namespace RaftNode.Persistence.Rdb;
 internal static class Adaptation
 {
     public const string StreamLength = "A stream stated a wrong length, as streams of early Redis 5 do. Its entries were counted";
-
-    public const string Producers = "The ids of idempotent producers of streams are left out: this server has no XADD IDMP";
-
-    public const string ReleasedEntries =
-        "Entries of streams that XNACK has released are pending for a consumer with an empty name. XAUTOCLAIM takes them at once";
 }

@@ -13,9 +13,14 @@ internal static class DumpPayload
     /// <summary>The payload of an entry's value.</summary>
     /// <exception cref="IOException">The payload would exceed the maximum length.</exception>
     public static byte[] Create(Entry entry, ObjectStore objects, RdbSettings settings) =>
-        Create(entry.Encoding == DataEncoding.TableWithTimes ? RdbFormat.VersionWithTimes : RdbFormat.Version, settings, writer =>
+        Create(entry, objects, settings, RdbVersions.Of(entry, objects));
+
+    /// <summary>Returns the payload of an entry's value, without the state that the version can't store.</summary>
+    /// <exception cref="IOException">The payload would exceed the maximum length.</exception>
+    public static byte[] Create(Entry entry, ObjectStore objects, RdbSettings settings, int version) =>
+        Create(version, settings, writer =>
         {
-            writer.WriteByte((byte)TypeTable.Of(entry).FileTypeOf(entry));
+            writer.WriteByte((byte)TypeTable.Of(entry).FileTypeOf(entry, objects, version));
             TypeTable.Of(entry).Write(writer, entry, objects, static () => { });
         });
 
@@ -28,7 +33,7 @@ internal static class DumpPayload
     {
         var maxBytes = settings.MaxPayloadBytes - FooterBytes;
         var buffer = new RdbBuffer(maxBytes);
-        write(new RdbWriter(buffer, settings.Compresses));
+        write(new RdbWriter(buffer, settings.Compresses) { Version = version });
 
         var value = new RdbCompressor(maxBytes).Compress(buffer);
         var payload = new byte[value.Length + FooterBytes];

@@ -19,15 +19,14 @@ internal sealed class RdbFileWriter(RdbWriter writer, StoreState state, Action w
     /// <param name="auxiliary">Facts that readers may pass over, by name.</param>
     /// <param name="databases">The databases, whose numbers of keys are written first, so that a reader can make room.</param>
     /// <param name="hasScripts">Whether a group's loaded scripts are written. Redis 7.0 refuses a file that has them.</param>
-    public void WriteHead(IEnumerable<(string Name, string Value)> auxiliary, IReadOnlyList<Keyspace> databases, bool hasScripts)
+    /// <param name="version">The version in the header, or null for the oldest one that stores the data.</param>
+    public void WriteHead(
+        IEnumerable<(string Name, string Value)> auxiliary, IReadOnlyList<Keyspace> databases, bool hasScripts, int? version = null)
     {
-        writer.Write(RdbFormat.Magic);
-
         // A member of the first version would pass over scripts, and lack them for good: it does not read the newer version.
         var scripts = hasScripts ? state.Scripts.All : [];
-        var isNewer = scripts.Count > 0 || databases.Any(database => database.WithTimesCount > 0);
-        var version = isNewer ? RdbFormat.VersionWithTimes : RdbFormat.Version;
-        writer.Write(System.Text.Encoding.ASCII.GetBytes($"{version:0000}"));
+        var oldest = scripts.Count > 0 ? RdbFormat.VersionWithTimes : RdbFormat.Version;
+        writer.Write(RdbFormat.HeaderOf(version ?? Math.Max(oldest, RdbVersions.Of(databases))));
         foreach (var (name, value) in auxiliary)
         {
             writer.WriteOpcode(RdbOpcode.Auxiliary);
@@ -75,7 +74,7 @@ internal sealed class RdbFileWriter(RdbWriter writer, StoreState state, Action w
         }
 
         WriteUse(entry);
-        writer.WriteByte((byte)TypeTable.Of(entry).FileTypeOf(entry));
+        writer.WriteByte((byte)TypeTable.Of(entry).FileTypeOf(entry, state.Objects, writer.Version));
         writer.WriteString(entry.Key);
         written();
     }

@@ -16,6 +16,12 @@ internal static class RdbFormat
     /// <summary>The version of Redis 7.4, needed for hashes whose fields expire.</summary>
     public const int VersionWithTimes = 12;
 
+    /// <summary>The version of Redis 8.6, needed for streams with idempotent producers.</summary>
+    public const int VersionWithProducers = 13;
+
+    /// <summary>The version of Redis 8.8, needed for streams with entries that XNACK has released.</summary>
+    public const int VersionWithReleasedEntries = 14;
+
     /// <summary>The newest version of Redis that is known, of Redis 8.10.</summary>
     public const int NewestOfRedis = 15;
 
@@ -52,6 +58,10 @@ internal static class RdbFormat
 
     /// <summary>Whether Valkey has compressed a file as a whole: seven bytes stand before a frame of LZ4 or Zstandard.</summary>
     public static bool IsCompressed(ReadOnlySpan<byte> head) => head.StartsWith("VCS"u8);
+
+    /// <summary>Returns the header of a file with this version.</summary>
+    public static byte[] HeaderOf(int version) =>
+        System.Text.Encoding.ASCII.GetBytes(version >= FirstOfValkey ? $"VALKEY{version:000}" : $"REDIS{version:0000}");
 
     /// <summary>The version of a file that begins with these bytes; null when it is no RDB file.</summary>
     public static int? VersionOf(ReadOnlySpan<byte> head)

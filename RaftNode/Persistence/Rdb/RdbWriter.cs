@@ -20,6 +20,9 @@ internal sealed class RdbWriter(RdbBuffer target, bool compresses)
     /// <summary>The buffer that takes the bytes; another one from time to time.</summary>
     public RdbBuffer Target { get; set; } = target;
 
+    /// <summary>The newest version whose types may be written. State that this version can't store is left out.</summary>
+    public int Version { get; init; } = RdbFormat.NewestOfRedis;
+
     public void WriteByte(byte value)
     {
         Target.Reserve(1)[0] = value;

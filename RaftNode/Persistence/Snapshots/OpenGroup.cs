@@ -109,8 +109,11 @@ internal sealed class OpenGroup : IPendingWatcher
         _left--;
         StreamDescription.WritePending(_entries.Writer, entry);
         _entries.Cut();
-        var ids = _ids[entry.Owner];
-        ids.Writer.Write(entry.IdBytes);
-        ids.Cut();
+        if (!entry.IsReleased)
+        {
+            var ids = _ids[entry.Owner];
+            ids.Writer.Write(entry.IdBytes);
+            ids.Cut();
+        }
     }
 }

@@ -1,3 +1,4 @@
+using RaftNode.Persistence.Rdb;
 using RaftNode.Persistence.Rdb.Types;
 using RaftNode.Store.Keys;
 using RaftNode.Store.Streams;
@@ -10,7 +11,7 @@ namespace RaftNode.Persistence.Snapshots;
 /// </summary>
 /// <remarks>
 /// Short parts are written at the beginning: facts, and the names of groups and consumers. Each list between them has a section that it
-/// fills later.
+/// fills later. Released IDs and idempotent producers are also written at the beginning, because their order matters.
 /// </remarks>
 internal sealed class OpenStream : IOpenValue, INodeSnapshot
 {
@@ -35,10 +36,14 @@ internal sealed class OpenStream : IOpenValue, INodeSnapshot
         Section.Writer.WriteLength(_nodes.Length);
         LeaveList();
         StreamDescription.WriteFacts(Section.Writer, stream);
+        var type = StreamDescription.FileTypeOf(stream, Section.Writer.Version);
         foreach (var group in stream.Groups.All)
         {
-            Open(group, entriesAtOnce, observer);
+            Open(group, type, entriesAtOnce, observer);
+            StreamDescription.WriteTail(Section.Writer, group, type, Section.Cut);
         }
+
+        StreamDescription.WriteTail(Section.Writer, stream, type, Section.Cut);
     }
 
     /// <summary>The section behind the last list.</summary>
@@ -93,7 +98,7 @@ internal sealed class OpenStream : IOpenValue, INodeSnapshot
         _next++;
     }
 
-    private void Open(StreamGroup group, int entriesAtOnce, IStoreObserver observer)
+    private void Open(StreamGroup group, RdbType type, int entriesAtOnce, IStoreObserver observer)
     {
         var ids = new Dictionary<int, SnapshotSection>();
         StreamDescription.WriteHead(Section.Writer, group);
@@ -105,7 +110,7 @@ internal sealed class OpenStream : IOpenValue, INodeSnapshot
         Section.Writer.WriteLength(group.Consumers.All.Count);
         foreach (var consumer in group.Consumers.All)
         {
-            StreamDescription.WriteHead(Section.Writer, consumer);
+            StreamDescription.WriteHead(Section.Writer, consumer, type);
             Section.Cut();
             if (consumer.Pending.Count > 0)
             {

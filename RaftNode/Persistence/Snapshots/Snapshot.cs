@@ -34,6 +34,7 @@ internal sealed class Snapshot : ISnapshot
     /// <param name="auxiliary">The auxiliary fields of the file.</param>
     /// <param name="rent">Returns empty buffers.</param>
     /// <param name="hasScripts">Whether a group's loaded scripts are written.</param>
+    /// <param name="version">The RDB version, or null for the oldest one that stores the data.</param>
     public Snapshot(
         StoreState state,
         IReadOnlyList<Keyspace> databases,
@@ -41,7 +42,8 @@ internal sealed class Snapshot : ISnapshot
         SnapshotLimits limits,
         IEnumerable<(string Name, string Value)> auxiliary,
         Func<RdbBuffer> rent,
-        bool hasScripts = true)
+        bool hasScripts = true,
+        int? version = null)
     {
         if (state.Snapshot is not null)
         {
@@ -50,9 +52,9 @@ internal sealed class Snapshot : ISnapshot
 
         _state = state;
         _limits = limits;
-        _output = new SnapshotSections(rent, settings.Compresses, state, limits.PieceBytes);
+        _output = new SnapshotSections(rent, settings.Compresses, state, limits.PieceBytes, version ?? RdbFormat.NewestOfRedis);
         BeginEpoch(databases);
-        _output.Entries.File.WriteHead(auxiliary, databases, hasScripts);
+        _output.Entries.File.WriteHead(auxiliary, databases, hasScripts, version);
         foreach (var database in databases.Where(database => database.Count > 0))
         {
             _walks.Enqueue(new DatabaseWalk(database.Keys, database.Number));

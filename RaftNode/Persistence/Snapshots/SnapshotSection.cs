@@ -10,11 +10,11 @@ internal sealed class SnapshotSection
     private readonly int _pieceBytes;
     private readonly Queue<RdbBuffer> _full = new();
 
-    public SnapshotSection(Func<RdbBuffer> rent, bool compresses, StoreState state, int pieceBytes)
+    public SnapshotSection(Func<RdbBuffer> rent, bool compresses, StoreState state, int pieceBytes, int version)
     {
         _rent = rent;
         _pieceBytes = pieceBytes;
-        Writer = new RdbWriter(rent(), compresses);
+        Writer = new RdbWriter(rent(), compresses) { Version = version };
         File = new RdbFileWriter(Writer, state, Cut);
     }
 

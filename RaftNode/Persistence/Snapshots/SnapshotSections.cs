@@ -5,7 +5,7 @@ namespace RaftNode.Persistence.Snapshots;
 
 /// <summary>Puts sections that are written at the same time into the order of the file.</summary>
 /// <remarks>The first part is handed on as it grows. Those that were begun behind it wait in memory until it is complete.</remarks>
-internal sealed class SnapshotSections(Func<RdbBuffer> rent, bool compresses, StoreState state, int pieceBytes)
+internal sealed class SnapshotSections(Func<RdbBuffer> rent, bool compresses, StoreState state, int pieceBytes, int version)
 {
     private readonly Queue<SnapshotSection> _sections = new();
     private readonly Queue<RdbBuffer> _ready = new();
@@ -60,5 +60,5 @@ internal sealed class SnapshotSections(Func<RdbBuffer> rent, bool compresses, St
         return _ready.TryDequeue(out piece!);
     }
 
-    private SnapshotSection Create() => new(rent, compresses, state, pieceBytes);
+    private SnapshotSection Create() => new(rent, compresses, state, pieceBytes, version);
 }

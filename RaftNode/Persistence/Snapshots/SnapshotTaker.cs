@@ -43,8 +43,10 @@ internal sealed class SnapshotTaker(
     /// <param name="auxiliary">The auxiliary fields of the file.</param>
     /// <param name="done">Called by <see cref="Work"/> with the outcome.</param>
     /// <param name="hasScripts">Whether a group's loaded scripts are written.</param>
+    /// <param name="version">The RDB version, or null for the oldest one that stores the data.</param>
     public void Begin(
-        Func<ISnapshotTarget> open, IEnumerable<(string Name, string Value)> auxiliary, Action<SnapshotResult> done, bool hasScripts = true)
+        Func<ISnapshotTarget> open, IEnumerable<(string Name, string Value)> auxiliary, Action<SnapshotResult> done, bool hasScripts = true,
+        int? version = null)
     {
         if (IsRunning)
         {
@@ -53,7 +55,7 @@ internal sealed class SnapshotTaker(
 
         _writer = new SnapshotWriter(open, settings, wake, startThread);
         Progress.Total = databases.Sum(database => (long)database.Count);
-        _snapshot = new Snapshot(state, databases, settings, new SnapshotLimits(), auxiliary, _writer.Rent, hasScripts);
+        _snapshot = new Snapshot(state, databases, settings, new SnapshotLimits(), auxiliary, _writer.Rent, hasScripts, version);
         _done = done;
         _isAborted = false;
         _sliceEnd = time.GetTimestamp();

@@ -24,6 +24,8 @@ internal sealed class BlockedClients(Outputs outputs, ClientHolds holds)
     /// <summary>The number of clients that wait.</summary>
     public int Count => _clients.Count;
 
+    public IEnumerable<BlockedClient> All => _clients.Values;
+
     /// <summary>The number of clients that wait until a time.</summary>
     public int CountWithDeadline => _deadlines.Count;
 

@@ -82,6 +82,12 @@ internal sealed class SettingsTable
                 Megabyte,
                 StoreSettings.MostStringBytes),
             Setting.Flag("protected-mode", () => server.IsProtected, value => server.IsProtected = value),
+            Setting.Number(
+                "stream-idmp-duration", () => store.Producers.Seconds, value => store.Producers = store.Producers with { Seconds = value },
+                1, ProducerLimits.MaxSeconds) with { WasIgnored = true },
+            Setting.Number(
+                "stream-idmp-maxsize", () => store.Producers.Size, value => store.Producers = store.Producers with { Size = value },
+                1, ProducerLimits.MaxSize) with { WasIgnored = true },
             Setting.Memory("stream-node-max-bytes", () => store.StreamNodeMaxBytes, value => store.StreamNodeMaxBytes = value),
             Setting.Number(
                 "stream-node-max-entries", () => store.StreamNodeMaxEntries, value => store.StreamNodeMaxEntries = value, 0, long.MaxValue),

@@ -114,7 +114,6 @@ internal static class UnsupportedSettings
         ("slot-migration-", "there is no cluster"),
         ("slowlog-entry-max-", "SLOWLOG shortens arguments as Redis 7.0 does"),
         ("socket-mark-id", "sockets are not marked"),
-        ("stream-idmp-", "an entry that a producer adds twice is there twice"),
         ("supervised", "the server stays in the foreground, for a supervisor to keep"),
         ("syslog-", "the log goes to a file or the standard output"),
         ("tls-", "this server has no such setting of TLS"),

@@ -15,6 +15,7 @@ using RaftNode.Server.Features.Replication;
 using RaftNode.Server.Features.Scripts;
 using RaftNode.Server.Features.Settings;
 using RaftNode.Server.Features.Slowlog;
+using RaftNode.Server.Features.Streams;
 using RaftNode.Server.Features.Tls;
 using RaftNode.Server.Features.Tracing;
 using RaftNode.Server.Features.Transactions;
@@ -48,6 +49,7 @@ internal static class FeatureList
         new TlsFeature(),
         new SettingsFeature(),
         new DebuggingFeature(),
+        new StreamClaimsFeature(),
         new LolwutFeature(),
     ];
 }

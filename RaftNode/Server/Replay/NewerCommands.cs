@@ -1,5 +1,4 @@
 using System.Text;
-using RaftNode.Persistence.Rdb;
 using RedisLib.Resp;
 
 namespace RaftNode.Server.Replay;
@@ -12,13 +11,6 @@ internal static class NewerCommands
     {
         ["lmovem"] = NewerLists.Move,
         ["restore-asking"] = static (words, data) => data.Run("RESTORE", words.Take(words.Left)),
-        ["xackdel"] = NewerStreams.AcknowledgeAndDelete,
-        ["xadd"] = NewerStreams.Add,
-        ["xcfgset"] = static (_, data) => data.Note(Adaptation.Producers),
-        ["xdelex"] = NewerStreams.Delete,
-        ["xidmprecord"] = static (_, data) => data.Note(Adaptation.Producers),
-        ["xnack"] = NewerStreams.Release,
-        ["xtrim"] = NewerStreams.Trim,
     };
 
     /// <summary>Executes a request that the server has refused, if it is one of these.</summary>

@@ -1,33 +1,22 @@
 using RaftNode.Server.Core;
 using RaftNode.Server.Requests;
 using RaftNode.Server.Sessions;
-using RaftNode.Store.Keys;
-using RaftNode.Store.Streams;
 using RedisLib.Resp;
 
 namespace RaftNode.Server.Replay;
 
-/// <summary>The database that a log is loaded into. A wrong type and a failed command are a <see cref="FormatException"/>.</summary>
-internal sealed class ReplayedData(ServerCore server, Dispatcher dispatcher, Session session, Action<string> adapted)
+/// <summary>The database that a log is loaded into. A failed command is a <see cref="FormatException"/>.</summary>
+internal sealed class ReplayedData(ServerCore server, Dispatcher dispatcher, Session session)
 {
-    /// <summary>The keys whose values were handed out. They change without a command that would tell their observers.</summary>
-    private readonly List<byte[]> _changed = [];
-
-    public Keyspace Database => server.Databases[session.Database];
-
-    /// <summary>Notes an <see cref="RaftNode.Persistence.Rdb.Adaptation"/> for the log of the server.</summary>
-    public void Note(string adaptation) => adapted(adaptation);
-
-    public StreamValue? Stream(byte[] key) =>
-        Find(key, DataType.Stream) is { IsNone: false } entry ? (StreamValue)server.State.Objects[entry.ObjectNumber] : null;
-
-    /// <summary>Applies a request by a method of <see cref="NewerCommands"/>. This server's own logs get the request as it is.</summary>
+    /// <summary>Applies a request by a method of <see cref="NewerCommands"/>. Its commands are propagated as one transaction.</summary>
     public bool TryApply(in RespRequest request, Action<RequestWords, ReplayedData> method)
     {
-        server.Propagation.IsMuted = true;
+        var wasGathering = server.Propagation.IsGathering;
+        server.Propagation.IsGathering = true;
         try
         {
             method(new RequestWords(request), this);
+            return true;
         }
         catch (FormatException)
         {
@@ -35,15 +24,9 @@ internal sealed class ReplayedData(ServerCore server, Dispatcher dispatcher, Ses
         }
         finally
         {
-            server.Propagation.IsMuted = false;
+            server.Propagation.IsGathering = wasGathering;
+            server.Propagation.Complete();
         }
-
-        _changed.ForEach(key => server.News.Changed(Database, key, session));
-        server.State.Changes += _changed.Count;
-        server.Propagation.Begin(session.Database);
-        server.Propagation.End(request);
-        server.Propagation.Complete();
-        return true;
     }
 
     /// <summary>Executes a command of this server.</summary>
@@ -61,12 +44,5 @@ internal sealed class ReplayedData(ServerCore server, Dispatcher dispatcher, Ses
         return refusal is null && new RespReader().TryRead(ref written, out var reply) && !reply.IsError
             ? reply
             : throw new FormatException($"{command} has failed");
-    }
-
-    private Entry Find(byte[] key, DataType type)
-    {
-        _changed.Add(key);
-        var entry = Database.Find(key);
-        return entry.IsNone || entry.Type == type ? entry : throw new FormatException($"Not a {type}");
     }
 }

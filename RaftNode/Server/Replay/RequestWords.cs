@@ -1,6 +1,4 @@
 using System.Text;
-using RaftNode.Commands.Streams;
-using RaftNode.Store.Streams;
 using RedisLib.Resp;
 
 namespace RaftNode.Server.Replay;
@@ -16,15 +14,7 @@ internal sealed class RequestWords(RespRequest request)
 
     public byte[][] Take(int count) => [.. Enumerable.Range(0, count).Select(_ => Take())];
 
-    /// <summary>Takes a count, and so many groups of arguments.</summary>
-    public byte[][] TakeCounted(int groupSize = 1) =>
-        TakeInteger() is > 0 and var count && count <= Left ? Take((int)count * groupSize) : throw Wrong();
-
     public long TakeInteger() => long.TryParse(Take(), out var number) ? number : throw Wrong();
-
-    public StreamId TakeId() => IdOf(Take());
-
-    public StreamId[] TakeCountedIds() => [.. TakeCounted().Select(IdOf)];
 
     /// <summary>Takes one of some keywords, in any letter case.</summary>
     public string TakeKeyword(params ReadOnlySpan<string> keywords) => TryTakeKeyword(keywords) ?? throw Wrong();
@@ -54,6 +44,4 @@ internal sealed class RequestWords(RespRequest request)
     }
 
     public FormatException Wrong() => new($"The request is wrong near argument {_next}");
-
-    private StreamId IdOf(byte[] text) => StreamIds.TryParse(text, 0, out var id) ? id : throw Wrong();
 }

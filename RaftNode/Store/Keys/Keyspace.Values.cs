@@ -59,6 +59,7 @@ internal sealed partial class Keyspace
     {
         var entry = SetValue(place, key, type, encoding, sizeof(long), keepExpiry);
         entry.ObjectNumber = state.Objects.Add(value);
+        TrackStream(entry);
         return entry;
     }
 
@@ -100,6 +101,7 @@ internal sealed partial class Keyspace
             {
                 FreeValue(entry);
                 ForgetTimes(entry, place.Hash);
+                UntrackStream(entry);
             }
 
             if (!keepExpiry && entry.ExpiresAt != 0)

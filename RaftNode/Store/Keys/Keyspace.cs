@@ -260,6 +260,7 @@ internal sealed partial class Keyspace(StoreState state, int number)
         (_entries, other._entries) = (other._entries, _entries);
         (_expiring, other._expiring) = (other._expiring, _expiring);
         (_withTimes, other._withTimes) = (other._withTimes, _withTimes);
+        (_extendedStreams, other._extendedStreams) = (other._extendedStreams, _extendedStreams);
         (_timeLeft, other._timeLeft) = (other._timeLeft, _timeLeft);
     }
 
@@ -284,6 +285,7 @@ internal sealed partial class Keyspace(StoreState state, int number)
         _entries = new HashIndex<EntryLayout>();
         _expiring = new HashIndex<EntryLayout>();
         _withTimes = new HashIndex<EntryLayout>();
+        _extendedStreams = [];
         _timeLeft = default;
     }
 
@@ -347,6 +349,7 @@ internal sealed partial class Keyspace(StoreState state, int number)
             _withTimes.Add(entry.Block, place.Hash);
         }
 
+        TrackStream(entry);
         TellCreated(entry.Key);
     }
 
@@ -438,6 +441,7 @@ internal sealed partial class Keyspace(StoreState state, int number)
         }
 
         ForgetTimes(entry, hash);
+        UntrackStream(entry);
     }
 
     private void Moved(Address old, Entry entry, ulong hash)

@@ -25,6 +25,9 @@ internal sealed class StoreSettings
     /// <summary>The most entries of a node of a stream; 0 for as many as fit.</summary>
     public long StreamNodeMaxEntries { get; set; } = 100;
 
+    /// <summary>The limits for streams that have none of their own (<c>stream-idmp-duration</c>, <c>stream-idmp-maxsize</c>).</summary>
+    public ProducerLimits Producers { get; set; } = ProducerLimits.Default;
+
     /// <summary>
     /// The most that <see cref="MaxStringBytes"/> can be, 1000 MB: a key and a value of this length are in one block with a header and
     /// some spare room, and the length of a block is an int.

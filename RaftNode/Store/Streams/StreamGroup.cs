@@ -14,6 +14,10 @@ internal sealed class StreamGroup(byte[] name, StreamId lastId, long? entriesRea
     /// <summary>The consumers by the numbers that pending entries have of them.</summary>
     private readonly Dictionary<int, StreamConsumer> _numbers = [];
     private int _lastNumber;
+    private uint _lastOrder;
+
+    /// <summary>Built on first use, so that groups that use neither XNACK nor XREADGROUP CLAIM don't pay for it.</summary>
+    private DeliveryOrder? _byDelivery;
 
     public byte[] Name { get; } = name;
 
@@ -29,13 +33,22 @@ internal sealed class StreamGroup(byte[] name, StreamId lastId, long? entriesRea
     /// <summary>The observer of the pending entries, or null.</summary>
     public IPendingWatcher? Watcher { get; set; }
 
+    /// <summary>The number of pending entries that XNACK has released. They have no consumer.</summary>
+    public int ReleasedCount { get; private set; }
+
+    /// <summary>The released entries, in order of release.</summary>
+    public IEnumerable<PendingEntry> Released => ReleasedCount == 0 ? [] : ByDelivery.Take(ReleasedCount);
+
+    /// <summary>All pending entries: first the released ones, then the others from the longest idle on.</summary>
+    public IEnumerable<PendingEntry> ByDelivery => (_byDelivery ??= IndexDeliveries()).All;
+
     public int Pieces => Pending.Count;
 
     /// <summary>
     /// Its memory in bytes, that of its consumers included. All pending entries are as long, so that none need be looked at.
     /// </summary>
     public long BytesTaken(long samples) => Name.Length + Pending.BytesTaken + (Pending.Count * PendingEntry.BytesTaken)
-        + Consumers.All.Sum(static consumer => consumer.Name.Length + consumer.Pending.BytesTaken);
+        + (_byDelivery?.BytesTaken ?? 0) + Consumers.All.Sum(static consumer => consumer.Name.Length + consumer.Pending.BytesTaken);
 
     /// <summary>Adds a consumer; null when there is one of that name.</summary>
     public StreamConsumer? TryAddConsumer(ReadOnlySpan<byte> name, long seenAt)
@@ -80,45 +93,48 @@ internal sealed class StreamGroup(byte[] name, StreamId lastId, long? entriesRea
     /// <param name="consumer">The consumer.</param>
     /// <param name="deliveredAt">The time at which it was given away last, in milliseconds of Unix time.</param>
     /// <param name="deliveries">The number of times that it was given away.</param>
-    public void Give(PendingEntry entry, StreamConsumer consumer, long deliveredAt, long deliveries)
-    {
-        Watcher?.Leaving(entry);
-        (entry.DeliveredAt, entry.Deliveries) = (deliveredAt, deliveries);
-        if (entry.Owner != consumer.Number)
-        {
-            OwnerOf(entry)?.Pending.Remove(entry);
-            entry.Owner = consumer.Number;
-            consumer.Pending.Add(entry);
-        }
+    public void Give(PendingEntry entry, StreamConsumer consumer, long deliveredAt, long deliveries) =>
+        Assign(entry, consumer, deliveredAt, deliveries, ++_lastOrder);
 
-        Watcher?.Entered(entry);
-    }
-
-    /// <summary>Takes a pending entry from its consumer, as XNACK of Redis does: any claim gets it at once.</summary>
-    /// <remarks>The files of this server need an owner for each entry. The empty name is the one that Redis shows for none.</remarks>
-    public void Release(PendingEntry entry, long deliveries) =>
-        Give(entry, Consumers.Find([]) ?? TryAddConsumer([], seenAt: 0)!, deliveredAt: 0, deliveries);
+    /// <summary>Takes a pending entry from its consumer, so that any consumer can claim it immediately.</summary>
+    public void Release(PendingEntry entry, long deliveries) => Assign(entry, consumer: null, deliveredAt: 0, deliveries, ++_lastOrder);
 
     /// <summary>Removes a pending entry.</summary>
     public void Remove(PendingEntry entry)
     {
         Watcher?.Leaving(entry);
+        _byDelivery?.Remove(entry);
+        ReleasedCount -= entry.IsReleased ? 1 : 0;
         OwnerOf(entry)?.Pending.Remove(entry);
         Pending.Remove(entry);
         entry.Free();
     }
 
+    /// <summary>Removes an ID from the pending entries. Returns false if it wasn't pending.</summary>
+    public bool Acknowledge(StreamId id)
+    {
+        var entry = Pending.Find(id);
+        if (!entry.IsNone)
+        {
+            Remove(entry);
+        }
+
+        return !entry.IsNone;
+    }
+
     public StreamGroup Copy()
     {
-        var copy = new StreamGroup(Name, LastId, EntriesRead);
+        var copy = new StreamGroup(Name, LastId, EntriesRead) { _lastOrder = _lastOrder };
         foreach (var consumer in Consumers.All)
         {
-            var owner = copy.TryAddConsumer(consumer.Name, consumer.SeenAt)!;
-            for (var cursor = consumer.Pending.From(StreamId.Zero); !cursor.IsEnd; cursor.MoveNext())
-            {
-                var entry = new PendingEntry(cursor.Block);
-                copy.Give(copy.AddPending(entry.Id), owner, entry.DeliveredAt, entry.Deliveries);
-            }
+            copy.TryAddConsumer(consumer.Name, consumer.SeenAt)!.ActiveAt = consumer.ActiveAt;
+        }
+
+        for (var cursor = Pending.From(StreamId.Zero); !cursor.IsEnd; cursor.MoveNext())
+        {
+            var entry = new PendingEntry(cursor.Block);
+            var owner = OwnerOf(entry) is { } consumer ? copy.Consumers.Find(consumer.Name) : null;
+            copy.Assign(copy.AddPending(entry.Id), owner, entry.DeliveredAt, entry.Deliveries, entry.Order);
         }
 
         return copy;
@@ -132,9 +148,39 @@ internal sealed class StreamGroup(byte[] name, StreamId lastId, long? entriesRea
         }
 
         Pending.Free();
+        _byDelivery?.Free();
         foreach (var consumer in Consumers.All)
         {
             consumer.Pending.Free();
         }
+    }
+
+    private void Assign(PendingEntry entry, StreamConsumer? consumer, long deliveredAt, long deliveries, uint order)
+    {
+        Watcher?.Leaving(entry);
+        _byDelivery?.Remove(entry);
+        (entry.DeliveredAt, entry.Deliveries, entry.Order) = (deliveredAt, deliveries, order);
+        var owner = consumer?.Number ?? PendingEntry.Released;
+        if (entry.Owner != owner)
+        {
+            ReleasedCount += consumer is null ? 1 : entry.IsReleased ? -1 : 0;
+            OwnerOf(entry)?.Pending.Remove(entry);
+            entry.Owner = owner;
+            consumer?.Pending.Add(entry);
+        }
+
+        _byDelivery?.Add(entry);
+        Watcher?.Entered(entry);
+    }
+
+    private DeliveryOrder IndexDeliveries()
+    {
+        var index = new DeliveryOrder();
+        for (var cursor = Pending.From(StreamId.Zero); !cursor.IsEnd; cursor.MoveNext())
+        {
+            index.Add(new PendingEntry(cursor.Block));
+        }
+
+        return index;
     }
 }

@@ -3,7 +3,7 @@ using RaftNode.Store.Keys;
 namespace RaftNode.Store.Streams;
 
 /// <summary>A stream: entries in the order of their ids, and the groups that read them.</summary>
-internal sealed class StreamValue : IStoredValue
+internal sealed class StreamValue : IExtendedValue
 {
     /// <summary>The number of entries.</summary>
     public long Length { get; set; }
@@ -25,7 +25,15 @@ internal sealed class StreamValue : IStoredValue
     /// <summary>The groups by their names.</summary>
     public NameTable<StreamGroup> Groups { get; private init; } = new();
 
-    public int Pieces => (int)Math.Min(int.MaxValue, Nodes.Count + Groups.All.Sum(static group => (long)group.Pending.Count));
+    /// <summary>The state of idempotent producers, or null if the stream has never had any.</summary>
+    public StreamProducers? Producers { get; set; }
+
+    public bool HasReleasedEntries => Groups.All.Any(static group => group.ReleasedCount > 0);
+
+    public bool IsExtended => Producers is not null || HasReleasedEntries;
+
+    public int Pieces =>
+        (int)Math.Min(int.MaxValue, Nodes.Count + Groups.All.Sum(static group => (long)group.Pending.Count) + (Producers?.Count ?? 0));
 
     /// <summary>Begins a walk over all entries.</summary>
     public StreamCursor Walk() => Walk(StreamId.Zero, StreamId.Last);
@@ -125,9 +133,9 @@ internal sealed class StreamValue : IStoredValue
                 break;
             }
 
-            if (trim.MaxLength is { } most ? Length - entries < most : Nodes[0].LastId >= trim.FirstId)
+            if (!Covers(trim, 0))
             {
-                removed += trim.IsRough ? 0 : TrimNode(trim);
+                removed += trim.IsRough ? 0 : TrimNode(0, trim, tryRemove: null);
                 break;
             }
 
@@ -143,6 +151,54 @@ internal sealed class StreamValue : IStoredValue
 
         return removed;
     }
+
+    /// <summary>Trims entry by entry, even if the trim is approximate. As in Redis, it stops at the first partly covered node.</summary>
+    /// <param name="trim">The threshold and the limit.</param>
+    /// <param name="last">An ID above which the callback accepts no entry.</param>
+    /// <param name="tryRemove">Called for each selected entry. Returns false to keep it.</param>
+    /// <returns>The number of entries removed.</returns>
+    public long Trim(in StreamTrim trim, StreamId last, Func<StreamId, bool> tryRemove)
+    {
+        var removed = 0L;
+        var goesOn = true;
+        for (var number = 0; goesOn && number < Nodes.Count && Nodes[number].Id <= last && !(Length <= trim.MaxLength);)
+        {
+            if (trim.Limit > 0 && removed + Nodes[number].Count > trim.Limit)
+            {
+                break;
+            }
+
+            var nodes = Nodes.Count;
+            goesOn = Covers(trim, number);
+            removed += TrimNode(number, trim, tryRemove);
+            number += Nodes.Count == nodes ? 1 : 0;
+        }
+
+        if (removed > 0)
+        {
+            FindFirst();
+        }
+
+        return removed;
+    }
+
+    /// <summary>Whether any group has yet to read or to acknowledge an ID.</summary>
+    public bool IsReferenced(StreamId id)
+    {
+        for (var i = 0; i < Groups.All.Count; i++)
+        {
+            if (Groups.All[i].LastId < id || !Groups.All[i].Pending.Find(id).IsNone)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Returns a group's pending entries that XREADGROUP CLAIM takes, in order. It skips deleted entries.</summary>
+    public IEnumerable<PendingEntry> Claimable(StreamGroup group, long minIdle, long now) =>
+        group.ByDelivery.TakeWhile(entry => minIdle == 0 || now - entry.DeliveredAt >= minIdle).Where(entry => Has(entry.Id));
 
     /// <summary>The id that the first node has first, deleted or not: what is lower than it was trimmed.</summary>
     public StreamId FirstIdOfNodes() => Nodes.Count > 0 ? Nodes[0].Id : StreamId.Last;
@@ -198,6 +254,7 @@ internal sealed class StreamValue : IStoredValue
             FirstId = FirstId,
             MaxDeletedId = MaxDeletedId,
             EntriesAdded = EntriesAdded,
+            Producers = Producers?.Copy(),
         };
         for (var i = 0; i < Nodes.Count; i++)
         {
@@ -222,12 +279,13 @@ internal sealed class StreamValue : IStoredValue
         }
 
         return Nodes.BytesTaken + (looked == 0 ? 0 : (long)((double)bytes / looked * Nodes.Count))
-            + Groups.All.Sum(group => group.BytesTaken(samples));
+            + Groups.All.Sum(group => group.BytesTaken(samples)) + (Producers?.BytesTaken ?? 0);
     }
 
     public void Free()
     {
         Nodes.Free();
+        Producers?.Free();
         foreach (var group in Groups.All)
         {
             group.Free();
@@ -244,22 +302,25 @@ internal sealed class StreamValue : IStoredValue
     /// <summary>The count stops at the maximum, which clients can set. A negative count would be refused when it is replayed.</summary>
     private static long CountOneMore(long count) => count < long.MaxValue ? count + 1 : count;
 
-    /// <summary>Removes entries of the first node, of which some stay.</summary>
-    private long TrimNode(in StreamTrim trim)
+    /// <summary>Trims the entries of one node that the callback accepts, or all that the threshold selects if it's null.</summary>
+    private long TrimNode(int number, in StreamTrim trim, Func<StreamId, bool>? tryRemove)
     {
-        ref var node = ref Nodes.Own(0);
+        ref var node = ref Nodes.Own(number);
         var removed = 0;
-        var cursor = Walk();
-        while (cursor.MoveNext() && cursor.Node == 0 && (trim.MaxLength is { } most ? Length > most : cursor.Id < trim.FirstId))
+        var cursor = Walk(node.Id, StreamId.Last);
+        while (cursor.MoveNext() && cursor.Node == number && (trim.MaxLength is { } most ? Length > most : cursor.Id < trim.FirstId))
         {
-            node.MarkDeleted(cursor.EntryPlace);
-            Length--;
-            removed++;
+            if (tryRemove?.Invoke(cursor.Id) != false)
+            {
+                node.MarkDeleted(cursor.EntryPlace);
+                Length--;
+                removed++;
+            }
         }
 
         if (removed == node.Count)
         {
-            Nodes.Remove(0);
+            Nodes.Remove(number);
         }
         else if (removed > 0)
         {
@@ -268,4 +329,8 @@ internal sealed class StreamValue : IStoredValue
 
         return removed;
     }
+
+    /// <summary>Whether the threshold of a trim selects all entries of a node.</summary>
+    private bool Covers(in StreamTrim trim, int number) =>
+        trim.MaxLength is { } most ? Length - Nodes[number].Count >= most : Nodes[number].LastId < trim.FirstId;
 }

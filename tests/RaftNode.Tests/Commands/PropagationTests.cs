@@ -102,6 +102,9 @@ public sealed class PropagationTests
     [InlineData("XREADGROUP GROUP g c NOACK STREAMS s >", "[XGROUP CREATECONSUMER s g c;XGROUP SETID s g 5-0 ENTRIESREAD 2]")]
     [InlineData("XREADGROUP GROUP g c BLOCK 0 STREAMS missing >", "")]
     [InlineData("XREAD STREAMS s 0", "")]
+    [InlineData("XDELEX s DELREF IDS 2 4 9", "XDEL s 4-0")]
+    [InlineData("XADD s KEEPREF MAXLEN 1 * a 1", "[XADD s 1000000-0 a 1;XTRIM s MAXLEN = 1]")]
+    [InlineData("XADD s IDMP p m * a 1", "[XADD s 1000000-0 a 1;XCFGSET s IDMP-DURATION 100 IDMP-MAXSIZE 100;XIDMPRECORD s p m 1000000-0]")]
     public void What_is_done_to_a_stream_is_told_with_ids_and_lengths(string request, string expected)
     {
         _runner.Propagation.Unfollow(_log);

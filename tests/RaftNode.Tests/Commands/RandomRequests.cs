@@ -73,6 +73,10 @@ internal sealed class RandomRequests(Random random, int timeUnit = 1, bool hasNe
         "HGETEX $key PXAT $at FIELDS 2 $member $member", "HGETEX $key PERSIST FIELDS 1 $member", "DELIFEQ $key $value",
         "ZUNIONSTORE $key 2 $key $key WEIGHTS $float 2 AGGREGATE COUNT",
 
+        "XACKDEL $key $group ACKED IDS 2 $id-1 $id", "XDELEX $key DELREF IDS 2 $id-1 $id", "XTRIM $key MAXLEN ~ 1 ACKED",
+        "XNACK $key $group FAIL IDS 2 $id-1 $id FORCE", "XREADGROUP GROUP $group $member COUNT 2 CLAIM $int STREAMS $key >",
+        "XADD $key IDMP $group $member * $member $value", "XCFGSET $key IDMP-MAXSIZE 2", "XIDMPRECORD $key $group $member $id-1",
+
         // Redis does not tell others of what a consumer reads again.
         "XREADGROUP GROUP $group $member STREAMS $key 0",
     ];

@@ -8,12 +8,16 @@ internal static class StreamSet
 {
     private static readonly string[] Facts = ["length", "last-generated-id", "max-deleted-entry-id", "entries-added", "recorded-first-entry-id", "entries"];
 
+    /// <summary>Redis 7.0 doesn't report these. A stream that has them at their defaults is described without them.</summary>
+    private static readonly string[] ProducerFacts = ["idmp-duration", "idmp-maxsize", "pids-tracked", "iids-tracked"];
+
     public static string Describe(DataSet.Asking ask, byte[] key)
     {
         var stream = FieldsOf(ask([.. Words("XINFO STREAM"), key, .. Words("FULL COUNT 0")]));
         var ids = stream["entries"].AsArray().Select(entry => entry.AsArray()[0].AsString()).ToHashSet(StringComparer.Ordinal);
         var groups = stream["groups"].AsArray().Select(group => Describe(FieldsOf(group), ids));
-        return string.Join(' ', Facts.Select(fact => Text(stream[fact]))) + string.Concat(groups);
+        var producers = string.Join(' ', ProducerFacts.Where(stream.ContainsKey).Select(fact => Text(stream[fact])));
+        return string.Join(' ', Facts.Select(fact => Text(stream[fact]))) + string.Concat(groups) + (producers == "100 100 0 0" ? "" : producers);
     }
 
     /// <summary>A group, with what is pending of entries that are there: requests that make a stream anew cannot tell of others.</summary>

@@ -22,17 +22,18 @@ internal sealed class HashDescription : TableDescription<HashValue>
         RdbType.Hash, RdbType.HashListpack, RdbType.HashZiplist, RdbType.HashZipmap, .. LoadedTimes.FileTypes, .. HashTemplates.FileTypes,
     ];
 
-    public override RdbType FileTypeOf(Entry entry) => entry.Encoding switch
+    public override RdbType FileTypeOf(Entry entry, ObjectStore objects, int version) => entry.Encoding switch
     {
         DataEncoding.Listpack => RdbType.HashListpack,
-        DataEncoding.TableWithTimes => RdbType.HashWithTimes,
+        DataEncoding.TableWithTimes when version >= RdbFormat.FirstOfValkey => RdbType.HashWithTimesOfValkey,
+        DataEncoding.TableWithTimes when version >= RdbFormat.VersionWithTimes => RdbType.HashWithTimes,
         _ => RdbType.Hash,
     };
 
     public override bool BeginTable(RdbWriter writer, IStoredTable table)
     {
-        var hasTimes = table is FieldTable { HasTimes: true };
-        if (hasTimes)
+        var hasTimes = table is FieldTable { HasTimes: true } && writer.Version >= RdbFormat.VersionWithTimes;
+        if (hasTimes && writer.Version < RdbFormat.FirstOfValkey)
         {
             writer.WriteInt64(TimeBase);
         }
@@ -43,13 +44,19 @@ internal sealed class HashDescription : TableDescription<HashValue>
 
     public override void WriteElement(RdbWriter writer, IStoredTable table, Address block, bool hasTimes)
     {
-        if (hasTimes)
+        var endsAt = hasTimes ? ((FieldTable)table).EndOf(FieldTable.FieldOf(block)) : 0;
+        var isValkey = writer.Version >= RdbFormat.FirstOfValkey;
+        if (hasTimes && !isValkey)
         {
-            writer.WriteLength(((FieldTable)table).EndOf(FieldTable.FieldOf(block)));
+            writer.WriteLength(endsAt);
         }
 
         writer.WriteString(FieldTable.FieldOf(block));
         writer.WriteString(FieldTable.ValueOf(block));
+        if (hasTimes && isValkey)
+        {
+            writer.WriteInt64(endsAt == 0 ? LoadedTimes.NoTimeOfValkey : endsAt);
+        }
     }
 
     public override Entry Read(RdbType type, RdbValueReader source, in RdbTarget target) => type switch

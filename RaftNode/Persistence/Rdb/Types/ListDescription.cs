@@ -18,7 +18,7 @@ internal sealed class ListDescription : TypeDescription
     public override IReadOnlyList<RdbType> FileTypes { get; } =
         [RdbType.List, RdbType.ListZiplist, RdbType.ListQuicklist, RdbType.ListQuicklist2];
 
-    public override RdbType FileTypeOf(Entry entry) => RdbType.ListQuicklist2;
+    public override RdbType FileTypeOf(Entry entry, ObjectStore objects, int version) => RdbType.ListQuicklist2;
 
     /// <summary>Writes a node of a large list.</summary>
     public static void WriteNode(RdbWriter writer, Listpack node)

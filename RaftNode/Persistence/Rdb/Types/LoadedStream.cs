@@ -1,3 +1,4 @@
+using RaftNode.Store.Keys;
 using RaftNode.Store.Packed;
 using RaftNode.Store.Streams;
 
@@ -29,7 +30,7 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
 
             if (type >= RdbType.Stream4)
             {
-                PassOverProducers();
+                ReadProducers();
             }
 
             return _stream;
@@ -131,7 +132,6 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
         {
             var entry = ReadUnowned(group);
             group.Release(entry, entry.Deliveries);
-            source.Adaptations.Add(Adaptation.ReleasedEntries);
             owned++;
         }
 
@@ -146,12 +146,7 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
     {
         var name = _reader.ReadString().ToArray();
         var consumer = group.TryAddConsumer(name, _reader.ReadInt64()) ?? throw _reader.Problem("A group of a stream has a consumer twice");
-        if (type >= RdbType.Stream3)
-        {
-            // The consumer's active time, which this server does not report.
-            _reader.ReadInt64();
-        }
-
+        consumer.ActiveAt = type >= RdbType.Stream3 ? _reader.ReadInt64() : consumer.SeenAt;
         for (var left = _reader.ReadLength(); left > 0; left--)
         {
             var entry = ReadUnowned(group);
@@ -170,23 +165,38 @@ internal sealed class LoadedStream(RdbValueReader source, RdbType type)
     }
 
     /// <summary><c>duration, most ids, count, (producer, count, (its id, entry's id)...)..., ids added, duplicates</c></summary>
-    private void PassOverProducers()
+    private void ReadProducers()
     {
-        _reader.ReadLength();
-        _reader.ReadLength();
-        for (var producers = _reader.ReadLength(); producers > 0; producers--)
+        var limits = new ProducerLimits(ReadCount(), ReadCount());
+        if (limits is not { Seconds: >= 1 and <= ProducerLimits.MaxSeconds, Size: >= 1 and <= ProducerLimits.MaxSize })
         {
-            source.Adaptations.Add(Adaptation.Producers);
-            _reader.ReadString();
+            throw _reader.Problem("The IDMP duration or size of a stream is out of range");
+        }
+
+        var producers = _stream.Producers = new StreamProducers(limits);
+        for (var left = _reader.ReadLength(); left > 0; left--)
+        {
+            var producer = _reader.ReadString().ToArray();
             for (var ids = _reader.ReadLength(); ids > 0; ids--)
             {
-                _reader.ReadString();
-                ReadId();
+                var message = _reader.ReadString().ToArray();
+                if (producer.Length == 0 || message.Length == 0)
+                {
+                    throw _reader.Problem("A stream has an empty producer ID or idempotent ID");
+                }
+
+                producers.Add(producer, message, ReadId());
             }
         }
 
-        _reader.ReadLength();
-        _reader.ReadLength();
+        (producers.Added, producers.Duplicates) = (ReadCount(), ReadCount());
+
+        // Redis writes this part for every stream. One that never used it keeps the format that older servers can load.
+        if (producers is { Count: 0, Added: 0, Duplicates: 0 } && limits == ProducerLimits.Default)
+        {
+            producers.Free();
+            _stream.Producers = null;
+        }
     }
 
     private StreamId ReadId() => new(_reader.ReadLength(), _reader.ReadLength());

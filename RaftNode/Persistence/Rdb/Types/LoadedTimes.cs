@@ -11,7 +11,7 @@ internal sealed class LoadedTimes(RdbValueReader source)
     public const long LastTime = 1L << 53;
 
     /// <summary>Marks a field without an expiry.</summary>
-    private const long NoTimeOfValkey = -1;
+    public const long NoTimeOfValkey = -1;
 
     private readonly RdbReader _reader = source.Reader;
 

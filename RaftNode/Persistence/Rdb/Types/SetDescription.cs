@@ -18,7 +18,8 @@ internal sealed class SetDescription : TableDescription<SetValue>
 
     public override IReadOnlyList<RdbType> FileTypes { get; } = [RdbType.Set, RdbType.SetIntset, RdbType.SetListpack];
 
-    public override RdbType FileTypeOf(Entry entry) => entry.IsObject ? RdbType.Set : RdbType.SetIntset;
+    public override RdbType FileTypeOf(Entry entry, ObjectStore objects, int version) =>
+        entry.IsObject ? RdbType.Set : RdbType.SetIntset;
 
     public override void WriteElement(RdbWriter writer, IStoredTable table, Address block, bool hasTimes) =>
         writer.WriteString(MemberTable.MemberOf(block));

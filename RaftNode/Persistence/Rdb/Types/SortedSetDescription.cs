@@ -20,7 +20,8 @@ internal sealed class SortedSetDescription : TableDescription<ZsetValue>
     public override IReadOnlyList<RdbType> FileTypes { get; } =
         [RdbType.SortedSet, RdbType.SortedSet2, RdbType.SortedSetListpack, RdbType.SortedSetZiplist];
 
-    public override RdbType FileTypeOf(Entry entry) => entry.IsObject ? RdbType.SortedSet2 : RdbType.SortedSetListpack;
+    public override RdbType FileTypeOf(Entry entry, ObjectStore objects, int version) =>
+        entry.IsObject ? RdbType.SortedSet2 : RdbType.SortedSetListpack;
 
     public override void WriteElement(RdbWriter writer, IStoredTable table, Address block, bool hasTimes)
     {

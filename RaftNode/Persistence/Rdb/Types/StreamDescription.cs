@@ -18,7 +18,15 @@ internal sealed class StreamDescription : TypeDescription
     public override IReadOnlyList<RdbType> FileTypes { get; } =
         [RdbType.Stream, RdbType.Stream2, RdbType.Stream3, RdbType.Stream4, RdbType.Stream5];
 
-    public override RdbType FileTypeOf(Entry entry) => RdbType.Stream2;
+    public override RdbType FileTypeOf(Entry entry, ObjectStore objects, int version) =>
+        FileTypeOf((StreamValue)objects[entry.ObjectNumber], version);
+
+    /// <summary>Returns the oldest type that stores a stream. Valkey has only the types of Redis 7.</summary>
+    public static RdbType FileTypeOf(StreamValue stream, int version) =>
+        version is < RdbFormat.VersionWithProducers or >= RdbFormat.FirstOfValkey ? RdbType.Stream2
+        : stream.HasReleasedEntries ? RdbType.Stream5
+        : stream.Producers is not null ? RdbType.Stream4
+        : RdbType.Stream2;
 
     /// <summary>Writes a node, whose number stands before the first one.</summary>
     public static void WriteNode(RdbWriter writer, StreamId id, Listpack entries)
@@ -58,11 +66,62 @@ internal sealed class StreamDescription : TypeDescription
     }
 
     /// <summary>Writes the part before a consumer's pending ids.</summary>
-    public static void WriteHead(RdbWriter writer, StreamConsumer consumer)
+    public static void WriteHead(RdbWriter writer, StreamConsumer consumer, RdbType type)
     {
         writer.WriteString(consumer.Name);
         writer.WriteInt64(consumer.SeenAt);
+        if (type >= RdbType.Stream3)
+        {
+            writer.WriteInt64(consumer.ActiveAt);
+        }
+
         writer.WriteLength(consumer.Pending.Count);
+    }
+
+    /// <summary>Writes the part after a group's consumers: the IDs of its released entries, if the type has them.</summary>
+    public static void WriteTail(RdbWriter writer, StreamGroup group, RdbType type, Action written)
+    {
+        if (type < RdbType.Stream5)
+        {
+            return;
+        }
+
+        writer.WriteLength(group.ReleasedCount);
+        foreach (var entry in group.Released)
+        {
+            writer.Write(entry.IdBytes);
+            written();
+        }
+    }
+
+    /// <summary>Writes the part after the groups: the idempotent producers, if the type has them.</summary>
+    public static void WriteTail(RdbWriter writer, StreamValue stream, RdbType type, Action written)
+    {
+        if (type < RdbType.Stream4)
+        {
+            return;
+        }
+
+        var producers = stream.Producers;
+        var limits = producers?.Limits ?? ProducerLimits.Default;
+        writer.WriteLength(limits.Seconds);
+        writer.WriteLength(limits.Size);
+        writer.WriteLength(producers?.Producers.Count() ?? 0);
+        using var records = (producers?.All ?? []).GetEnumerator();
+        foreach (var (newest, count) in producers?.Producers ?? [])
+        {
+            writer.WriteString(newest.Producer);
+            writer.WriteLength(count);
+            for (var i = 0; i < count && records.MoveNext(); i++)
+            {
+                writer.WriteString(records.Current.Message);
+                Write(writer, records.Current.Id);
+                written();
+            }
+        }
+
+        writer.WriteLength(producers?.Added ?? 0);
+        writer.WriteLength(producers?.Duplicates ?? 0);
     }
 
     public override void Write(RdbWriter writer, Entry entry, ObjectStore objects, Action written)
@@ -75,12 +134,15 @@ internal sealed class StreamDescription : TypeDescription
             written();
         }
 
+        var type = FileTypeOf(stream, writer.Version);
         WriteFacts(writer, stream);
         foreach (var group in stream.Groups.All)
         {
-            Write(writer, group, written);
+            Write(writer, group, type, written);
+            WriteTail(writer, group, type, written);
         }
 
+        WriteTail(writer, stream, type, written);
         written();
     }
 
@@ -112,7 +174,7 @@ internal sealed class StreamDescription : TypeDescription
         writer.WriteLength(id.Sequence);
     }
 
-    private static void Write(RdbWriter writer, StreamGroup group, Action written)
+    private static void Write(RdbWriter writer, StreamGroup group, RdbType type, Action written)
     {
         WriteHead(writer, group);
         for (var cursor = group.Pending.From(StreamId.Zero); !cursor.IsEnd; cursor.MoveNext())
@@ -124,7 +186,7 @@ internal sealed class StreamDescription : TypeDescription
         writer.WriteLength(group.Consumers.All.Count);
         foreach (var consumer in group.Consumers.All)
         {
-            WriteHead(writer, consumer);
+            WriteHead(writer, consumer, type);
             for (var cursor = consumer.Pending.From(StreamId.Zero); !cursor.IsEnd; cursor.MoveNext())
             {
                 writer.Write(new PendingEntry(cursor.Block).IdBytes);

@@ -3,7 +3,8 @@ using RaftNode.Store.Streams;
 
 namespace RaftNode.Persistence.Rdb.Types;
 
-/// <summary>The requests that recreate a stream with its groups. Pending ids of deleted entries are lost, as with Redis.</summary>
+/// <summary>The requests that recreate a stream with its groups and producers.</summary>
+/// <remarks>As with Redis, the pending IDs of deleted entries and the producers' counters are lost.</remarks>
 internal static class StreamRequests
 {
     public static void Write(IRequestTarget requests, ReadOnlySpan<byte> key, StreamValue stream)
@@ -41,6 +42,44 @@ internal static class StreamRequests
         foreach (var group in stream.Groups.All)
         {
             WriteGroup(requests, key, group);
+            WriteReleased(requests, key, group);
+        }
+
+        if (stream.Producers is { } producers)
+        {
+            WriteProducers(requests, key, producers);
+        }
+    }
+
+    private static void WriteReleased(IRequestTarget requests, ReadOnlySpan<byte> key, StreamGroup group)
+    {
+        foreach (var entry in group.Released)
+        {
+            Write(requests, "XNACK"u8, key, 8);
+            requests.Write(group.Name);
+            requests.Write("FAIL"u8);
+            requests.Write("IDS"u8);
+            requests.Write(1);
+            Write(requests, entry.Id);
+            requests.Write("RETRYCOUNT"u8);
+            requests.Write(Math.Max(0, entry.Deliveries));
+            requests.Write("FORCE"u8);
+        }
+    }
+
+    private static void WriteProducers(IRequestTarget requests, ReadOnlySpan<byte> key, StreamProducers producers)
+    {
+        Write(requests, "XCFGSET"u8, key, 4);
+        requests.Write("IDMP-DURATION"u8);
+        requests.Write(producers.Limits.Seconds);
+        requests.Write("IDMP-MAXSIZE"u8);
+        requests.Write(producers.Limits.Size);
+        foreach (var record in producers.All)
+        {
+            Write(requests, "XIDMPRECORD"u8, key, 3);
+            requests.Write(record.Producer);
+            requests.Write(record.Message);
+            Write(requests, record.Id);
         }
     }
 

@@ -14,7 +14,7 @@ internal sealed class StringDescription : TypeDescription
 
     public override IReadOnlyList<RdbType> FileTypes { get; } = [RdbType.String];
 
-    public override RdbType FileTypeOf(Entry entry) => RdbType.String;
+    public override RdbType FileTypeOf(Entry entry, ObjectStore objects, int version) => RdbType.String;
 
     public override void Write(RdbWriter writer, Entry entry, ObjectStore objects, Action written)
     {

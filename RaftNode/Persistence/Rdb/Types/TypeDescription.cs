@@ -26,8 +26,8 @@ internal abstract class TypeDescription
     /// <summary>The types of files that it is read from.</summary>
     public abstract IReadOnlyList<RdbType> FileTypes { get; }
 
-    /// <summary>The type of files that a value is written as.</summary>
-    public abstract RdbType FileTypeOf(Entry entry);
+    /// <summary>Returns the RDB type that a value is written as, given the <see cref="RdbWriter.Version"/>.</summary>
+    public abstract RdbType FileTypeOf(Entry entry, ObjectStore objects, int version);
 
     /// <summary>Writes the whole value of an entry.</summary>
     /// <param name="writer">Takes the value.</param>

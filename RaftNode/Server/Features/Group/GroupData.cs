@@ -150,7 +150,7 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
 
         // The log of a group that has followed a newer master may have its commands.
         if (problem is not null
-            && !NewerCommands.TryExecute(request, new ReplayedData(server, server.Dispatcher, _session, static _ => { })))
+            && !NewerCommands.TryExecute(request, new ReplayedData(server, server.Dispatcher, _session)))
         {
             throw new EntryException($"'{Encoding.UTF8.GetString(request[0])}' of an entry of the log cannot be executed: {problem}");
         }

@@ -159,7 +159,7 @@ public sealed class FieldTimeTests
         _runner.Run([.. CommandRunner.Words("RESTORE other 0"), payload]);
         Assert.Equal("2", Text("HLEN other"));
 
-        Assert.Equal(["RESTORE", "HDEL"], told);
+        Assert.Equal(["RESTORE", "HPEXPIREAT", "HDEL"], told);
     }
 
     /// <summary>Nobody asks for them, and they go by and by.</summary>

@@ -74,7 +74,9 @@ public sealed class RecordedServerTests : IDisposable
         var reader = new AofReader(logged, name, start: 0);
         while (reader.TryRead(out var request))
         {
-            Assert.True(!request[0].SequenceEqual("RESTORE"u8) || DumpPayload.VersionOf(request[3]) <= RdbFormat.VersionWithTimes);
+            // Only these two streams have released entries or idempotent producers.
+            Assert.True(!request[0].SequenceEqual("RESTORE"u8) || DumpPayload.VersionOf(request[3]) <= RdbFormat.Version
+                || (name is "redis-8.6.2" or "redis-8.8.0" && Encoding.UTF8.GetString(request[1]) is "orders" or "payments"));
         }
     }
 
@@ -94,7 +96,7 @@ public sealed class RecordedServerTests : IDisposable
     [InlineData("snapshot")]
     [InlineData("changes")]
     [InlineData("rewritten")]
-    public void Released_entries_are_claimed_at_once_and_the_log_names_all_that_differs(string form)
+    public void Released_entries_and_the_limits_of_producers_are_loaded(string form)
     {
         Unpack("redis-8.8.0");
         var log = new RecordedLog();
@@ -105,7 +107,8 @@ public sealed class RecordedServerTests : IDisposable
 
         Assert.Equal(["14-1", "15-1", "16-1", "51-1"], claimed.Select(entry => entry.AsArray()[0].AsString()));
         Assert.Equal(long.MaxValue, connection.Ask("XPENDING orders packers 16-1 16-1 1").AsArray()[0].AsArray()[3].AsInt64());
-        Assert.True(log.Has("DataAdapted", "XNACK") && log.Has("DataAdapted", "IDMP"));
+        Assert.Contains("idmp-duration 1000", string.Join(' ', connection.Ask("XINFO STREAM payments").AsArray()));
+        Assert.False(log.Has("DataAdapted"));
     }
 
     private void AssertFacts(TestConnection connection)

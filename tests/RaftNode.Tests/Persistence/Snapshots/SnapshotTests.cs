@@ -99,6 +99,8 @@ public sealed class SnapshotTests
             "XACK stream group{0} 1-{2}", "XREADGROUP GROUP group{0} consumer{1} COUNT 9 STREAMS stream >",
             "XREADGROUP GROUP group{0} consumer{1} COUNT 9 STREAMS stream 1-{2}", "XCLAIM stream group{0} consumer{1} 0 1-{2} FORCE",
             "XAUTOCLAIM stream group{0} consumer{1} 0 1-{2} COUNT 9", "XGROUP SETID stream group{0} 1-{2}", "XADD stream 1-* field value", "XDEL stream 1-{2}",
+            "XNACK stream group{0} FAIL IDS 1 1-{2} FORCE", "XREADGROUP GROUP group{0} consumer{1} COUNT 2 CLAIM 0 STREAMS stream >",
+            "XADD stream IDMP producer{0} {2} * field value", "XTRIM stream MINID 1-{2} ACKED", "XDELEX stream DELREF IDS 1 1-{2}",
             "XGROUP DELCONSUMER stream group{0} consumer{1}", "XGROUP DESTROY stream group{0}", "XGROUP CREATE stream group{0} 1-{2}",
         ];
         var random = new Random(seed);
@@ -117,6 +119,10 @@ public sealed class SnapshotTests
                 {
                     runner.Run($"XREADGROUP GROUP group{group} consumer{random.Next(5)} COUNT {random.Next(1, 9)} STREAMS stream >");
                 }
+
+                // The rounds take turns among the three RDB types of a stream.
+                runner.Run(round % 3 == 0 ? "XLEN stream" : $"XADD stream IDMP producer{group} 1 * field value");
+                runner.Run(round % 3 < 2 ? "XLEN stream" : $"XNACK stream group{group} FAIL IDS 3 1-9 1-{random.Next(90)} 1-2");
             }
 
             var expected = DataSet.Describe(runner);

@@ -26,9 +26,6 @@ internal sealed class AofExecution(ServerContext server, string fileName)
     /// <summary>The number of requests that failed for a reason that is no obstacle.</summary>
     public long Errors { get; private set; }
 
-    /// <summary>The kinds of <see cref="RaftNode.Persistence.Rdb.Adaptation"/> that the requests so far have needed.</summary>
-    public HashSet<string> Adaptations { get; } = [];
-
     /// <summary>Checks that the command of a request exists, before the request is queued.</summary>
     /// <exception cref="AofException">The command is unknown, or has the wrong number of arguments.</exception>
     public void CheckKnown(in RespRequest request, long offset)
@@ -75,7 +72,7 @@ internal sealed class AofExecution(ServerContext server, string fileName)
     };
 
     private bool TryExecuteNewer(in RespRequest request) =>
-        NewerCommands.TryExecute(request, new ReplayedData(server, server.Dispatcher, _session, adaptation => Adaptations.Add(adaptation)));
+        NewerCommands.TryExecute(request, new ReplayedData(server, server.Dispatcher, _session));
 
     private AofException Refusal(long offset, string problem) =>
         new($"The request at offset {offset} of the append only file {fileName} cannot be executed: {problem.TrimEnd()}. "

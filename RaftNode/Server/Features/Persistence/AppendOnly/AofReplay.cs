@@ -133,7 +133,6 @@ internal sealed class AofReplay(ServerContext server)
             server.Log.AofErrors(execution.Errors, name);
         }
 
-        Report(name, execution.Adaptations);
         return transaction is null && !reader.IsTruncated ? reader.Offset : end;
     }
 

@@ -1,6 +1,5 @@
 using System.Text;
 using RaftNode.Commands;
-using RaftNode.Observability;
 using RaftNode.Server.Replay;
 using RaftNode.Server.Sessions;
 using RedisLib.Resp;
@@ -11,7 +10,6 @@ namespace RaftNode.Server.Features.Replication.Link;
 internal sealed class StreamExecutor(ServerContext server)
 {
     private readonly RespWriter _reply = new();
-    private readonly HashSet<string> _adaptations = [];
 
     public Session Session { get; } = Session.OfLog();
 
@@ -100,19 +98,11 @@ internal sealed class StreamExecutor(ServerContext server)
         _reply.Clear();
         var error = server.Dispatcher.Replay(Session, request, _reply)
             ?? (_reply.Written.Span is [(byte)'-', .. var text] ? Encoding.UTF8.GetString(text).TrimEnd() : null);
-        if (error is not null && !NewerCommands.TryExecute(request, new ReplayedData(server, server.Dispatcher, Session, Note)))
+        if (error is not null && !NewerCommands.TryExecute(request, new ReplayedData(server, server.Dispatcher, Session)))
         {
             // The error of an unknown command would quote the application's data.
             var cause = server.Commands.Whole.Find(request) is null ? "its options or its keys' types are unexpected" : error;
             throw new NotAppliedException($"{NameOf(request)} has failed in database {Database}: {cause}");
-        }
-    }
-
-    private void Note(string adaptation)
-    {
-        if (_adaptations.Add(adaptation))
-        {
-            server.Log.DataAdapted("The master's stream", adaptation);
         }
     }
 }

@@ -1,0 +1,71 @@
+using RaftNode.Store.Keys;
+using RaftNode.Store.Memory;
+using RaftNode.Store.Streams;
+
+namespace RaftNode.Persistence.Rdb;
+
+/// <summary>Chooses the oldest RDB version that can store some data, so that as many servers as possible can load it.</summary>
+internal static class RdbVersions
+{
+    /// <summary>Returns the version that stores all of the data.</summary>
+    public static int Of(IReadOnlyList<Keyspace> databases) => databases
+        .SelectMany(static database => database.ExtendedStreams.Select(static one => Of((StreamValue)one.Value)))
+        .Append(databases.Any(static database => database.WithTimesCount > 0) ? RdbFormat.VersionWithTimes : RdbFormat.Version)
+        .Max();
+
+    public static int Of(Entry entry, ObjectStore objects) => entry.Encoding switch
+    {
+        DataEncoding.TableWithTimes => RdbFormat.VersionWithTimes,
+        DataEncoding.Stream => Of((StreamValue)objects[entry.ObjectNumber]),
+        _ => RdbFormat.Version,
+    };
+
+    public static int Of(StreamValue stream) =>
+        stream.HasReleasedEntries ? RdbFormat.VersionWithReleasedEntries
+        : stream.Producers is not null ? RdbFormat.VersionWithProducers
+        : RdbFormat.Version;
+
+    /// <summary>
+    /// Returns a key that would lose data in a version, and the version that it needs. The limits and counters of a stream without
+    /// unexpired idempotent IDs aren't data in this sense.
+    /// </summary>
+    public static (int Database, Entry Entry, int Version)? FindUnsupported(
+        IReadOnlyList<Keyspace> databases, StoreState state, int version)
+    {
+        foreach (var database in databases)
+        {
+            foreach (var (entry, value) in database.ExtendedStreams)
+            {
+                var stream = (StreamValue)value;
+                if (Of(stream) > version && (stream.HasReleasedEntries || stream.Producers?.CountLive(state.Now) > 0))
+                {
+                    return (database.Number, entry, Of(stream));
+                }
+            }
+
+            if (version < RdbFormat.VersionWithTimes && FindExpiringFields(database, state) is { IsNone: false } hash)
+            {
+                return (database.Number, hash, RdbFormat.VersionWithTimes);
+            }
+        }
+
+        return null;
+    }
+
+    private static Entry FindExpiringFields(Keyspace database, StoreState state)
+    {
+        var (blocks, cursor) = (new List<Address>(), 0UL);
+        do
+        {
+            blocks.Clear();
+            cursor = database.ScanWithTimes(cursor, blocks);
+            var block = blocks.Find(one => ((ITimedValue)state.Objects[new Entry(one).ObjectNumber]).FirstEnd != long.MaxValue);
+            if (!block.IsNone)
+            {
+                return new Entry(block);
+            }
+        }
+        while (cursor != 0);
+        return Entry.None;
+    }
+}

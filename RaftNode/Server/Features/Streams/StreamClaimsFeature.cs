@@ -1,0 +1,31 @@
+using RaftNode.Commands.Streams;
+
+namespace RaftNode.Server.Features.Streams;
+
+/// <summary>Wakes clients that are blocked in XREADGROUP CLAIM when a pending entry has been released or has become idle.</summary>
+internal sealed class StreamClaimsFeature : Feature
+{
+    public override FeatureParts Join(ServerContext server) => new() { Tick = () => Wake(server) };
+
+    private static void Wake(ServerContext server)
+    {
+        // Claiming is a write, so it waits while writes are paused or this node isn't the leader.
+        if (server.Blocked.Count == 0 || server.State is not { MayChange: true, AwaitsReplicas: false } || !server.Group.MayRemove)
+        {
+            return;
+        }
+
+        foreach (var client in server.Blocked.All.Where(static client => ClaimWait.IsClaim(client.Request)))
+        {
+            foreach (var (line, place) in client.Places)
+            {
+                // The first client of a queue stands for all of them.
+                var key = line.Key;
+                if (place.Previous is null && ClaimWait.CanClaim(client.Request, key.Keyspace.Inspect(key.Name), server.State))
+                {
+                    server.Blocked.KeyChanged(key.Keyspace, key.Name);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,172 @@
+using RaftNode.Store.Keys;
+using RaftNode.Store.Memory;
+using RaftNode.Store.Tables;
+
+namespace RaftNode.Store.Streams;
+
+/// <summary>The idempotent IDs that producers have recently sent to a stream with XADD IDMP or IDMPAUTO.</summary>
+/// <remarks>
+/// A record expires by the timestamp in its entry's ID. Expired records are ignored, and the next XADD frees them. Expiration therefore
+/// needs no timer and isn't propagated.
+/// </remarks>
+internal sealed class StreamProducers(ProducerLimits limits)
+{
+    private readonly RankTree<NameLayout> _byName = new();
+    private readonly RankTree<NameLayout> _byTime = new();
+    private readonly RankTree<ProducerLayout> _byProducer = new();
+    private long _recordBytes;
+    private ulong _lastOrder;
+
+    public ProducerLimits Limits { get; private set; } = limits;
+
+    /// <summary>The number of IDs that were ever recorded.</summary>
+    public long Added { get; set; }
+
+    /// <summary>The number of duplicates that were ever detected.</summary>
+    public long Duplicates { get; set; }
+
+    /// <summary>The number of records, including expired ones.</summary>
+    public int Count => _byName.Count;
+
+    public long BytesTaken => _recordBytes + _byName.Bytes + _byTime.Bytes + _byProducer.Bytes;
+
+    /// <summary>All records, grouped by producer and oldest first.</summary>
+    public IEnumerable<ProducerRecord> All
+    {
+        get
+        {
+            for (var cursor = _byProducer.At(0); !cursor.IsEnd; cursor.MoveNext())
+            {
+                yield return new ProducerRecord(cursor.Block);
+            }
+        }
+    }
+
+    /// <summary>Each producer's newest record and number of records, in the order of <see cref="All"/>.</summary>
+    public IEnumerable<(ProducerRecord Newest, int Count)> Producers
+    {
+        get
+        {
+            for (var start = 0; start < Count;)
+            {
+                var end = RankOf(At(start), byte.MaxValue);
+                yield return (At(end - 1), end - start);
+                start = end;
+            }
+        }
+    }
+
+    public bool IsLive(StreamId id, long now) => (double)id.Milliseconds > LastExpired(now);
+
+    public int CountLive(long now) => Count - _byTime.CountBelow(LastExpired(now), orEqual: true);
+
+    /// <summary>Returns the entry that an idempotent ID was recorded for, even if the record has expired.</summary>
+    public StreamId? Find(ReadOnlySpan<byte> producer, ReadOnlySpan<byte> message)
+    {
+        var probe = ProducerRecord.Create(producer, message, default);
+        var id = Find(probe)?.Id;
+        probe.Free();
+        return id;
+    }
+
+    /// <summary>Records an idempotent ID. It replaces an equal one, or the producer's oldest if the producer is at its limit.</summary>
+    public void Add(ReadOnlySpan<byte> producer, ReadOnlySpan<byte> message, StreamId id)
+    {
+        var record = ProducerRecord.Create(producer, message, id);
+        if (Find(record) is { } old)
+        {
+            Remove(old);
+        }
+
+        record.Order = ++_lastOrder;
+        _byName.Add(0, record.Block);
+        _byTime.Add(id.Milliseconds, record.Block);
+        _byProducer.Add(0, record.Block);
+        _recordBytes += Heap.Taken(record.ByteCount);
+        Added++;
+        var oldest = RankOf(record, 0);
+        if (_byProducer.RankOf(0, record.ProducerKey) - oldest >= Limits.Size)
+        {
+            Remove(At(oldest));
+        }
+    }
+
+    /// <summary>Frees the records that have expired at the given time.</summary>
+    public void Expire(long now)
+    {
+        while (_byTime.At(0) is { IsEnd: false } first && first.Score <= LastExpired(now))
+        {
+            Remove(new ProducerRecord(first.Block));
+        }
+    }
+
+    /// <summary>Changes the limits. As in Redis, that discards all records.</summary>
+    public void Reset(ProducerLimits limits)
+    {
+        Limits = limits;
+        while (Count > 0)
+        {
+            Remove(At(Count - 1));
+        }
+    }
+
+    public StreamProducers Copy()
+    {
+        var copy = new StreamProducers(Limits);
+        foreach (var record in All)
+        {
+            copy.Add(record.Producer, record.Message, record.Id);
+        }
+
+        (copy.Added, copy.Duplicates) = (Added, Duplicates);
+        return copy;
+    }
+
+    public void Free()
+    {
+        foreach (var record in All)
+        {
+            record.Free();
+        }
+
+        _byName.Free();
+        _byTime.Free();
+        _byProducer.Free();
+    }
+
+    private double LastExpired(long now) => now - (Limits.Seconds * TimeSpan.MillisecondsPerSecond);
+
+    private ProducerRecord At(int rank) => new(_byProducer.At(rank).Block);
+
+    /// <summary>Returns the rank at which the records of a producer start (order bytes 0x00) or end (order bytes 0xFF).</summary>
+    private int RankOf(ProducerRecord record, byte orderByte)
+    {
+        var key = record.ProducerKey.ToArray();
+        key.AsSpan(^sizeof(ulong)..).Fill(orderByte);
+        return _byProducer.RankOf(0, key);
+    }
+
+    private ProducerRecord? Find(ProducerRecord probe) =>
+        _byName.At(_byName.RankOf(0, probe.NameKey)) is { IsEnd: false } at && NameLayout.KeyOf(at.Block).SequenceEqual(probe.NameKey)
+            ? new ProducerRecord(at.Block)
+            : null;
+
+    private void Remove(ProducerRecord record)
+    {
+        _byName.Remove(0, record.Block);
+        _byTime.Remove(record.Id.Milliseconds, record.Block);
+        _byProducer.Remove(0, record.Block);
+        _recordBytes -= Heap.Taken(record.ByteCount);
+        record.Free();
+    }
+
+    private readonly struct NameLayout : IBlockLayout
+    {
+        public static ReadOnlySpan<byte> KeyOf(Address block) => new ProducerRecord(block).NameKey;
+    }
+
+    private readonly struct ProducerLayout : IBlockLayout
+    {
+        public static ReadOnlySpan<byte> KeyOf(Address block) => new ProducerRecord(block).ProducerKey;
+    }
+}
