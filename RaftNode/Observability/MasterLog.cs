@@ -34,4 +34,7 @@ internal static partial class MasterLog
 
     [LoggerMessage(769, LogLevel.Warning, "The shutdown is aborted, and the server takes writes again")]
     public static partial void ShutdownAborted(this ILogger log);
+
+    [LoggerMessage(770, LogLevel.Warning, "Replica {Replica} can't synchronize: {Reason}")]
+    public static partial void ReplicaCannotSync(this ILogger log, string replica, string reason);
 }

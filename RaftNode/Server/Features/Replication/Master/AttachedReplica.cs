@@ -14,12 +14,13 @@ internal sealed class AttachedReplica(ServerContext server, Session session, boo
     private long _receivedBytes;
     private long? _snapshotSent;
     private bool _isAnnounced;
+    private bool _isDisconnected;
 
     public Session Session => session;
 
     public ReplicaOptions Options { get; } = session.Kept<ReplicaOptions>();
 
-    public string Host { get; } = session.Kept<ReplicaOptions>().Host ?? HostOf(session.Socket.RemoteAddress);
+    public string Host { get; } = HostOf(session);
 
     public string Name => $"{Host}:{Options.Port}";
 
@@ -53,7 +54,18 @@ internal sealed class AttachedReplica(ServerContext server, Session session, boo
     /// <summary>The timestamp since which it is beyond the soft output limit; null while it is not.</summary>
     public long? OverSoftLimitSince { get; set; }
 
+    /// <summary>Whether it should be loading a snapshot, which it confirms with its first acknowledgment.</summary>
+    public bool IsLoading =>
+        usesOffsets && !Options.WantsSnapshotOnly && _snapshotSent is not null && Acknowledged is null && !_isDisconnected;
+
     private bool HasRoom => session.OutputBytes == 0 && !IsEnded;
+
+    /// <summary>Returns the host that a client has announced, or else its IP address.</summary>
+    public static string HostOf(Session client)
+    {
+        var address = client.Socket.RemoteAddress;
+        return client.Kept<ReplicaOptions>().Host ?? address[..Math.Max(0, address.LastIndexOf(':'))].Trim('[', ']');
+    }
 
     /// <summary>Whether it is still to acknowledge an offset. Tools that only read the snapshot or the stream never do.</summary>
     public bool Owes(long offset) => usesOffsets && !Options.WantsSnapshotOnly && !IsEnded && (Acknowledged ?? -1) < offset;
@@ -63,7 +75,7 @@ internal sealed class AttachedReplica(ServerContext server, Session session, boo
     public void Await(SyncSnapshot snapshot)
     {
         (Snapshot, Sent) = (snapshot, snapshot.Offset);
-        Options.KnowsFieldExpiry |= snapshot.HasFieldExpiry;
+        Options.SnapshotVersion = snapshot.Version;
     }
 
     /// <summary>Notes any bytes that it has sent. A replica that loads its snapshot sends only empty lines.</summary>
@@ -117,12 +129,10 @@ internal sealed class AttachedReplica(ServerContext server, Session session, boo
         if (!session.IsKilled && !session.IsClosed)
         {
             server.Log.ReplicaDisconnected(Name, reason);
-            session.IsKilled = true;
+            session.IsKilled = _isDisconnected = true;
             server.Outputs.MarkPending(session);
         }
     }
-
-    private static string HostOf(string address) => address[..Math.Max(0, address.LastIndexOf(':'))].Trim('[', ']');
 
     private bool TrySendPiece(SyncSnapshot snapshot, string id, long committedIndex)
     {

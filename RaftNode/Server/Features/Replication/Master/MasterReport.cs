@@ -26,6 +26,7 @@ internal sealed class MasterReport(
         ("master_repl_offset", history.Offset),
         ("second_repl_offset", history.FormerOffset),
         .. BacklogLines(),
+        .. ProblemLines(),
     ];
 
     /// <summary>In a group, Redis's names stand for members and the log. Clients that find members by them must not find others.</summary>
@@ -36,12 +37,16 @@ internal sealed class MasterReport(
         .. ReplicaLines("external_replica"),
         ("external_replid", history.Id),
         ("external_repl_offset", history.Offset),
+        .. ProblemLines(),
     ];
 
     private static string Describe(AttachedReplica replica) => $"ip={replica.Host},port={replica.Options.Port},state={replica.State},"
         + $"offset={replica.Acknowledged ?? 0},lag={(replica.IsOnline ? (long)replica.Silence.TotalSeconds : 0)}";
 
     private IEnumerable<(string, object)> ReplicaLines(string name) => Replicas.Select((one, i) => ($"{name}{i}", (object)Describe(one)));
+
+    private IEnumerable<(string, object)> ProblemLines() =>
+        feed.Compatibility.Problems.Select((one, i) => ($"sync_error{i}", (object)$"ip={one.Host},port={one.Port},reason={one.Problem}"));
 
     private IEnumerable<(string, object)> BacklogLines() =>
     [

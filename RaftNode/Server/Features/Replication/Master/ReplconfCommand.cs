@@ -34,9 +34,8 @@ internal sealed class ReplconfCommand(ReplicaFeed feed)
                 break;
             case "capa":
                 options.KnowsSecondId |= context.Is(value, "psync2"u8);
-
-                // Redis names no version, but only Redis 8 has the second of these.
-                options.KnowsFieldExpiry |= context.Is(value, "field-expiry"u8) || context.Is(value, "rdb-channel-repl"u8);
+                options.AcceptsAll |= context.Is(value, "field-expiry"u8);
+                options.IsRedis8 |= context.Is(value, "rdb-channel-repl"u8);
                 break;
             case "rdb-only":
                 options.WantsSnapshotOnly = context.TryReadInteger(value, out var isOn) && isOn != 0;
@@ -48,7 +47,7 @@ internal sealed class ReplconfCommand(ReplicaFeed feed)
                 context.Fail($"ERR Unsupported rdb-filter-only option: {Errors.Repeated(context[value])}");
                 break;
             case "version":
-                // Valkey would log a refusal at each connection.
+                options.ValkeyVersion = Version.TryParse(Errors.Repeated(context[value]), out var version) ? version : null;
                 break;
             default:
                 context.Fail($"ERR Unrecognized REPLCONF option: {Errors.Repeated(context[name])}");
@@ -72,6 +71,11 @@ internal sealed class ReplconfCommand(ReplicaFeed feed)
             // Its options are fixed by now, and it gets no replies.
             if (context.Count > 1 && context.Is(1, "ACK"u8) && context.TryReadInteger(2, out var offset))
             {
+                if (replica.Acknowledged is null)
+                {
+                    feed.Compatibility.NoteOnline(replica);
+                }
+
                 replica.Acknowledged = offset;
                 replica.Synced = context.Count > 4 && context.Is(3, "FACK"u8) && long.TryParse(context[4], out var synced) ? synced : null;
             }

@@ -21,7 +21,8 @@ internal sealed class ReplicaFeed
     public ReplicaFeed(ServerContext server, ReplicationHistory history, MasterSettings settings, IUpstream? upstream)
     {
         (_server, _history, _settings, _upstream) = (server, history, settings, upstream);
-        Recorder = new StreamRecorder(history, server.Databases, Alarm);
+        Recorder = new StreamRecorder(history, Alarm);
+        Compatibility = new ReplicaCompatibility(server);
         history.Changed += FollowHistory;
         server.Propagation.DataReplaced += () =>
         {
@@ -36,6 +37,8 @@ internal sealed class ReplicaFeed
     public Alarm Alarm { get; } = new(static () => { });
 
     public StreamRecorder Recorder { get; }
+
+    public ReplicaCompatibility Compatibility { get; }
 
     /// <summary>Whether this server's own changes make the stream.</summary>
     public bool IsRecording { get; private set; }
@@ -64,6 +67,11 @@ internal sealed class ReplicaFeed
     {
         if (session.IsReplica && Find(session) is { } gone)
         {
+            if (gone.IsLoading)
+            {
+                Compatibility.NoteFailedLoad(gone);
+            }
+
             // After RESET the connection is still open, and may be in the middle of a command of the stream.
             session.IsKilled = true;
             _server.Outputs.MarkPending(session);
@@ -74,7 +82,7 @@ internal sealed class ReplicaFeed
 
     /// <summary>Whether a replica can execute all of the stream behind an offset.</summary>
     public bool IsUnderstood(ReplicaOptions options, long offset) =>
-        !IsRecording || options.KnowsFieldExpiry || offset >= Recorder.FieldExpiryOffset;
+        !IsRecording || options.SupportedVersion >= Recorder.VersionAfter(offset);
 
     public void EndRound()
     {
@@ -127,10 +135,11 @@ internal sealed class ReplicaFeed
     private void Send(AttachedReplica replica, LogProgress log, long pieces)
     {
         replica.Listen();
-        if (replica is { Sent: { } sent, Options.WantsSnapshotOnly: false } && !IsUnderstood(replica.Options, sent))
+        if (replica is { Sent: { } sent, IsEnded: false } && !IsUnderstood(replica.Options, sent))
         {
             // An older server would drop each transaction with such a command, and acknowledge it all the same.
-            replica.Disconnect("hash fields expire now, which needs Redis 7.4 or later: an older replica will refuse its next snapshot");
+            Compatibility.NoteUnsupported(replica, Recorder.VersionAfter(sent));
+            replica.Disconnect(SyncProblems.OfCommand(Recorder.VersionAfter(sent)));
         }
 
         while (replica.TrySendPiece(_history, _committed.Value, log.Committed))
@@ -143,7 +152,7 @@ internal sealed class ReplicaFeed
         }
     }
 
-    /// <summary>Begins a snapshot for a replica and for all that wait with it, unless the server is taking another one.</summary>
+    /// <summary>Begins a snapshot for a replica and for all that wait for the same format, unless another one is running.</summary>
     private void BeginSnapshot(AttachedReplica replica, long logIndex)
     {
         if (!_history.IsKept)
@@ -157,12 +166,22 @@ internal sealed class ReplicaFeed
             return;
         }
 
-        var snapshot = new SyncSnapshot(_server, _history, IsRecording ? 0 : _upstream!.StreamDatabase, logIndex, hasKeys);
+        // The data may have changed since the replica's PSYNC was accepted.
+        if (!Compatibility.TryChooseVersion(replica.Host, replica.Options, out var version, out var problem))
+        {
+            replica.Disconnect(problem);
+            return;
+        }
+
+        var snapshot = new SyncSnapshot(_server, _history, IsRecording ? 0 : _upstream!.StreamDatabase, logIndex, hasKeys, version);
         _snapshots.Add(snapshot);
         Recorder.SelectAgain();
         foreach (var waiting in Replicas.Where(other => other.Sent is null && other.Options.WantsFunctionsOnly != hasKeys))
         {
-            waiting.Await(snapshot);
+            if (waiting == replica || (Compatibility.TryChooseVersion(waiting.Host, waiting.Options, out var own, out _) && own == version))
+            {
+                waiting.Await(snapshot);
+            }
         }
     }
 

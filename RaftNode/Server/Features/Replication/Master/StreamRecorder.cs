@@ -1,24 +1,23 @@
 using System.Text;
 using RaftNode.Commands;
-using RaftNode.Store.Keys;
+using RaftNode.Persistence.Rdb;
 using RedisLib.Resp;
 
 namespace RaftNode.Server.Features.Replication.Master;
 
 /// <summary>Writes this server's own changes into the replication stream, as commands of Redis.</summary>
 /// <param name="history">Takes the bytes.</param>
-/// <param name="databases">The data that changes.</param>
 /// <param name="sending">Is set when there is something to send.</param>
-internal sealed class StreamRecorder(ReplicationHistory history, IReadOnlyList<Keyspace> databases, Alarm sending) : IEffectFollower
+internal sealed class StreamRecorder(ReplicationHistory history, Alarm sending) : IEffectFollower
 {
     private readonly RespWriter _select = new(RespVersion.Resp2);
+
+    /// <summary>For each RDB version, the offset after the last command that needs it. See <see cref="CommandVersions"/>.</summary>
+    private readonly long[] _versionOffsets = new long[RdbFormat.NewestOfRedis + 1];
     private int? _database;
 
     /// <summary>The offset from which a replica has all changes. Only pings and requests for acknowledgements follow it.</summary>
     public long ChangedOffset { get; private set; }
-
-    /// <summary>The offset behind the last command about the expiry of hash fields, which Redis knows from 7.4 on.</summary>
-    public long FieldExpiryOffset { get; private set; }
 
     /// <summary>Whether a change was too large to be recorded, so that the stream no longer leads to the data.</summary>
     public bool HasGap { get; private set; }
@@ -26,8 +25,21 @@ internal sealed class StreamRecorder(ReplicationHistory history, IReadOnlyList<K
     /// <summary>Begins at the present end of the stream.</summary>
     public void Begin()
     {
-        (ChangedOffset, FieldExpiryOffset, HasGap) = (history.Offset, 0, false);
+        (ChangedOffset, HasGap) = (history.Offset, false);
+        Array.Clear(_versionOffsets);
         SelectAgain();
+    }
+
+    /// <summary>Returns the RDB version whose features a replica needs to execute the stream after an offset.</summary>
+    public int VersionAfter(long offset)
+    {
+        var version = RdbFormat.NewestOfRedis;
+        while (version > RdbFormat.Version && _versionOffsets[version] <= offset)
+        {
+            version--;
+        }
+
+        return version;
     }
 
     /// <summary>Has the next change name its database, for a replica that begins here.</summary>
@@ -75,10 +87,6 @@ internal sealed class StreamRecorder(ReplicationHistory history, IReadOnlyList<K
     private static bool IsOfGroup(ReadOnlySpan<byte> name) =>
         (name is [_, _, _, _, (byte)'.', ..] && Ascii.EqualsIgnoreCase(name[..4], "RAFT"u8)) || Ascii.EqualsIgnoreCase(name, "SCRIPT"u8);
 
-    private bool NeedsFieldExpiry(ReadOnlySpan<byte> name) =>
-        Ascii.EqualsIgnoreCase(name, "HPEXPIREAT"u8) || Ascii.EqualsIgnoreCase(name, "HPERSIST"u8)
-        || (Ascii.EqualsIgnoreCase(name, "RESTORE"u8) && databases.Any(static database => database.WithTimesCount > 0));
-
     private void Write(Effects effects, int index)
     {
         var name = effects.NameOf(index);
@@ -96,7 +104,7 @@ internal sealed class StreamRecorder(ReplicationHistory history, IReadOnlyList<K
         }
 
         history.Append(effects[index][at..]);
-        FieldExpiryOffset = NeedsFieldExpiry(name) ? history.Offset : FieldExpiryOffset;
+        _versionOffsets[CommandVersions.Of(effects, index)] = history.Offset;
     }
 
     private void Select(int database)

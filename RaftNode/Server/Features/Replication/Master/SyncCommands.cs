@@ -32,9 +32,8 @@ internal sealed class SyncCommands(ServerContext server, ReplicationHistory hist
         if (TryAdmit(context))
         {
             // Only tools use SYNC today. They show commands, and execute none.
-            var session = (Session)context.Client;
-            session.Kept<ReplicaOptions>().KnowsFieldExpiry = true;
-            Copy(session, usesOffsets: false, "it has asked for it");
+            ((Session)context.Client).Kept<ReplicaOptions>().AcceptsAll = true;
+            Copy(context, usesOffsets: false, "it has asked for it");
         }
     }
 
@@ -48,12 +47,13 @@ internal sealed class SyncCommands(ServerContext server, ReplicationHistory hist
         }
 
         var (options, offset) = (session.Kept<ReplicaOptions>(), Math.Max(0, next) - 1);
+        options.SnapshotVersion = feed.Compatibility.LoadedVersion(AttachedReplica.HostOf(session), options);
         if (options.WantsSnapshotOnly || !history.Continues(id, offset) || !feed.IsUnderstood(options, offset))
         {
-            server.Statistics.RefusedPartialSyncs += id == "?" ? 0 : 1;
-            Copy(session, usesOffsets: true, id == "?" ? "it has asked for it"
+            Copy(context, usesOffsets: true, id == "?" ? "it has asked for it"
                 : id == history.Id && offset < history.Backlog?.Start ? "it has missed more than repl-backlog-size keeps"
                 : "it cannot continue this server's stream");
+            server.Statistics.RefusedPartialSyncs += id == "?" || context.HasFailed ? 0 : 1;
             return;
         }
 
@@ -64,8 +64,16 @@ internal sealed class SyncCommands(ServerContext server, ReplicationHistory hist
         server.Log.ReplicaContinues(replica.Name, history.Offset - offset);
     }
 
-    private void Copy(Session session, bool usesOffsets, string reason)
+    private void Copy(CommandContext context, bool usesOffsets, string reason)
     {
+        var session = (Session)context.Client;
+        if (!feed.Compatibility.TryChooseVersion(AttachedReplica.HostOf(session), session.Kept<ReplicaOptions>(), out _, out var problem))
+        {
+            // With this prefix, a replica logs the error, keeps its data and retries. After any other, it would fall back to SYNC.
+            context.Fail($"NOMASTERLINK Can't SYNC: {problem}");
+            return;
+        }
+
         var replica = feed.Attach(session, usesOffsets);
         server.Statistics.FullSyncs++;
         server.Log.ReplicaNeedsSnapshot(replica.Name, reason);

@@ -18,10 +18,9 @@ internal sealed class SyncSnapshot : IDisposable
     private bool _isDisposed;
 
     /// <summary>Begins a snapshot of this moment. No other one is running.</summary>
-    public SyncSnapshot(ServerContext server, ReplicationHistory history, int streamDatabase, long logIndex, bool hasKeys)
+    public SyncSnapshot(ServerContext server, ReplicationHistory history, int streamDatabase, long logIndex, bool hasKeys, int version)
     {
-        (_server, Offset, LogIndex) = (server, history.Offset, logIndex);
-        HasFieldExpiry = hasKeys && server.Databases.Any(static database => database.WithTimesCount > 0);
+        (_server, Offset, LogIndex, Version) = (server, history.Offset, logIndex, version);
         var facts = RdbAuxiliaryFields.Of(server.State, isAofBase: false);
         if (!hasKeys)
         {
@@ -39,7 +38,7 @@ internal sealed class SyncSnapshot : IDisposable
             ("repl-offset", Offset.ToString(CultureInfo.InvariantCulture)),
         ];
         _isBeingTaken = true;
-        server.Snapshots.Begin(() => CreateFile(folder), [.. facts, .. position], End, hasScripts: false);
+        server.Snapshots.Begin(() => CreateFile(folder), [.. facts, .. position], End, hasScripts: false, version);
     }
 
     /// <summary>The offset at which the stream continues it.</summary>
@@ -48,7 +47,8 @@ internal sealed class SyncSnapshot : IDisposable
     /// <summary>The entry of a group's log that has to be committed before it is sent.</summary>
     public long LogIndex { get; }
 
-    public bool HasFieldExpiry { get; }
+    /// <summary>The RDB version of the file.</summary>
+    public int Version { get; }
 
     /// <summary>The size in bytes; null until it is whole.</summary>
     public long? Length { get; private set; }

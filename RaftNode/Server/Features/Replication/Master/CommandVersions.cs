@@ -1,0 +1,68 @@
+using System.Text;
+using RaftNode.Commands;
+using RaftNode.Persistence.Rdb;
+
+namespace RaftNode.Server.Features.Replication.Master;
+
+/// <summary>Tells which servers can execute a propagated command, as the oldest RDB version that only such servers can load.</summary>
+internal static class CommandVersions
+{
+    /// <summary>The position of the payload in RESTORE.</summary>
+    private const int PayloadIndex = 3;
+
+    public static int Of(Effects effects, int index)
+    {
+        var name = effects.NameOf(index);
+
+        // The first letter rules out most commands, SET among them.
+        return (name[0] | 0x20) switch
+        {
+            'h' when Is(name, "HPEXPIREAT"u8) || Is(name, "HPERSIST"u8) => RdbFormat.VersionWithTimes,
+            'x' when Is(name, "XIDMPRECORD"u8) || Is(name, "XCFGSET"u8) => RdbFormat.VersionWithProducers,
+            'x' when Is(name, "XTRIM"u8) && effects[index].EndsWith("\nACKED\r\n"u8) => RdbFormat.VersionWithProducers,
+            'x' when Is(name, "XNACK"u8) => RdbFormat.VersionWithReleasedEntries,
+            'b' when Is(name, "BITOP"u8) && !IsOldBitOperation(Argument(Whole(effects, index), 1)) => RdbFormat.VersionWithProducers,
+
+            // A payload that was sent ahead wasn't converted, so it has no newer version.
+            'r' when Is(name, "RESTORE"u8) => Math.Clamp(
+                DumpPayload.VersionOf(effects.NamedOf(index).Part.Length > 0 ? default : Argument(effects[index], PayloadIndex)),
+                RdbFormat.Version, RdbFormat.NewestOfRedis),
+            _ => RdbFormat.Version,
+        };
+    }
+
+    private static bool Is(ReadOnlySpan<byte> text, ReadOnlySpan<byte> word) => Ascii.EqualsIgnoreCase(text, word);
+
+    private static bool IsOldBitOperation(ReadOnlySpan<byte> name) =>
+        Is(name, "AND"u8) || Is(name, "OR"u8) || Is(name, "XOR"u8) || Is(name, "NOT"u8);
+
+    /// <summary>Returns a request in RESP, including the part that was sent ahead.</summary>
+    private static ReadOnlySpan<byte> Whole(Effects effects, int index)
+    {
+        var (part, at) = effects.NamedOf(index);
+        return part.Length == 0
+            ? effects[index]
+            : (byte[])[.. effects[index][..at], .. effects.SentAhead!.BytesOf(part), .. effects[index][at..]];
+    }
+
+    private static ReadOnlySpan<byte> Argument(ReadOnlySpan<byte> request, int position)
+    {
+        var rest = AfterLine(request);
+        for (; position > 0 && !rest.IsEmpty; position--)
+        {
+            Take(ref rest);
+        }
+
+        return rest.IsEmpty ? default : Take(ref rest);
+    }
+
+    private static ReadOnlySpan<byte> Take(scoped ref ReadOnlySpan<byte> strings)
+    {
+        var length = int.Parse(strings[1..strings.IndexOf((byte)'\r')], provider: null);
+        var content = AfterLine(strings);
+        strings = content[(length + "\r\n"u8.Length)..];
+        return content[..length];
+    }
+
+    private static ReadOnlySpan<byte> AfterLine(ReadOnlySpan<byte> bytes) => bytes[(bytes.IndexOf((byte)'\n') + 1)..];
+}

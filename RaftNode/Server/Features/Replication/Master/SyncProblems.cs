@@ -1,0 +1,52 @@
+using System.Text;
+using RaftNode.Persistence.Rdb;
+
+namespace RaftNode.Server.Features.Replication.Master;
+
+/// <summary>The messages that say why a replica can't take this server's data, and what to do about it.</summary>
+internal static class SyncProblems
+{
+    /// <summary>A longer key is cut off in a message.</summary>
+    private const int MaxKeyBytes = 100;
+
+    /// <summary>Describes a key that needs a newer replica.</summary>
+    public static string OfKey(int database, ReadOnlySpan<byte> key, int version, string replica)
+    {
+        var (state, remedy) = version switch
+        {
+            RdbFormat.VersionWithTimes => ("hash fields that expire", "remove the expiration with HPERSIST"),
+            RdbFormat.VersionWithProducers => ("idempotent IDs", "stop using XADD IDMP and wait for the IDs to expire"),
+            _ => ("entries that XNACK has released", "claim or acknowledge those entries"),
+        };
+        return $"key '{Printable(key)}' of database {database} has {state}. That needs {ServersOf(version)}, but the replica {replica}. "
+            + $"Upgrade the replica, or {remedy}";
+    }
+
+    public static string OfCommand(int version) =>
+        $"a write needs {ServersOf(version)}, and the replica isn't known to support it. It has to synchronize again";
+
+    public static string OfSnapshot(int version, int attempts) =>
+        $"the replica disconnected {attempts} times without loading its snapshot of RDB version {version}, "
+        + $"which needs {ServersOf(version)}. See the replica's log";
+
+    private static string ServersOf(int version) => version switch
+    {
+        RdbFormat.Version => "Redis 7.0 or later",
+        RdbFormat.VersionWithTimes => "Redis 7.4 or Valkey 9 or later",
+        RdbFormat.VersionWithProducers => "Redis 8.6.2 or later",
+        RdbFormat.FirstOfValkey => "Valkey 9 or later",
+        _ => "Redis 8.8 or later",
+    };
+
+    /// <summary>The key appears on one line of INFO and in an error reply.</summary>
+    private static string Printable(ReadOnlySpan<byte> key)
+    {
+        var text = new StringBuilder();
+        foreach (var one in key[..Math.Min(key.Length, MaxKeyBytes)])
+        {
+            text.Append(one is >= (byte)' ' and <= (byte)'~' ? ((char)one).ToString() : $"\\x{one:x2}");
+        }
+
+        return key.Length > MaxKeyBytes ? $"{text}..." : text.ToString();
+    }
+}
