@@ -54,7 +54,7 @@ internal sealed class CatchUp(MigrationOptions options, ILogger logger)
             state.Require(
                 _unlinked.Elapsed < options.LinkTimeout,
                 $"{to.Endpoint} had no link to {to.Followed} for {options.LinkTimeout.TotalSeconds:0.#} s (LinkTimeout): "
-                + (_syncs.Count > 1 ? $"{_syncs.Cause}." : $"{to.LinkError ?? "its log has the cause"}. "
+                + (_syncs.Count > 1 || _syncs.Rejection is not null ? $"{_syncs.Cause}." : $"{to.LinkError ?? "its log has the cause"}. "
                     + "Check that it reaches this address, trusts the certificate, and that the user may run PSYNC and REPLCONF."));
         }
 

@@ -13,9 +13,13 @@ internal sealed class FullSyncCounter
 
     public int Count { get; private set; }
 
+    /// <summary>The reason why the source won't start another full synchronization for the target, or null.</summary>
+    public string? Rejection => _last?.From.RejectionOf(_last.To);
+
     /// <summary>The most specific cause that the servers have reported. Redis and Valkey write theirs only to their logs.</summary>
     public string Cause => _last switch
     {
+        _ when Rejection is { } reason => reason,
         _ when _hasOverflowed => "the source disconnects the target during the copy. Raise client-output-buffer-limit replica there",
         { From.HasFailedToSave: true } => "the source can't write a snapshot. Its log has the cause, such as a full disk",
         _ when _linkError is not null => _linkError,

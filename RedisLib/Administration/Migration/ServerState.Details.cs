@@ -35,6 +35,13 @@ internal sealed partial class ServerState
 
     public bool HasFailedToSave => Text("rdb_last_bgsave_status") == "err";
 
+    /// <summary>Returns why a RaftNode master rejects a replica that can't represent one of its keys, or null.</summary>
+    /// <remarks>The replica is matched by port, because the master may know it by another address.</remarks>
+    public string? RejectionOf(ServerState replica) => _fields
+        .Where(static field => field.Key.StartsWith("sync_error", StringComparison.Ordinal))
+        .Select(field => field.Value.Split($",port={replica.Text("tcp_port")},reason=", 2))
+        .FirstOrDefault(static parts => parts is [_, var reason] && reason.StartsWith("key ", StringComparison.Ordinal))?[1];
+
     /// <summary>The bytes of the current snapshot that a replica has received.</summary>
     public long ReceivedBytes => _fields.Number(IsInGroup ? "import_sync_read_bytes" : "master_sync_read_bytes");
 

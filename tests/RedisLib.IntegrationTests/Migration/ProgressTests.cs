@@ -51,6 +51,20 @@ public sealed class ProgressTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
+    public async Task A_target_that_is_too_old_for_a_key_fails_with_the_reason_of_the_source()
+    {
+        await using var source = await Side.StartAsync(isGroup: true);
+        await using var target = await Side.StartAsync(isGroup: false);
+        await using var migration = new RedisMigration(source.Options.To(target.Options) with { LinkTimeout = TimeSpan.FromSeconds(10) });
+        await source.AskAsync("XADD orders IDMPAUTO shop * item 1");
+
+        await AssertRefusedAsync("key 'orders' of database 0 has idempotent IDs", migration.RunAsync());
+
+        Assert.Equal("OK", await source.AskAsync("SET probe 1"));
+    }
+
+    [Fact]
     public void Full_syncs_of_other_replicas_are_not_counted_and_an_overflow_is_named()
     {
         var (counter, options) = (new FullSyncCounter(), new RedisOptions { Mode = default, Endpoints = [] });
