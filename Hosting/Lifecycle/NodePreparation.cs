@@ -47,10 +47,6 @@ internal sealed class NodePreparation(RedisTopologyResource topology, TopologyPl
     /// <exception cref="DistributedApplicationException">The password can not stand in a connection string.</exception>
     public async Task<string> TextAsync(IRedisNodeResource node, string? master, CancellationToken cancellationToken)
     {
-        // The replicas of a topology follow their master unattended, also when it has deleted keys since its restart.
-        var extra = topology.Settings.RaftNode == true && !topology.RemembersItsRoles
-            ? [new("replica-protect-data", "no"), .. topology.Settings.ExtraLines()]
-            : topology.Settings.ExtraLines();
         var configuration = new NodeConfiguration
         {
             Address = AddressOf(node),
@@ -68,8 +64,8 @@ internal sealed class NodePreparation(RedisTopologyResource topology, TopologyPl
             Snapshots = topology.Settings.Snapshots,
             EndsUnsaved = !plan.Directory.IsKept && plan.Server is not null,
             Extra = topology.IsRetired && (master ?? node.Name) == node.Name
-                ? [.. extra, new("replicaof", "127.0.0.1 0")]
-                : extra,
+                ? [.. topology.Settings.ExtraLines(), new("replicaof", "127.0.0.1 0")]
+                : topology.Settings.ExtraLines(),
         };
         return topology.ConfigurationOf(node, configuration);
     }

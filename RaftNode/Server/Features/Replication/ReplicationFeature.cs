@@ -20,6 +20,9 @@ internal sealed class ReplicationFeature : Feature
     public override FeatureParts Join(ServerContext server)
     {
         var history = new ReplicationHistory();
+
+        // A group follows a master only to migrate its data. An ordinary replica must keep following a restarted master, as in Redis.
+        _settings.ProtectsData ??= server.Configuration.Group.IsOn;
         if (server.Configuration.Group.IsOn)
         {
             return _settings.Master is null

@@ -27,7 +27,7 @@ internal sealed class MasterHandshake
             _requests.Enqueue(settings.User.Length > 0 ? ["AUTH", settings.User, settings.Password] : ["AUTH", settings.Password]);
         }
 
-        if (settings.ProtectsData)
+        if (settings.ProtectsData == true)
         {
             // Redis 6.2 takes only one section at a time.
             _requests.Enqueue(["INFO"]);
@@ -68,7 +68,7 @@ internal sealed class MasterHandshake
     /// <inheritdoc cref="DataProtection.Check"/>
     public void CheckSnapshot(ReplicaCopy? copy, ReplicationPosition offered)
     {
-        if (_settings.ProtectsData && copy is { } complete)
+        if (_settings.ProtectsData == true && copy is { } complete)
         {
             DataProtection.Check(complete, Master, offered);
         }

@@ -14,7 +14,7 @@ internal static class ReplicaSettingRows
         Setting.OfWords(
             "replicaof", () => settings.Master is var (host, port) ? $"{host} {port}" : "", MasterOf, value => settings.Master = value)
             with { IsFixed = true, WhenEmpty = "no one" },
-        Setting.Flag("replica-protect-data", () => settings.ProtectsData, value => settings.ProtectsData = value),
+        Setting.Flag("replica-protect-data", () => settings.ProtectsData == true, value => settings.ProtectsData = value),
         .. TuningRows(settings, activate).Select(static row => row with { WasIgnored = true }),
     ];
 

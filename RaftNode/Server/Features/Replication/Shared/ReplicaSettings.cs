@@ -18,7 +18,8 @@ internal sealed class ReplicaSettings
     public bool IsReadOnly { get; set; } = true;
 
     /// <summary>Whether the link stops instead of copying a master that may have restarted with older data.</summary>
-    public bool ProtectsData { get; set; } = true;
+    /// <remarks>Null until the server starts, if it isn't configured: on in a Raft group, and off on a standalone server.</remarks>
+    public bool? ProtectsData { get; set; }
 
     public bool ServesStaleData { get; set; } = true;
 

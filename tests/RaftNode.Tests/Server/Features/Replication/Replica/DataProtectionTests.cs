@@ -63,7 +63,7 @@ public sealed class DataProtectionTests
     {
         await using var redis = await RedisProcess.StartAsync("repl-diskless-sync yes");
         var follow = $"replicaof 127.0.0.1 {redis.Endpoint.Port}";
-        using var server = new InProcessServer("enable-debug-command yes", follow);
+        using var server = new InProcessServer("enable-debug-command yes", "replica-protect-data yes", follow);
         using var replica = server.Connect();
         using (var first = new TestConnection(redis.Endpoint.Port))
         {
@@ -87,13 +87,13 @@ public sealed class DataProtectionTests
     }
 
     [Theory]
-    [InlineData("appendonly yes", "yes", "1")]
-    [InlineData("appendonly no", "no", "0")]
-    public async Task A_restarted_master_is_followed_if_it_has_its_keys_or_protection_is_off(string line, string protects, string keys)
+    [InlineData("appendonly yes", "replica-protect-data yes", "1")]
+    [InlineData("appendonly no", "", "0")]
+    public async Task A_restarted_master_is_followed_if_it_has_its_keys_and_always_by_default(string line, string setting, string keys)
     {
         await using var redis = await RedisProcess.StartAsync("repl-diskless-sync yes", line);
         using var server = new InProcessServer(
-            "enable-debug-command yes", $"replicaof 127.0.0.1 {redis.Endpoint.Port}", $"replica-protect-data {protects}");
+            "enable-debug-command yes", $"replicaof 127.0.0.1 {redis.Endpoint.Port}", setting);
         using var replica = server.Connect();
         using (var first = new TestConnection(redis.Endpoint.Port))
         {
