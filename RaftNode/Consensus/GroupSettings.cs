@@ -77,6 +77,9 @@ internal sealed class GroupSettings
     /// <summary>The size of uncommitted or unwritten entries at which writes wait.</summary>
     public long InFlightBytes => Math.Min(MaxInFlightBytes, BufferBytes / 2);
 
+    /// <summary>The size of all recorded replies at which sessions are evicted.</summary>
+    public long RetryBytes => 2 * Math.Min(RetryLimits.MaxBytes / 2, BufferBytes);
+
     public RetryLimits Retries { get; set; } = new();
 
     /// <summary>The first pause in the leases of a cache that keeps delaying writes. Zero turns the penalty off.</summary>
@@ -121,6 +124,7 @@ internal sealed class GroupSettings
             CommittedDelay = Within(limits.CommittedDelay),
             LeaseDriftMargin = TimeSpan.FromMilliseconds(ElectionMilliseconds / 10.0),
             CachedBytes = LogCacheBytes,
+            WindowBytes = Math.Min(limits.WindowBytes, InFlightBytes),
 
             // The limit applies before a command runs: the core must not refuse a change that was executed.
             UncommittedBytes = long.MaxValue,

@@ -24,5 +24,5 @@ internal sealed record LogLimits
     public int PlaceBytes { get; init; } = 64 * 1024;
 
     /// <summary>The size of the latest entries that stay in memory after recovery. Earlier ones are read again when needed.</summary>
-    public long RecoveredBytes { get; init; } = 8 * 1024 * 1024;
+    public long RecoveredBytes { get; init; } = 1024 * 1024;
 }

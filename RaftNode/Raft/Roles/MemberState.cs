@@ -107,7 +107,7 @@ internal sealed class MemberState
     /// <summary>The size up to which entries stay in memory after they are committed and on disk.</summary>
     public long CacheLimit { get; set; }
 
-    /// <summary>On a leader, the index that every other member has reached. Other roles send no entries.</summary>
+    /// <summary>On a leader, the index up to which no other member needs entries from memory. Other roles send no entries.</summary>
     public long Replicated { get; set; } = long.MaxValue;
 
     /// <summary>Stops voting and campaigning until the log reaches a position, because acknowledged entries are missing.</summary>

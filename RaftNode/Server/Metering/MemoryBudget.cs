@@ -23,8 +23,8 @@ internal sealed class MemoryBudget(ServerSettings settings, long? systemBytes)
     /// <summary>The used memory above which keys are evicted or writes are rejected.</summary>
     public long DataBytes => settings.MaxMemory > 0 ? Math.Min(settings.MaxMemory, SafeBytes) : SafeBytes;
 
-    /// <summary>The limit of each large buffer: the log cache, uncommitted writes, recorded replies and all clients' buffers.</summary>
-    public long BufferBytes => Math.Max(MinBufferBytes, DataBytes / 16);
+    /// <summary>The unit in which large buffers are sized: the log cache, uncommitted writes, recorded replies and client buffers.</summary>
+    public long BufferBytes => Math.Max(MinBufferBytes, DataBytes / 32);
 
     /// <summary>Returns the memory limit of the container, or else the machine's physical memory.</summary>
     public static long ReadSystemBytes()
@@ -37,7 +37,7 @@ internal sealed class MemoryBudget(ServerSettings settings, long? systemBytes)
 
     /// <summary>Returns one client's share of <see cref="BufferBytes"/>, for unsent replies or for waiting requests.</summary>
     /// <remarks>A client has two buffers, and each grows by doubling.</remarks>
-    public long ClientBytes(int clients) => Math.Max(MinClientBytes, BufferBytes / 4 / Math.Max(1, clients));
+    public long ClientBytes(int clients) => Math.Max(MinClientBytes, BufferBytes / 2 / Math.Max(1, clients));
 
     /// <summary>Whether a client has more than its share. Small amounts, which are the usual case, take one comparison.</summary>
     public bool IsOverClientShare(long bytes, int clients) => bytes > MinClientBytes && bytes > ClientBytes(clients);

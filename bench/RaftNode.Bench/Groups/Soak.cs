@@ -26,7 +26,7 @@ internal static class Soak
         for (var i = 0; i < 3; i++)
         {
             var port = FreePorts.Next();
-            endpoints.Add($"localhost:{port}");
+            endpoints.Add($"127.0.0.1:{port}");
             await group.AddServerAsync(
             [
                 .. certificates.Settings, "--tls-port", $"{port}", "--tls-cluster", "yes", "--tls-auth-clients", "no",

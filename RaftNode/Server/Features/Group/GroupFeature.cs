@@ -20,7 +20,7 @@ internal sealed class GroupFeature : Feature
     public override FeatureParts Join(ServerContext server)
     {
         var (settings, state) = (server.Configuration.Group, server.State);
-        var retries = new RetryTable(settings.Retries, () => Math.Min(RetryLimits.MaxBytes, settings.BufferBytes));
+        var retries = new RetryTable(settings.Retries, () => settings.RetryBytes);
         var users = new GroupUsers(server);
         var lifecycle = CreateLifecycle(server, new GroupData(server, retries, users));
         var group = new GroupView(lifecycle, settings, server.Context);
