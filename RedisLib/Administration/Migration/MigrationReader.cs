@@ -25,7 +25,7 @@ internal sealed class MigrationReader(MigrationOptions options, MigrationSide so
     public async Task<MigrationState> WatchAsync(CancellationToken cancellationToken)
     {
         var from = await source.InspectAsync(cancellationToken).ConfigureAwait(false);
-        if (_following is { From: { IsInGroup: false } before, To.IsRaftNode: false } && from?.RunId != before.RunId)
+        if (_following is { From: { IsInGroup: false } before, To.CanProtectData: false } && from?.RunId != before.RunId)
         {
             _following = null;
             await DetachUntilVerifiedAsync(before, cancellationToken).ConfigureAwait(false);
@@ -48,7 +48,7 @@ internal sealed class MigrationReader(MigrationOptions options, MigrationSide so
             return;
         }
 
-        await target.SetMasterAsync(ServerState.Nowhere, cancellationToken).ConfigureAwait(false);
+        await target.SetMasterAsync(ServerState.Detached, cancellationToken).ConfigureAwait(false);
         var from = await source.HeadAsync(Timeout, cancellationToken).ConfigureAwait(false);
         var to = await target.HeadAsync(Timeout, cancellationToken).ConfigureAwait(false);
         var state = StateOf(from, to);
@@ -58,7 +58,7 @@ internal sealed class MigrationReader(MigrationOptions options, MigrationSide so
             from.RunId == before.RunId || isPromotedReplica || hasAllWrites,
             $"{options.Source.Name} (keys: {from.Keys}) has restarted, and may have older data than the copy in {options.Target.Name} "
             + $"(keys: {to.Keys}), which no longer follows it. To go on with the copy, keep the target. "
-            + $"To go on with the data of {options.Source.Name}, migrate again with overwrite.");
+            + $"To go on with the data of {options.Source.Name}, cancel the migration, and migrate again with overwrite.");
         await target.SetMasterAsync(state.SourceAddress, cancellationToken).ConfigureAwait(false);
     }
 }

@@ -7,7 +7,8 @@ internal sealed record MigrationState(MigrationOptions Options, ServerState From
     public bool WasFollowing { get; init; }
 
     public MigrationPhase Phase =>
-        To.IsRetired && !(From.IsRetired && To.IsCopyOf(From)) ? MigrationPhase.TargetRetired
+        To.Followed == ServerState.Detached && Lineage.IsSourceOlder(From, To) ? MigrationPhase.SourceRestarted
+        : To.IsRetired && !(From.IsRetired && To.IsCopyOf(From)) ? MigrationPhase.TargetRetired
         : To.IsWritable && From.IsRetired ? (Loss is null ? MigrationPhase.Switched : MigrationPhase.TargetLostData)
         : !To.IsRetired && !IsFollowingSource ? MigrationPhase.Apart
         : HasSourceRestarted ? MigrationPhase.SourceRestarted

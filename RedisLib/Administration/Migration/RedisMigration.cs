@@ -172,7 +172,7 @@ public sealed class RedisMigration : IAsyncDisposable
     {
         var state = await _reader.ReadAsync(cancellationToken).ConfigureAwait(false);
         state.Require(
-            state is { Phase: MigrationPhase.SourceRestarted or MigrationPhase.TargetRetired, To.HasCopy: true },
+            state is { Phase: MigrationPhase.SourceRestarted, To.HasCopy: true },
             "Only a target whose source has restarted can be kept. Run the migration instead.");
         var start = Stopwatch.GetTimestamp();
         await _source.SetMasterAsync(ServerState.Nowhere, cancellationToken).ConfigureAwait(false);

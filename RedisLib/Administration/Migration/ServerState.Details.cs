@@ -10,6 +10,9 @@ internal sealed partial class ServerState
 
     public bool IsRaftNode => Text("server_name") == "raftnode";
 
+    /// <summary>Whether the server has <c>replica-protect-data</c>. RaftNode releases that report Redis 7 don't.</summary>
+    public bool CanProtectData => IsRaftNode && Text("redis_version") is not ['7', '.', ..];
+
     /// <summary>The server's name and version, for error messages.</summary>
     public string Product =>
         IsRaftNode ? "RaftNode" : Text("valkey_version") is { } version ? $"Valkey {version}" : $"Redis {Text("redis_version")}";

@@ -9,6 +9,9 @@ internal sealed partial class ServerState(RedisEndpoint endpoint, string info)
     /// <summary>The master of a retired side. No server listens on port 0, so its replica refuses writes and keeps its data.</summary>
     public static RedisEndpoint Nowhere { get; } = new("127.0.0.1", 0);
 
+    /// <summary>Like <see cref="Nowhere"/>, but marks a target that was detached to protect its copy, and not by a cancellation.</summary>
+    public static RedisEndpoint Detached { get; } = new("127.0.0.2", 0);
+
     public RedisEndpoint Endpoint => endpoint;
 
     /// <summary>A new leader counts only once it knows whether its group follows a master.</summary>

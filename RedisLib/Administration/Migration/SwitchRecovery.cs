@@ -58,9 +58,12 @@ internal sealed class SwitchRecovery(MigrationSide source, MigrationSide target)
         await target.SetMasterAsync(ServerState.Nowhere, CancellationToken.None).ConfigureAwait(false);
         var retired = await target.HeadAsync(CancellationToken.None).ConfigureAwait(false);
 
-        // A promotion changes a server's replication ID, and removes a group's.
+        // A promotion changes a server's replication ID, and removes a group's. If this rollback was delayed, the promotion may belong
+        // to a later switch, from which the source has another ID.
+        var latest = await source.HeadAsync(CancellationToken.None).ConfigureAwait(false);
+        var wasPromoted = retired.FormerId == from.StreamId || retired.FormerId == latest.StreamId;
         var hasChanged = retired.CopyId != to.CopyId && !retired.IsCopyOf(from) && !retired.IsCopying;
-        if (hasChanged && (retired.IsInGroup ? retired.CopyId is null : retired.FormerId == from.StreamId))
+        if (hasChanged && (retired.IsInGroup ? retired.CopyId is null : wasPromoted))
         {
             await target.SetMasterAsync(master: null, CancellationToken.None).ConfigureAwait(false);
             throw new RedisAdministrationException(

@@ -21,6 +21,7 @@ public sealed class RestartedSourceTests
         await source.RestartAsync();
 
         await AssertRefusedAsync("has restarted", running);
+        Assert.Equal(MigrationPhase.SourceRestarted, await migration.ReadPhaseAsync());
         await migration.KeepTargetAsync();
         Assert.Equal(("2", "READONLY"), (await target.AskAsync("INCR", "key"), await source.AskAsync("INCR", "key")));
     }
@@ -38,6 +39,7 @@ public sealed class RestartedSourceTests
 
         await AssertRefusedAsync(nameof(MigrationPhase.SourceRestarted), migration.RunAsync(overwrite: true));
         await migration.CancelAsync();
+        await AssertRefusedAsync("Only a target", migration.KeepTargetAsync());
         await AssertRefusedAsync("holds data", migration.RunAsync());
         Assert.Equal("old", await target.AskAsync("GET key"));
         await migration.RunAsync(overwrite: true);
