@@ -98,9 +98,8 @@ internal partial class RedisHybridCache : HybridCache
         {
             var versions = await _tags.KeepAsync(tagKeys, policy.TagLife, cancellationToken).ConfigureAwait(false);
             _held.NoteWrite(key, entry, policy);
-            await Task.WhenAll(
-                RemovePrivateAsync(key, cancellationToken),
-                _entries.ReplaceAsync(key, EntryStore.AnyId, entry.With(versions, policy.Sliding), policy.Expiration, cancellationToken))
+            await RemovePrivateAsync(key, cancellationToken).ConfigureAwait(false);
+            await _entries.ReplaceAsync(key, EntryStore.AnyId, entry.With(versions, policy.Sliding), policy.Expiration, cancellationToken)
                 .ConfigureAwait(false);
         }
         else
@@ -117,8 +116,14 @@ internal partial class RedisHybridCache : HybridCache
         ArgumentNullException.ThrowIfNull(key);
         _held.Remove(key);
 
-        // The key's tag goes first, as in SetAsync: a refresh in progress checks it after taking the key.
-        return new(Task.WhenAll(RemovePrivateAsync(key, cancellationToken), _entries.RemoveAsync(key, cancellationToken)));
+        return new(RemoveInOrderAsync());
+
+        // The key's tag goes first, as in SetAsync: a refresh in progress checks it after taking the key. It may be on another shard.
+        async Task RemoveInOrderAsync()
+        {
+            await RemovePrivateAsync(key, cancellationToken).ConfigureAwait(false);
+            await _entries.RemoveAsync(key, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     public override ValueTask RemoveByTagAsync(string tag, CancellationToken cancellationToken = default)
