@@ -20,6 +20,7 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
 
     /// <summary>The first entries of the holes that this term has tried to fill. If a hole returns, a new snapshot repairs it.</summary>
     private readonly HashSet<long> _filled = [];
+    private (long First, long Last)? _checkedHole;
     private long _listsAt;
     private long _passesAt;
     private long _passEnd;
@@ -35,13 +36,13 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
     public bool IsFresh => _listsAt > 0 && !_isListing;
 
     /// <summary>Whether a pass waits for the store or for its last entry's commit.</summary>
-    public bool IsBusy => Job.IsRunning || _passEnd > _core.Commit;
+    public bool IsBusy => Job.IsRunning || _checkedHole is not null || _passEnd > _core.Commit;
 
     /// <summary>The time at which the catalog's listing began.</summary>
     public long ListedAt { get; private set; }
 
     /// <summary>A range of entries that the backup lacks and this node's log still has, or null.</summary>
-    public (long First, long Last)? FillableHole => Catalog is null ? null : integrity.HolesOf(Catalog)
+    public (long First, long Last)? FillableHole => Catalog is null ? null : _checkedHole ?? integrity.HolesOf(Catalog)
         .Where(hole => hole.First > _core.LogStart.Index && hole.Last <= _core.Commit && !_filled.Contains(hole.First))
         .Select(hole => ((long, long)?)hole)
         .FirstOrDefault();
@@ -63,11 +64,19 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
             (_isListing, _listsAt) = (true, now + ListInterval);
             BeginListing(now);
         }
+        else if (_checkedHole is var (from, to))
+        {
+            _checkedHole = null;
+            if (from > _core.LogStart.Index)
+            {
+                Write(from, to, now);
+            }
+        }
         else if (FillableHole is var (first, last))
         {
             _filled.RemoveWhere(index => index <= _core.LogStart.Index);
             _filled.Add(first);
-            Write(first, last, now);
+            FillHole(catalog, first, last, now);
         }
         else if (catalog.LastIndex >= _passEnd)
         {
@@ -122,8 +131,8 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
         if (listing.LastIndex > _core.Last.Index || (listing.LastEntry is { } last && !FitsLog(last)))
         {
             Job.Fail(
-                $"The backup of group {context.Group} has entries that this leader lacks. If an earlier group had the same id, "
-                + "set raft.backup to another location",
+                $"The backup of group {context.Group} has entries that this leader lacks. If the group was restored from disk copies, "
+                + "or an earlier group had the same id, set raft.backup to another location",
                 now);
             return;
         }
@@ -136,6 +145,30 @@ internal sealed class LogCopier(CopyContext context, Integrity integrity)
     private bool FitsLog(LogEntry entry) => entry.Index < _core.LogStart.Index
         || (_core.Has(entry.Position)
             && (entry.Index == _core.LogStart.Index || _core.Read(entry.Index, maxBytes: 1) is not [var own, ..] || own == entry));
+
+    /// <summary>Fills a hole only if the entry before it is the leader's. After a rollback, it belongs to an abandoned history.</summary>
+    private void FillHole(Catalog catalog, long first, long last, long now)
+    {
+        if (catalog.Logs.FirstOrDefault(range => range.Last == first - 1) is not { } before)
+        {
+            Write(first, last, now);
+            return;
+        }
+
+        Job.Begin(async () =>
+        {
+            try
+            {
+                var previous = (await context.Archive.ReadAsync(context.Group, before, _buffer))[^1];
+                return () => _checkedHole = FitsLog(previous) ? (first, last) : null;
+            }
+            catch (BackupException problem) when (problem.IsDamage)
+            {
+                // Verification finds this object too. The hole then starts earlier, and is tried again.
+                return static () => { };
+            }
+        });
+    }
 
     private void BeginPassIfDue(Catalog catalog, long now)
     {

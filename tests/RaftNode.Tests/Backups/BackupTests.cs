@@ -82,7 +82,7 @@ public sealed class BackupTests : IDisposable
         restored.Do("SET key new", BackUp);
         using var namesake = await StartAsync();
 
-        Assert.Contains("If an earlier group had the same id", namesake.Ask(BackUp));
+        Assert.Contains("an earlier group had the same id", namesake.Ask(BackUp));
         Assert.Equal(before, Objects("*"));
         Assert.Contains($"{Store}/{Id}: it covers", Refusal());
         using var again = await SoleMember.RestoreAsync(NewFolder(), $"{Store}/{Id}/", until: null);
