@@ -130,6 +130,8 @@ public sealed class StartupRunTests
                 .Contains($"monitor mymaster 127.0.0.1 {ports[1]}", StringComparison.Ordinal));
             Kill(processes);
 
+            // The orchestrator would adopt a killed process that hasn't been reaped yet. A reboot leaves none.
+            await Eventually.Is(() => !processes.Exists(id => Directory.Exists($"/proc/{id}")));
             await using var restarted = await StartAsync();
             Assert.Equal("after", (await restarted.RunAsync($"{name}-1", "GET", "key")).AsString());
         }
