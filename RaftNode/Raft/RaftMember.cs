@@ -322,11 +322,12 @@ internal sealed class RaftMember
 
     /// <summary>
     /// Whether a sole voter hears from a leader that it has never known. No node can join without it, so its disk must be a copy from
-    /// before the group grew, and it has been committing entries that the group doesn't have.
+    /// before the group grew, and it may have committed entries that the group doesn't have. Only a node that
+    /// has committed nothing yet can still be repaired.
     /// </summary>
     private bool RevealsOutdatedDisk(RaftMessage message) =>
-        Role == RaftRole.Leader && message is HeartbeatRequest && Members.VoterCount == 1 && Members.IsVoter(Id)
-        && !Members.IsTaken(message.From);
+        message is HeartbeatRequest or AppendRequest && Members.VoterCount == 1 && Members.IsVoter(Id) && !Members.IsTaken(message.From)
+        && (Role == RaftRole.Leader || (Leader == 0 && Commit > 0 && !IsRepairing));
 
     private void Receive(ReadIndexRequest request)
     {

@@ -3,11 +3,15 @@ namespace RaftNode.Consensus.Leases;
 /// <summary>The leader's record of one near cache.</summary>
 internal sealed class ClientLease(LeasePenalty penalty)
 {
-    /// <summary>A cache that is slow to acknowledge this many times in a row is treated as if it had missed its lease.</summary>
-    private const int SlowAcknowledgementsPerMiss = 3;
+    /// <summary>Slow acknowledgements count as a missed lease once they add up to this many times the slow threshold.</summary>
+    private const int SlowDelaysPerMiss = 4;
+
+    /// <summary>The share of time that a cache may spend on slow acknowledgements without a penalty.</summary>
+    private const double ForgivenShare = 0.1;
 
     private TimeSpan? _waitingSince;
-    private int _slowAcknowledgements;
+    private TimeSpan _slowTime;
+    private TimeSpan _slowAt;
 
     public LeasePenalty Penalty => penalty;
 
@@ -38,13 +42,16 @@ internal sealed class ClientLease(LeasePenalty penalty)
         }
 
         Acknowledged = count;
-        if (_waitingSince is { } since)
+        var delay = now - _waitingSince ?? TimeSpan.Zero;
+        _waitingSince = _waitingSince is not null && count < Sent ? now : null;
+        if (delay <= slow)
         {
-            _slowAcknowledgements = now - since > slow ? _slowAcknowledgements + 1 : 0;
-            _waitingSince = count < Sent ? now : null;
+            return;
         }
 
-        if (_slowAcknowledgements == SlowAcknowledgementsPerMiss)
+        var left = _slowTime - ((now - _slowAt) * ForgivenShare);
+        (_slowTime, _slowAt) = (delay + (left > TimeSpan.Zero ? left : TimeSpan.Zero), now);
+        if (_slowTime >= slow * SlowDelaysPerMiss)
         {
             NoteMiss(now);
         }
@@ -53,10 +60,7 @@ internal sealed class ClientLease(LeasePenalty penalty)
     /// <summary>Records that the group had to wait too long for this cache.</summary>
     public void NoteMiss(TimeSpan now)
     {
-        (_waitingSince, _slowAcknowledgements) = (null, 0);
+        (_waitingSince, _slowTime) = (null, TimeSpan.Zero);
         penalty.NoteMiss(now);
     }
-
-    /// <summary>Ends the lease early, because the client has stopped reading its cache.</summary>
-    public void Release() => (End, Acknowledged) = (TimeSpan.Zero, Sent);
 }

@@ -23,4 +23,7 @@ internal sealed record RetryLimits
 
     /// <summary>The number of evicted sessions per user that are remembered. They take about 6 MB.</summary>
     public int TombstonesPerUser { get; init; } = 100_000;
+
+    /// <summary>The number of evicted sessions per user that are remembered beyond <see cref="RetryWindow"/>.</summary>
+    public int OldTombstonesPerUser => Math.Min(TombstonesPerUser, 10_000);
 }

@@ -94,7 +94,7 @@ internal sealed class UserRetries(RetryLimits limits)
         }
 
         while (_tombstonesByAge.TryPeek(out var id, out var usedAt)
-            && usedAt + (_tombstones.Count < limits.TombstonesPerUser ? RetryLimits.TombstoneTime : RetryLimits.RetryWindow) < time)
+            && usedAt + (_tombstones.Count < limits.OldTombstonesPerUser ? RetryLimits.TombstoneTime : RetryLimits.RetryWindow) < time)
         {
             _tombstonesByAge.Dequeue();
             if (_tombstones[id].Time is var latest && latest > usedAt)

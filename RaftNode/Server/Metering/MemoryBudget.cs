@@ -7,6 +7,9 @@ namespace RaftNode.Server.Metering;
 /// <param name="systemBytes">The memory limit of the container or machine, or null if the server shares its process.</param>
 internal sealed class MemoryBudget(ServerSettings settings, long? systemBytes)
 {
+    /// <summary>The smallest share of a client.</summary>
+    public const long MinClientBytes = 32L << 10;
+
     /// <summary>The memory of the runtime, the code and the buffers of fixed size.</summary>
     private const long RuntimeBytes = 64L << 20;
 
@@ -14,7 +17,7 @@ internal sealed class MemoryBudget(ServerSettings settings, long? systemBytes)
     private const long MinDataBytes = 16L << 20;
 
     private const long MinBufferBytes = 1L << 20;
-    private const long MinClientBytes = 32L << 10;
+    private const long MaxPipelineBytes = 256L << 20;
 
     /// <summary>The most data that leaves room for the runtime and for buffers, which get a fifth of the system's memory.</summary>
     public long SafeBytes { get; } =
@@ -23,8 +26,14 @@ internal sealed class MemoryBudget(ServerSettings settings, long? systemBytes)
     /// <summary>The used memory above which keys are evicted or writes are rejected.</summary>
     public long DataBytes => settings.MaxMemory > 0 ? Math.Min(settings.MaxMemory, SafeBytes) : SafeBytes;
 
-    /// <summary>The unit in which large buffers are sized: the log cache, uncommitted writes, recorded replies and client buffers.</summary>
+    /// <summary>The unit for sizing large buffers: the log cache, uncommitted writes, recorded replies and client buffers.</summary>
     public long BufferBytes => Math.Max(MinBufferBytes, DataBytes / 32);
+
+    /// <summary>The size of one client's unsent replies at which the server stops receiving from it.</summary>
+    public long PipelineBytes => Math.Min(MaxPipelineBytes, 4 * BufferBytes);
+
+    /// <summary>The memory of the table of keys that clients cache.</summary>
+    public long TrackingBytes => 4 * BufferBytes;
 
     /// <summary>Returns the memory limit of the container, or else the machine's physical memory.</summary>
     public static long ReadSystemBytes()
@@ -38,7 +47,4 @@ internal sealed class MemoryBudget(ServerSettings settings, long? systemBytes)
     /// <summary>Returns one client's share of <see cref="BufferBytes"/>, for unsent replies or for waiting requests.</summary>
     /// <remarks>A client has two buffers, and each grows by doubling.</remarks>
     public long ClientBytes(int clients) => Math.Max(MinClientBytes, BufferBytes / 2 / Math.Max(1, clients));
-
-    /// <summary>Whether a client has more than its share. Small amounts, which are the usual case, take one comparison.</summary>
-    public bool IsOverClientShare(long bytes, int clients) => bytes > MinClientBytes && bytes > ClientBytes(clients);
 }

@@ -174,7 +174,7 @@ internal sealed class ClientSockets(ServerCore server, Action<Session> forget)
 
     /// <summary>Whether the server stops receiving from a client whose requests are waiting.</summary>
     private bool IsFull(Session session) => session.Holds == Hold.Output
-        ? session.LongReply is not null || session.OutputBytes > Inputs.MostReplyBytes
+        ? session.LongReply is not null || session.OutputBytes > server.Budget.PipelineBytes
         : session.Reader.UnreadBytes > Math.Min(MostWaitingBytes, server.Budget.ClientBytes(server.Sessions.Count));
 
     private void CloseForOutput(Session session)
@@ -184,12 +184,13 @@ internal sealed class ClientSockets(ServerCore server, Action<Session> forget)
         Close(session);
     }
 
-    /// <summary>Frees the sent part of the output. Output that does not grow stays in place.</summary>
+    /// <summary>Moves the unsent output to the front once it is the smaller part, so that moving costs less than sending did.</summary>
     private static void DropSent(Session session)
     {
-        if (!session.Holds.HasFlag(Hold.Output))
+        if (session.SentBytes > session.OutputBytes && session.LongReply is null)
         {
-            session.DropSentOutput();
+            session.Output!.Drop(session.SentBytes);
+            session.SentBytes = 0;
         }
     }
 }

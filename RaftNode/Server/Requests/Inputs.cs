@@ -15,12 +15,6 @@ namespace RaftNode.Server.Requests;
 /// <summary>Receives what clients ask for and has it executed, unless their requests are to wait.</summary>
 internal sealed class Inputs(ServerCore server, Dispatcher dispatcher, IGroupGate? group)
 {
-    /// <summary>
-    /// A client that lets more replies than this wait is not served until it has taken them: it asks for more than it reads, and the
-    /// memory for it would be without bounds.
-    /// </summary>
-    public const long MostReplyBytes = 256L << 20;
-
     private readonly Dispatcher _dispatcher = dispatcher;
     private readonly IGroupGate? _group = group;
     private readonly TracedRequests _traced = new(dispatcher, server.Propagation, server.Held);
@@ -64,7 +58,6 @@ internal sealed class Inputs(ServerCore server, Dispatcher dispatcher, IGroupGat
         _statistics.Reads++;
         if (session.Holds.HasFlag(Hold.Output) && session.LongReply is null && !IsOutputFull(session))
         {
-            session.DropSentOutput();
             server.Holds.Release(session, Hold.Output);
         }
 
@@ -81,12 +74,12 @@ internal sealed class Inputs(ServerCore server, Dispatcher dispatcher, IGroupGat
     /// <summary>Whether a client's requests must wait until it has read its replies.</summary>
     /// <remarks>
     /// Some clients send a whole pipeline before they read. To avoid a deadlock, the server keeps receiving from them, and buffers
-    /// whichever is smaller: their requests or their replies.
+    /// whichever is smaller: their requests or their replies. Subscribers have an output limit instead.
     /// </remarks>
     private bool IsOutputFull(Session session) =>
-        session.OutputBytes is var bytes && server.Budget.IsOverClientShare(bytes, server.Sessions.Count)
-            ? bytes > Math.Min(MostReplyBytes, session.Reader.UnreadBytes)
-            : bytes > MostReplyBytes;
+        session.OutputBytes is > MemoryBudget.MinClientBytes and var bytes && session.Class == ClientClass.Normal
+        && (bytes > server.Budget.PipelineBytes
+            || (bytes > session.Reader.UnreadBytes && bytes > server.Budget.ClientBytes(server.Sessions.Count)));
 
     /// <summary>Serves the clients whose holds have ended.</summary>
     public void ServeReleased()

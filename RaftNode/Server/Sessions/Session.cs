@@ -204,16 +204,6 @@ internal sealed class Session(int token, long id, INetworkSocket socket, long co
     /// <summary>Whether its next request may be executed.</summary>
     public bool IsServed => Blocked is null && Holds == Hold.None && !ClosesAfterReply && !IsKilled && !IsClosed;
 
-    /// <summary>Moves the unsent output to the front once it is the smaller part, so that moving costs less than sending did.</summary>
-    public void DropSentOutput()
-    {
-        if (SentBytes > OutputBytes)
-        {
-            Output!.Drop(SentBytes);
-            SentBytes = 0;
-        }
-    }
-
     /// <summary>Drops the queued commands and the watched keys.</summary>
     public void EndTransaction()
     {

@@ -9,6 +9,9 @@ internal sealed class TrackingTable
     /// <summary>The limit of all names together. Reads of missing keys with long names would else take any amount of memory.</summary>
     private const long MaxNameBytes = 256L << 20;
 
+    /// <summary>The approximate memory of a tracked key with one cache, without its name.</summary>
+    private const int KeyOverheadBytes = 250;
+
     private readonly Dictionary<IKeyCache, Holder> _holders = [];
     private readonly Queue<(Holder Holder, IEnumerator<LinkedListNode<TrackedKey>> Keys)> _leaving = new();
     private Dictionary<byte[], LinkedListNode<TrackedKey>> _keys = new(BytesComparer.Instance);
@@ -18,6 +21,9 @@ internal sealed class TrackingTable
     /// <summary><c>tracking-table-max-keys</c>; 0 for no limit.</summary>
     public long MaxKeys { get; set; }
 
+    /// <summary>The limit of the table's memory.</summary>
+    public long MaxBytes { get; set; } = long.MaxValue;
+
     public int CacheCount => _holders.Count;
 
     public int KeyCount => _keys.Count;
@@ -26,7 +32,8 @@ internal sealed class TrackingTable
     public long ItemCount => _holders.Values.Sum(holder => (long)holder.Keys.Count);
 
     /// <summary>Whether <see cref="Shrink"/> has work.</summary>
-    public bool HasExcess => _leaving.Count > 0 || (MaxKeys > 0 && _keys.Count > MaxKeys) || _nameBytes > MaxNameBytes;
+    public bool HasExcess => _leaving.Count > 0 || (MaxKeys > 0 && _keys.Count > MaxKeys) || _nameBytes > MaxNameBytes
+        || _nameBytes + ((long)_keys.Count * KeyOverheadBytes) > MaxBytes;
 
     public void Add(IKeyCache cache) => _holders.TryAdd(cache, new Holder(cache));
 

@@ -21,12 +21,13 @@ public sealed class LateCacheScripts
     }
 
     [Fact]
-    public void A_cache_that_always_acknowledges_just_in_time_is_suspended()
+    public void A_cache_that_often_acknowledges_just_in_time_is_suspended()
     {
         using var script = new ScriptedLife(founders: 3, new Tuning { ElectionMilliseconds = 600 });
         var slow = new Cache(script);
 
-        Assert.Equal(6, Enumerable.Range(0, 20).Count(_ => slow.TryDelayWrite(milliseconds: 80)));
+        // Every third acknowledgement is prompt, which doesn't clear the record.
+        Assert.Equal(5, Enumerable.Range(1, 20).Count(write => slow.TryDelayWrite(milliseconds: write % 3 == 0 ? 10 : 150)));
     }
 
     [Fact]

@@ -38,14 +38,16 @@ internal sealed class GroupVersion(ServerContext server, GroupLifecycle lifecycl
 
     public bool TryRaise()
     {
-        if (_version == ProtocolVersions.Newest || server.State.IsReplaying)
+        var isReplay = server.State.IsReplaying;
+        if (_version == ProtocolVersions.Newest || (isReplay && lifecycle.Node?.Lead is not { IsCurrent: true }))
         {
             return true;
         }
 
         if (!IsSupportedByAll)
         {
-            return false;
+            // A leader replays only the stream of a master that it imports, which older nodes can apply.
+            return isReplay;
         }
 
         var effect = server.Propagation.Insert(2);

@@ -15,6 +15,7 @@ internal sealed class MemoryLimit(ServerContext server, KeyEviction eviction) : 
     public void Update()
     {
         server.Configuration.Group.BufferBytes = server.Budget.BufferBytes;
+        server.Tracking.Table.MaxBytes = server.Budget.TrackingBytes;
         IsOn = server.Settings.MaxMemory > 0 || server.Memory.Bytes > server.Budget.SafeBytes - SafeDistanceBytes;
         server.Memory.IsShort &= IsOn;
     }

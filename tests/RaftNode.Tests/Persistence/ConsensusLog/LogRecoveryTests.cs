@@ -1,5 +1,6 @@
 using RaftNode.Persistence.ConsensusLog;
 using RaftNode.Persistence.ConsensusLog.Disks;
+using RaftNode.Persistence.ConsensusLog.Recovery;
 using RaftNode.Raft;
 using RaftNode.Raft.Log;
 using RaftNode.Tests.Raft;
@@ -74,6 +75,20 @@ public sealed class LogRecoveryTests
 
         using var again = LogWrites.Open(disk);
         Assert.Equal(entries, again.State.Entries);
+    }
+
+    [Fact]
+    public void Only_the_latest_entries_stay_in_memory_and_the_terms_of_the_others_are_kept()
+    {
+        var disk = new FaultyDisk();
+        LogEntry[] entries = [.. LogWrites.Entries(1, 1, 3), .. LogWrites.Entries(2, 4, 5)];
+        using var log = LogWrites.Open(disk);
+        log.Write(LogWrites.Append(entries));
+
+        var (outline, tail) = LogTail.Read(log.Reader, LogPosition.Origin, last: 8, maxBytes: 2 * entries[0].Size);
+
+        Assert.Equal([new(1, 1), new(2, 4), new(2, 6)], outline.Select(entry => entry.Position));
+        Assert.Equal(entries[^2..], tail);
     }
 
     [Fact]

@@ -16,7 +16,8 @@ internal static class LogWrites
 
     public static RecoveredLog Open(
         IDisk disk, LogPosition snapshot = default, LogLimits? limits = null, LogIdentity? identity = null, RecoveredState? founding = null) => LogRecovery.Open(
-        disk, identity ?? Identity, new SnapshotContent(snapshot, MemberSet.Empty), limits ?? Unprepared, TimeProvider.System, founding);
+        disk, identity ?? Identity, new SnapshotContent(snapshot, MemberSet.Empty),
+        (limits ?? Unprepared) with { RecoveredBytes = long.MaxValue }, TimeProvider.System, founding);
 
     public static LogEntry Entry(long term, long index, string payload = "") =>
         new(new LogPosition(term, index), EntryKind.Data, System.Text.Encoding.ASCII.GetBytes(payload));

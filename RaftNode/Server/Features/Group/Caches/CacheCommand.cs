@@ -17,6 +17,8 @@ internal sealed class CacheCommand(LeasedCaches caches, GroupView group, GroupSe
 
     private TimeSpan LongestLease => TimeSpan.FromMilliseconds(settings.CacheLeaseMilliseconds);
 
+    private TimeSpan SlowDelay => LongestLease / 4;
+
     private static ReadOnlySpan<byte> WrongCount => "ERR RAFT.CACHE takes the number of invalidations that this connection has received"u8;
 
     private void Acknowledge(CommandContext context)
@@ -27,11 +29,12 @@ internal sealed class CacheCommand(LeasedCaches caches, GroupView group, GroupSe
         }
     }
 
-    private static void Close(CommandContext context)
+    private void Close(CommandContext context)
     {
-        if (FindCache(context) is { Lease: var lease })
+        if (FindCache(context) is { Lease: var lease } cache)
         {
-            lease.Release();
+            cache.Acknowledge(lease.Sent, SlowDelay);
+            lease.End = TimeSpan.Zero;
             LeasedCaches.Forget((Session)context.Client);
             context.Reply.WriteOk();
         }
@@ -51,7 +54,7 @@ internal sealed class CacheCommand(LeasedCaches caches, GroupView group, GroupSe
             return null;
         }
 
-        cache.Acknowledge(count, slow: LongestLease / 4);
+        cache.Acknowledge(count, SlowDelay);
         return cache;
     }
 

@@ -4,7 +4,6 @@ using RaftNode.Network;
 using RaftNode.Network.Tls;
 using RaftNode.Network.Tls.Engines;
 using RaftNode.Raft.Membership;
-using RaftNode.Server.Requests;
 using RaftNode.Server.Sessions;
 using RedisLib.Resp;
 
@@ -324,8 +323,8 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCont
     {
         // A client that is held may be unable to read before it has sent its whole pipeline.
         var isSlow = session is { IsWriteBlocked: true, Holds: Hold.None }
-            && server.Budget.IsOverClientShare(session.OutputBytes, server.Sessions.Count);
-        var reads = isSlow || session.OutputBytes > Inputs.MostReplyBytes ? Readiness.None : Readiness.Read;
+            && session.OutputBytes > server.Budget.ClientBytes(server.Sessions.Count);
+        var reads = isSlow || session.OutputBytes > server.Budget.PipelineBytes ? Readiness.None : Readiness.Read;
         var wanted = _isBlocked ? reads | Readiness.Write : reads;
         if (_socket is not null && wanted != _watched)
         {

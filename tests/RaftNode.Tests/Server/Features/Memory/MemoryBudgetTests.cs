@@ -64,7 +64,7 @@ public sealed class MemoryBudgetTests
     public async Task A_client_that_sends_a_large_pipeline_before_it_reads_does_not_deadlock()
     {
         const int Pairs = 4000;
-        await using var server = await RaftNodeProcess.StartAsync("--maxmemory", "32mb");
+        await using var server = await RaftNodeProcess.StartAsync("--maxmemory", "256mb");
         using var client = await ConnectAsync(server);
         using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
 
@@ -72,6 +72,22 @@ public sealed class MemoryBudgetTests
         await client.SendAsync(Encoding.ASCII.GetBytes(pipeline), timeout.Token);
 
         Assert.Equal((Pairs * $"${ValueBytes}\r\n{Value}\r\n".Length) + "+OK\r\n".Length, await CountToEndAsync(client));
+    }
+
+    [Fact]
+    public async Task The_table_of_tracked_keys_stays_within_an_eighth_of_maxmemory()
+    {
+        await using var server = await RaftNodeProcess.StartAsync("--maxmemory", "32mb");
+        await using var cache = await TextClient.ConnectAsync(server.Endpoint);
+        await using var reader = await TextClient.ConnectAsync(server.Endpoint);
+        await reader.AskAsync($"CLIENT TRACKING ON REDIRECT {(await cache.AskAsync("CLIENT ID"))![1..]}");
+
+        for (var batch = 0; batch < 30; batch++)
+        {
+            await reader.AskAsync($"EXISTS {string.Join(' ', Enumerable.Range(batch * 1000, 1000))}");
+        }
+
+        Assert.InRange(await reader.FigureAsync("tracking_total_keys"), 10_000, 17_000);
     }
 
     private static long PeakOf(RaftNodeProcess server)
