@@ -117,7 +117,7 @@ internal static class StackExchangeExtensions
         }
         else if (tls.AuthorityFile is not null || tls.Authority is not null)
         {
-            // TrustIssuer takes one CA, and a bundle has several. Like TrustIssuer, a file adds to the machine's trust store.
+            // TrustIssuer accepts only one CA, but a bundle can contain several. They are trusted in addition to the system's CAs.
             client.CertificateValidation += (_, certificate, sent, errors) =>
                 (errors == SslPolicyErrors.None && tls.AuthorityFile is not null)
                 || ((errors & ~SslPolicyErrors.RemoteCertificateChainErrors) == SslPolicyErrors.None && IsTrusted(tls, certificate, sent));

@@ -16,7 +16,7 @@ internal sealed class AzureStore : IObjectStore
     private const string Endpoint = "AZURE_STORAGE_SERVICE_ENDPOINT";
     private const string TokenScope = "https://storage.azure.com/.default";
 
-    /// <summary>A restore survives a transient failure, and a lasting one is still reported within seconds.</summary>
+    /// <summary>A restore retries transient failures, and still reports a persistent failure within seconds.</summary>
     private const int Retries = 2;
 
     /// <summary>The client parses a whole page of a listing in memory, and its default is 5,000 blobs.</summary>

@@ -10,7 +10,7 @@ internal sealed class S3Options
     /// <summary>The region that stores without regions expect in signatures.</summary>
     private const string DefaultRegion = "us-east-1";
 
-    /// <summary>A restore survives a transient failure, and a lasting one is still reported within seconds.</summary>
+    /// <summary>A restore retries transient failures, and still reports a persistent failure within seconds.</summary>
     private const int Retries = 2;
 
     private readonly string? _endpoint;

@@ -52,7 +52,7 @@ internal sealed class RetryTable(RetryLimits limits, Func<long> maxBytes)
             Sweep(time);
         }
 
-        // The user with the most memory loses a session, so one user can't evict the others. The session just written always stays.
+        // Evict from the user that uses the most memory, so one user can't evict the others. Never evict the current session.
         while (Bytes > maxBytes() && _users.Values.MaxBy(static one => one.Bytes) is { } largest
             && (largest != writer || writer.Sessions.Count > 1))
         {

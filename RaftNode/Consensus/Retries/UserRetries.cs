@@ -1,6 +1,6 @@
 namespace RaftNode.Consensus.Retries;
 
-/// <summary>The trace of an evicted session: its highest sequence number and the time of its last write.</summary>
+/// <summary>The record of an evicted session: its highest sequence number and the time of its last write.</summary>
 internal readonly record struct Tombstone(long Sequence, long Time);
 
 /// <summary>The retry sessions of one user. An evicted session leaves a tombstone, so that a late retry can't run twice.</summary>

@@ -110,7 +110,7 @@ internal sealed class Following(MemberState state, RoleSwitch roles)
         }
         else
         {
-            // Terms can't settle it. A hint below the claim makes the leader probe this log again.
+            // The terms don't prove a match. Send a lower hint so that the leader probes this log again.
             var hint = state.Log.PositionOf(request.Commit - 1);
             state.Outbox.Send(new AppendReply(state.Id, request.From, state.Term, IsAccepted: false, Index: 0, hint, IsRepairing: true));
         }

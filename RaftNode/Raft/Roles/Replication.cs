@@ -59,7 +59,7 @@ internal sealed class Replication(MemberState state)
         state.Replicated = long.MaxValue;
         foreach (var progress in Others)
         {
-            // A member that is behind the whole cache, or down, gains nothing from it.
+            // Ignore members that are too far behind to be served from the cache.
             state.Replicated = progress.Next < state.Log.FirstCached ? state.Replicated : Math.Min(state.Replicated, progress.Next - 1);
             if (progress is { IsFirst: false, IsWaitedFor: false, Mode: ProgressMode.Replicate } && progress.Next <= state.Log.Last.Index)
             {

@@ -24,7 +24,7 @@ internal interface IGroup : IDisposable
     /// <summary>The metrics of the member; null without a group.</summary>
     GroupMetrics? Metrics { get; }
 
-    /// <summary>The reason why this node's disk keeps it out of the group, or null.</summary>
+    /// <summary>The disk error that prevents this node from participating in the group, or null.</summary>
     string? DiskProblem { get; }
 
     /// <summary>Whether keys may be evicted now. In a group only a leader that takes writes evicts.</summary>

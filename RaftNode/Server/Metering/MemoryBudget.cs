@@ -7,7 +7,7 @@ namespace RaftNode.Server.Metering;
 /// <param name="systemBytes">The memory limit of the container or machine, or null if the server shares its process.</param>
 internal sealed class MemoryBudget(ServerSettings settings, long? systemBytes)
 {
-    /// <summary>The smallest share of a client.</summary>
+    /// <summary>The minimum buffer limit for one client.</summary>
     public const long MinClientBytes = 32L << 10;
 
     /// <summary>The memory of the runtime, the code and the buffers of fixed size.</summary>

@@ -1,6 +1,6 @@
 namespace RedisLib.Administration.Migration;
 
-/// <summary>Counts the full synchronizations of a target from successive states, and explains why they fail. Pure.</summary>
+/// <summary>Counts a target's full synchronizations by comparing successive states, and reports why they fail.</summary>
 /// <remarks>
 /// Only the source has a counter, and it includes other replicas. So an increase counts only if the target was seen to start over.
 /// </remarks>

@@ -17,7 +17,8 @@ internal static class StreamSet
         var ids = stream["entries"].AsArray().Select(entry => entry.AsArray()[0].AsString()).ToHashSet(StringComparer.Ordinal);
         var groups = stream["groups"].AsArray().Select(group => Describe(FieldsOf(group), ids));
         var producers = string.Join(' ', ProducerFacts.Where(stream.ContainsKey).Select(fact => Text(stream[fact])));
-        return string.Join(' ', Facts.Select(fact => Text(stream[fact]))) + string.Concat(groups) + (producers == "100 100 0 0" ? "" : producers);
+        return string.Join(' ', Facts.Select(fact => Text(stream[fact]))) + string.Concat(groups)
+            + (producers == "100 100 0 0" ? "" : producers);
     }
 
     /// <summary>A group, with what is pending of entries that are there: requests that make a stream anew cannot tell of others.</summary>

@@ -77,7 +77,7 @@ public sealed class LateCacheScripts
 
         public string Renew() => _leases(["RAFT.CACHE", "LEASE", $"{_invalidations}"]);
 
-        /// <summary>Caches a key, has it written, and acknowledges after a delay. Returns false if the cache got no lease.</summary>
+        /// <summary>Caches a key, writes it, and acknowledges the invalidation late. Returns false if no lease was granted.</summary>
         public bool TryDelayWrite(double milliseconds)
         {
             if (Renew() == NoLease)

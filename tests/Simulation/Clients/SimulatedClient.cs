@@ -150,7 +150,7 @@ internal sealed class SimulatedClient
         {
             if (reply.AsString().StartsWith("TIMEOUT session evicted", StringComparison.Ordinal))
             {
-                // No retry can find out. The write stays in the history with an unknown outcome.
+                // Retrying can't reveal the outcome. The write stays in the history with an unknown outcome.
                 End(null);
             }
 

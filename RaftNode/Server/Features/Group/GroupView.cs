@@ -70,14 +70,14 @@ internal sealed class GroupView(GroupLifecycle lifecycle, GroupSettings settings
     /// <summary>Whether a member was last seen with the first release, which knows no chunks and fewer commands.</summary>
     public bool HasOlderMember => Node?.Peers.OldestVersion < ProtocolVersions.Chunks;
 
-    /// <summary>Whether no member is known to run a release that can vote while a near cache has a lease.</summary>
+    /// <summary>Whether all members honor near cache leases. Older releases can vote while a lease is active.</summary>
     public bool DoAllHonorLeases => Node?.Peers.OldestVersion >= ProtocolVersions.Users;
 
     /// <summary>The reason why this member is useless to its group, if waiting will not change that; else null.</summary>
     public string? LastingProblem =>
         Phase == GroupPhase.Removed ? WasRemoved : DiskProblem ?? (Leader is null ? Node?.Peers.Exclusion : null);
 
-    /// <summary>The reason why this node's disk keeps it out of the group, or null.</summary>
+    /// <summary>The disk error that prevents this node from participating in the group, or null.</summary>
     public string? DiskProblem => Node is { Core.HasDiverged: true } ? GroupNode.DivergedProblem
         : lifecycle.IsDiskFull ? "this node's disk is full. It rejoins the group once there is free space in its data directory"
         : null;
