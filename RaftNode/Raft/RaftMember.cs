@@ -322,12 +322,12 @@ internal sealed class RaftMember
 
     /// <summary>
     /// Whether a sole voter hears from a leader that it has never known. No node can join without it, so its disk must be a copy from
-    /// before the group grew, and it may have committed entries that the group doesn't have. Only a node that
-    /// has committed nothing yet can still be repaired.
+    /// before the group grew, and it may have committed entries that the group doesn't have. The commit index can't rule that out, because
+    /// a restart resets it.
     /// </summary>
     private bool RevealsOutdatedDisk(RaftMessage message) =>
-        message is HeartbeatRequest or AppendRequest && Members.VoterCount == 1 && Members.IsVoter(Id) && !Members.IsTaken(message.From)
-        && (Role == RaftRole.Leader || (Leader == 0 && Commit > 0 && !IsRepairing));
+        message is HeartbeatRequest or AppendRequest or SnapshotRequest && Members.VoterCount == 1 && Members.IsVoter(Id)
+        && !Members.IsTaken(message.From) && (Role == RaftRole.Leader || (Leader == 0 && !IsRepairing));
 
     private void Receive(ReadIndexRequest request)
     {

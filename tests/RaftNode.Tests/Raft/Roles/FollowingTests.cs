@@ -177,6 +177,39 @@ public sealed class FollowingTests
         Assert.Equal((true, RaftRole.Follower, 0UL), (member.Raft.HasDiverged, member.Raft.Role, member.Raft.Leader));
     }
 
+    [Theory]
+    [InlineData(nameof(HeartbeatRequest))]
+    [InlineData(nameof(AppendRequest))]
+    [InlineData(nameof(SnapshotRequest))]
+    public void A_deposed_sole_voter_that_hears_an_unknown_leader_stops_for_good(string message)
+    {
+        var member = new TestMember(recovered: TestMember.Log(1, term: 2, 2));
+        member.Wait(1000);
+        member.Receive(new VoteRequest(2, TestMember.Id, Term: 9, new LogPosition(8, 9), IsTransfer: true));
+        Assert.Equal((RaftRole.Follower, 3), (member.Raft.Role, member.Raft.Commit));
+
+        member.Receive(message switch
+        {
+            nameof(HeartbeatRequest) => new HeartbeatRequest(2, TestMember.Id, Term: 9, Commit: 0, Round: 1),
+            nameof(AppendRequest) => Append(9, member.Raft.Last, TestMember.Entry(9, 4)),
+            _ => new SnapshotRequest(2, TestMember.Id, Term: 9, new LogPosition(8, 9), TestMember.Voters(3), Offset: 0, Total: 1, default),
+        });
+
+        Assert.Equal((true, 0UL, 3), (member.Raft.HasDiverged, member.Raft.Leader, member.Raft.Last.Index));
+    }
+
+    /// <summary>The node wrote entry 3 while it led alone in term 3. The group has a different entry with that index and term.</summary>
+    [Fact]
+    public void A_restarted_sole_voter_does_not_mistake_its_own_entries_for_those_of_an_unknown_leader()
+    {
+        var member = new TestMember(recovered: TestMember.Log(1, term: 3, 2, 3));
+
+        member.Receive(new AppendRequest(2, TestMember.Id, Term: 3, new LogPosition(3, 3), Commit: 4, [TestMember.Entry(3, 4)]));
+
+        Assert.Empty(member.Committed);
+        Assert.True(member.Raft.HasDiverged);
+    }
+
     [Fact]
     public void A_second_leader_in_a_term_ends_the_member()
     {
