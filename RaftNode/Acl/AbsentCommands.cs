@@ -6,11 +6,10 @@ namespace RaftNode.Acl;
 /// </summary>
 internal static class AbsentCommands
 {
-    private static readonly string[] Names =
+    public static readonly string[] Names =
     [
-        "asking", "client|capa", "client|import-source", "client|no-touch", "client|setinfo", "clusterscan", "commandlog", "delifeq",
-        "hgetdel", "hgetex", "hotkeys", "hsetex", "migrate", "module", "restore-asking", "script|debug", "script|show", "sentinel",
-        "trimslots", "waitaof", "xackdel", "xcfgset", "xdelex", "xidmprecord", "xnack",
+        "asking", "client|import-source", "clusterscan", "commandlog", "hotkeys", "module", "restore-asking", "script|debug", "sentinel",
+        "trimslots",
 
         // Arrays
         "arcount", "ardel", "ardelrange", "arget", "argetrange", "argrep", "arinfo", "arinsert", "arlastitems", "arlen", "armget", "armset",

@@ -1,3 +1,4 @@
+using RaftNode.Acl;
 using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Users;
@@ -96,6 +97,19 @@ public sealed class NewerRulesTests : IDisposable
         _app.Do("GET shared:a");
         Assert.Equal(UserConnections.NoKeys, _app.Text("GET other"));
         Assert.Matches("databases, db=1,2, selectors, .*databases, db=0", _admin.Text("ACL GETUSER app"));
+    }
+
+    [Fact]
+    public void No_command_of_the_server_is_listed_as_absent() =>
+        Assert.Empty(_admin.Ask("COMMAND LIST").AsArray().Select(name => name.AsString()).Intersect(AbsentCommands.Names));
+
+    [Fact]
+    public async Task A_group_accepts_a_rule_for_every_command_of_a_standalone_server()
+    {
+        var rules = _admin.Ask("COMMAND LIST").AsArray().Select(name => $"-{name.AsString()}");
+        await using var group = await InProcess.FormGroupAsync(1);
+
+        Assert.Equal("OK", await RaftGroupServers.AskTextAsync(group.Servers[0], ["ACL", "SETUSER", "app", .. rules]));
     }
 
     public void Dispose()
