@@ -1,3 +1,5 @@
+using RedisLib.Connections;
+
 namespace RedisLib.Administration.Migration;
 
 /// <summary>The settings with which the target signs in at the source. The former ones come back, for the target's own failovers.</summary>
@@ -35,12 +37,25 @@ internal sealed class LinkSettings(RedisOptions source, MigrationSide target)
     /// <summary>Sets the former values on the servers that answer. The others get them from their files when they start.</summary>
     public async Task RestoreAsync()
     {
-        await Task.WhenAll(_former.Select(one => target.AskAsync(one.Key.Server, Set(one.Key.Name, one.Value), CancellationToken.None)))
-            .ConfigureAwait(false);
+        await SendAsync(_former).ConfigureAwait(false);
         _former.Clear();
     }
 
-    private static RedisCommand Set(string name, string value) => RedisCommand.Create("CONFIG", "SET", name, value);
+    /// <summary>
+    /// Gives a standalone target its own credentials back before a switch, and returns whether it had others. The established link doesn't
+    /// need them, and a process that recovers the switch saves the target's configuration without knowing the former values.
+    /// </summary>
+    public async Task<bool> RestoreCredentialsAsync(ServerState head)
+    {
+        var credentials = _former.Where(one => !head.IsInGroup && one.Key.Name is ("masteruser" or "masterauth")).ToArray();
+        await SendAsync(credentials).ConfigureAwait(false);
+        return credentials.Length > 0;
+    }
+
+    public static RedisCommand Set(string name, string value) => RedisCommand.Create("CONFIG", "SET", name, value);
+
+    private Task<NodeAnswer[]> SendAsync(IEnumerable<KeyValuePair<(RedisEndpoint Server, string Name), string>> settings) =>
+        Task.WhenAll(settings.Select(one => target.AskAsync(one.Key.Server, Set(one.Key.Name, one.Value), CancellationToken.None)));
 
     /// <summary>A group has a setting of its own for TLS, since tls-replication also switches the links between its members.</summary>
     private (string Name, string Value, string Default)[] Wanted(ServerState head) =>

@@ -158,10 +158,24 @@ public sealed class RedisMigration : IAsyncDisposable
         var promotion = await _target.ConnectOnceAsync(state.To.Endpoint, cancellationToken).ConfigureAwait(false);
         await using var closing = promotion.ConfigureAwait(false);
         _reader.IsSwitching = true;
+        var hadCredentials = await _settings.RestoreCredentialsAsync(state.To).ConfigureAwait(false);
         var start = Stopwatch.GetTimestamp();
-        var to = await new Switchover(_source, _target, _options.MaxPause)
-            .RunAsync(state with { WasFollowing = true }, promotion, cancellationToken).ConfigureAwait(false);
-        return await CompleteAsync(state with { To = to }, Stopwatch.GetElapsedTime(start)).ConfigureAwait(false);
+        try
+        {
+            var to = await new Switchover(_source, _target, _options.MaxPause)
+                .RunAsync(state with { WasFollowing = true }, promotion, cancellationToken).ConfigureAwait(false);
+            return await CompleteAsync(state with { To = to }, Stopwatch.GetElapsedTime(start)).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (hadCredentials && failure is (RedisException or OperationCanceledException))
+        {
+            // A target that goes on following must be able to reconnect. A failure here must not hide the one of the switch.
+            if (await _source.LookAsync(CancellationToken.None).ConfigureAwait(false) is { IsWritable: true })
+            {
+                await _settings.ApplyAsync(state.To, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
+            throw;
+        }
     }
 
     /// <summary>
@@ -253,7 +267,7 @@ public sealed class RedisMigration : IAsyncDisposable
         _reader.IsSwitching = false;
         var isSaved = await _source.SaveRoleAsync(state.From).ConfigureAwait(false);
         await _settings.RestoreAsync().ConfigureAwait(false);
-        await _target.SaveRoleAsync(state.To).ConfigureAwait(false);
+        await TargetConfiguration.SaveAsync(_source, state.From, _target, state.To).ConfigureAwait(false);
         _logger.MigrationReached(_source.Options.Name, _target.Options.Name, MigrationPhase.Switched);
         return new SwitchResult(state.From.Endpoint, state.To.Endpoint, pause, isSaved);
     }

@@ -37,7 +37,7 @@ internal sealed class SwitchRecovery(MigrationSide source, MigrationSide target)
         {
             await source.SaveRoleAsync(from).ConfigureAwait(false);
             await AdministeredNodes.RunAsync(promotion, MigrationSide.Promote, CancellationToken.None).ConfigureAwait(false);
-            await target.SaveRoleAsync(to).ConfigureAwait(false);
+            await TargetConfiguration.SaveAsync(source, from, target, to).ConfigureAwait(false);
         }
         else if (!Lineage.IsSourceOlder(from, to))
         {

@@ -1,0 +1,43 @@
+using System.Security.Cryptography;
+using System.Text;
+
+namespace RedisLib.Administration.Migration;
+
+/// <summary>Saves the configuration of a promoted target without the source's credentials, which another process may have set.</summary>
+internal static class TargetConfiguration
+{
+    public static async Task SaveAsync(MigrationSide source, ServerState from, MigrationSide target, ServerState to)
+    {
+        if (to.IsInGroup)
+        {
+            return;
+        }
+
+        if (await target.SettingAsync(to.Endpoint, "masterauth", default).ConfigureAwait(false) is { Length: > 0 } password)
+        {
+            // Credentials that both sides accept stay, because the target needs them for its own failovers.
+            var user = await target.SettingAsync(to.Endpoint, "masteruser", default).ConfigureAwait(false) is { Length: > 0 } name
+                ? name
+                : "default";
+            if (await HasPasswordAsync(target, to, user, password).ConfigureAwait(false) is false
+                && (password == source.Options.Password
+                    || await HasPasswordAsync(source, from, user, password).ConfigureAwait(false) is true))
+            {
+                await target.AskAsync(to.Endpoint, LinkSettings.Set("masterauth", ""), default).ConfigureAwait(false);
+                await target.AskAsync(to.Endpoint, LinkSettings.Set("masteruser", ""), default).ConfigureAwait(false);
+            }
+        }
+
+        await target.SaveRoleAsync(to).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns whether a user of a side has a password, or null if the side doesn't say. It sends no password.</summary>
+    private static async Task<bool?> HasPasswordAsync(MigrationSide side, ServerState head, string user, string password)
+    {
+        var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(password)));
+        var answer = await side.AskAsync(head.Endpoint, RedisCommand.Create("ACL", "GETUSER", user), default).ConfigureAwait(false);
+        return answer is { Problem: null, Replies: [var reply] }
+            ? !reply.IsNull && reply.AsMap()["passwords"].AsArray().Any(known => known.AsString() == hash)
+            : null;
+    }
+}

@@ -1,0 +1,91 @@
+using RedisLib.Administration;
+using RedisLib.Administration.Migration;
+using TestServers;
+using static RedisLib.IntegrationTests.Migration.Sides;
+
+namespace RedisLib.IntegrationTests.Migration;
+
+/// <summary>The target needs the source's password while it follows, but must not keep it in its configuration file.</summary>
+public sealed class LinkCredentialTests
+{
+    private const string SourcePassword = "source-secret";
+    private const string TargetPassword = "target-secret";
+
+    [Fact]
+    public async Task Recovery_saves_the_masterauth_that_the_target_had_before_the_migration()
+    {
+        await using var source = await StartWithAsync(SourcePassword);
+        await using var target = await StartWithAsync(TargetPassword);
+        await using var toTarget = new Tripwire(target.Endpoint);
+        await using var migration = new RedisMigration(source.Options().To(target.Options() with { Endpoints = [toTarget.Endpoint] }));
+        await CatchUpAsync(migration);
+        var saved = "";
+        toTarget.Arm("REPLICAOF", afterReply: false, async () =>
+        {
+            await RecoverAsync(source, target);
+            saved = await ReadConfigurationAsync(target);
+        });
+
+        await migration.SwitchAsync();
+
+        Assert.Contains($"masterauth \"{TargetPassword}\"", saved, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true, TargetPassword)]
+    [InlineData(false, TargetPassword)]
+    [InlineData(true, SourcePassword)]
+    [InlineData(false, SourcePassword)]
+    public async Task Another_process_saves_the_password_of_the_source_only_if_the_target_has_it_too(bool isRecovery, string password)
+    {
+        await using var source = await StartWithAsync(SourcePassword);
+        await using var target = await StartWithAsync(password);
+        await using var first = new RedisMigration(source.Options().To(target.Options()));
+        await using var second = new RedisMigration(source.Options().To(target.Options()));
+        await CatchUpAsync(first);
+
+        await (isRecovery ? RedisMigration.RetireAsync(source.Options()) : Task.CompletedTask);
+        await (isRecovery ? RecoverAsync(source, target) : second.RunAsync());
+
+        var saved = await ReadConfigurationAsync(target);
+        Assert.Equal(password == SourcePassword, saved.Contains($"masterauth \"{SourcePassword}\"", StringComparison.Ordinal));
+        Assert.Equal("1", await target.AskAsync("INCR", "key"));
+    }
+
+    [Fact]
+    public async Task The_target_can_reconnect_after_a_switch_is_given_up()
+    {
+        await using var source = await StartWithAsync(SourcePassword);
+        await using var target = await StartWithAsync(TargetPassword);
+        await using var migration = new RedisMigration(source.Options().To(target.Options()));
+        await CatchUpAsync(migration);
+        await source.AskAsync("ACL", "SETUSER", "default", "-client|pause");
+
+        await AssertRefusedAsync("given up", migration.SwitchAsync());
+        await source.AskAsync("CLIENT", "KILL", "TYPE", "replica");
+        await source.AskAsync("SET", "key", 1);
+
+        await Eventually.Is(async () => await target.AskAsync("EXISTS", "key") == "1");
+    }
+
+    private static Task<RedisProcess> StartWithAsync(string password) =>
+        RedisProcess.StartAsync(new RedisProcessOptions { Password = password, ConfigLines = QuickCopy });
+
+    private static async Task CatchUpAsync(RedisMigration migration)
+    {
+        await migration.PointAsync();
+        await migration.WaitUntilCaughtUpAsync();
+    }
+
+    /// <summary>Recovers the switch as an application does.</summary>
+    private static async Task RecoverAsync(RedisProcess source, RedisProcess target)
+    {
+        await using var from = new MigrationSide(source.Options());
+        await using var to = new MigrationSide(target.Options());
+        var recovery = new SwitchRecovery(from, to);
+        await recovery.RecoverAsync(recovery.IsInterrupted, default);
+    }
+
+    private static async Task<string> ReadConfigurationAsync(RedisProcess server) =>
+        await File.ReadAllTextAsync(InfoReply.Parse(await server.AskAsync("INFO", "server"))["config_file"]);
+}
