@@ -21,6 +21,9 @@ internal sealed class TestConnection : IDisposable
     public TestConnection(int port, TimeSpan? deadline = null) =>
         _client = new TcpClient("127.0.0.1", port) { NoDelay = true, ReceiveTimeout = (int)(deadline ?? Deadline).TotalMilliseconds };
 
+    /// <summary>Fixes the size of the kernel's receive buffer, so that unread replies stay at the server.</summary>
+    public void LimitReceiveBuffer(int bytes) => _client.ReceiveBufferSize = bytes;
+
     /// <summary>Asks with the words of a line as redis-cli splits it.</summary>
     public RespValue Ask(string line) => Ask(Commands.CommandRunner.Words(line));
 

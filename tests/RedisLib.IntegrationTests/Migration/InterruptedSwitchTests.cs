@@ -96,6 +96,28 @@ public sealed class InterruptedSwitchTests
     }
 
     [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public async Task A_delayed_rollback_gives_way_to_the_promotion_of_a_later_switch(bool fromGroup, bool intoGroup)
+    {
+        await using var source = await Side.StartAsync(fromGroup);
+        await using var target = await Side.StartAsync(intoGroup);
+        await using var migration = await CatchUpAsync(source, target);
+        await RedisMigration.RetireAsync(source.Options);
+        await using var from = new MigrationSide(source.Options);
+        await using var to = new MigrationSide(target.Options);
+        var (staleSource, staleTarget) = (await from.HeadAsync(default), await to.HeadAsync(default));
+        await migration.CancelAsync();
+        await migration.RunAsync(overwrite: true);
+        await target.AskAsync("INCR key");
+
+        await AssertRefusedAsync("promoted in the meantime", new SwitchRecovery(from, to).RollBackAsync(staleSource, staleTarget));
+
+        Assert.Equal(("3", "READONLY"), (await target.AskAsync("INCR key"), await source.AskAsync("INCR key")));
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_target_that_restarted_from_an_older_file_is_not_followed(bool fromGroup)

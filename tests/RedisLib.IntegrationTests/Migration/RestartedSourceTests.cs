@@ -7,12 +7,18 @@ namespace RedisLib.IntegrationTests.Migration;
 /// <summary>The source is replaced while the target follows it.</summary>
 public sealed class RestartedSourceTests
 {
-    [Fact]
-    public async Task A_redis_target_is_detached_while_its_source_is_down_and_keeps_its_copy()
+    /// <summary>An old RaftNode reports Redis 7.0 and lacks replica-protect-data, so Redis 7.0 under its name stands in for it.</summary>
+    [Theory]
+    [InlineData("redis")]
+    [InlineData("raftnode")]
+    public async Task A_target_without_data_protection_is_detached_while_its_source_is_down_and_keeps_its_copy(string serverName)
     {
+        const string UnusedField = "redis_mode:standalone\r\n";
+        var nameField = $"server_name:{serverName}\r\n".PadLeft(UnusedField.Length, '\n');
         await using var source = await StartAsync();
         await using var target = await StartAsync();
-        await using var migration = new RedisMigration(source.Options().To(target.Options()));
+        await using var toTarget = new Tripwire(target.Endpoint) { EditReply = reply => reply.Replace(UnusedField, nameField) };
+        await using var migration = new RedisMigration(source.Options().To(target.Options() with { Endpoints = [toTarget.Endpoint] }));
         await CopyAsync(migration, () => source.AskAsync("SET", "key", 1));
 
         await source.KillAsync();

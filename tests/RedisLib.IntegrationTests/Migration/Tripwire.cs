@@ -23,6 +23,9 @@ internal sealed class Tripwire : IAsyncDisposable
 
     public RedisEndpoint Endpoint { get; }
 
+    /// <summary>Changes the server's replies, which are given as Latin-1 text.</summary>
+    public Func<string, string> EditReply { get; init; } = static bytes => bytes;
+
     /// <summary>Sets the action for the next request that contains a text.</summary>
     public void Arm(string request, bool afterReply, Func<Task> action) => _trigger = new Trigger(request, afterReply, action);
 
@@ -60,7 +63,7 @@ internal sealed class Tripwire : IAsyncDisposable
         using var server = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         Func<Task>? pending = null;
         await server.ConnectAsync(_server.Host, _server.Port, _cut.Token).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await Task.WhenAny(CopyAsync(client, server, OnRequestAsync), CopyAsync(server, client, OnReplyAsync));
+        await Task.WhenAny(CopyAsync(client, server, OnRequestAsync), CopyAsync(server, client, OnReplyAsync, EditReply));
 
         async Task<bool> OnRequestAsync(string bytes)
         {
@@ -87,13 +90,13 @@ internal sealed class Tripwire : IAsyncDisposable
         }
     }
 
-    private async Task CopyAsync(Socket from, Socket to, Func<string, Task<bool>> passes)
+    private async Task CopyAsync(Socket from, Socket to, Func<string, Task<bool>> passes, Func<string, string>? edit = null)
     {
         var buffer = new byte[64 * 1024];
         while (await from.ReceiveAsync(buffer, _cut.Token) is > 0 and var count
-            && await passes(Encoding.Latin1.GetString(buffer, 0, count)))
+            && Encoding.Latin1.GetString(buffer, 0, count) is var bytes && await passes(bytes))
         {
-            await to.SendAsync(buffer.AsMemory(0, count), _cut.Token);
+            await to.SendAsync(Encoding.Latin1.GetBytes(edit?.Invoke(bytes) ?? bytes), _cut.Token);
         }
     }
 

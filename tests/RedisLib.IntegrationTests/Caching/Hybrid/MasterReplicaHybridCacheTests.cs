@@ -3,6 +3,7 @@ using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using RedisLib.Caching.Hybrid;
 using TestServers;
 using static Microsoft.Extensions.Caching.Hybrid.HybridCacheEntryFlags;
 
@@ -67,6 +68,28 @@ public sealed class MasterReplicaHybridCacheTests(MasterReplicaInstances instanc
 
         await Instances.ExpectAsync(First, Key, "new");
         Assert.Null(await Second.PeekAsync(Key));
+    }
+
+    [Theory]
+    [InlineData("new")]
+    [InlineData(null)]
+    public async Task A_refresh_does_not_undo_a_change_while_the_tag_of_the_key_is_on_a_slow_shard(string? value)
+    {
+        var services = Instances.Build(configure: null);
+        var shard = new TaskCompletionSource();
+        await using var connection = new SlowShardConnection(
+            services.GetRequiredKeyedService<IRedisConnection>("cache"), $"shop:hybrid-private:{Key}", shard.Task);
+        var writer = new RedisHybridCache(connection, "shop:", TimeProvider.System, services);
+        var (refresh, result) = await First.BeginAsync(Key, DisableLocalCacheRead | DisableDistributedCacheRead);
+
+        var change = value is null ? writer.RemoveAsync(Key) : writer.SetAsync(Key, value);
+        result.SetResult("old");
+        await refresh;
+        Assert.False(change.IsCompleted);
+        shard.SetResult();
+        await change;
+
+        Assert.Equal(value, await Second.PeekAsync(Key, DisableLocalCache));
     }
 
     [Fact]

@@ -1,4 +1,3 @@
-using System.Text;
 using RaftNode.Tests.Commands;
 using RaftNode.Tests.Server.Exchange;
 using RaftNode.Tests.Server.Features.Replication.Master;
@@ -40,8 +39,7 @@ public sealed class GroupImportTests(ImportServers servers) : IClassFixture<Impo
         Assert.Equal("OK", Ask("REPLICAOF NO ONE"));
         Assert.Equal("7", Ask("FCALL seven 0"));
         Assert.Equal("none", await servers.InfoAsync("import_state"));
-        var files = new DirectoryInfo(Path.Combine(_member.Folder, "raft")).GetFiles("*", SearchOption.AllDirectories);
-        var stored = string.Concat(files.Where(file => file.Length > 0).Select(ReadShared));
+        var stored = ImportServers.ReadRaftFiles(_member);
         Assert.Contains("RAFT.IMPORT", stored, StringComparison.Ordinal);
         Assert.DoesNotContain(ImportServers.Password, stored, StringComparison.Ordinal);
     }
@@ -219,12 +217,6 @@ public sealed class GroupImportTests(ImportServers servers) : IClassFixture<Impo
     [Fact]
     public void A_group_does_not_follow_its_own_member() =>
         Assert.StartsWith("ERR REPLICAOF names a member", Ask($"REPLICAOF 127.0.0.1 {_member.Endpoint.Port}"));
-
-    private static string ReadShared(FileInfo file)
-    {
-        using var reader = new StreamReader(file.Open(FileMode.Open, FileAccess.Read, FileShare.ReadWrite), Encoding.Latin1);
-        return reader.ReadToEnd();
-    }
 
     private string Ask(string line) => ImportServers.Ask(_member, line);
 

@@ -1,3 +1,4 @@
+using System.Text;
 using RaftNode.Tests.Server.Features.Users;
 using TestServers;
 
@@ -44,6 +45,11 @@ public sealed class ImportServers : IAsyncLifetime
         using var connection = new TestConnection(member.Endpoint.Port);
         return connection.Text(line);
     }
+
+    /// <summary>Returns the content of a node's log and snapshots as one string.</summary>
+    internal static string ReadRaftFiles(RaftNodeProcess member) => string.Concat(
+        new DirectoryInfo(Path.Combine(member.Folder, "raft")).GetFiles("*", SearchOption.AllDirectories)
+            .Where(file => file.Length > 0).Select(ReadShared));
 
     internal async Task<string> AskAsync(string line) => Ask(await Group.LeaderAsync(), line);
 
@@ -93,6 +99,12 @@ public sealed class ImportServers : IAsyncLifetime
         cache.Receive();
         await Eventually.Is(HasKeys);
         return cache;
+    }
+
+    private static string ReadShared(FileInfo file)
+    {
+        using var reader = new StreamReader(file.Open(FileMode.Open, FileAccess.Read, FileShare.ReadWrite), Encoding.Latin1);
+        return reader.ReadToEnd();
     }
 
     private static string? Field(string info, string name) =>

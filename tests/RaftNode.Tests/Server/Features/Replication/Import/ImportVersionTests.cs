@@ -1,0 +1,43 @@
+using RaftNode.Tests.Server.Features.Users;
+using TestServers;
+
+namespace RaftNode.Tests.Server.Features.Replication.Import;
+
+/// <summary>Imported data that older nodes can't hold raises the group's protocol version, as a client's write does.</summary>
+public sealed class ImportVersionTests
+{
+    private const string OlderWrite = "XADD stream 1-1 field value";
+    private const string NewerWrite = "XCFGSET stream IDMP-MAXSIZE 7";
+    private const string VersionRecord = "RAFT.VERSION";
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_version_is_raised_by_the_first_newer_command_of_a_snapshot_or_stream(bool isInSnapshot)
+    {
+        using var server = new InProcessServer("repl-diskless-sync-delay 0");
+        using var master = server.Connect();
+        await using var group = await InProcess.FormGroupAsync(1, "--raft.election-timeout", "300");
+        var member = group.Servers[0];
+        master.Do(isInSnapshot ? [OlderWrite, NewerWrite] : [OlderWrite]);
+
+        Assert.Equal("OK", ImportServers.Ask(member, $"REPLICAOF 127.0.0.1 {server.Port}"));
+        await Eventually.Is(() => ImportServers.Ask(member, "XLEN stream") == "1");
+        if (!isInSnapshot)
+        {
+            Assert.DoesNotContain(VersionRecord, ImportServers.ReadRaftFiles(member), StringComparison.Ordinal);
+            master.Do(NewerWrite);
+        }
+
+        await Eventually.Is(() => HasNewerData(member));
+        Assert.Contains(VersionRecord, ImportServers.ReadRaftFiles(member), StringComparison.Ordinal);
+
+        // The record doesn't take the command's place in the log.
+        Assert.Equal("OK", ImportServers.Ask(member, "REPLICAOF NO ONE"));
+        await group.RestartAsync(member);
+        await Eventually.Is(() => HasNewerData(group.Servers[0]));
+    }
+
+    private static bool HasNewerData(RaftNodeProcess member) =>
+        ImportServers.Ask(member, "XINFO STREAM stream").Contains("idmp-maxsize, 7", StringComparison.Ordinal);
+}
