@@ -46,8 +46,10 @@ internal sealed partial class ServerState(RedisEndpoint endpoint, string info)
     public string? StreamId => Text(IsInGroup ? "external_replid" : "master_replid");
 
     /// <summary>Whether the server holds a complete copy of a master that it follows or has followed.</summary>
-    public bool HasCopy => !IsWritable
-        && (IsInGroup ? CopyOffset >= 0 : IsLinkUp || _fields.Number("master_link_down_since_seconds", absent: -1) >= 0);
+    /// <remarks>RaftNode resets its link's downtime when it gets another master, but only a target with a copy is detached.</remarks>
+    public bool HasCopy => !IsWritable && (IsInGroup
+        ? CopyOffset >= 0
+        : IsLinkUp || Followed == Detached || _fields.Number("master_link_down_since_seconds", absent: -1) >= 0);
 
     /// <summary>The ID of the stream that a replica's data comes from.</summary>
     public string? CopyId => Text(IsInGroup ? "import_replid" : "master_replid");

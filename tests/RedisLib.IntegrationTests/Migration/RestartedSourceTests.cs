@@ -1,4 +1,6 @@
+using RaftNode.Tests;
 using RedisLib.Administration.Migration;
+using RedisLib.IntegrationTests.Modes;
 using TestServers;
 using static RedisLib.IntegrationTests.Migration.Sides;
 
@@ -7,18 +9,12 @@ namespace RedisLib.IntegrationTests.Migration;
 /// <summary>The source is replaced while the target follows it.</summary>
 public sealed class RestartedSourceTests
 {
-    /// <summary>An old RaftNode reports Redis 7.0 and lacks replica-protect-data, so Redis 7.0 under its name stands in for it.</summary>
-    [Theory]
-    [InlineData("redis")]
-    [InlineData("raftnode")]
-    public async Task A_target_without_data_protection_is_detached_while_its_source_is_down_and_keeps_its_copy(string serverName)
+    [Fact]
+    public async Task A_redis_target_is_detached_while_its_source_is_down_and_keeps_its_copy()
     {
-        const string UnusedField = "redis_mode:standalone\r\n";
-        var nameField = $"server_name:{serverName}\r\n".PadLeft(UnusedField.Length, '\n');
         await using var source = await StartAsync();
         await using var target = await StartAsync();
-        await using var toTarget = new Tripwire(target.Endpoint) { EditReply = reply => reply.Replace(UnusedField, nameField) };
-        await using var migration = new RedisMigration(source.Options().To(target.Options() with { Endpoints = [toTarget.Endpoint] }));
+        await using var migration = new RedisMigration(source.Options().To(target.Options()));
         await CopyAsync(migration, () => source.AskAsync("SET", "key", 1));
 
         await source.KillAsync();
@@ -30,6 +26,32 @@ public sealed class RestartedSourceTests
         Assert.Equal(MigrationPhase.SourceRestarted, await migration.ReadPhaseAsync());
         await migration.KeepTargetAsync();
         Assert.Equal(("2", "READONLY"), (await target.AskAsync("INCR", "key"), await source.AskAsync("INCR", "key")));
+    }
+
+    /// <summary>Releases without replica-protect-data report Redis 7, so a proxy makes the current server report that version.</summary>
+    [Theory]
+    [InlineData(RedisMode.MasterReplica)]
+    [InlineData(RedisMode.Raft)]
+    public async Task An_old_RaftNode_target_is_detached_while_its_source_is_down_and_keeps_its_copy(RedisMode mode)
+    {
+        await using var source = await StartAsync();
+        await using var group = mode == RedisMode.Raft ? await InProcess.FormGroupAsync(1) : null;
+        await using var server = group is null ? await InProcess.StartAsync() : null;
+        var target = server ?? group!.Servers[0];
+        await using var proxy = new Tripwire(target.Endpoint) { EditReply = reply => reply.Replace("redis_version:8", "redis_version:7") };
+        var options = new RedisOptions { Mode = mode, Endpoints = [proxy.Endpoint] }.Patiently();
+        await using var migration = new RedisMigration(source.Options().To(options));
+        await CopyAsync(migration, () => source.AskAsync("SET", "key", 1));
+
+        await source.KillAsync();
+        var running = migration.RunAsync(overwrite: true);
+        await Eventually.Is(async () => (await RaftGroupServers.AskAsync(target, "INFO")).AsString().Contains("master_port:0"));
+        await source.RestartAsync();
+
+        await AssertRefusedAsync("has restarted", running);
+        Assert.Equal(MigrationPhase.SourceRestarted, await migration.ReadPhaseAsync());
+        await migration.KeepTargetAsync();
+        Assert.Equal(("2", "READONLY"), (await RaftGroupServers.AskTextAsync(target, "INCR", "key"), await source.AskAsync("INCR", "key")));
     }
 
     [Fact]
