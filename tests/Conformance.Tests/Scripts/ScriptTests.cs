@@ -58,7 +58,7 @@ public sealed partial class ScriptTests(ServersUnderTest servers) : IClassFixtur
     /// <summary>A reply without the addresses of tables.</summary>
     private static string Comparable(byte[] reply) => Address().Replace(Notation.Format(reply), "0x");
 
-    [GeneratedRegex("0x7f[0-9a-f]+", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 5000)]
+    [GeneratedRegex("0x7[0-9a-f]+", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 5000)]
     private static partial Regex Address();
 
     private static byte[] RequestOf(params string[] words)
