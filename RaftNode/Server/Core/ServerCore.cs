@@ -30,6 +30,7 @@ internal class ServerCore
         DataTime = _testClock ?? Time;
         Memory = new UsedMemory(machine.OwnsProcess);
         Budget = new MemoryBudget(configuration.Server, machine.MemoryBytes);
+        Pipelines = new PipelinePermits(Budget);
         Poller = new TlsPoller(machine.Network.CreatePoller());
         Identity = ServerIdentity.Create(DataTime, Configuration.Path);
         Outputs = new Outputs(Settings, Statistics, Errors, log);
@@ -120,6 +121,8 @@ internal class ServerCore
     public UsedMemory Memory { get; }
 
     public MemoryBudget Budget { get; }
+
+    public PipelinePermits Pipelines { get; }
 
     public Reclaimer Reclaimer { get; } = new();
 

@@ -32,6 +32,9 @@ internal sealed class MemoryBudget(ServerSettings settings, long? systemBytes)
     /// <summary>The size of one client's unsent replies at which the server stops receiving from it.</summary>
     public long PipelineBytes => Math.Min(MaxPipelineBytes, 4 * BufferBytes);
 
+    /// <summary>The number of clients that may buffer up to <see cref="PipelineBytes"/> at the same time.</summary>
+    public long LargePipelines => 4 * BufferBytes / PipelineBytes;
+
     /// <summary>The memory of the table of keys that clients cache.</summary>
     public long TrackingBytes => 4 * BufferBytes;
 

@@ -46,6 +46,11 @@ internal sealed class ClientSockets(ServerCore server, Action<Session> forget)
                 Send(session);
             }
         }
+
+        if (server.Pipelines.IsInUse)
+        {
+            PassOnPermits();
+        }
     }
 
     /// <summary>Sends what there is room for; the rest follows when there is more.</summary>
@@ -173,9 +178,37 @@ internal sealed class ClientSockets(ServerCore server, Action<Session> forget)
     }
 
     /// <summary>Whether the server stops receiving from a client whose requests are waiting.</summary>
-    private bool IsFull(Session session) => session.Holds == Hold.Output
-        ? session.LongReply is not null || session.OutputBytes > server.Budget.PipelineBytes
-        : session.Reader.UnreadBytes > Math.Min(MostWaitingBytes, server.Budget.ClientBytes(server.Sessions.Count));
+    private bool IsFull(Session session)
+    {
+        var isOverShare = session.Reader.UnreadBytes > Math.Min(MostWaitingBytes, server.Budget.ClientBytes(server.Sessions.Count));
+        if (session.Holds != Hold.Output)
+        {
+            return isOverShare;
+        }
+
+        if (session.LongReply is not null || session.OutputBytes > server.Budget.PipelineBytes)
+        {
+            return true;
+        }
+
+        // The client may be unable to read until it has sent its whole pipeline.
+        return isOverShare && !(session.IsWriteBlocked && server.Pipelines.TryAcquire(session));
+    }
+
+    private void PassOnPermits()
+    {
+        while (server.Pipelines.GrantNext() is { } session)
+        {
+            // Time spent waiting for the permit isn't inactivity.
+            session.ActiveAt = _state.Now;
+            Watch(session);
+        }
+
+        if (server.Pipelines.FindStalledHolder(_state.Now) is { } stalled)
+        {
+            CloseForOutput(stalled);
+        }
+    }
 
     private void CloseForOutput(Session session)
     {

@@ -322,8 +322,8 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCont
     private void Watch()
     {
         // A client that is held may be unable to read before it has sent its whole pipeline.
-        var isSlow = session is { IsWriteBlocked: true, Holds: Hold.None }
-            && session.OutputBytes > server.Budget.ClientBytes(server.Sessions.Count);
+        var isSlow = session.IsWriteBlocked && session.OutputBytes > server.Budget.ClientBytes(server.Sessions.Count)
+            && (session.Holds == Hold.None || !server.Pipelines.TryAcquire(session));
         var reads = isSlow || session.OutputBytes > server.Budget.PipelineBytes ? Readiness.None : Readiness.Read;
         var wanted = _isBlocked ? reads | Readiness.Write : reads;
         if (_socket is not null && wanted != _watched)

@@ -63,15 +63,36 @@ public sealed class MemoryBudgetTests
     [Fact]
     public async Task A_client_that_sends_a_large_pipeline_before_it_reads_does_not_deadlock()
     {
-        const int Pairs = 4000;
         await using var server = await RaftNodeProcess.StartAsync("--maxmemory", "256mb");
-        using var client = await ConnectAsync(server);
-        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
 
-        var pipeline = string.Concat(Enumerable.Repeat($"ECHO {Value}\r\n", Pairs)) + "QUIT\r\n";
-        await client.SendAsync(Encoding.ASCII.GetBytes(pipeline), timeout.Token);
+        await SendAllThenReadAsync(server, Echoes(4000));
+    }
 
-        Assert.Equal((Pairs * $"${ValueBytes}\r\n{Value}\r\n".Length) + "+OK\r\n".Length, await CountToEndAsync(client));
+    [Fact]
+    public async Task Many_clients_that_send_large_pipelines_before_they_read_take_turns_and_stay_within_the_budget()
+    {
+        await using var server = await RaftNodeProcess.StartAsync("--maxmemory", "128mb");
+        var pipeline = Echoes(2500);
+
+        await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => SendAllThenReadAsync(server, pipeline)));
+
+        Assert.InRange(PeakOf(server), 0, ContainerBytes * 3 / 4);
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task A_client_that_never_reads_is_disconnected_when_it_keeps_another_pipeline_waiting()
+    {
+        await using var server = await RaftNodeProcess.StartAsync("--maxmemory", "128mb");
+        await using var observer = await TextClient.ConnectAsync(server.Endpoint);
+        using var stuck = await ConnectAsync(server);
+        var sending = stuck.SendAsync(Echoes(10_000).Requests);
+        await Eventually.Is(async () => await observer.FigureAsync("mem_clients_normal") > 16 << 20);
+
+        await SendAllThenReadAsync(server, Echoes(2500));
+
+        await Assert.ThrowsAsync<SocketException>(() => sending);
+        Assert.Equal(1, await observer.FigureAsync("client_output_buffer_limit_disconnections"));
     }
 
     [Fact]
@@ -88,6 +109,21 @@ public sealed class MemoryBudgetTests
         }
 
         Assert.InRange(await reader.FigureAsync("tracking_total_keys"), 10_000, 17_000);
+    }
+
+    /// <summary>Creates a pipeline whose replies are as large as its requests, and that ends with QUIT.</summary>
+    private static (byte[] Requests, long ReplyBytes) Echoes(int count) => (
+        Encoding.ASCII.GetBytes(string.Concat(Enumerable.Repeat($"ECHO {Value}\r\n", count)) + "QUIT\r\n"),
+        (count * $"${ValueBytes}\r\n{Value}\r\n".Length) + "+OK\r\n".Length);
+
+    private static async Task SendAllThenReadAsync(RaftNodeProcess server, (byte[] Requests, long ReplyBytes) pipeline)
+    {
+        using var client = await ConnectAsync(server);
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+
+        await client.SendAsync(pipeline.Requests, timeout.Token);
+
+        Assert.Equal(pipeline.ReplyBytes, await CountToEndAsync(client));
     }
 
     private static long PeakOf(RaftNodeProcess server)
