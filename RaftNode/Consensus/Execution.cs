@@ -72,6 +72,11 @@ internal sealed class Execution(RaftMember core, IGroupData data, SnapshotStore 
             {
                 Load(load);
             }
+            else if (core.Role != RaftRole.Leader && data.IsSnapshotOverloaded)
+            {
+                // The snapshot's writer wakes the event loop when it has caught up.
+                return false;
+            }
             else
             {
                 ExecuteSome();

@@ -15,6 +15,9 @@ internal interface IGroupData
 
     bool IsTakingSnapshot { get; }
 
+    /// <summary>Whether entries must wait for a running snapshot, which would otherwise take too much memory.</summary>
+    bool IsSnapshotOverloaded { get; }
+
     /// <summary>Copies a slice of an entry's long string ahead, so that <see cref="Execute"/> is quick.</summary>
     /// <returns>Whether there is more to do before it is executed.</returns>
     bool CopySome(ReadOnlyMemory<byte> payload);

@@ -25,6 +25,11 @@ internal sealed class BackupReplay(Archive archive, string group, Catalog catalo
             {
                 output.WriteLine($"{problem.Message}. An earlier snapshot leads to the same data, and is used instead.");
             }
+            catch (BackupException problem) when (problem.IsDamage)
+            {
+                catalog.Exclude(catalog.Objects.OfType<SnapshotPiece>().Where(piece => snapshots.Contains(piece.Snapshot)).ToList());
+                throw new BackupException($"{problem.Message}. As for the rest of the backup, {catalog}");
+            }
         }
     }
 

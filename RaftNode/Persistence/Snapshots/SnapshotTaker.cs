@@ -79,6 +79,19 @@ internal sealed class SnapshotTaker(
         }
     }
 
+    /// <summary>Returns whether writes must wait because the old values of changed keys aren't on disk yet.</summary>
+    /// <param name="maxBytes">The most memory that those old values may take.</param>
+    public bool IsOverloaded(long maxBytes)
+    {
+        if (_snapshot is not { } snapshot || _writer is not { IsDone: false } writer)
+        {
+            return false;
+        }
+
+        HandOn(snapshot, writer);
+        return writer.PendingBytes > SnapshotWriter.MaxPendingBytes + maxBytes;
+    }
+
     /// <summary>Does a slice of the work, if there is any.</summary>
     /// <returns>Whether there is more to do at once; else there is nothing to do, or <c>wake</c> will be called.</returns>
     public bool Work()

@@ -12,7 +12,7 @@ namespace RaftNode.Persistence.Snapshots;
 internal sealed class SnapshotWriter
 {
     /// <summary>The backlog at which the producer pauses: the disk is slower than memory, and pending pieces take memory.</summary>
-    private const long MaxPendingBytes = 4 * 1024 * 1024;
+    public const long MaxPendingBytes = 4 * 1024 * 1024;
 
     /// <summary>The backlog at which the producer resumes.</summary>
     private const long FewPendingBytes = MaxPendingBytes / 2;
@@ -48,7 +48,10 @@ internal sealed class SnapshotWriter
     }
 
     /// <summary>Whether so much waits to be written that no more should come.</summary>
-    public bool IsBehind => Interlocked.Read(ref _pendingBytes) >= MaxPendingBytes;
+    public bool IsBehind => PendingBytes >= MaxPendingBytes;
+
+    /// <summary>The size of the chunks that haven't been written yet.</summary>
+    public long PendingBytes => Interlocked.Read(ref _pendingBytes);
 
     /// <summary>Whether it has ended: all is in its place, or nothing is.</summary>
     public bool IsDone => _isDone;

@@ -24,10 +24,13 @@ internal sealed class MemoryBudget(ServerSettings settings, long? systemBytes)
         systemBytes is { } system ? Math.Max(MinDataBytes, system - (system / 5) - RuntimeBytes) : long.MaxValue;
 
     /// <summary>The used memory above which keys are evicted or writes are rejected.</summary>
-    public long DataBytes => settings.MaxMemory > 0 ? Math.Min(settings.MaxMemory, SafeBytes) : SafeBytes;
+    public long DataBytes => Math.Min(ConfiguredBytes, Math.Max(MinDataBytes, Fragmentation?.Limit ?? long.MaxValue));
+
+    /// <summary>The guard against fragmentation, or null if the server shares its process.</summary>
+    public FragmentationReserve? Fragmentation { get; } = systemBytes is { } system ? new FragmentationReserve(system) : null;
 
     /// <summary>The unit for sizing large buffers: the log cache, uncommitted writes, recorded replies and client buffers.</summary>
-    public long BufferBytes => Math.Max(MinBufferBytes, DataBytes / 32);
+    public long BufferBytes => Math.Max(MinBufferBytes, ConfiguredBytes / 32);
 
     /// <summary>The size of one client's unsent replies at which the server stops receiving from it.</summary>
     public long PipelineBytes => Math.Min(MaxPipelineBytes, 4 * BufferBytes);
@@ -37,6 +40,8 @@ internal sealed class MemoryBudget(ServerSettings settings, long? systemBytes)
 
     /// <summary>The memory of the table of keys that clients cache.</summary>
     public long TrackingBytes => 4 * BufferBytes;
+
+    private long ConfiguredBytes => settings.MaxMemory > 0 ? Math.Min(settings.MaxMemory, SafeBytes) : SafeBytes;
 
     /// <summary>Returns the memory limit of the container, or else the machine's physical memory.</summary>
     public static long ReadSystemBytes()

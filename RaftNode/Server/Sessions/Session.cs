@@ -232,7 +232,7 @@ internal enum Hold
 {
     None = 0,
 
-    /// <summary>CLIENT PAUSE holds its next command up.</summary>
+    /// <summary>The next command is delayed by CLIENT PAUSE, a failover or memory backpressure.</summary>
     Paused = 1,
 
     /// <summary>The client asks for more than it takes.</summary>

@@ -40,6 +40,21 @@ public sealed class DamageTests : IDisposable
         Assert.Equal("1", await RestoreKeyAsync(moment));
     }
 
+    [Fact]
+    public async Task A_restore_that_needs_a_damaged_snapshot_names_the_times_that_can_be_restored()
+    {
+        using var leader = await StartAsync();
+        var early = leader.Do("SET key 1", BackUp);
+        await Eventually.Is(() => DateTimeOffset.UtcNow > DateTimeOffset.Parse(early).AddMilliseconds(2));
+        Apply(Harm.Truncate, Objects("snapshot-*").Single());
+        leader.Do("SET key 2", BackUp);
+        await AssertRepairedAsync(leader);
+
+        var error = await Assert.ThrowsAsync<BackupException>(() => RestoreKeyAsync(early));
+
+        Assert.Contains(leader.Info("backup_windows").Split('/')[0], error.Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [MemberData(nameof(Harms))]
     public async Task Damaged_log_objects_are_copied_again_and_no_moment_is_lost(Harm harm)

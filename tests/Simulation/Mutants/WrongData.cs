@@ -27,6 +27,8 @@ internal sealed class WrongData(IGroupData data) : IGroupData
 
     public bool IsTakingSnapshot => data.IsTakingSnapshot;
 
+    public bool IsSnapshotOverloaded => data.IsSnapshotOverloaded;
+
     public bool CopySome(ReadOnlyMemory<byte> payload) => data.CopySome(payload);
 
     public void Execute(ReadOnlyMemory<byte> payload, bool isNews)

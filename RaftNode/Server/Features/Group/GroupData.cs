@@ -48,6 +48,8 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
 
     public bool IsTakingSnapshot => _snapshots.IsRunning;
 
+    public bool IsSnapshotOverloaded => _snapshots.IsRunning && _snapshots.IsOverloaded(server.Budget.BufferBytes);
+
     public bool CopySome(ReadOnlyMemory<byte> payload)
     {
         if (!EntryReader.NamesChunks(payload.Span))

@@ -55,7 +55,7 @@ internal sealed class MemoryFeature : Feature
             Guard = _limit,
             Alarm = eviction.Alarm,
             Tick = server.Machine.OwnsProcess ? tick + new MemoryRelease(server.Memory).Tick : tick,
-            EndRound = ownsMemory ? new GarbageLimit(server.Budget).Check : null,
+            EndRound = ownsMemory ? (Action)limit.ResumeClients + new GarbageLimit(server.Budget).Check : limit.ResumeClients,
         };
     }
 

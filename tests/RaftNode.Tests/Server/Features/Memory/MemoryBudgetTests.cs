@@ -14,6 +14,7 @@ public sealed class MemoryBudgetTests
     private const long ContainerBytes = 256L << 20;
 
     private static readonly string Value = new('x', ValueBytes);
+    private static readonly Dictionary<string, string> Container = new() { ["DOTNET_GCTotalPhysicalMemory"] = $"{ContainerBytes:x}" };
 
     [Fact]
     [Trait("Duration", "Long")]
@@ -34,12 +35,45 @@ public sealed class MemoryBudgetTests
     [Fact]
     public async Task Without_maxmemory_writes_are_rejected_before_the_container_is_full()
     {
-        var environment = new Dictionary<string, string> { ["DOTNET_GCTotalPhysicalMemory"] = $"{ContainerBytes:x}" };
-        await using var server = await RaftNodeProcess.StartAsync(environment, "--save", "");
+        await using var server = await RaftNodeProcess.StartAsync(Container, "--save", "");
 
         await FillAsync(server);
 
         Assert.InRange(PeakOf(server), ContainerBytes / 2, ContainerBytes);
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task Fragmentation_lowers_the_data_limit_before_the_container_is_full()
+    {
+        await using var server = await RaftNodeProcess.StartAsync(
+            Container, "--save", "", "--maxmemory", "140mb", "--maxmemory-policy", "allkeys-random");
+
+        await WriteAsync(server, count: 150_000, valueBytes: 1000, pipeline: 500);
+        await WriteAsync(server, count: 2500, valueBytes: 100_000, pipeline: 5);
+
+        // The runtime's files count as resident, but the kernel can drop them.
+        const long FileBytes = 32L << 20;
+        Assert.InRange(PeakOf(server), 0, ContainerBytes + FileBytes);
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task Writes_wait_for_a_snapshot_instead_of_piling_up_old_values()
+    {
+        const int Keys = 1200;
+        await using var server = await RaftNodeProcess.StartAsync("--save", "", "--maxmemory", "128mb");
+        await using var client = await TextClient.ConnectAsync(server.Endpoint);
+        await WriteAsync(server, Keys, valueBytes: 100_000, pipeline: 5);
+        var before = PeakOf(server);
+
+        using var deleter = await ConnectAsync(server);
+        var deletions = string.Concat(Enumerable.Range(0, Keys).Select(key => $"DEL 100000:{key}\r\n"));
+        await deleter.SendAsync(Encoding.ASCII.GetBytes($"BGSAVE\r\n{deletions}QUIT\r\n"));
+        await CountToEndAsync(deleter);
+
+        Assert.Equal(":0", await client.AskAsync("DBSIZE"));
+        Assert.InRange(PeakOf(server) - before, 0, 64 << 20);
     }
 
     [Fact]
@@ -150,13 +184,32 @@ public sealed class MemoryBudgetTests
         return total;
     }
 
+    /// <summary>Writes random bytes, which a snapshot can't compress, to the keys <c>valueBytes:0</c> and up.</summary>
+    private static async Task WriteAsync(RaftNodeProcess server, int count, int valueBytes, int pipeline)
+    {
+        var value = new byte[valueBytes];
+        new Random(1).NextBytes(value);
+        await using var connection = await ConnectNodeAsync(server);
+        foreach (var keys in Enumerable.Range(0, count).Chunk(pipeline))
+        {
+            var commands = keys.Select(key => RedisCommand.Create("SET", $"{valueBytes}:{key}", value));
+            await Task.WhenAll(commands.Select(command => connection.ExecuteAsync(command).AsTask()));
+        }
+    }
+
+    private static async Task<NodeConnection> ConnectNodeAsync(RaftNodeProcess server)
+    {
+        var connection = new NodeConnection(
+            new NodeConnectionOptions { Endpoint = server.Endpoint, CommandTimeout = TimeSpan.FromMinutes(1) });
+        await connection.WaitUntilConnectedAsync();
+        return connection;
+    }
+
     /// <summary>Writes pipelined values until the server replies with OOM.</summary>
     private static async Task FillAsync(RaftNodeProcess server)
     {
         const int Pipeline = 100;
-        await using var connection = new NodeConnection(
-            new NodeConnectionOptions { Endpoint = server.Endpoint, CommandTimeout = TimeSpan.FromMinutes(1) });
-        await connection.WaitUntilConnectedAsync();
+        await using var connection = await ConnectNodeAsync(server);
         for (var first = 0; first < ContainerBytes / ValueBytes; first += Pipeline)
         {
             var replies = await Task.WhenAll(
