@@ -9,7 +9,7 @@ namespace RaftNode.Server.Metering;
 /// </remarks>
 internal sealed class PipelinePermits(MemoryBudget budget)
 {
-    /// <summary>How long a client may be inactive while it keeps another client waiting.</summary>
+    /// <summary>The longest time that a client may be inactive while it keeps another client waiting.</summary>
     public const long StallMilliseconds = 10_000;
 
     private static readonly Predicate<Session> IsDone =

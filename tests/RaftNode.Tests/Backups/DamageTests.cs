@@ -45,7 +45,7 @@ public sealed class DamageTests : IDisposable
     {
         using var leader = await StartAsync();
         var early = leader.Do("SET key 1", BackUp);
-        await Eventually.Is(() => DateTimeOffset.UtcNow > DateTimeOffset.Parse(early).AddMilliseconds(2));
+        await Eventually.Is(() => TimeProvider.System.GetUtcNow() > DateTimeOffset.Parse(early).AddMilliseconds(2));
         Apply(Harm.Truncate, Objects("snapshot-*").Single());
         leader.Do("SET key 2", BackUp);
         await AssertRepairedAsync(leader);
