@@ -12,10 +12,7 @@ internal sealed record CommandRule(bool Allows, string Subject, AclCategories Ca
     public bool NamesAbsentCategory => Subject is ['@', ..] && Category == AclCategories.None;
 
     /// <summary>Whether the rule decides on all requests of a command.</summary>
-    public bool Covers(Command command) => Covers(command.Name, command.AllCategories);
-
-    /// <inheritdoc cref="Covers(Command)"/>
-    public bool Covers(string name, AclCategories categories) => (categories & Category) != AclCategories.None || Includes(name);
+    public bool Covers(Command command) => (command.AllCategories & Category) != AclCategories.None || Includes(command.Name);
 
     /// <summary>Whether a name is the subject, or one of its subcommands or first arguments.</summary>
     public bool Includes(string name) => name == Subject || name.StartsWith($"{Subject}|", StringComparison.Ordinal);

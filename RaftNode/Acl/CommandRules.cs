@@ -27,10 +27,6 @@ internal sealed class CommandRules
 
     public bool NameAbsentCategory => _rules.Exists(static rule => rule.NamesAbsentCategory);
 
-    /// <summary>Whether the rules would allow a command if it had these categories.</summary>
-    public bool WouldAllow(string name, AclCategories categories) =>
-        _rules.FindLast(rule => rule.Covers(name, categories))?.Allows ?? _allowsOthers;
-
     /// <summary>Adds a rule, and drops those that have no effect then.</summary>
     public CommandRules With(CommandRule rule) => new(
         _allowsOthers, [.. _rules.Where(one => !rule.Includes(one.Subject)).Append(rule).SkipWhile(one => one.Allows == _allowsOthers)]);

@@ -26,9 +26,4 @@ internal static partial class UserLog
     [LoggerMessage(655, LogLevel.Warning,
         "The default user {Effect} while its line is the only user line, unlike in Redis 7. Add {Rule} to the line, or else {Opposite}")]
     public static partial void RuleImplied(this ILogger log, string effect, string rule, string opposite);
-
-    [LoggerMessage(656, LogLevel.Warning,
-        "-@blocking denies WAIT to {Count} user(s), including {Users}. Redis 7.0 and earlier RaftNode releases allowed it. "
-        + "Add +wait to their rules to allow it, or -wait to turn off this warning")]
-    public static partial void WaitDeniedAsBlocking(this ILogger log, int count, string users);
 }

@@ -10,7 +10,7 @@ internal static class ReplicationRows
 {
     public const string WaitName = "wait";
 
-    public static Command Wait(CommandMethod method) => new(WaitName, 3, CommandFlags.Blocking, KeySpecification.None, method)
+    public static Command Wait(CommandMethod method) => new(WaitName, 3, CommandFlags.NoScript, KeySpecification.None, method)
     {
         Summary = "Wait for the synchronous replication of all the write commands sent in the context of the current connection",
         Since = "3.0.0",

@@ -1,6 +1,4 @@
-using RaftNode.Acl;
 using RaftNode.Commands;
-using RaftNode.Observability;
 using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Features.Users;
@@ -42,27 +40,13 @@ internal sealed class UsersFeature : Feature
     {
         var clients = new AffectedClients(server);
         _configured = new ConfiguredUsers(server);
-        server.Users.Changed = names =>
-        {
-            string[] changed = [.. names];
-            clients.Update(changed);
-            WarnAboutWait(server, changed);
-        };
+        server.Users.Changed = clients.Update;
         server.SettingsTable.Directives.UserLines = _configured.LinesToRewrite;
         var rows = new AclRows(new AclQueries(server), new AclChanges(server, _configured, clients), server.Configuration.Group.IsOn);
         return new FeatureParts
         {
             Commands = CommandGroup.Server.Of([rows.Container]), Open = _configured.Open, Forget = server.Authentication.Forget,
         };
-    }
-
-    private static void WarnAboutWait(ServerContext server, string[] names)
-    {
-        const int MaxLoggedNames = 10;
-        if (Array.FindAll(names, name => server.Users.Find(name) is { } user && WaitPermission.IsLostBy(user)) is [_, ..] affected)
-        {
-            server.Log.WaitDeniedAsBlocking(affected.Length, AclText.Readable(string.Join(", ", affected.Take(MaxLoggedNames))));
-        }
     }
 
     private void SetPassword(ServerSettings server, string password)

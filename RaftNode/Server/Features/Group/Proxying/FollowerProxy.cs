@@ -121,7 +121,8 @@ internal sealed class FollowerProxy(ProxyConnections connections, GroupView grou
 
     private void Forward(Session session, ProxyConnection connection, Command command, in RespRequest request)
     {
-        var mayTakeLong = command.Flags.Has(CommandFlags.Blocking) || request.Bytes >= _settings.LongRequestBytes;
+        var mayTakeLong = command.Flags.Has(CommandFlags.Blocking) || command.Name == WaitCommand.Name
+            || request.Bytes >= _settings.LongRequestBytes;
         var subscribers = Publishes(command) ? SubscribersOf(request[1].ToArray(), isOfShard: command.Name == "spublish") : null;
         var answered = server.Tracking.IsOn ? server.Tracking.NoteForwarded(session, server.Commands, [request]) : null;
         connection.Exchange.Ask(request, UseOfReply(session), mayTakeLong, session.Span?.Id, subscribers, answered);

@@ -125,7 +125,7 @@ public sealed class MemoryBudgetTests
 
         await SendAllThenReadAsync(server, Echoes(2500));
 
-        await Assert.ThrowsAsync<SocketException>(() => sending);
+        await Assert.ThrowsAsync<SocketException>(() => sending.WaitAsync(TimeSpan.FromSeconds(10)));
         Assert.Equal(1, await observer.FigureAsync("client_output_buffer_limit_disconnections"));
     }
 

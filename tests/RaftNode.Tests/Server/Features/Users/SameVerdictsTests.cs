@@ -64,8 +64,8 @@ public sealed class SameVerdictsTests
     {
         using var table = RedisServer.Create(ServerSetup.Read(CommandLine.Empty), TimeProvider.System, NullLogger.Instance);
 
-        // MIGRATE would connect to a random host, and Redis 7.0 doesn't have the WITHSCORE option of ZRANK, or WAIT in @blocking.
-        var names = Names(theirs).Intersect(Names(ours)).Except(["migrate", "wait", "zrank", "zrevrank"]);
+        // MIGRATE would connect to a random host, and Redis 7.0 doesn't have the WITHSCORE option of ZRANK.
+        var names = Names(theirs).Intersect(Names(ours)).Except(["migrate", "zrank", "zrevrank"]);
         var rows = names.Select(name => table.Commands.FindByFullName(Encoding.ASCII.GetBytes(name))!);
         return new(rows.ToDictionary(row => row.Name), StringComparer.Ordinal);
 
