@@ -35,6 +35,9 @@ internal sealed class SnapshotTaker(
     /// <summary>Whether one is being taken.</summary>
     public bool IsRunning => _writer is not null;
 
+    /// <summary>The memory of deleted values that the running snapshot still needs, such as a flushed database.</summary>
+    public long KeptBytes => _snapshot?.KeptBytes ?? 0;
+
     /// <summary>Whether the one that is being taken has been given up, and only its end is waited for.</summary>
     public bool IsEnding => IsRunning && _snapshot is null;
 

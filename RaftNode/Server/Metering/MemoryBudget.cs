@@ -1,3 +1,4 @@
+using RaftNode.Persistence.Snapshots;
 using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Metering;
@@ -51,6 +52,10 @@ internal sealed class MemoryBudget(ServerSettings settings, long? systemBytes)
         var percent = GC.GetConfigurationVariables().GetValueOrDefault("GCHighMemPercent") is long set and > 0 ? set : DefaultPercent;
         return GC.GetGCMemoryInfo().HighMemoryLoadThresholdBytes * 100 / percent;
     }
+
+    /// <summary>Returns whether writes must wait, because a running snapshot holds too much memory for old values.</summary>
+    public bool IsExceededBy(SnapshotTaker snapshots) => snapshots.IsRunning
+        && (snapshots.IsOverloaded(BufferBytes) || (snapshots.KeptBytes > 0 && Fragmentation is { IsNearLimit: true }));
 
     /// <summary>Returns one client's share of <see cref="BufferBytes"/>, for unsent replies or for waiting requests.</summary>
     /// <remarks>A client has two buffers, and each grows by doubling.</remarks>

@@ -48,7 +48,7 @@ internal sealed class GroupData(ServerContext server, RetryTable retries, GroupU
 
     public bool IsTakingSnapshot => _snapshots.IsRunning;
 
-    public bool IsSnapshotOverloaded => _snapshots.IsRunning && _snapshots.IsOverloaded(server.Budget.BufferBytes);
+    public bool IsSnapshotOverloaded => server.Budget.IsExceededBy(_snapshots);
 
     public bool CopySome(ReadOnlyMemory<byte> payload)
     {

@@ -18,8 +18,7 @@ internal sealed class MemoryLimit(ServerContext server, KeyEviction eviction) : 
 
     /// <summary>Whether writes outpace a snapshot, or outpace eviction while the container is almost full.</summary>
     private bool IsOutpaced =>
-        (server.Snapshots.IsRunning && server.Snapshots.IsOverloaded(server.Budget.BufferBytes))
-        || (eviction.Alarm.At is not null && server.Budget.Fragmentation is { IsNearLimit: true });
+        server.Budget.IsExceededBy(server.Snapshots) || (eviction.Alarm.At is not null && server.Budget.Fragmentation is { IsNearLimit: true });
 
     /// <summary>Applies the current budget. Without <c>maxmemory</c>, commands skip this guard until the system's limit is near.</summary>
     public void Update()
