@@ -32,7 +32,7 @@ internal static class PeakMemory
     {
         await using var nodes = servers;
         var keys = (int)(((long)settings.Megabytes << 20) / ValueBytes);
-        var peaks = new List<(string, long)>();
+        var peaks = new List<(string Load, long Bytes)>();
         await RecordAsync("1 client writes, pipeline 100", () => LoadAsync("set", clients: 1, pipeline: 100));
         await RecordAsync("50 clients write, pipeline 100", () => LoadAsync("set", clients: 50, pipeline: 100));
         await RecordAsync("50 clients read, pipeline 100", () => LoadAsync("get", clients: 50, pipeline: 100));
@@ -78,6 +78,7 @@ internal static class PeakMemory
             await load();
             await nodes.CatchUpAsync();
             peaks.Add((name, nodes.ProcessIds.Max(id => ServerUnderTest.StatusBytes(id, "VmHWM:"))));
+            await Console.Error.WriteLineAsync($"Finished: {name} ({peaks[^1].Bytes >> 20} MiB)");
         }
     }
 
@@ -131,7 +132,15 @@ internal static class PeakMemory
         public Task CatchUpAsync() => UntilAsync(async () => await RaftGroupServers.InfoAsync(group.Servers[0], "raft_commit_index")
             == await RaftGroupServers.InfoAsync(group.Servers[^1], "raft_last_applied_index"));
 
-        public ValueTask DisposeAsync() => group.DisposeAsync();
+        public ValueTask DisposeAsync()
+        {
+            foreach (var server in group.Servers.Where(server => !server.IsRunning))
+            {
+                Console.Error.WriteLine($"{server.Endpoint} exited with code {server.ExitCode}:\n{server.Errors}");
+            }
+
+            return group.DisposeAsync();
+        }
     }
 
     private sealed class RedisNodes(ServerUnderTest primary, string[] lines) : INodes
