@@ -25,6 +25,9 @@ if (args is ["--version" or "-v"])
 const PosixSignal FileLimitSignal = (PosixSignal)25;
 var fileLimit = OperatingSystem.IsWindows() ? null : PosixSignalRegistration.Create(FileLimitSignal, static signal => signal.Cancel = true);
 
+// Redis ignores SIGHUP too. Otherwise closing the terminal would kill the server before it could save.
+var hangUp = OperatingSystem.IsWindows() ? null : PosixSignalRegistration.Create(PosixSignal.SIGHUP, static signal => signal.Cancel = true);
+
 ServerLogger? log = null;
 try
 {
@@ -89,4 +92,5 @@ finally
 {
     log?.Dispose();
     GC.KeepAlive(fileLimit);
+    GC.KeepAlive(hangUp);
 }
