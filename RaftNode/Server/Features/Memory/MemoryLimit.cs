@@ -17,8 +17,8 @@ internal sealed class MemoryLimit(ServerContext server, KeyEviction eviction) : 
     private readonly List<Session> _delayed = [];
 
     /// <summary>Whether writes outpace a snapshot, or outpace eviction while the container is almost full.</summary>
-    private bool IsOutpaced =>
-        server.Budget.IsExceededBy(server.Snapshots) || (eviction.Alarm.At is not null && server.Budget.Fragmentation is { IsNearLimit: true });
+    private bool IsOutpaced => server.Budget.IsExceededBy(server.Snapshots)
+        || (eviction.Alarm.At is not null && server.Budget.Fragmentation is { IsNearLimit: true });
 
     /// <summary>Applies the current budget. Without <c>maxmemory</c>, commands skip this guard until the system's limit is near.</summary>
     public void Update()
