@@ -8,13 +8,14 @@ namespace RaftNode.Server.Metering;
 /// <param name="systemBytes">The memory limit of the container or machine.</param>
 internal sealed class FragmentationReserve(long systemBytes)
 {
-    /// <summary>The bytes of data to give up for each byte of growth. Only part of the freed memory can be reused.</summary>
+    /// <summary>The factor by which the limit drops faster than resident memory grows. Not all freed memory is reusable.</summary>
     private const int BytesPerGrowth = 8;
 
-    /// <summary>While there is room, the limit rises by this fraction of the room in each tick.</summary>
+    /// <summary>Controls recovery: each tick raises the limit by the free space below the threshold, divided by this value.</summary>
     private const int RecoveryDivisor = 16;
 
-    /// <summary>Resident memory includes the runtime's files, which the kernel can drop, so the margin can be small.</summary>
+    /// <summary>The resident size above which the data limit is lowered.</summary>
+    /// <remarks>A small margin is enough, because resident memory includes mapped files that the kernel can reclaim.</remarks>
     private readonly long _thresholdBytes = systemBytes - (systemBytes / 16);
 
     private long _peakBytes;
@@ -33,7 +34,7 @@ internal sealed class FragmentationReserve(long systemBytes)
         _peakBytes = residentBytes < _thresholdBytes ? 0 : Math.Max(_peakBytes, residentBytes);
         if (growth > 0)
         {
-            // One outlier, such as a huge request, must not empty the server.
+            // Lower the limit by at most a quarter per tick, so that one huge request can't evict all keys.
             var from = Math.Min(Limit, usedBytes);
             Limit = from - Math.Min(from / 4, growth * BytesPerGrowth);
         }

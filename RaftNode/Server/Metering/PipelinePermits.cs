@@ -10,7 +10,7 @@ namespace RaftNode.Server.Metering;
 internal sealed class PipelinePermits(MemoryBudget budget)
 {
     /// <summary>The longest time that a client may be inactive while it keeps another client waiting.</summary>
-    public const long StallMilliseconds = 10_000;
+    private const long StallMilliseconds = 10_000;
 
     private static readonly Predicate<Session> IsDone =
         session => session.IsClosed || session.OutputBytes + session.Reader.UnreadBytes <= MemoryBudget.MinClientBytes;

@@ -199,7 +199,7 @@ internal sealed class ClientSockets(ServerCore server, Action<Session> forget)
     {
         while (server.Pipelines.GrantNext() is { } session)
         {
-            // Time spent waiting for the permit isn't inactivity.
+            // Reset the idle time, or the client would be disconnected as stalled as soon as it gets the permit.
             session.ActiveAt = _state.Now;
             Watch(session);
         }

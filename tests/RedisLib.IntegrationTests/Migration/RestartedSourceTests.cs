@@ -28,7 +28,7 @@ public sealed class RestartedSourceTests
         Assert.Equal(("2", "READONLY"), (await target.AskAsync("INCR", "key"), await source.AskAsync("INCR", "key")));
     }
 
-    /// <summary>Releases without replica-protect-data report Redis 7, so a proxy makes the current server report that version.</summary>
+    /// <summary>A proxy rewrites the version to Redis 7, to simulate an older RaftNode that lacks replica-protect-data.</summary>
     [Theory]
     [InlineData(RedisMode.MasterReplica)]
     [InlineData(RedisMode.Raft)]

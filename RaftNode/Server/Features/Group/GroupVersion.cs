@@ -46,7 +46,7 @@ internal sealed class GroupVersion(ServerContext server, GroupLifecycle lifecycl
 
         if (!IsSupportedByAll)
         {
-            // A leader replays only the stream of a master that it imports, which older nodes can apply.
+            // On a leader, replayed commands come from an import's replication stream. Older nodes can already apply those.
             return isReplay;
         }
 
