@@ -2,17 +2,17 @@ using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging.Abstractions;
 using RaftNode;
 using RaftNode.Backups.Restoring;
-using RaftNode.Consensus.Entries;
-using RaftNode.Observability;
-using RaftNode.Observability.Logs;
 using RaftNode.Persistence.Aof;
-using RaftNode.Persistence.ConsensusLog;
 using RaftNode.Persistence.Rdb;
+using RaftNode.Raft.Host.Entries;
+using RaftNode.Raft.Wal;
 using RaftNode.Server;
 using RaftNode.Server.Configuration;
 using RaftNode.Server.Http;
-using RaftNode.Server.Metrics;
-using RaftNode.Server.Telemetry;
+using RaftNode.Server.Instrumentation;
+using RaftNode.Telemetry.Logging;
+using RaftNode.Telemetry.Logging.Writers;
+using RaftNode.Telemetry.Metrics;
 
 if (args is ["--version" or "-v"])
 {

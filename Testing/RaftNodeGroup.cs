@@ -1,4 +1,4 @@
-using RaftNode.Raft.Membership;
+using RaftNode.Raft.Core.Membership;
 using RedisLib;
 using RedisTopologies.Testing.InProcess;
 

@@ -1,10 +1,10 @@
 using System.Diagnostics;
 using System.Globalization;
 using Bench;
-using RaftNode.Persistence.ConsensusLog;
-using RaftNode.Persistence.ConsensusLog.Disks;
-using RaftNode.Raft;
-using RaftNode.Raft.Log;
+using RaftNode.Raft.Core;
+using RaftNode.Raft.Core.Log;
+using RaftNode.Raft.Wal;
+using RaftNode.Raft.Wal.Disks;
 using TestServers;
 
 namespace RaftNode.Bench;

@@ -9,7 +9,7 @@ public sealed partial class CommandTableTests(ServersUnderTest servers) : IClass
     /// <summary>The commands of a standalone server that neither Redis nor Valkey has.</summary>
     private static readonly string[] OwnCommands = ["raft.trace"];
 
-    /// <summary>These have the denyoom flag on purpose. See docs/commands.md.</summary>
+    /// <summary>These have the denyoom flag on purpose. See docs/reference/commands.md.</summary>
     private static readonly string[] WithOwnFlags = ["hexpire", "hexpireat", "hpexpire", "hpexpireat"];
 
     [Fact]

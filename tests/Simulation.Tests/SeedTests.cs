@@ -2,7 +2,7 @@ using Simulation.Mutants;
 
 namespace Simulation.Tests;
 
-/// <summary>Lives of groups of whole servers. Which scenario is in which of them is told in docs/scenarios.md.</summary>
+/// <summary>Lives of groups of whole servers. Which scenario is in which of them is told in docs/reference/scenarios.md.</summary>
 public sealed class SeedTests
 {
     private const int SeedsATest = 20;

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using RaftNode.Raft;
-using RaftNode.Raft.Membership;
+using RaftNode.Raft.Core;
+using RaftNode.Raft.Core.Membership;
 using Simulation.Checkers;
 using Simulation.Clients;
 using Simulation.Nodes;

@@ -1,8 +1,8 @@
-using RaftNode.Consensus;
-using RaftNode.Consensus.Retries;
-using RaftNode.Persistence.ConsensusLog;
-using RaftNode.Raft;
-using RaftNode.Transport.Handshakes;
+using RaftNode.Raft.Core;
+using RaftNode.Raft.Host;
+using RaftNode.Raft.Host.Retries;
+using RaftNode.Raft.Transport.Handshakes;
+using RaftNode.Raft.Wal;
 
 namespace Simulation;
 

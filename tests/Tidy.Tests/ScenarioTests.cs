@@ -5,7 +5,7 @@ namespace Tidy.Tests;
 /// <summary>The list of scenarios is whole, and what it names is there.</summary>
 public sealed partial class ScenarioTests
 {
-    private const string Document = "docs/scenarios.md";
+    private const string Document = "docs/reference/scenarios.md";
 
     /// <summary>The families of scenarios that concern Raft, and how many each has.</summary>
     private static readonly (char Family, int Count)[] Families = [('J', 22), ('E', 10), ('K', 3), ('B', 22), ('F', 10)];

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Publishes this application for Docker Compose and starts it as docs/deployment.md says, from images that are built here. What was written
+# Publishes this application for Docker Compose and starts it as docs/reference/deployment.md says, from images that are built here. What was written
 # through the API is there when the master of each topology has been killed, and when all containers have been removed and made anew.
 set -euo pipefail
 cd "$(dirname "$0")/../.."

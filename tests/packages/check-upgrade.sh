@@ -198,7 +198,7 @@ check() {
 # cluster_snippet N: prints the Nth code block of the Cluster section in the docs.
 cluster_snippet() {
   awk -v wanted="$1" '/^## / { section = /Cluster/ } section && /^```/ { inside = !inside; block += inside; next }
-    inside && block == wanted' docs/other-clients.md
+    inside && block == wanted' docs/reference/other-clients.md
 }
 
 check_cluster() {

@@ -9,7 +9,7 @@ using TestServers;
 
 namespace ApiService.Tests.Examples;
 
-/// <summary>The application of docs/aspnet.md, on the Raft group that the tests of the API share.</summary>
+/// <summary>The application of docs/reference/aspnet.md, on the Raft group that the tests of the API share.</summary>
 [Collection(Support.Topologies.Collection)]
 public sealed class PriceListTests(Support.Topologies topologies)
 {

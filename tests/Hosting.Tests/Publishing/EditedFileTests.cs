@@ -110,7 +110,7 @@ public sealed class EditedFileTests : IDisposable
             await File.ReadAllTextAsync(Settings));
     }
 
-    private static string Manual([CallerFilePath] string file = "") => Path.GetFullPath($"{file}/../../../../docs/deployment.md");
+    private static string Manual([CallerFilePath] string file = "") => Path.GetFullPath($"{file}/../../../../docs/reference/deployment.md");
 
     private void Publish(PublishingTargets target = PublishingTargets.Compose) => PublishedFolder.Write(
         _folder.Path,

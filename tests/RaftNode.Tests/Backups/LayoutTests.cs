@@ -1,6 +1,6 @@
 using RaftNode.Backups.Layout;
 using RaftNode.Backups.Stores;
-using RaftNode.Raft.Log;
+using RaftNode.Raft.Core.Log;
 using RaftNode.Server;
 using RaftNode.Server.Configuration;
 

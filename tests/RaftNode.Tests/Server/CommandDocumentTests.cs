@@ -13,7 +13,7 @@ public sealed class CommandDocumentTests
 
         Assert.True(
             File.ReadAllText(DocumentPath()) == CommandDocument.Of(server.Commands),
-            "docs/commands.md is stale: dotnet run --project RaftNode -- --document-commands > docs/commands.md");
+            "docs/reference/commands.md is stale: dotnet run --project RaftNode -- --document-commands > docs/reference/commands.md");
     }
 
     [Fact]
@@ -28,5 +28,5 @@ public sealed class CommandDocumentTests
     }
 
     private static string DocumentPath([System.Runtime.CompilerServices.CallerFilePath] string source = "") =>
-        Path.GetFullPath(Path.Combine(Path.GetDirectoryName(source)!, "../../../docs/commands.md"));
+        Path.GetFullPath(Path.Combine(Path.GetDirectoryName(source)!, "../../../docs/reference/commands.md"));
 }

@@ -1,8 +1,8 @@
 using System.Text;
 using RaftNode.Persistence.Rdb;
 using RaftNode.Tests.Commands;
+using RaftNode.Tests.Server.Features.Acl;
 using RaftNode.Tests.Server.Features.Replication.Master;
-using RaftNode.Tests.Server.Features.Users;
 using RedisLib.Resp;
 using TestServers;
 

@@ -1,9 +1,9 @@
-using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using RaftNode.Embedding;
-using RaftNode.Server.Configuration;
-using RaftNode.Server.Metrics;
 using RaftNode.Server;
+using RaftNode.Server.Configuration;
+using RaftNode.Telemetry.Metrics;
 using TestServers;
 
 namespace RaftNode.Tests.Server;

@@ -5,7 +5,7 @@ using RedisLib.Locks;
 
 namespace RedisLib.IntegrationTests.Caching;
 
-/// <summary>The rights that docs/client.md asks for are enough for the parts of an application, too.</summary>
+/// <summary>The rights that docs/reference/client.md asks for are enough for the parts of an application, too.</summary>
 public sealed class RightsTests
 {
     [Theory]

@@ -5,7 +5,7 @@ namespace RedisLib.IntegrationTests.Modes;
 /// <summary>Servers that do not let a client run every command: managed services, and those of cautious administrators.</summary>
 public sealed class WithheldCommandsTests
 {
-    /// <summary>The commands that docs/client.md says are sent beside one's own.</summary>
+    /// <summary>The commands that docs/reference/client.md says are sent beside one's own.</summary>
     private const string Documented = "-@all +get +set +hello +ping +role +info";
 
     [Theory]

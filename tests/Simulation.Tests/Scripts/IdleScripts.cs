@@ -1,4 +1,4 @@
-using RaftNode.Persistence.ConsensusLog;
+using RaftNode.Raft.Wal;
 using Simulation.Nemeses;
 
 namespace Simulation.Tests.Scripts;

@@ -1,5 +1,5 @@
-using RaftNode.Consensus;
-using RaftNode.Raft;
+using RaftNode.Raft.Core;
+using RaftNode.Raft.Host;
 using Simulation.Nemeses;
 
 namespace Simulation.Tests.Scripts;

@@ -1,4 +1,4 @@
-using RaftNode.Consensus.Entries;
+using RaftNode.Raft.Host.Entries;
 using Simulation.Nodes;
 
 namespace Simulation.Tests.Scripts;

@@ -1,5 +1,5 @@
-using RaftNode.Consensus.Retries;
-using RaftNode.Transport.Handshakes;
+using RaftNode.Raft.Host.Retries;
+using RaftNode.Raft.Transport.Handshakes;
 
 namespace Simulation.Tests.Scripts;
 

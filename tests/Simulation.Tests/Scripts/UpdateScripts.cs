@@ -1,4 +1,4 @@
-using RaftNode.Transport.Handshakes;
+using RaftNode.Raft.Transport.Handshakes;
 
 namespace Simulation.Tests.Scripts;
 

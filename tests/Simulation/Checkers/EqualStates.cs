@@ -1,4 +1,4 @@
-using RaftNode.Raft.Log;
+using RaftNode.Raft.Core.Log;
 using RaftNode.Server.Data;
 using RaftNode.Server.Features;
 using RaftNode.Store.Tables;

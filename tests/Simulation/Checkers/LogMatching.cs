@@ -1,5 +1,5 @@
-using RaftNode.Raft;
-using RaftNode.Raft.Log;
+using RaftNode.Raft.Core;
+using RaftNode.Raft.Core.Log;
 
 namespace Simulation.Checkers;
 

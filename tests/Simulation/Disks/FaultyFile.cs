@@ -1,4 +1,4 @@
-using RaftNode.Persistence.ConsensusLog.Disks;
+using RaftNode.Raft.Wal.Disks;
 
 namespace Simulation.Disks;
 

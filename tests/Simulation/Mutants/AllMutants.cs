@@ -1,11 +1,11 @@
-using RaftNode.Consensus;
-using RaftNode.Persistence.ConsensusLog;
-using RaftNode.Persistence.ConsensusLog.Disks;
-using RaftNode.Raft;
-using RaftNode.Raft.Log;
-using RaftNode.Raft.Membership;
-using RaftNode.Raft.Messages;
-using RaftNode.Transport;
+using RaftNode.Raft.Core;
+using RaftNode.Raft.Core.Log;
+using RaftNode.Raft.Core.Membership;
+using RaftNode.Raft.Core.Messages;
+using RaftNode.Raft.Host;
+using RaftNode.Raft.Transport;
+using RaftNode.Raft.Wal;
+using RaftNode.Raft.Wal.Disks;
 using Simulation.World;
 
 namespace Simulation.Mutants;

@@ -1,4 +1,4 @@
-using RaftNode.Raft;
+using RaftNode.Raft.Core;
 
 namespace Simulation.Mutants;
 

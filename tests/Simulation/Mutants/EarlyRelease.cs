@@ -1,12 +1,12 @@
 using System.Text;
-using RaftNode.Consensus;
-using RaftNode.Raft;
-using RaftNode.Raft.Messages;
-using RaftNode.Raft.Roles;
+using RaftNode.Raft.Core;
+using RaftNode.Raft.Core.Messages;
+using RaftNode.Raft.Core.Roles;
+using RaftNode.Raft.Host;
+using RaftNode.Raft.Transport;
 using RaftNode.Server.Features;
-using RaftNode.Server.Features.Group.Caches;
+using RaftNode.Server.Features.Raft.Caches;
 using RaftNode.Server.Sessions;
-using RaftNode.Transport;
 using RedisLib.Resp;
 using Simulation.World;
 

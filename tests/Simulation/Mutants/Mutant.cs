@@ -1,8 +1,8 @@
-using RaftNode.Consensus;
-using RaftNode.Persistence.ConsensusLog.Disks;
-using RaftNode.Raft;
+using RaftNode.Raft.Core;
+using RaftNode.Raft.Host;
+using RaftNode.Raft.Transport;
+using RaftNode.Raft.Wal.Disks;
 using RaftNode.Server.Features;
-using RaftNode.Transport;
 using Simulation.World;
 
 namespace Simulation.Mutants;

@@ -1,10 +1,10 @@
-using RaftNode.Consensus;
 using RaftNode.Network;
-using RaftNode.Persistence.ConsensusLog;
-using RaftNode.Persistence.ConsensusLog.Disks;
-using RaftNode.Raft.Membership;
-using RaftNode.Raft.Messages;
-using RaftNode.Transport;
+using RaftNode.Raft.Core.Membership;
+using RaftNode.Raft.Core.Messages;
+using RaftNode.Raft.Host;
+using RaftNode.Raft.Transport;
+using RaftNode.Raft.Wal;
+using RaftNode.Raft.Wal.Disks;
 
 namespace Simulation.Mutants;
 

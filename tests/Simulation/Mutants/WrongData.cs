@@ -1,8 +1,8 @@
 using RaftNode.Commands;
-using RaftNode.Consensus;
-using RaftNode.Consensus.Entries;
-using RaftNode.Consensus.Retries;
 using RaftNode.Persistence.Snapshots;
+using RaftNode.Raft.Host;
+using RaftNode.Raft.Host.Entries;
+using RaftNode.Raft.Host.Retries;
 
 namespace Simulation.Mutants;
 

@@ -1,6 +1,6 @@
 using RaftNode.Server.Features;
-using RaftNode.Server.Features.Group;
-using RaftNode.Server.Features.Group.Caches;
+using RaftNode.Server.Features.Raft;
+using RaftNode.Server.Features.Raft.Caches;
 using RaftNode.Server.Sessions;
 using RaftNode.Server.Tracking;
 

@@ -1,5 +1,5 @@
-using RaftNode.Raft;
-using RaftNode.Raft.Messages;
+using RaftNode.Raft.Core;
+using RaftNode.Raft.Core.Messages;
 using Simulation.Nodes;
 
 namespace Simulation.Nemeses;

@@ -1,6 +1,6 @@
-using RaftNode.Consensus.Joining;
-using RaftNode.Raft;
-using RaftNode.Raft.Membership;
+using RaftNode.Raft.Core;
+using RaftNode.Raft.Core.Membership;
+using RaftNode.Raft.Host.Joining;
 using RedisLib.Resp;
 using Simulation.Clients;
 using Simulation.Nodes;

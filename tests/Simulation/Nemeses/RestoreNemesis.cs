@@ -1,5 +1,5 @@
-using RaftNode.Raft;
-using RaftNode.Raft.Membership;
+using RaftNode.Raft.Core;
+using RaftNode.Raft.Core.Membership;
 using Simulation.Disks;
 using Simulation.Nodes;
 

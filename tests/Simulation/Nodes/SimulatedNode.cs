@@ -1,10 +1,10 @@
-using RaftNode.Consensus;
-using RaftNode.Consensus.Joining;
-using RaftNode.Persistence.ConsensusLog;
 using RaftNode.Persistence.Rdb;
-using RaftNode.Raft;
-using RaftNode.Raft.Log;
-using RaftNode.Raft.Messages;
+using RaftNode.Raft.Core;
+using RaftNode.Raft.Core.Log;
+using RaftNode.Raft.Core.Messages;
+using RaftNode.Raft.Host;
+using RaftNode.Raft.Host.Joining;
+using RaftNode.Raft.Wal;
 using RaftNode.Server;
 using RaftNode.Server.Configuration;
 using Simulation.Checkers;

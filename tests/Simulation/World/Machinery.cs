@@ -1,6 +1,6 @@
 using System.Net;
-using RaftNode.Raft.Log;
-using RaftNode.Raft.Messages;
+using RaftNode.Raft.Core.Log;
+using RaftNode.Raft.Core.Messages;
 using Simulation.Mutants;
 
 namespace Simulation.World;

@@ -1,6 +1,6 @@
-using RaftNode.Consensus;
-using RaftNode.Persistence.ConsensusLog;
-using RaftNode.Persistence.ConsensusLog.Disks;
+using RaftNode.Raft.Host;
+using RaftNode.Raft.Wal;
+using RaftNode.Raft.Wal.Disks;
 
 namespace Simulation.World;
 

@@ -1,12 +1,12 @@
 using Microsoft.Extensions.Logging;
-using RaftNode.Consensus;
 using RaftNode.Network;
-using RaftNode.Persistence.ConsensusLog;
-using RaftNode.Persistence.ConsensusLog.Disks;
 using RaftNode.Persistence.Snapshots;
-using RaftNode.Raft;
+using RaftNode.Raft.Core;
+using RaftNode.Raft.Host;
+using RaftNode.Raft.Transport;
+using RaftNode.Raft.Wal;
+using RaftNode.Raft.Wal.Disks;
 using RaftNode.Server.Core;
-using RaftNode.Transport;
 using Simulation.Disks;
 
 namespace Simulation.World;

@@ -1,4 +1,4 @@
-using RaftNode.Raft.Messages;
+using RaftNode.Raft.Core.Messages;
 
 namespace Simulation.World;
 

@@ -1,7 +1,7 @@
 using RaftNode.Network;
-using RaftNode.Raft.Membership;
-using RaftNode.Raft.Messages;
-using RaftNode.Transport;
+using RaftNode.Raft.Core.Membership;
+using RaftNode.Raft.Core.Messages;
+using RaftNode.Raft.Transport;
 
 namespace Simulation.World;
 

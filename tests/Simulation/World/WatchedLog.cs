@@ -1,8 +1,8 @@
-using RaftNode.Consensus;
-using RaftNode.Persistence.ConsensusLog;
-using RaftNode.Persistence.ConsensusLog.Disks;
-using RaftNode.Raft;
-using RaftNode.Raft.Log;
+using RaftNode.Raft.Core;
+using RaftNode.Raft.Core.Log;
+using RaftNode.Raft.Host;
+using RaftNode.Raft.Wal;
+using RaftNode.Raft.Wal.Disks;
 
 namespace Simulation.World;
 

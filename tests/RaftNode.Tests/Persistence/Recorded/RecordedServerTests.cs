@@ -5,9 +5,9 @@ using RaftNode.Persistence.Aof;
 using RaftNode.Persistence.Rdb;
 using RaftNode.Server;
 using RaftNode.Server.Configuration;
+using RaftNode.Tests.Raft.Transport;
 using RaftNode.Tests.Server;
 using RaftNode.Tests.Server.Features.Persistence.AppendOnly;
-using RaftNode.Tests.Transport;
 using TestServers;
 
 namespace RaftNode.Tests.Persistence.Recorded;

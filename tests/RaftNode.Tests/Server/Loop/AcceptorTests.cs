@@ -2,14 +2,14 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using RaftNode.Network;
+using RaftNode.Server.Acl;
 using RaftNode.Server.Configuration;
 using RaftNode.Server.Loop;
-using RaftNode.Server.Metrics;
 using RaftNode.Server.Sessions;
-using RaftNode.Server.Users;
 using RaftNode.Store.Keys;
+using RaftNode.Telemetry.Metrics;
+using RaftNode.Tests.Raft.Transport;
 using RaftNode.Tests.Store;
-using RaftNode.Tests.Transport;
 using TestServers;
 
 namespace RaftNode.Tests.Server.Loop;

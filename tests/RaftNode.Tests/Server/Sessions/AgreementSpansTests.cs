@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using RaftNode.Observability;
 using RaftNode.Server.Sessions;
+using RaftNode.Telemetry.Logging;
+using RaftNode.Telemetry.Tracing;
 
 namespace RaftNode.Tests.Server.Sessions;
 

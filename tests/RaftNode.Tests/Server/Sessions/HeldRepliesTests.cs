@@ -2,8 +2,8 @@ using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using RaftNode.Commands;
 using RaftNode.Server.Configuration;
-using RaftNode.Server.Metrics;
 using RaftNode.Server.Sessions;
+using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Tests.Server.Sessions;
 

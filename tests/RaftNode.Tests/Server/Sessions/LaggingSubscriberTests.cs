@@ -1,6 +1,6 @@
 using System.Text;
 using RaftNode.Tests.Commands;
-using RaftNode.Tests.Server.Features.Users;
+using RaftNode.Tests.Server.Features.Acl;
 
 namespace RaftNode.Tests.Server.Sessions;
 

@@ -32,7 +32,7 @@ internal static class Work
         var run = Guid.NewGuid().ToString("N");
         await using var redis = await place.ConnectAsync();
 
-        // The settings of docs/recipes.md, shortened. With the defaults a lost message delays a job by 3 minutes, a lost reply by 30.
+        // The settings of docs/guides/recipes.md, shortened. With the defaults a lost message delays a job by 3 minutes, a lost reply by 30.
         var options = new RedisStorageOptions { FetchTimeout = TimeSpan.FromSeconds(1), InvisibilityTimeout = TimeSpan.FromSeconds(10) };
         var storage = new RedisStorage(redis, options);
         var client = new BackgroundJobClient(storage);

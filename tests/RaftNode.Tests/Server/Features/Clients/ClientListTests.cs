@@ -1,4 +1,4 @@
-using RaftNode.Tests.Server.Features.Users;
+using RaftNode.Tests.Server.Features.Acl;
 using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Clients;

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using RaftNode.Tests.Commands;
-using RaftNode.Tests.Server.Features.Users;
+using RaftNode.Tests.Server.Features.Acl;
 using TestServers;
 
 namespace RaftNode.Tests.Server.Features.KeyTransfer;

@@ -1,6 +1,6 @@
 using RaftNode.Server.Configuration;
 using RaftNode.Server.Features.Latency;
-using RaftNode.Server.Metering;
+using RaftNode.Server.Instrumentation;
 
 namespace RaftNode.Tests.Server.Features.Latency;
 

@@ -94,7 +94,7 @@ public sealed class TlsGroupTests : IAsyncLifetime
         Assert.Contains("need tls-port", await AskClearAsync(0, "CONFIG SET tls-cluster yes"));
     }
 
-    /// <summary>The two procedures of docs/tls.md.</summary>
+    /// <summary>The two procedures of docs/reference/tls.md.</summary>
     [Fact]
     [Trait("Duration", "Long")]
     public async Task A_group_changes_to_tls_and_to_a_new_authority_without_a_failed_write()

@@ -4,7 +4,7 @@ namespace RedisLib.IntegrationTests.Caching.Hybrid.Contract;
 
 /// <summary>
 /// The base of the tests that run against both Microsoft's HybridCache and ours. HybridCache9.Tests and HybridCache11.Tests compile this
-/// folder with their versions of Microsoft's packages. A test that reads <see cref="IsOurs"/> shows a difference listed in docs/aspnet.md.
+/// folder with their versions of Microsoft's packages. A test that reads <see cref="IsOurs"/> shows a difference listed in docs/reference/aspnet.md.
 /// </summary>
 public abstract class ContractSuite(Implementation implementation) : IAsyncLifetime
 {

@@ -1,5 +1,5 @@
 using RaftNode.Persistence.Aof;
-using RaftNode.Tests.Transport;
+using RaftNode.Tests.Raft.Transport;
 
 namespace RaftNode.Tests.Server.Features.Persistence.AppendOnly;
 

@@ -1,7 +1,7 @@
 using RaftNode.Tests.Commands;
 using RaftNode.Tests.Server.Exchange;
+using RaftNode.Tests.Server.Features.Acl;
 using RaftNode.Tests.Server.Features.Replication.Master;
-using RaftNode.Tests.Server.Features.Users;
 using TestServers;
 using ScriptedMaster = RaftNode.Tests.Server.Features.Replication.Replica.ScriptedMaster;
 

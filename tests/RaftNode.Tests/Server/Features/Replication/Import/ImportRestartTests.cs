@@ -1,6 +1,6 @@
 using RaftNode.Tests.Backups;
 using RaftNode.Tests.Commands;
-using RaftNode.Tests.Server.Features.Users;
+using RaftNode.Tests.Server.Features.Acl;
 using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Replication.Import;

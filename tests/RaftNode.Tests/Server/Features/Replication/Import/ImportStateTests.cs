@@ -1,4 +1,4 @@
-using RaftNode.Raft.Membership;
+using RaftNode.Raft.Core.Membership;
 using RaftNode.Server.Features.Replication.Import;
 using RaftNode.Server.Features.Replication.Shared;
 

@@ -1,6 +1,6 @@
 using RaftNode.Server.Configuration;
 using RaftNode.Server.Features.Replication.Import;
-using RaftNode.Tests.Server.Features.Users;
+using RaftNode.Tests.Server.Features.Acl;
 using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Replication.Import;

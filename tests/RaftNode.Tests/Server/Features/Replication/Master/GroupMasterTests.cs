@@ -1,5 +1,5 @@
 using RaftNode.Tests.Commands;
-using RaftNode.Tests.Server.Features.Users;
+using RaftNode.Tests.Server.Features.Acl;
 using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Replication.Master;

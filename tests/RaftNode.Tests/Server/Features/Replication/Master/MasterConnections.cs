@@ -1,6 +1,6 @@
 using System.Globalization;
 using RaftNode.Tests.Commands;
-using RaftNode.Tests.Server.Features.Users;
+using RaftNode.Tests.Server.Features.Acl;
 using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Replication.Master;

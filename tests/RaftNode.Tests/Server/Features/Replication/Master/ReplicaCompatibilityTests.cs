@@ -1,7 +1,7 @@
 using System.Text;
 using RaftNode.Tests.Commands;
-using RaftNode.Tests.Server.Features.Users;
-using RaftNode.Tests.Transport;
+using RaftNode.Tests.Raft.Transport;
+using RaftNode.Tests.Server.Features.Acl;
 using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Replication.Master;

@@ -1,8 +1,0 @@
-using Microsoft.Extensions.Logging;
-using RaftNode.Consensus;
-
-namespace RaftNode.Backups.Copying;
-
-/// <summary>The services that the parts of a <see cref="BackupTerm"/> share.</summary>
-internal sealed record CopyContext(
-    BackupSettings Settings, Archive Archive, string Group, GroupNode Node, LeaderTerm Lead, ILogger Logger, Action Failed);

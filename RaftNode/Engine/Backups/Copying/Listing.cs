@@ -1,0 +1,59 @@
+using RaftNode.Backups.Layout;
+using RaftNode.Raft.Core.Log;
+
+namespace RaftNode.Backups.Copying;
+
+/// <summary>The result of listing a group's backup and reading its last entry.</summary>
+/// <param name="Catalog">The objects in the store.</param>
+/// <param name="Changed">The objects that were written or modified since the previous listing.</param>
+/// <param name="Watermark">The modification time of the last log object. The next listing reports changes from that time on.</param>
+/// <param name="LastIndex">The highest index in the name of any log object, including damaged ones.</param>
+internal sealed record Listing(Catalog Catalog, List<BackupObject> Changed, DateTimeOffset? Watermark, long LastIndex)
+{
+    /// <summary>The last entry of the last intact log object, or null. Its payload is in the buffer that it was read into.</summary>
+    public LogEntry? LastEntry { get; private set; }
+
+    /// <summary>The damaged objects that were found at the end of the log, each with its error.</summary>
+    public Dictionary<BackupObject, string> Damage { get; } = [];
+
+    public static async Task<Listing> ReadAsync(
+        CopyContext context, DateTimeOffset? since, BackupObject[] knownDamage, long logStart, ObjectBuffer buffer)
+    {
+        List<BackupObject> objects = [], changed = [];
+        (long Index, DateTimeOffset? Modified) last = default;
+        await context.Archive.ListAsync(context.Group, found =>
+        {
+            if (BackupObject.Parse(found.Name) is { } parsed)
+            {
+                objects.Add(parsed);
+                last = parsed is LogRange range && range.Last > last.Index ? (range.Last, found.Modified) : last;
+                if (found.Modified >= since)
+                {
+                    changed.Add(parsed);
+                }
+            }
+        });
+        var listing = new Listing(new Catalog(objects), changed, last.Modified, last.Index);
+        listing.Catalog.Exclude(knownDamage);
+        await listing.ReadLastEntryAsync(context, logStart, buffer);
+        return listing;
+    }
+
+    private async Task ReadLastEntryAsync(CopyContext context, long logStart, ObjectBuffer buffer)
+    {
+        // Entries before the start of the leader's log can't be compared with it, so the search stops there.
+        foreach (var range in Catalog.Logs.Where(range => range.Last >= Math.Min(logStart, Catalog.LastIndex))
+            .OrderByDescending(range => range.Last))
+        {
+            try
+            {
+                LastEntry = (await context.Archive.ReadAsync(context.Group, range, buffer))[^1];
+                return;
+            }
+            catch (BackupException problem) when (problem.IsDamage)
+            {
+                Damage[range] = problem.Message;
+            }
+        }
+    }
+}

@@ -1,0 +1,232 @@
+using RaftNode.Backups.Layout;
+using RaftNode.Raft.Core;
+using RaftNode.Raft.Core.Log;
+using RaftNode.Raft.Host.Entries;
+using RaftNode.Telemetry.Logging;
+
+namespace RaftNode.Backups.Copying;
+
+/// <summary>
+/// Copies committed entries in passes, from where the store's own list ends. Each pass ends with an empty entry, whose time proves that
+/// the backup lacks no earlier write, even in a quiet group.
+/// </summary>
+internal sealed class LogCopier(CopyContext context, Integrity integrity)
+{
+    /// <summary>The store is listed again after this many milliseconds, so that objects which have vanished are noticed.</summary>
+    private const long ListInterval = TimeSpan.MillisecondsPerHour;
+
+    private readonly RaftMember _core = context.Node.Core;
+    private readonly ObjectBuffer _buffer = new();
+
+    /// <summary>The first entries of the holes that this term has tried to fill. If a hole returns, a new snapshot repairs it.</summary>
+    private readonly HashSet<long> _filled = [];
+    private (long First, long Last)? _checkedHole;
+    private long _listsAt;
+    private long _passesAt;
+    private long _passEnd;
+    private long _bytesAtPass;
+    private bool _isListing;
+
+    public Job Job { get; } = new(context.Failed);
+
+    /// <summary>The content of the store; null until it is listed.</summary>
+    public Catalog? Catalog { get; private set; }
+
+    /// <summary>Whether the catalog was listed after the last <see cref="Refresh"/>.</summary>
+    public bool IsFresh => _listsAt > 0 && !_isListing;
+
+    /// <summary>Whether a pass waits for the store or for its last entry's commit.</summary>
+    public bool IsBusy => Job.IsRunning || _checkedHole is not null || _passEnd > _core.Commit;
+
+    /// <summary>The time at which the catalog's listing began.</summary>
+    public long ListedAt { get; private set; }
+
+    /// <summary>A range of entries that the backup lacks and this node's log still has, or null.</summary>
+    public (long First, long Last)? FillableHole => Catalog is null ? null : _checkedHole ?? integrity.HolesOf(Catalog)
+        .Where(hole => hole.First > _core.LogStart.Index && hole.Last <= _core.Commit && !_filled.Contains(hole.First))
+        .Select(hole => ((long, long)?)hole)
+        .FirstOrDefault();
+
+    public void Refresh() => _listsAt = 0;
+
+    /// <summary>Has the next pass begin at once.</summary>
+    public void Hasten() => _passesAt = 0;
+
+    public void Step(long now)
+    {
+        if (!Job.TryFinish(now))
+        {
+            return;
+        }
+
+        if (Catalog is not { } catalog || _isListing || now >= _listsAt)
+        {
+            (_isListing, _listsAt) = (true, now + ListInterval);
+            BeginListing(now);
+        }
+        else if (_checkedHole is var (from, to))
+        {
+            _checkedHole = null;
+            if (from > _core.LogStart.Index)
+            {
+                Write(from, to, now);
+            }
+        }
+        else if (FillableHole is var (first, last))
+        {
+            _filled.RemoveWhere(index => index <= _core.LogStart.Index);
+            _filled.Add(first);
+            FillHole(catalog, first, last, now);
+        }
+        else if (catalog.LastIndex >= _passEnd)
+        {
+            BeginPassIfDue(catalog, now);
+        }
+        else if (_core.Commit >= _passEnd)
+        {
+            Copy(catalog, now);
+        }
+    }
+
+    /// <summary>Blocks while it copies all committed entries, and returns whether they can be restored. It needs no majority.</summary>
+    public bool TryCopyRest(long now, Func<TimeSpan> timeLeft)
+    {
+        Job.RetryAtOnce();
+        while (Job.Wait(timeLeft()) && Job.TryFinish(now))
+        {
+            if (Catalog is not { } catalog || _isListing)
+            {
+                BeginListing(now);
+            }
+            else if (catalog.LastIndex >= _core.Commit)
+            {
+                return catalog.Base is not null;
+            }
+            else if (catalog.LastIndex < Math.Max(1, _core.LogStart.Index))
+            {
+                // Entries after a gap are useless without a snapshot, which takes too long.
+                return false;
+            }
+            else
+            {
+                Copy(catalog, now);
+            }
+        }
+
+        return false;
+    }
+
+    private void BeginListing(long now)
+    {
+        var (previous, damaged, logStart) = (integrity.Watermark, Catalog?.Damaged.ToArray() ?? [], _core.LogStart.Index);
+        Job.Begin(async () =>
+        {
+            var listing = await Listing.ReadAsync(context, previous, damaged, logStart, _buffer);
+            return () => Accept(listing, now);
+        });
+    }
+
+    private void Accept(Listing listing, long now)
+    {
+        if (listing.LastIndex > _core.Last.Index || (listing.LastEntry is { } last && !FitsLog(last)))
+        {
+            Job.Fail(
+                $"The backup of group {context.Group} has entries that this leader lacks. If the group was restored from disk copies, "
+                + "or an earlier group had the same id, set raft.backup to another location",
+                now);
+            return;
+        }
+
+        integrity.Accept(listing, Catalog);
+        (Catalog, ListedAt, _isListing) = (listing.Catalog, now, false);
+    }
+
+    /// <summary>RAFT.CLUSTER takes any id, and folders can be put back from copies. Two histories must not mix in one backup.</summary>
+    private bool FitsLog(LogEntry entry) => entry.Index < _core.LogStart.Index
+        || (_core.Has(entry.Position)
+            && (entry.Index == _core.LogStart.Index || _core.Read(entry.Index, maxBytes: 1) is not [var own, ..] || own == entry));
+
+    /// <summary>Fills a hole only if the entry before it is the leader's. After a rollback, it belongs to an abandoned history.</summary>
+    private void FillHole(Catalog catalog, long first, long last, long now)
+    {
+        if (catalog.Logs.FirstOrDefault(range => range.Last == first - 1) is not { } before)
+        {
+            Write(first, last, now);
+            return;
+        }
+
+        Job.Begin(async () =>
+        {
+            try
+            {
+                var previous = (await context.Archive.ReadAsync(context.Group, before, _buffer))[^1];
+                return () => _checkedHole = FitsLog(previous) ? (first, last) : null;
+            }
+            catch (BackupException problem) when (problem.IsDamage)
+            {
+                // Verification finds this object too. The hole then starts earlier, and is tried again.
+                return static () => { };
+            }
+        });
+    }
+
+    private void BeginPassIfDue(Catalog catalog, long now)
+    {
+        // A restart forgets the entries before the latest snapshot, so those do not wait for the interval.
+        var execution = context.Node.Execution;
+        var isDue = now >= _passesAt || _core.Snapshot.Position.Index > catalog.LastIndex
+            || Math.Abs(execution.BytesSinceSnapshot - _bytesAtPass) >= BackupObject.FullBytes;
+        if (isDue && context.Lead.MayWrite && execution.IsComplete)
+        {
+            context.Lead.Propose(EntryWriter.Empty(now));
+            (_passEnd, _passesAt, _bytesAtPass) = (_core.Last.Index, now + context.Settings.Interval, execution.BytesSinceSnapshot);
+        }
+    }
+
+    private void Copy(Catalog catalog, long now)
+    {
+        var (copied, before) = (catalog.LastIndex, catalog.LastRun);
+        var first = 1 + (copied > 0 && copied >= _core.LogStart.Index ? copied : _core.Snapshot.Position.Index);
+        if (first > _core.Commit)
+        {
+            (_passEnd, _passesAt) = (0, 0);
+            return;
+        }
+
+        Write(first, _core.Commit, now, () =>
+        {
+            if (before is not null && first > copied + 1)
+            {
+                context.Logger.BackupHasGap(copied + 1, first - 1, Moment.Text(before.Time));
+            }
+        });
+    }
+
+    /// <summary>Writes one object with as many entries of a committed range as fit.</summary>
+    private void Write(long first, long last, long now, Action? written = null)
+    {
+        if (_core.Read(first, BackupObject.FullBytes) is not { } read)
+        {
+            Job.Fail($"Entry {first} cannot be read from this member's disk. Hand over with RAFT.TRANSFER_LEADER", now);
+            return;
+        }
+
+        var entries = Array.FindAll(read, entry => entry.Index <= last);
+        Job.Begin(async () =>
+        {
+            var range = new LogRange(first, entries[^1].Index, entries.Max(EntryReader.TimeOf));
+            var content = ObjectCodec.Encode(entries, _buffer.Reset());
+
+            // A slow upload must not keep entries alive that the log has dropped from memory.
+            entries = [];
+            await context.Archive.WriteAsync(range.NameIn(context.Group), content);
+            return () =>
+            {
+                written?.Invoke();
+                Catalog!.Add(range);
+                integrity.Unverified.Add(range);
+                Job.Problem = null;
+            };
+        });
+    }
+}

@@ -1,0 +1,100 @@
+using RaftNode.Backups.Layout;
+using RaftNode.Persistence.Files;
+using RaftNode.Raft.Core.Log;
+using RaftNode.Raft.Host;
+using RaftNode.Raft.Host.Entries;
+
+namespace RaftNode.Backups.Restoring;
+
+/// <summary>Brings data to a moment of a backup, as a follower would. It blocks, since the data belongs to one thread.</summary>
+internal sealed class BackupReplay(Archive archive, string group, Catalog catalog, IGroupData data, TextWriter output)
+{
+    private readonly ObjectBuffer _buffer = new();
+
+    /// <summary>Loads the first intact one of some snapshots through a temporary file, and returns its index.</summary>
+    public long Load(IReadOnlyList<BackupSnapshot> snapshots, string temporaryPath)
+    {
+        for (var i = 0; ; i++)
+        {
+            try
+            {
+                Load(snapshots[i], temporaryPath);
+                return snapshots[i].Index;
+            }
+            catch (BackupException problem) when (i + 1 < snapshots.Count)
+            {
+                output.WriteLine($"{problem.Message}. An earlier snapshot leads to the same data, and is used instead.");
+            }
+            catch (BackupException problem) when (problem.IsDamage)
+            {
+                catalog.Exclude(catalog.Objects.OfType<SnapshotPiece>().Where(piece => snapshots.Contains(piece.Snapshot)).ToList());
+                throw new BackupException($"{problem.Message}. As for the rest of the backup, {catalog}");
+            }
+        }
+    }
+
+    /// <summary>Executes the entries after an index, and stops before the first that is later than the moment.</summary>
+    public void Execute(long index, long? until)
+    {
+        foreach (var entry in EntriesAfter(index).TakeWhile(entry => until is null || EntryReader.TimeOf(entry) <= until))
+        {
+            if (entry.Kind != EntryKind.Members)
+            {
+                // A new term drops the chunks of the former leader.
+                data.Execute(entry.Kind == EntryKind.Data ? entry.Payload : EntryChunk.End(data.Time), isNews: false);
+            }
+        }
+    }
+
+    /// <summary>Returns each entry once. A damaged object is skipped only if other objects contain its entries.</summary>
+    private IEnumerable<LogEntry> EntriesAfter(long index)
+    {
+        var damaged = new List<(LogRange Range, string Problem)>();
+        foreach (var range in catalog.Logs)
+        {
+            if (range.Continues(index) && range.Last > index && TryRead(range, damaged) is { } entries)
+            {
+                foreach (var entry in entries.Skip((int)(index + 1 - range.First)))
+                {
+                    yield return entry;
+                }
+
+                index = range.Last;
+            }
+        }
+
+        if (damaged.Find(one => one.Range.Last > index).Problem is { } problem)
+        {
+            catalog.Exclude(damaged.Select(one => one.Range));
+            throw new BackupException($"{problem}. As for the rest of the backup, {catalog}");
+        }
+    }
+
+    private List<LogEntry>? TryRead(LogRange range, List<(LogRange, string)> damaged)
+    {
+        try
+        {
+            return archive.ReadAsync(group, range, _buffer).GetAwaiter().GetResult();
+        }
+        catch (BackupException problem)
+        {
+            damaged.Add((range, problem.Message));
+            return null;
+        }
+    }
+
+    private void Load(BackupSnapshot snapshot, string temporaryPath)
+    {
+        using var file = DataFiles.CreateTemporary(temporaryPath, bufferBytes: 0);
+        for (var number = 1; number <= snapshot.Pieces; number++)
+        {
+            file.Write(archive.ReadAsync(new SnapshotPiece(snapshot, number).NameIn(group), _buffer).GetAwaiter().GetResult().Span);
+        }
+
+        file.Position = 0;
+        using var load = data.BeginLoad(file);
+        while (load.Step())
+        {
+        }
+    }
+}

@@ -1,0 +1,32 @@
+using Microsoft.Extensions.Logging;
+using RaftNode.Network;
+using RaftNode.Persistence.Snapshots;
+using RaftNode.Raft.Host;
+using RaftNode.Server.Core;
+
+namespace RaftNode.Embedding;
+
+/// <summary>This machine, for a server in the process of another program.</summary>
+internal sealed class SharedMachine(TimeProvider? testClock, CancellationToken killed) : IMachine
+{
+    private GroupEnvironment? _environment;
+
+    public TimeProvider Time => TimeProvider.System;
+
+    public INetwork Network { get; } = INetwork.OfThisSystem;
+
+    public TimeProvider? TestClock => testClock;
+
+    public bool OwnsProcess => false;
+
+    public CancellationToken Killed => killed;
+
+    public StartThread? SnapshotThread => null;
+
+    /// <summary>Whether the thread pool has finished its work on the files of a member.</summary>
+    public bool IsIdle => _environment?.IsIdle != false;
+
+    public Random CreateRandom() => new();
+
+    public IGroupEnvironment EnvironmentOf(IPoller poller, ILogger log) => _environment = new GroupEnvironment(Network, poller, Time, log);
+}

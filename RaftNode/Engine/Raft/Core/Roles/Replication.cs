@@ -1,0 +1,316 @@
+using RaftNode.Raft.Core.Log;
+using RaftNode.Raft.Core.Membership;
+using RaftNode.Raft.Core.Messages;
+
+namespace RaftNode.Raft.Core.Roles;
+
+/// <summary>Sends the leader's log to the other members, to each as fast as it takes it.</summary>
+internal sealed class Replication(MemberState state)
+{
+    private LogEntry[] _batch = [];
+    private long _batchBytes;
+
+    /// <summary>The other members.</summary>
+    public List<Progress> Others { get; } = [];
+
+    public Progress? Find(ulong id)
+    {
+        foreach (var progress in Others)
+        {
+            if (progress.Id == id)
+            {
+                return progress;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Other members count from now on.</summary>
+    public void TakeMembers(MemberSet members)
+    {
+        _batch = [];
+        Others.RemoveAll(progress => !members.Contains(progress.Id));
+        foreach (var member in members.Members)
+        {
+            if (member.Id == state.Id)
+            {
+                continue;
+            }
+
+            var progress = Find(member.Id);
+            if (progress is null)
+            {
+                progress = new Progress(member.Id, state.Log.Last.Index + 1, state.Now, state.Settings);
+                Others.Add(progress);
+            }
+
+            progress.IsVoter = member.Role == MemberRole.Voter;
+        }
+    }
+
+    /// <summary>The latest time at which entries are to be sent that are kept back for spare voters.</summary>
+    public TimeSpan Deadline { get; private set; } = TimeSpan.MaxValue;
+
+    /// <summary>Sends each member the entries that are due.</summary>
+    public void Send()
+    {
+        Deadline = TimeSpan.MaxValue;
+        state.Replicated = long.MaxValue;
+        foreach (var progress in Others)
+        {
+            // Ignore members that are too far behind to be served from the cache.
+            state.Replicated = progress.Next < state.Log.FirstCached ? state.Replicated : Math.Min(state.Replicated, progress.Next - 1);
+            if (progress is { IsFirst: false, IsWaitedFor: false, Mode: ProgressMode.Replicate } && progress.Next <= state.Log.Last.Index)
+            {
+                progress.KeptBackSince ??= state.Now;
+                if (DueAt(progress.KeptBackSince.Value) is var due && state.Now < due)
+                {
+                    Deadline = due < Deadline ? due : Deadline;
+                    continue;
+                }
+            }
+
+            Send(progress);
+            if (progress.Next > state.Log.Last.Index)
+            {
+                // A member that needs several messages to catch up gets them without delay.
+                progress.KeptBackSince = null;
+                progress.IsWaitedFor = false;
+            }
+        }
+    }
+
+    /// <summary>
+    /// Returns the time at which a spare voter gets its delayed entries. It is sooner if the first voters do not commit them.
+    /// </summary>
+    private TimeSpan DueAt(TimeSpan keptBackSince)
+    {
+        var committed = keptBackSince + state.Settings.CommittedDelay;
+        var stalledSince = state.CommittedAt > keptBackSince ? state.CommittedAt : keptBackSince;
+        return state.Commit < state.Log.Last.Index && stalledSince + state.Settings.SpareVoterDelay is var stalled && stalled < committed
+            ? stalled
+            : committed;
+    }
+
+    /// <summary>Probes a member that has not acknowledged for a while, in case a message was lost.</summary>
+    public void AskAgain(Progress progress)
+    {
+        if (progress is { Mode: ProgressMode.Replicate, HasAcknowledged: false, Inflight.IsEmpty: false })
+        {
+            // The sent entries may have been compacted since. The member can still be asked whether it has them.
+            Append(progress, Math.Max(progress.Next - 1, state.Log.Start.Index), []);
+        }
+        else if (progress.Mode == ProgressMode.Snapshot)
+        {
+            SendPart(progress);
+        }
+
+        progress.HasAcknowledged = false;
+    }
+
+    /// <summary>Notes that a member is there, so that a probe that it did not answer was lost.</summary>
+    public void IsThere(Progress progress)
+    {
+        if (state.Now - progress.ProbedAt >= state.Settings.HeartbeatInterval)
+        {
+            progress.ProbedAt = null;
+        }
+    }
+
+    /// <summary>Learns from the answer of a member.</summary>
+    public void Receive(Progress progress, AppendReply reply)
+    {
+        if (reply.IsAccepted)
+        {
+            if (progress.Snapshot is not null && reply.Index >= state.Log.Start.Index)
+            {
+                // The member has caught up without the snapshot.
+                progress.Probe();
+            }
+
+            Acknowledge(progress, reply.Index);
+        }
+        else if (reply.IsRepairing && state.Log.HighestCommon(reply.Hint).Index is var common && common < progress.Match)
+        {
+            progress.StartOver(common + 1);
+        }
+        else if (progress.Mode == ProgressMode.Probe && reply.Index == progress.Match && progress.Next == progress.Match + 1)
+        {
+            // The member has lost acknowledged entries without noticing. If the reply is merely late, a few entries are sent twice.
+            progress.StartOver(state.Log.HighestCommon(reply.Hint).Index + 1);
+        }
+        else if (reply.Index > progress.Match && IsNews(progress, reply.Index))
+        {
+            progress.Probe(Math.Min(reply.Index, state.Log.HighestCommon(reply.Hint).Index + 1));
+        }
+    }
+
+    /// <summary>Handles a member's reply about the progress of a snapshot.</summary>
+    public void Receive(Progress progress, SnapshotReply reply)
+    {
+        var isCurrent = progress.Snapshot?.Content.Position == reply.Position;
+        switch (reply.Progress)
+        {
+            case SnapshotProgress.Installed:
+                if (isCurrent)
+                {
+                    progress.Probe();
+                }
+
+                Acknowledge(progress, reply.Position.Index);
+                break;
+            case SnapshotProgress.Receiving when isCurrent:
+                progress.Snapshot!.Has(reply.Offset);
+                SendPart(progress);
+                break;
+            case SnapshotProgress.Failed when isCurrent:
+                // An immediate retry would probably fail too.
+                progress.ProbeLater(state.Now);
+                break;
+            default:
+                break;
+        }
+    }
+
+    /// <summary>Sends a part of a snapshot that was read from the disk, if it is still wanted.</summary>
+    public void Send(Progress progress, SnapshotPart part)
+    {
+        if (progress.Snapshot is { IsWanted: true } sending && sending.Content.Position == part.Position && sending.Offset == part.Offset)
+        {
+            sending.Sent(part.Total, state.Now);
+            Send(progress, sending, part.Offset, part.Total, part.Data);
+        }
+    }
+
+    private void Acknowledge(Progress progress, long index)
+    {
+        Invariant.Holds(index <= state.Log.Last.Index, "no member acknowledges more than it was sent");
+        progress.Acknowledged(index, state.Now);
+    }
+
+    /// <summary>Sends as much as fits.</summary>
+    private void Send(Progress progress)
+    {
+        while (CanSend(progress))
+        {
+            if (progress.Next <= state.Log.Start.Index)
+            {
+                SendSnapshot(progress);
+                return;
+            }
+
+            var entries = Batch(progress.Next);
+            if (entries is null)
+            {
+                SendSnapshot(progress);
+                return;
+            }
+
+            if (progress.Mode == ProgressMode.Probe)
+            {
+                // A probe is repeated with each heartbeat until it is answered, and a large entry takes longer than that to arrive.
+                Append(progress, progress.Next - 1, _batchBytes > state.Settings.AppendBytes ? [] : entries);
+                progress.ProbedAt = state.Now;
+            }
+            else if (entries.Length == 1 && _batchBytes > state.Settings.WindowBytes / 2 && !progress.Inflight.IsEmpty)
+            {
+                // Behind other messages a large entry would overflow the send queue, which then drops them.
+                progress.Inflight.Drain();
+            }
+            else
+            {
+                Append(progress, progress.Next - 1, entries);
+                progress.Sent(progress.Next + entries.Length - 1, _batchBytes, state.Now);
+            }
+        }
+    }
+
+    /// <summary>Whether a refusal answers the latest message. While probing, any other is a late reply to an earlier probe.</summary>
+    private static bool IsNews(Progress progress, long refused) => progress.Mode switch
+    {
+        ProgressMode.Replicate => true,
+        ProgressMode.Probe => refused == progress.Next - 1,
+        _ => false,
+    };
+
+    private bool CanSend(Progress progress) => progress.Mode switch
+    {
+        ProgressMode.Probe => progress.ProbedAt is null,
+        ProgressMode.Replicate => progress.Next <= state.Log.Last.Index && !progress.Inflight.IsFull,
+        _ => false,
+    };
+
+    private void Append(Progress progress, long previous, LogEntry[] entries) => state.Outbox.Send(
+        new AppendRequest(state.Id, progress.Id, state.Term, state.Log.PositionOf(previous), state.Commit, entries));
+
+    /// <summary>The entries from one on. Members that are equally far, which most are, share them.</summary>
+    private LogEntry[]? Batch(long first)
+    {
+        if (first > state.Log.Last.Index)
+        {
+            return [];
+        }
+
+        if (_batch.Length > 0 && _batch[0].Index == first && _batch[^1].Index == state.Log.Last.Index)
+        {
+            return _batch;
+        }
+
+        var entries = state.Log.Read(first, state.Settings.AppendBytes);
+        if (entries is null)
+        {
+            return null;
+        }
+
+        _batch = entries;
+        _batchBytes = 0;
+        foreach (var entry in entries)
+        {
+            _batchBytes += entry.Size;
+        }
+
+        return entries;
+    }
+
+    private void SendSnapshot(Progress progress)
+    {
+        if (state.Snapshot.Position.Index < progress.Next)
+        {
+            // The disk does not give entries that no snapshot has.
+            state.Outbox.Filling.IsSnapshotWanted = true;
+            progress.ProbeLater(state.Now);
+            return;
+        }
+
+        progress.Send(new SnapshotSending(state.Snapshot));
+        SendPart(progress);
+    }
+
+    private void SendPart(Progress progress)
+    {
+        var sending = progress.Snapshot!;
+        if (!sending.IsDue(state.Now, state.Settings.ElectionTimeoutMinimum))
+        {
+            return;
+        }
+
+        if (sending.IsComplete)
+        {
+            var total = sending.Offset;
+            sending.Sent(total, state.Now);
+            Send(progress, sending, total, total, default);
+            return;
+        }
+
+        sending.Want();
+        state.Outbox.Filling.SnapshotPartsWanted.Add(
+            new SnapshotPartWanted(progress.Id, sending.Content.Position, sending.Offset, state.Settings.SnapshotPartBytes));
+    }
+
+    private void Send(Progress to, SnapshotSending sending, long offset, long total, ReadOnlyMemory<byte> data)
+    {
+        var (position, members) = sending.Content;
+        state.Outbox.Send(new SnapshotRequest(state.Id, to.Id, state.Term, position, members, offset, total, data));
+    }
+}

@@ -1,0 +1,104 @@
+using RaftNode.Raft.Core.Log;
+using RaftNode.Raft.Core.Messages;
+
+namespace RaftNode.Raft.Core.Roles;
+
+/// <summary>Puts the parts of a snapshot together, whatever is lost, doubled or overtaken (B6).</summary>
+internal sealed class SnapshotReceiver(MemberState state, Following following)
+{
+    private SnapshotRequest? _first;
+    private long _received;
+
+    /// <summary>Takes a part if it is the next one, and replies with the number of bytes received.</summary>
+    public void Receive(SnapshotRequest request)
+    {
+        if (!following.Hear(request))
+        {
+            Reply(request, SnapshotProgress.Receiving, 0);
+            return;
+        }
+
+        if (request.Position.Index <= state.Commit)
+        {
+            state.Outbox.SendWhenPersisted(ReplyTo(request, SnapshotProgress.Installed, request.Total));
+            return;
+        }
+
+        if (!IsSame(request))
+        {
+            if (state.IsLoading)
+            {
+                // The leader retries, and gets its reply once the load has ended.
+                return;
+            }
+
+            if (request.Offset != 0)
+            {
+                Reply(request, SnapshotProgress.Receiving, 0);
+                return;
+            }
+
+            // Pending parts of another snapshot are dropped: a failure to store one would be blamed on this snapshot.
+            state.Outbox.Filling.SnapshotPartsReceived.Clear();
+            _first = request;
+            _received = 0;
+        }
+
+        if (request.Offset == _received && !state.IsLoading && (request.Data.Length > 0 || request.Total == 0))
+        {
+            Take(request);
+        }
+
+        Reply(request, SnapshotProgress.Receiving, _received);
+    }
+
+    /// <summary>The snapshot is on disk and loaded.</summary>
+    public void Installed(LogPosition position)
+    {
+        Invariant.Holds(state.IsLoading, "only a snapshot that is complete is loaded");
+        var first = TakeHandedOut(position);
+        state.Install(new SnapshotContent(position, first.Members));
+        state.Outbox.SendWhenPersisted(ReplyTo(first, SnapshotProgress.Installed, first.Total));
+    }
+
+    /// <summary>The snapshot cannot be used, or a part of it cannot be kept: the disk may be full.</summary>
+    public void Failed(LogPosition position)
+    {
+        var first = TakeHandedOut(position);
+        Reply(first, SnapshotProgress.Failed, 0);
+    }
+
+    private SnapshotRequest TakeHandedOut(LogPosition position)
+    {
+        var first = _first;
+        Invariant.Holds(first?.Position == position, "the snapshot that was handed out is the one that is loaded");
+        _first = null;
+        _received = 0;
+        state.IsLoading = false;
+        return first!;
+    }
+
+    private void Take(SnapshotRequest request)
+    {
+        if (request.Data.Length > request.Total - _received)
+        {
+            return;
+        }
+
+        state.Outbox.Filling.SnapshotPartsReceived.Add(
+            new SnapshotPartReceived(new SnapshotContent(request.Position, request.Members), _received, request.Total, request.Data));
+        _received += request.Data.Length;
+        state.IsLoading = _received == request.Total;
+    }
+
+    /// <summary>Members write the same data in different orders: only parts of one sender, in one term, fit together.</summary>
+    private bool IsSame(SnapshotRequest request) =>
+        _first is { } first
+        && first.From == request.From && first.Term == request.Term && first.Position == request.Position && first.Total == request.Total;
+
+    private void Reply(SnapshotRequest request, SnapshotProgress progress, long offset) =>
+        state.Outbox.Send(ReplyTo(request, progress, offset));
+
+    private SnapshotReply ReplyTo(SnapshotRequest request, SnapshotProgress progress, long offset) =>
+        new(state.Id, request.From, state.Term, request.Position, progress, offset);
+}

@@ -1,0 +1,23 @@
+using RaftNode.Raft.Core.Membership;
+
+namespace RaftNode.Raft.Core.Roles;
+
+/// <summary>Counts the votes for a candidate.</summary>
+internal sealed class VoteCount
+{
+    private readonly HashSet<ulong> _granted = [];
+
+    public void Grant(ulong voter) => _granted.Add(voter);
+
+    /// <summary>Whether a majority of the voters is for it; others do not count.</summary>
+    public bool IsWon(MemberSet members)
+    {
+        var count = 0;
+        foreach (var voter in _granted)
+        {
+            count += members.IsVoter(voter) ? 1 : 0;
+        }
+
+        return members.VoterCount > 0 && count >= members.Quorum;
+    }
+}

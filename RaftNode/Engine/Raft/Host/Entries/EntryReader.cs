@@ -1,0 +1,153 @@
+using System.Buffers.Binary;
+using System.Runtime.InteropServices;
+using RaftNode.Commands;
+using RaftNode.Raft.Core.Log;
+using RedisLib.Resp;
+
+namespace RaftNode.Raft.Host.Entries;
+
+/// <summary>Reads the requests that <see cref="EntryWriter"/> has packed. Chunks are kept for the entries that refer to them.</summary>
+internal sealed class EntryReader
+{
+    private readonly RespLogReader _reader = new();
+    private readonly ChunkBuffer _chunks = new();
+
+    /// <summary>The bytes of the payload after the run that is being read.</summary>
+    private ArraySegment<byte> _rest = ArraySegment<byte>.Empty;
+
+    /// <summary>The unread bytes of the run that is being read.</summary>
+    private ArraySegment<byte> _run = ArraySegment<byte>.Empty;
+
+    /// <summary>The leader's time when it made the entry, in milliseconds of Unix time.</summary>
+    public long Time { get; private set; }
+
+    /// <summary>The database that the request of the last <see cref="TryRead"/> is for.</summary>
+    public int Database { get; private set; }
+
+    /// <summary>Returns the <see cref="Time"/> of an entry; 0 for Raft's own entries, which have none.</summary>
+    public static long TimeOf(LogEntry entry) =>
+        entry.Kind == EntryKind.Data ? BinaryPrimitives.ReadInt64LittleEndian(entry.Payload.Span[1..]) : 0;
+
+    /// <summary>Whether a payload begins with a request that names what was sent ahead in chunks.</summary>
+    public static bool NamesChunks(ReadOnlySpan<byte> payload)
+    {
+        var start = EntryTraces.AreIn(payload) ? EntryTraces.EndOf(payload)!.Value : EntryWriter.HeaderBytes;
+        return payload.Length >= start + EntryWriter.NamedRunHeaderBytes
+            && payload[0] != EntryChunk.Version
+            && BinaryPrimitives.ReadInt32LittleEndian(payload[(start + sizeof(int))..]) == EntryWriter.NamedRun;
+    }
+
+    /// <summary>Begins a payload.</summary>
+    /// <exception cref="EntryException">The payload has an unknown version, or is cut off.</exception>
+    public void Begin(ReadOnlyMemory<byte> payload)
+    {
+        if (payload.Length < EntryWriter.HeaderBytes)
+        {
+            throw new EntryException("An entry of the log ends within its header");
+        }
+
+        Time = BinaryPrimitives.ReadInt64LittleEndian(payload.Span[1..]);
+        _run = ArraySegment<byte>.Empty;
+        var start = payload.Span[0] switch
+        {
+            EntryWriter.Version => EntryWriter.HeaderBytes,
+            EntryTraces.Version =>
+                EntryTraces.EndOf(payload.Span) ?? throw new EntryException("An entry of the log ends within its traces"),
+            EntryChunk.Version => TakeChunk(payload),
+            var version => throw new EntryException(
+                $"An entry of the log has version {version}, and this server reads versions up to {EntryChunk.Version}: "
+                + "a newer server wrote it, so update this one"),
+        };
+
+        var array = MemoryMarshal.TryGetArray(payload, out var segment) ? segment : new ArraySegment<byte>(payload.ToArray());
+        _rest = array[start..];
+    }
+
+    /// <summary>Reads a request, which is valid until the next one is read.</summary>
+    /// <returns>False at the end of the payload.</returns>
+    /// <exception cref="EntryException">The payload has other bytes than requests.</exception>
+    public bool TryRead(out RespRequest request)
+    {
+        if (_run.Count == 0 && !TryBeginRun())
+        {
+            request = default;
+            return false;
+        }
+
+        try
+        {
+            var end = _run.Offset + _run.Count;
+            if (!_reader.TryRead(_run.Array!, _run.Offset, end, out request, out var next))
+            {
+                throw new EntryException("A request in an entry of the log is not complete");
+            }
+
+            _run = new ArraySegment<byte>(_run.Array!, next, end - next);
+            return true;
+        }
+        catch (RespProtocolException problem)
+        {
+            throw new EntryException($"A request in an entry of the log cannot be read: {problem.Problem}", problem);
+        }
+    }
+
+    /// <summary>Drops the chunks that were kept.</summary>
+    public void Clear() => _chunks.Clear();
+
+    private int TakeChunk(ReadOnlyMemory<byte> payload)
+    {
+        if (!EntryChunk.Is(payload.Span))
+        {
+            throw new EntryException("An entry of the log ends within the header of a chunk");
+        }
+
+        _chunks.Take(payload.Span);
+        return payload.Length;
+    }
+
+    private bool TryBeginRun()
+    {
+        _chunks.Uncover();
+        if (_rest.Count == 0)
+        {
+            return false;
+        }
+
+        Database = TakeNumber();
+        var length = TakeNumber();
+        _run = length == EntryWriter.NamedRun ? JoinNamed() : Take(length);
+        return true;
+    }
+
+    private ArraySegment<byte> JoinNamed()
+    {
+        var part = new SentPart(TakeNumber(), TakeNumber());
+        var (before, behind) = (TakeNumber(), TakeNumber());
+        var words = before >= 0 && behind >= 0 ? Take(before + behind) : Take(-1);
+        return _chunks.Join(words.AsSpan(0, before), part, words.AsSpan(before));
+    }
+
+    private int TakeNumber()
+    {
+        if (_rest.Count < sizeof(int))
+        {
+            throw new EntryException("An entry of the log ends within the header of its requests");
+        }
+
+        var number = BinaryPrimitives.ReadInt32LittleEndian(_rest);
+        _rest = _rest[sizeof(int)..];
+        return number;
+    }
+
+    private ArraySegment<byte> Take(int length)
+    {
+        if (length <= 0 || length > _rest.Count)
+        {
+            throw new EntryException($"An entry of the log has requests of {length} bytes where {_rest.Count} are left");
+        }
+
+        var taken = _rest[..length];
+        _rest = _rest[length..];
+        return taken;
+    }
+}

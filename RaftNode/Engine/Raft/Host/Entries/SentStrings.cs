@@ -1,0 +1,108 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using RaftNode.Commands;
+using RedisLib.Resp;
+
+namespace RaftNode.Raft.Host.Entries;
+
+/// <summary>Finds what a command changes among the requests that were sent ahead as a <see cref="RequestStream"/>.</summary>
+/// <param name="requests">The requests, in the order of execution. Their strings are recognised by their place in memory.</param>
+internal sealed class SentStrings(IReadOnlyList<RespRequest> requests) : ISentAhead
+{
+    /// <summary>The position of each request's longest string. A request can refer to only one part.</summary>
+    private readonly int[] _longest = [.. requests.Select(LongestOf)];
+
+    /// <summary>The lengths of these strings, which rule out most other strings quickly.</summary>
+    private readonly HashSet<int> _lengths = [.. requests.Select(request => request[LongestOf(request)].Length)];
+
+    private int _next;
+    private long _start;
+    private byte[]? _bytes;
+
+    public ReadOnlySpan<byte> BytesOf(SentPart part)
+    {
+        if (_bytes is null)
+        {
+            _bytes = new byte[requests.Sum(request => RequestStream.LengthOf(request, 0, request.Count))];
+            new RequestStream().Read(requests, _bytes);
+        }
+
+        return _bytes.AsSpan(part.Start, part.Length);
+    }
+
+    public bool TryFind(in RespRequest request, out SentPart part)
+    {
+        for (var i = _next; i < requests.Count; i++)
+        {
+            if (TryFind(requests[i], request[0], out var first))
+            {
+                MoveTo(i);
+                part = PartOf(first, requests[i].Count);
+                return requests[i].Count - first == request.Count && part.Length > EntryWriter.NamedRunHeaderBytes;
+            }
+        }
+
+        part = default;
+        return false;
+    }
+
+    public bool TryFind(ReadOnlySpan<byte> text, out SentPart part)
+    {
+        part = default;
+        if (text.Length <= EntryWriter.NamedRunHeaderBytes || !_lengths.Contains(text.Length))
+        {
+            return false;
+        }
+
+        for (var i = _next; i < requests.Count; i++)
+        {
+            if (AreSame(requests[i][_longest[i]], text))
+            {
+                MoveTo(i);
+                part = PartOf(_longest[i], _longest[i] + 1);
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private static int LongestOf(RespRequest request)
+    {
+        var longest = 0;
+        for (var i = 1; i < request.Count; i++)
+        {
+            longest = request[i].Length > request[longest].Length ? i : longest;
+        }
+
+        return longest;
+    }
+
+    private static bool TryFind(in RespRequest request, ReadOnlySpan<byte> text, out int index)
+    {
+        for (index = 0; index < request.Count; index++)
+        {
+            if (AreSame(request[index], text))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private static bool AreSame(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other) =>
+        one.Length == other.Length && Unsafe.AreSame(ref MemoryMarshal.GetReference(one), ref MemoryMarshal.GetReference(other));
+
+    /// <summary>Skips to a request. Earlier ones have been executed.</summary>
+    private void MoveTo(int request)
+    {
+        for (; _next < request; _next++)
+        {
+            _start += RequestStream.LengthOf(requests[_next], 0, requests[_next].Count);
+        }
+    }
+
+    private SentPart PartOf(int first, int end) => new(
+        (int)(_start + RequestStream.LengthOf(requests[_next], 0, first)), (int)RequestStream.LengthOf(requests[_next], first, end));
+}

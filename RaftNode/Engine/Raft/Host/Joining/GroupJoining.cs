@@ -1,0 +1,46 @@
+using RaftNode.Raft.Core.Membership;
+using RaftNode.Telemetry.Logging;
+using RedisLib;
+
+namespace RaftNode.Raft.Host.Joining;
+
+/// <summary>Brings a server into a group, given client addresses of its members. Each attempt calls back with null or an error.</summary>
+internal sealed class GroupJoining(GroupLifecycle lifecycle, BackgroundWork requests, GroupContext context)
+{
+    private const string Replaced = "ERR a later RAFT.CLUSTER JOIN has taken the place of this one. "
+        + "Should it name another group, RAFT.NODE REMOVE takes this server off the list of the first";
+
+    private CancellationTokenSource? _attempt;
+
+    public bool IsUnderWay => _attempt is not null;
+
+    private TimeSpan Limit => TimeSpan.FromMilliseconds(context.Settings.JoinMilliseconds);
+
+    /// <summary>Asks to become a member. An earlier attempt ends, since its addresses may have been wrong.</summary>
+    public void Join(IReadOnlyList<HostAndPort> addresses, Action<string?> done)
+    {
+        var own = lifecycle.Endpoints;
+        var command = RedisCommand.Create("RAFT.NODE", "ADD", context.Settings.Id, own.Peer.ToString(), own.Client.ToString());
+        var request = new GroupRequest<Joined>(own.Credentials, command, Joined.Read) { RequiresSamePassword = true, Tls = own.RequestTls };
+        _attempt?.Cancel();
+        var attempt = _attempt = CancellationTokenSource.CreateLinkedTokenSource(lifecycle.Ending);
+        requests.BeginRequest(() => request.AskAsync(addresses, Limit, context.Logger.JoinFailed, attempt.Token), outcome =>
+        {
+            attempt.Dispose();
+            if (attempt != _attempt)
+            {
+                done(Replaced);
+                return;
+            }
+
+            _attempt = null;
+            done(outcome.Answer is { } joined ? lifecycle.Enter(joined) : ErrorOf(outcome.Problem));
+        });
+    }
+
+    /// <summary>Finds the group again after all members have moved: this one announces its address, and is connected to.</summary>
+    public void Rejoin(IReadOnlyList<HostAndPort> addresses, Action<string?> done) => lifecycle.Address.Announce(
+        addresses, lifecycle.Endpoints, Limit, outcome => done(outcome.Answer is null ? ErrorOf(outcome.Problem) : null));
+
+    private static string ErrorOf(string? problem) => $"ERR failed to connect to cluster for join{(problem is null ? "" : ": ")}{problem}";
+}

@@ -1,0 +1,151 @@
+using System.Globalization;
+using System.Security.Authentication;
+using RaftNode.Network.Tls;
+using RaftNode.Raft.Core.Membership;
+using RedisLib;
+using RedisLib.Connections;
+using RedisLib.Resp;
+
+namespace RaftNode.Raft.Host.Joining;
+
+/// <summary>The answer of a group to a server that asked to become a member.</summary>
+/// <param name="Id">The id of the server from now on.</param>
+/// <param name="ClusterId">The id of the group.</param>
+/// <param name="Members">The members, itself included.</param>
+internal sealed record Joined(ulong Id, UInt128 ClusterId, MemberSet Members)
+{
+    /// <summary>Reads the reply to <c>RAFT.NODE ADD</c>; null for any other reply.</summary>
+    public static Joined? Read(RespValue reply) => reply.Type == RespType.Array && reply.AsArray() is [var id, var cluster, var members]
+        ? new Joined(
+            (ulong)id.AsInt64(),
+            UInt128.Parse(cluster.AsString(), NumberStyles.HexNumber, CultureInfo.InvariantCulture),
+            MemberSetCodec.Decode(members.AsBytes()))
+        : null;
+}
+
+/// <summary>The answer of a group, or else the last address that was tried and its problem.</summary>
+internal readonly record struct GroupAnswer<T>(T? Answer, string? Problem)
+    where T : class;
+
+/// <summary>Sends a command to a group over its members' client ports, and follows redirections.</summary>
+internal sealed class GroupRequest<T>(Credentials credentials, RedisCommand command, Func<RespValue, T?> read)
+    where T : class
+{
+    /// <summary>The pause between attempts, in which an election can end.</summary>
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>The wait for one member. It is at most half the request's limit, so that the final error has a reason.</summary>
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>A longer chain of redirections is a circle.</summary>
+    private const int MaxRedirections = 16;
+
+    /// <summary>
+    /// The time to connect. It begins short, since a redirection may name an address that a member has just left, and doubles with each
+    /// failure, for slow networks.
+    /// </summary>
+    public TimeSpan ConnectTimeout { get; private set; } = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>Whether a group without a password refuses a server that has one. HELLO accepts any password then; AUTH does not.</summary>
+    public bool RequiresSamePassword { get; init; }
+
+    /// <summary>The certificates of the connections; null for clear text.</summary>
+    public TlsContext? Tls { get; init; }
+
+    /// <summary>Tries the addresses in turn until one answers, all refuse for good, or the time is over.</summary>
+    public async Task<GroupAnswer<T>> AskAsync(
+        IReadOnlyList<HostAndPort> addresses, TimeSpan limit, Action<string, string> failed, CancellationToken cancellation)
+    {
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        patience.CancelAfter(limit);
+        var timeout = limit / 2 < AnswerTimeout ? limit / 2 : AnswerTimeout;
+        string? last = null;
+        try
+        {
+            // One of several addresses may be that of another server.
+            for (int i = 0, refusals = 0; refusals < addresses.Count; i++)
+            {
+                var address = addresses[i % addresses.Count];
+                for (var redirections = 0; redirections < MaxRedirections; redirections++)
+                {
+                    var (answer, elsewhere, problem) = await AskAsync(address, timeout, patience.Token).ConfigureAwait(false);
+                    if (answer is not null)
+                    {
+                        return new(answer, null);
+                    }
+
+                    failed(address.ToString(), problem);
+                    last = $"{address}: {problem}";
+                    refusals = GroupRefusals.IsLasting(problem) ? refusals + 1 : elsewhere is null ? 0 : refusals;
+                    if (elsewhere is not { } next)
+                    {
+                        break;
+                    }
+
+                    address = next;
+                }
+
+                await Task.Delay(RetryDelay, patience.Token).ConfigureAwait(false);
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // The last problem is the outcome.
+        }
+
+        return new(null, last);
+    }
+
+    private async Task<(T? Answer, HostAndPort? Elsewhere, string Problem)> AskAsync(
+        HostAndPort address, TimeSpan timeout, CancellationToken cancellation)
+    {
+        try
+        {
+            var (user, password) = credentials;
+            var isDefault = user == Credentials.DefaultUser;
+            var options = new NodeConnectionOptions
+            {
+                Endpoint = new RedisEndpoint(address.Host, address.Port),
+                User = isDefault ? null : user,
+                Password = password.Length > 0 || !isDefault ? password : null,
+                SetupCommands = RequiresSamePassword && isDefault && password.Length > 0 ? [RedisCommand.Create("AUTH", password)] : [],
+                ConnectTimeout = ConnectTimeout < timeout ? ConnectTimeout : timeout,
+                CommandTimeout = timeout,
+                Tls = Tls is { } tls ? new RedisTls { CreateOptions = tls.DialingOptions } : null,
+            };
+            var connection = new NodeConnection(options);
+            await using (connection.ConfigureAwait(false))
+            {
+                await connection.WaitUntilConnectedAsync(cancellation).ConfigureAwait(false);
+                var reply = await connection.SendAsync(command, cancellation).ConfigureAwait(false);
+                return reply.IsError
+                    ? (null, ElsewhereOf(reply.AsString()), reply.AsString())
+                    : (read(reply), null, "it gave another answer than a member gives");
+            }
+        }
+        catch (RedisConnectionException problem) when (problem.InnerException is RedisServerException refusal)
+        {
+            var setting = credentials.User == Credentials.DefaultUser ? "requirepass" : "the user of raft.user and raft.password";
+            return (null, null, $"{refusal.ServerMessage} ({setting} has to be the same on all members)");
+        }
+        catch (RedisConnectionException problem) when (problem.InnerException is EndOfStreamException or RespProtocolException)
+        {
+            return (null, null, "no Redis server answers there: name the port for clients, which is not raft.port. "
+                + "A tls-port needs tls-cluster yes here, and a certificate that the member trusts");
+        }
+        catch (RedisConnectionException problem) when (problem.InnerException is AuthenticationException failure)
+        {
+            ConnectTimeout = timeout;
+            return (null, null, $"TLS has failed: {failure.GetBaseException().Message} (the address must be a member's tls-port)");
+        }
+        catch (Exception problem) when (problem is RedisException or FormatException or InvalidCastException or OverflowException)
+        {
+            ConnectTimeout = ConnectTimeout < timeout ? 2 * ConnectTimeout : timeout;
+            return (null, null, problem.Message);
+        }
+    }
+
+    /// <summary>Returns the address to which an error redirects its reader: <c>MOVED slot host:port</c>.</summary>
+    private static HostAndPort? ElsewhereOf(string error) =>
+        error.Split(' ') is ["MOVED", _, var address] ? HostAndPort.Parse(address) : null;
+}

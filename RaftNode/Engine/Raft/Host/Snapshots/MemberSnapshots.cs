@@ -1,0 +1,244 @@
+using RaftNode.Persistence.Rdb;
+using RaftNode.Persistence.Snapshots;
+using RaftNode.Raft.Core;
+using RaftNode.Raft.Core.Log;
+using RaftNode.Raft.Wal;
+using RaftNode.Raft.Wal.Snapshots;
+using RaftNode.Telemetry.Logging;
+
+namespace RaftNode.Raft.Host.Snapshots;
+
+/// <summary>Takes snapshots when the log gets long, sends them to members that lag, and installs those of the leader.</summary>
+internal sealed class MemberSnapshots(
+    RaftMember core, Execution execution, IGroupLog log, SnapshotStore store, BackgroundWork background, GroupContext context) : IDisposable
+{
+    /// <summary>The error of RAFT.SNAPSHOT while the disk fails.</summary>
+    public const string Away = "ERR no snapshot can be taken: the disk of this member takes nothing";
+
+    /// <summary>The pause after a failed snapshot. A full disk is no emptier at once.</summary>
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
+
+    private readonly SnapshotParts _parts = new(store, background);
+    private readonly ReceivedFile _received = new(store, background);
+    private readonly LogBacklog _backlog = new(context.Settings.KeptLogBytes);
+    private Action<string?>? _waiting;
+    private SnapshotFile? _taking;
+    private LogPosition? _installing;
+    private TimeSpan _triesAt;
+    private long _lastBytes;
+
+    /// <summary>The position of a snapshot that could not be sent, because its file is damaged or unreadable.</summary>
+    private LogPosition? _damaged;
+
+    /// <summary>
+    /// Whether the log has to grow before a damaged snapshot is replaced. A follower would mix the parts of two files of one position.
+    /// </summary>
+    public bool NeedsNewEntry => _damaged == execution.Position;
+
+    public SnapshotStore Store => store;
+
+    public bool IsTaking => _taking is not null;
+
+    /// <summary>Whether the running snapshot waits for its entries to be committed.</summary>
+    public bool IsUndecided => _taking is { IsApproved: false };
+
+    public long Taken { get; private set; }
+
+    public long Received { get; private set; }
+
+    /// <summary>Requests a snapshot. The callback gets null or the error.</summary>
+    public void Request(Action<string?> done) => _waiting += done;
+
+    /// <summary>Reads the parts that the core wants to send, and stores those that it has received.</summary>
+    public void CarryOut(RaftEffects effects)
+    {
+        foreach (var wanted in effects.SnapshotPartsWanted)
+        {
+            _parts.Read(wanted, part => Send(wanted, part));
+        }
+
+        foreach (var part in effects.SnapshotPartsReceived)
+        {
+            _received.Take(part, problem => Install(part.Content.Position, problem));
+        }
+
+        if (effects.IsSnapshotWanted && _waiting is null)
+        {
+            Request(static _ => { });
+        }
+    }
+
+    public bool IsDue(TimeSpan now) => now >= _triesAt && !execution.IsWithinChunks && IsWanted;
+
+    /// <summary>Whether a snapshot is about to begin, so that no long request should.</summary>
+    public bool IsAwaited { get; private set; }
+
+    public void Step(TimeSpan now)
+    {
+        Decide();
+        if (_installing is { } installed && !execution.IsLoading)
+        {
+            EndInstalling(installed);
+        }
+
+        if (IsDue(now))
+        {
+            BeginTaking(now);
+        }
+
+        IsAwaited = !IsTaking && now >= _triesAt && IsWanted;
+    }
+
+    /// <summary>Falls back to the earlier data after a snapshot has failed to load.</summary>
+    public void LoadFailed(Exception problem)
+    {
+        var position = _installing ?? core.Snapshot.Position;
+        context.Logger.SnapshotUnusable(position.Index, problem.Message);
+        if (_installing is null)
+        {
+            throw new RdbException(
+                $"The snapshot up to entry {position.Index} can not be loaded, and the data before it is gone: {problem.Message}. "
+                    + "Start the server again",
+                offset: 0);
+        }
+
+        _installing = null;
+        core.SnapshotFailed(position);
+        execution.Rebuild();
+    }
+
+    /// <summary>Cancels the running snapshot, since the data is about to be replaced.</summary>
+    public void GiveUp() => context.Data.StopSnapshot();
+
+    public void Dispose()
+    {
+        GiveUp();
+        Answer(Away);
+        _parts.Dispose();
+        _received.Dispose();
+    }
+
+    private bool IsWanted => _waiting is not null || execution.BytesSinceSnapshot > Math.Max(context.Settings.SnapshotLogBytes, _lastBytes);
+
+    private void Send(SnapshotPartWanted wanted, SnapshotPart? read)
+    {
+        // A damaged snapshot is not sent again while its replacement is being written.
+        if (read is { } part && !(IsTaking && part.Position == _damaged))
+        {
+            core.SendSnapshotPart(part);
+            return;
+        }
+
+        core.SnapshotUnavailable(wanted.To);
+        if (wanted.Position == core.Snapshot.Position && !IsTaking && _waiting is null)
+        {
+            _damaged = wanted.Position;
+            context.Logger.SnapshotUnusable(wanted.Position.Index, "its file is damaged or unreadable, so a new one is taken");
+            Request(static _ => { });
+        }
+    }
+
+    private void Decide()
+    {
+        if (_taking is not { } file)
+        {
+            return;
+        }
+
+        if (!core.Has(file.Position))
+        {
+            GiveUp();
+        }
+        else if (core.Commit >= file.Position.Index)
+        {
+            file.Approve();
+        }
+    }
+
+    private void BeginTaking(TimeSpan now)
+    {
+        var position = execution.Position;
+        if (IsTaking || context.Data.IsTakingSnapshot || execution.IsLoading || _installing is not null || NeedsNewEntry)
+        {
+            return;
+        }
+
+        if (position.Index <= core.Snapshot.Position.Index)
+        {
+            Answer(null);
+            return;
+        }
+
+        var file = new SnapshotFile(store, core.ContentAt(position.Index));
+        _taking = file;
+        _triesAt = now + RetryDelay;
+        var bytes = execution.BytesSinceSnapshot;
+        var answered = _waiting;
+        _waiting = null;
+        context.Data.BeginSnapshot(file, result => EndTaking(file, result, bytes, answered));
+    }
+
+    private void EndTaking(SnapshotFile file, SnapshotResult result, long bytes, Action<string?>? answered)
+    {
+        _taking = null;
+        if (result.IsWhole)
+        {
+            _triesAt = TimeSpan.Zero;
+            Taken++;
+            _lastBytes = store.Latest?.DataLength ?? 0;
+            execution.BytesSinceSnapshot -= bytes;
+            execution.NoteApplied();
+            core.SnapshotTaken(file.Position.Index);
+            _backlog.Add(file.Position.Index, bytes);
+            Compact();
+            context.Logger.SnapshotTaken(file.Position.Index, _lastBytes);
+            answered?.Invoke(null);
+        }
+        else
+        {
+            var problem = result.Problem?.Message ?? "it was given up";
+            context.Logger.SnapshotNotTaken(file.Position.Index, problem);
+            answered?.Invoke($"ERR the snapshot was not taken: {problem}");
+        }
+    }
+
+    private void Answer(string? problem)
+    {
+        var waiting = _waiting;
+        _waiting = null;
+        waiting?.Invoke(problem);
+    }
+
+    /// <summary>Shortens the log up to the previous snapshot, so that damage to the latest loses nothing.</summary>
+    private void Compact()
+    {
+        _parts.CloseAllBut(core.Snapshot.Position);
+        if (store.Previous is { } previous)
+        {
+            log.PostCompact(core.Compact(Math.Min(previous.Content.Position.Index, _backlog.Expendable)));
+        }
+    }
+
+    private void Install(LogPosition position, IOException? problem)
+    {
+        if (problem is not null)
+        {
+            context.Logger.SnapshotUnusable(position.Index, problem.Message);
+            core.SnapshotFailed(position);
+            return;
+        }
+
+        GiveUp();
+        _installing = position;
+        execution.BeginLoad(position);
+    }
+
+    private void EndInstalling(LogPosition position)
+    {
+        _installing = null;
+        Received++;
+        core.SnapshotInstalled(position);
+        Compact();
+        context.Logger.SnapshotInstalled(position.Index);
+    }
+}

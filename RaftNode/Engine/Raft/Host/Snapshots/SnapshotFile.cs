@@ -1,0 +1,39 @@
+using RaftNode.Persistence.Snapshots;
+using RaftNode.Raft.Core;
+using RaftNode.Raft.Core.Log;
+using RaftNode.Raft.Wal.Snapshots;
+
+namespace RaftNode.Raft.Host.Snapshots;
+
+/// <summary>
+/// The file of a running snapshot. A leader's data is ahead of the commit index, so the writing thread waits until all entries in the
+/// snapshot are committed.
+/// </summary>
+internal sealed class SnapshotFile(SnapshotStore store, SnapshotContent content) : ISnapshotTarget
+{
+    private readonly Lazy<SnapshotDraft> _draft = new(() => store.Begin(content, isReceived: false));
+    private readonly ManualResetEventSlim _approved = new();
+
+    public LogPosition Position => content.Position;
+
+    public bool IsApproved => _approved.IsSet;
+
+    public Stream Stream => _draft.Value.Stream;
+
+    /// <summary>Reports from the event loop that the snapshot's entries are committed.</summary>
+    public void Approve() => _approved.Set();
+
+    public void Complete() => _draft.Value.Complete();
+
+    public void WaitForApproval(CancellationToken cancellation) => _approved.Wait(cancellation);
+
+    public void Commit() => _draft.Value.Commit();
+
+    public void Dispose()
+    {
+        if (_draft.IsValueCreated)
+        {
+            _draft.Value.Dispose();
+        }
+    }
+}

@@ -1,0 +1,73 @@
+using RaftNode.Raft.Core.Log;
+using RaftNode.Raft.Core.Messages;
+
+namespace RaftNode.Raft.Transport.Codec;
+
+/// <summary>
+/// The entries of a message are <c>previous commit:i64 count:i32 { term:i64 kind:u8 length:i32 } payloads</c>. Their indexes follow
+/// from <c>previous</c>. Payloads come last, so that they go out from the log's memory and stay in the memory where they arrive.
+/// </summary>
+internal static class EntriesCodec
+{
+    /// <summary>Far more than a leader packs into one message; an entry takes several times more memory than its few bytes here.</summary>
+    public const int MaxEntries = 64 * 1024;
+
+    private const int HeadBytes = sizeof(long) + sizeof(byte) + sizeof(int);
+
+    /// <summary>Writes all but the payloads.</summary>
+    /// <exception cref="ArgumentException">The entries do not follow each other, or are too many.</exception>
+    public static MessageWriter Write(MessageWriter writer, AppendRequest request)
+    {
+        if (request.Entries.Count > MaxEntries)
+        {
+            throw new ArgumentException($"a message has {request.Entries.Count} entries, more than {MaxEntries}", nameof(request));
+        }
+
+        writer.Position(request.Previous).Number(request.Commit).Count(request.Entries.Count);
+        for (var i = 0; i < request.Entries.Count; i++)
+        {
+            var entry = request.Entries[i];
+            if (entry.Index != request.Previous.Index + 1 + i)
+            {
+                throw new ArgumentException($"entry {entry.Position} does not follow {request.Previous} in place {i}", nameof(request));
+            }
+
+            writer.Number(entry.Term).Byte((byte)entry.Kind).Count(entry.Payload.Length);
+        }
+
+        return writer;
+    }
+
+    public static AppendRequest Read(ref MessageReader reader, ulong from, ulong to, long term)
+    {
+        var previous = reader.Position();
+        var commit = reader.Number();
+        var heads = new (long Term, EntryKind Kind, int Length)[reader.Count(HeadBytes)];
+        for (var i = 0; i < heads.Length; i++)
+        {
+            heads[i] = (reader.Number(), Kind(reader.Byte()), reader.Count(smallestBytes: 1));
+        }
+
+        if (heads.Length > MaxEntries || previous.Index > long.MaxValue - heads.Length)
+        {
+            throw new PeerProtocolException($"a message has {heads.Length} entries after {previous}, more than there can be");
+        }
+
+        var entries = new LogEntry[heads.Length];
+        for (var i = 0; i < heads.Length; i++)
+        {
+            entries[i] = new LogEntry(new LogPosition(heads[i].Term, previous.Index + 1 + i), heads[i].Kind, reader.Take(heads[i].Length));
+            if (heads[i].Kind == EntryKind.Members)
+            {
+                // They count as soon as the entry is in the log, and must be readable then.
+                MessageReader.Members(entries[i].Payload.Span);
+            }
+        }
+
+        return new AppendRequest(from, to, term, previous, commit, entries);
+    }
+
+    private static EntryKind Kind(byte kind) => (EntryKind)kind is EntryKind.Data or EntryKind.TermStart or EntryKind.Members
+        ? (EntryKind)kind
+        : throw new PeerProtocolException($"an entry's kind is {kind}, which is unknown");
+}

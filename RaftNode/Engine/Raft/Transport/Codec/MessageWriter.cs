@@ -1,0 +1,48 @@
+using System.Buffers;
+using System.Numerics;
+using RaftNode.Raft.Core.Log;
+
+namespace RaftNode.Raft.Transport.Codec;
+
+/// <summary>Writes the fields that <see cref="MessageReader"/> reads. All numbers are little-endian.</summary>
+internal sealed class MessageWriter
+{
+    /// <summary>Longer than the head of every message but those of many entries or members.</summary>
+    private const int FirstBytes = 96;
+
+    private readonly ArrayBufferWriter<byte> _bytes = new(FirstBytes);
+
+    public ReadOnlyMemory<byte> Written => _bytes.WrittenMemory;
+
+    public MessageWriter Byte(byte value) => Integer(value);
+
+    public MessageWriter Flag(bool value) => Byte(value ? (byte)1 : (byte)0);
+
+    public MessageWriter UInt16(ushort value) => Integer(value);
+
+    public MessageWriter Id(ulong value) => Integer(value);
+
+    public MessageWriter Number(long value) => Integer(value);
+
+    public MessageWriter Count(int value) => Integer(value);
+
+    public MessageWriter Position(LogPosition value) => Number(value.Term).Number(value.Index);
+
+    /// <summary>Writes bytes after their count.</summary>
+    public MessageWriter Counted(ReadOnlySpan<byte> value) => Count(value.Length).Bytes(value);
+
+    public MessageWriter Bytes(ReadOnlySpan<byte> value)
+    {
+        _bytes.Write(value);
+        return this;
+    }
+
+    private MessageWriter Integer<T>(T value)
+        where T : IBinaryInteger<T>
+    {
+        // WriteLittleEndian would box the value: it is a default method of the interface.
+        _ = value.TryWriteLittleEndian(_bytes.GetSpan(value.GetByteCount()), out var count);
+        _bytes.Advance(count);
+        return this;
+    }
+}

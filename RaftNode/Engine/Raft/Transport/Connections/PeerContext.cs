@@ -1,0 +1,71 @@
+using System.Security.Cryptography;
+using Microsoft.Extensions.Logging;
+using RaftNode.Network;
+using RaftNode.Network.Tls;
+using RaftNode.Network.Tls.Engines;
+using RaftNode.Raft.Transport.Handshakes;
+using RaftNode.Telemetry.Logging;
+
+namespace RaftNode.Raft.Transport.Connections;
+
+/// <summary>The open connections of a transport, and the things that they share.</summary>
+internal sealed record PeerContext(TransportSettings Settings, INetwork Network, IPoller Poller, IPeerEvents Events, ILogger Log)
+{
+    /// <summary>The tokens of connections follow those of the listeners.</summary>
+    private const int FirstToken = PeerTransport.FirstToken + PeerListeners.MaxListeners;
+
+    /// <summary>All connections receive into one buffer, which stays in the processor's cache.</summary>
+    private const int ReceiveBytes = 256 * 1024;
+
+    private readonly LogThrottle _throttle = new();
+    private int _token = FirstToken;
+
+    public PeerTable Peers { get; } = new(Settings);
+
+    /// <summary>The connections by poller token. A loop over them may close connections, and must not open any.</summary>
+    public Dictionary<int, PeerConnection> Connections { get; } = [];
+
+    public byte[] ReceiveBuffer { get; } = new byte[ReceiveBytes];
+
+    /// <summary>Takes over a socket. <c>dialed</c> is null and <c>host</c> is empty for an accepted one.</summary>
+    public PeerConnection Open(INetworkSocket socket, Peer? dialed, TimeSpan now, string host = "")
+    {
+        if (Settings.Tls() is { } tls && (dialed is null || tls.Settings.BetweenMembers))
+        {
+            socket = new TlsSocket(socket, tls, dialed is null ? TlsRole.AcceptsMember : TlsRole.DialsMember, host);
+        }
+
+        var handshake = new Handshake(Settings, dialed?.Id, RandomNumberGenerator.GetBytes(Hello.NonceBytes), Judge);
+        var protocol = new ConnectionProtocol(handshake, Settings.MaxMessageBytes);
+        var connection = new PeerConnection(this, NextToken(), socket, protocol, dialed, now);
+        connection.Register();
+        return connection;
+
+        Refusal? Judge(PeerIdentity peer, int version) =>
+            Peers.JudgeVersion(peer.Id, version) ?? RefusalOfClearText(socket) ?? Peers.Judge(peer);
+    }
+
+    public Refusal? RefusalOfClearText(INetworkSocket socket) => Settings.Tls() is { Settings.BetweenMembers: true } && !socket.IsEncrypted
+        ? new(RefusalReason.ClearText, $"member {Settings.Id} requires TLS: set tls-cluster yes on all members")
+        : null;
+
+    /// <summary>Returns the log, or null if a line of this key was logged a moment ago.</summary>
+    public ILogger? Throttled(string key, TimeSpan now) => _throttle.Admits(key, now) ? Log : null;
+
+    public void NoteNotReached(Peer peer, string problem, TimeSpan now)
+    {
+        peer.Errors++;
+        Throttled($"not reached {peer.Id} {problem}", now)?.MemberNotReached(peer.Id, $"{peer.Address}", problem);
+    }
+
+    /// <summary>Tokens are reused late, so that a stale event meets no other connection.</summary>
+    private int NextToken()
+    {
+        do
+        {
+            _token = PeerTransport.Owns(_token + 1) ? _token + 1 : FirstToken;
+        }
+        while (Connections.ContainsKey(_token));
+        return _token;
+    }
+}

@@ -1,0 +1,55 @@
+using System.Net;
+using RaftNode.Network;
+using RaftNode.Raft.Core.Membership;
+
+namespace RaftNode.Raft.Transport.Connections;
+
+/// <summary>Connects with other members.</summary>
+internal sealed class PeerDialer(PeerContext context) : IDisposable
+{
+    private readonly NameResolver _resolver = new(context.Poller.Wake);
+
+    /// <summary>Returns the time at which there is something to do for a member; null when there is nothing.</summary>
+    public static TimeSpan? DeadlineOf(Peer peer) =>
+        peer.Address is null || peer.Dialed is not null ? null
+        : peer.Lookup is { } lookup ? lookup.Addresses.IsCompleted ? TimeSpan.Zero : null
+        : peer.DialsAt;
+
+    public void Advance(Peer peer, TimeSpan now)
+    {
+        if (peer.Address is not { } address || peer.Dialed is not null || now < DeadlineOf(peer))
+        {
+            return;
+        }
+
+        if (peer.Lookup is null)
+        {
+            peer.IsSoughtElsewhere = !peer.IsSoughtElsewhere;
+            var place = peer.IsSoughtElsewhere ? peer.Elsewhere ?? address : address;
+            peer.Lookup = (_resolver.Resolve(place.Host), place);
+        }
+
+        // There is no timeout: a second lookup would only wait behind this one.
+        if (peer.Lookup is ({ IsCompleted: true } addresses, var target))
+        {
+            peer.Lookup = null;
+            Connect(peer, addresses, target, now);
+        }
+    }
+
+    public void Dispose() => _resolver.Dispose();
+
+    private void Connect(Peer peer, Task<IPAddress[]> addresses, HostAndPort target, TimeSpan now)
+    {
+        try
+        {
+            var socket = context.Network.Connecting(new IPEndPoint(_resolver.TakeAddress(addresses), target.Port));
+            peer.Dialed = context.Open(socket, peer, now, target.Host);
+        }
+        catch (IOException problem)
+        {
+            context.NoteNotReached(peer, problem.Message, now);
+            peer.DialLater(now);
+        }
+    }
+}

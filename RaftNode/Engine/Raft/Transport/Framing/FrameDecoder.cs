@@ -1,0 +1,93 @@
+using System.Buffers.Binary;
+
+namespace RaftNode.Raft.Transport.Framing;
+
+/// <summary>A control frame or a whole message. The receiver owns the payload's memory.</summary>
+internal readonly record struct Frame(FrameKind Kind, ReadOnlyMemory<byte> Payload);
+
+/// <summary>Finds frames in a stream of bytes, and joins the parts of one long message at a time. Other frames overtake it.</summary>
+internal sealed class FrameDecoder(int maxMessageBytes)
+{
+    /// <summary>The longest control frame: an unauthenticated connection gets no more memory than this.</summary>
+    public const int MaxControlBytes = 1024;
+
+    private readonly byte[] _headerBytes = new byte[FrameHeader.Bytes];
+    private int _headerCount;
+    private FrameHeader _header;
+    private int _missing;
+    private uint _checksum;
+    private GrowingBytes _payload = new(0);
+    private GrowingBytes? _parts;
+
+    /// <summary>Whether messages are allowed beside control frames, as they are after the handshake.</summary>
+    public bool AllowsMessages { get; set; }
+
+    /// <summary>Consumes bytes up to the end of the next frame; returns null when they run out first.</summary>
+    /// <exception cref="PeerProtocolException">The stream is damaged, and the rest of it is unusable.</exception>
+    public Frame? Read(ref ReadOnlySpan<byte> bytes)
+    {
+        while (ReadHeader(ref bytes) && ReadPayload(ref bytes))
+        {
+            _headerCount = 0;
+            if (_checksum != _header.Checksum)
+            {
+                throw new PeerProtocolException("a frame has a wrong checksum");
+            }
+
+            switch (_header.Kind)
+            {
+                case FrameKind.PartsBegin:
+                    _parts = new GrowingBytes(AnnouncedLength(_payload.Whole.Span));
+                    break;
+                case FrameKind.Part when _payload.Missing == 0:
+                    _parts = null;
+                    return new Frame(FrameKind.Message, _payload.Whole);
+                case not FrameKind.Part:
+                    return new Frame(_header.Kind, _payload.Whole);
+            }
+        }
+
+        return null;
+    }
+
+    private bool ReadHeader(ref ReadOnlySpan<byte> bytes)
+    {
+        var count = Math.Min(bytes.Length, FrameHeader.Bytes - _headerCount);
+        bytes[..count].CopyTo(_headerBytes.AsSpan(_headerCount));
+        bytes = bytes[count..];
+        _headerCount += count;
+        if (count > 0 && _headerCount == FrameHeader.Bytes)
+        {
+            _header = FrameHeader.Read(_headerBytes);
+            _payload = BufferFor(_header.Kind, _header.Length);
+            _missing = _header.Length;
+            _checksum = 0;
+        }
+
+        return _headerCount == FrameHeader.Bytes;
+    }
+
+    private bool ReadPayload(ref ReadOnlySpan<byte> bytes)
+    {
+        var part = bytes[..Math.Min(bytes.Length, _missing)];
+        bytes = bytes[part.Length..];
+        _checksum = Crc32C.Append(_checksum, part);
+        _payload.Add(part);
+        _missing -= part.Length;
+        return _missing == 0;
+    }
+
+    private GrowingBytes BufferFor(FrameKind kind, int length) => kind switch
+    {
+        >= FrameKind.Hello and <= FrameKind.Ping when length <= MaxControlBytes => new(length),
+        FrameKind.Message when AllowsMessages && length > 0 => new(length),
+        FrameKind.PartsBegin when AllowsMessages && length == sizeof(uint) && _parts is null => new(length),
+        FrameKind.Part when length > 0 && length <= _parts?.Missing => _parts,
+        _ => throw new PeerProtocolException($"a frame of kind {(byte)kind} with {length} bytes is not allowed now"),
+    };
+
+    private int AnnouncedLength(ReadOnlySpan<byte> bytes) =>
+        BinaryPrimitives.ReadUInt32LittleEndian(bytes) is var length && length > 0 && length <= maxMessageBytes
+            ? (int)length
+            : throw new PeerProtocolException($"a message of {length} bytes is announced, and the limit is {maxMessageBytes}");
+}

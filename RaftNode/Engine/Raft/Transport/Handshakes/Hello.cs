@@ -1,0 +1,45 @@
+using RaftNode.Raft.Transport.Codec;
+
+namespace RaftNode.Raft.Transport.Handshakes;
+
+/// <summary>The first frame of a connection. Its random nonce keeps the proofs of earlier connections from being replayed.</summary>
+/// <remarks>
+/// All numbers are little-endian:
+/// <code>
+/// "RaftNode" oldest:u16 newest:u16 from:u64 to:u64 instance[16] nonce[32] cluster:utf8
+/// </code>
+/// </remarks>
+internal sealed record Hello(
+    ushort OldestVersion, ushort NewestVersion, PeerIdentity From, ulong To, ReadOnlyMemory<byte> Nonce, ReadOnlyMemory<byte> Cluster)
+{
+    /// <summary>The length of a nonce, that of what it is mixed into.</summary>
+    public const int NonceBytes = 32;
+
+    /// <summary>Twice the length of the ids that groups get.</summary>
+    public const int MaxClusterBytes = 64;
+
+    /// <summary>The length of all fields before the cluster.</summary>
+    private const int FixedBytes = 8 + 2 + 2 + 8 + 8 + 16 + NonceBytes;
+
+    private static ReadOnlySpan<byte> Magic => "RaftNode"u8;
+
+    public byte[] Encode() => new MessageWriter()
+        .Bytes(Magic).UInt16(OldestVersion).UInt16(NewestVersion).Id(From.Id).Id(To)
+        .Bytes(From.Instance.ToByteArray()).Bytes(Nonce.Span).Bytes(Cluster.Span).Written.ToArray();
+
+    /// <summary>Reads a Hello. Its nonce and cluster point into the given memory.</summary>
+    /// <exception cref="PeerProtocolException">The bytes are malformed.</exception>
+    public static Hello Decode(ReadOnlyMemory<byte> bytes)
+    {
+        if (bytes.Length is <= FixedBytes or > FixedBytes + MaxClusterBytes || !bytes.Span.StartsWith(Magic))
+        {
+            throw new PeerProtocolException("the connecting program is no member of a cluster");
+        }
+
+        var reader = new MessageReader(bytes[Magic.Length..]);
+        var (oldest, newest, from, to) = (reader.UInt16(), reader.UInt16(), reader.UInt64(), reader.UInt64());
+        return from == 0
+            ? throw new PeerProtocolException("the connecting program has no id")
+            : new Hello(oldest, newest, new PeerIdentity(from, reader.Instance()), to, reader.Take(NonceBytes), reader.TakeRest());
+    }
+}

@@ -1,0 +1,213 @@
+using System.Text;
+using Microsoft.Extensions.Logging;
+using RaftNode.Network;
+using RaftNode.Raft.Core.Membership;
+using RaftNode.Raft.Core.Messages;
+using RaftNode.Raft.Transport.Codec;
+using RaftNode.Raft.Transport.Connections;
+using RaftNode.Raft.Transport.Handshakes;
+
+namespace RaftNode.Raft.Transport;
+
+/// <summary>The connections to the other members over TCP, on the thread and the poller of the event loop.</summary>
+internal sealed class PeerTransport : IPeers
+{
+    /// <summary>The first poller token. Clients and forwarding have lower ones, and the server's listeners higher ones.</summary>
+    public const int FirstToken = 1 << 29;
+
+    public const int TokenCount = 1 << 20;
+
+    private readonly PeerContext _context;
+    private readonly PeerTable _peers;
+    private readonly PeerDialer _dialer;
+    private TimeSpan _now;
+
+    public PeerTransport(TransportSettings settings, INetwork network, IPoller poller, IPeerEvents events, ILogger log)
+    {
+        // Every other member would refuse the handshake.
+        ArgumentOutOfRangeException.ThrowIfZero(settings.Id);
+        ArgumentException.ThrowIfNullOrEmpty(settings.Cluster);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(Encoding.UTF8.GetByteCount(settings.Cluster), Hello.MaxClusterBytes);
+        _context = new PeerContext(settings, network, poller, events, log);
+        _peers = _context.Peers;
+        _dialer = new PeerDialer(_context);
+        Listeners = new PeerListeners(_context);
+    }
+
+    public PeerListeners Listeners { get; }
+
+    public TimeSpan? NextDeadline
+    {
+        get
+        {
+            var next = Listeners.RestsUntil;
+            foreach (var peer in _peers.All)
+            {
+                var isDue = peer.IsUnreachable || peer.IsGone;
+                next = Earlier(next, isDue ? TimeSpan.Zero : Earlier(PeerDialer.DeadlineOf(peer), peer.LeavesAt));
+            }
+
+            foreach (var connection in _context.Connections.Values)
+            {
+                next = Earlier(next, connection.Deadline);
+            }
+
+            return next;
+        }
+    }
+
+    public IReadOnlyList<PeerStatistics> Statistics => [.. _peers.All.OrderBy(peer => peer.Id).Select(StatisticsOf)];
+
+    public int OldestVersion
+    {
+        get
+        {
+            var oldest = (int)ProtocolVersions.Newest;
+            foreach (var peer in _peers.All)
+            {
+                oldest = Math.Min(oldest, peer.Version ?? oldest);
+            }
+
+            return oldest;
+        }
+    }
+
+    public bool AreAllVersionsKnown => _peers.All.All(static peer => peer.Version is not null || peer.LeavesAt is not null);
+
+    public string? Exclusion => _peers.All.Any(peer => peer.Active is not null)
+        ? null
+        : _peers.All.Select(peer => peer.Refusal).FirstOrDefault(refusal => refusal is { IsLasting: true })?.Text;
+
+    public static bool Owns(int token) => token is >= FirstToken and < FirstToken + TokenCount;
+
+    public void RequireVersion(int version) => _peers.RequiredVersion = Math.Max(_peers.RequiredVersion, version);
+
+    public bool IsConnected(ulong id) => _peers.Find(id)?.Active is not null;
+
+    public ClientPorts PortsOf(ulong id) => _peers.Find(id)?.Ports ?? default;
+
+    public void SetMembers(MemberSet members, bool areLatest)
+    {
+        foreach (var moved in _peers.Update(members, areLatest, _now))
+        {
+            moved.Dialed?.Close(_now);
+            moved.DialsAt = _now;
+        }
+    }
+
+    public void MayBeAt(ulong id, HostAndPort address)
+    {
+        if (_peers.Find(id) is { } peer)
+        {
+            peer.Elsewhere = address;
+            peer.DialsAt = _now;
+        }
+    }
+
+    /// <inheritdoc/>
+    /// <exception cref="ArgumentException">The message is too long, or its entries do not follow each other.</exception>
+    public void Send(RaftMessage message)
+    {
+        var (outgoing, limit) = (MessageCodec.Encode(message), _context.Settings.MaxMessageBytes);
+        if (outgoing.Length > limit)
+        {
+            throw new ArgumentException($"a message has {outgoing.Length} bytes, more than {limit}", nameof(message));
+        }
+
+        if (_peers.Find(message.To) is { } peer)
+        {
+            peer.IsUnreachable |= !peer.Queue.Add(outgoing, peer.Active is not null);
+        }
+    }
+
+    public void Ready(int token, Readiness readiness, TimeSpan now)
+    {
+        _now = now;
+        if (Listeners.Owns(token))
+        {
+            Listeners.Accept(token, now);
+        }
+        else
+        {
+            _context.Connections.GetValueOrDefault(token)?.Ready(readiness, now);
+        }
+    }
+
+    public void Advance(TimeSpan now)
+    {
+        _now = now;
+        Listeners.Advance(now);
+        foreach (var connection in _context.Connections.Values)
+        {
+            connection.Advance(now);
+        }
+
+        foreach (var peer in _peers.All)
+        {
+            EndLeaving(peer, now);
+            _dialer.Advance(peer, now);
+            if (peer.IsUnreachable)
+            {
+                peer.IsUnreachable = false;
+                _context.Events.Unreachable(peer.Id);
+            }
+
+            if (peer.IsGone)
+            {
+                peer.IsGone = false;
+                _context.Events.Gone(peer.Id);
+            }
+        }
+    }
+
+    public void Flush(TimeSpan now)
+    {
+        _now = now;
+        foreach (var peer in _peers.All)
+        {
+            if (!peer.Queue.IsEmpty)
+            {
+                peer.Active?.Flush(now);
+            }
+        }
+    }
+
+    public void Dispose()
+    {
+        _dialer.Dispose();
+        Listeners.Dispose();
+        foreach (var connection in _context.Connections.Values)
+        {
+            connection.Close(_now);
+        }
+    }
+
+    private static TimeSpan? Earlier(TimeSpan? one, TimeSpan? other) => one is null || other < one ? other : one;
+
+    private void EndLeaving(Peer peer, TimeSpan now)
+    {
+        // The last messages may still wait for this member's disk, and a removed leader needs that acknowledgement.
+        if (peer.LeavesAt is not { } leavesAt || (peer.Active is not null && now < leavesAt))
+        {
+            return;
+        }
+
+        var verdict = _peers.Judge(new PeerIdentity(peer.Id, Guid.Empty));
+        var refusal = verdict is { Reason: RefusalReason.Removed or RefusalReason.Stranger } known
+            ? known
+            : new Refusal(RefusalReason.Stranger, $"member {peer.Id} is no member of the cluster any more");
+        _peers.Forget(peer);
+        peer.Dialed?.Dismiss(refusal, now);
+        peer.Accepted?.Dismiss(refusal, now);
+    }
+
+    private static PeerStatistics StatisticsOf(Peer peer)
+    {
+        var state = peer.Active is not null ? PeerState.Connected
+            : peer.Dialed is not null ? PeerState.Connecting
+            : peer.Lookup is not null ? PeerState.Resolving
+            : PeerState.Disconnected;
+        var unsentBytes = (peer.Dialed?.Protocol.UnsentBytes ?? 0) + (peer.Accepted?.Protocol.UnsentBytes ?? 0);
+        return new PeerStatistics(peer.Id, state, peer.Connects, peer.Errors, peer.Queue.Bytes + unsentBytes);
+    }
+}

@@ -1,0 +1,86 @@
+using Microsoft.Win32.SafeHandles;
+using RaftNode.Persistence.Files;
+
+namespace RaftNode.Raft.Wal.Disks;
+
+/// <summary>A file of the system.</summary>
+internal sealed class FolderFile : IDiskFile
+{
+    private readonly SafeFileHandle _handle;
+    private readonly string _path;
+
+    public FolderFile(string path, FileMode mode)
+    {
+        _path = path;
+        _handle = Try(() => File.OpenHandle(path, mode, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete));
+    }
+
+    public long Length => Try(() => RandomAccess.GetLength(_handle));
+
+    public int Read(Span<byte> bytes, long offset)
+    {
+        var total = 0;
+        try
+        {
+            // A short read is no error.
+            while (total < bytes.Length && RandomAccess.Read(_handle, bytes[total..], offset + total) is var count and > 0)
+            {
+                total += count;
+            }
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        {
+            throw new DiskException(problem.Message, problem);
+        }
+
+        return total;
+    }
+
+    public void Write(ReadOnlySpan<byte> bytes, long offset)
+    {
+        try
+        {
+            RandomAccess.Write(_handle, bytes, offset);
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        {
+            throw new DiskException(problem.Message, FileErrors.IsFull(problem));
+        }
+        catch (ArgumentOutOfRangeException)
+        {
+            throw new DiskException($"{_path} may not get longer: the system or a limit (ulimit -f) refuses it", isFull: true);
+        }
+    }
+
+    public void Cut(long length) => Try(() =>
+    {
+        RandomAccess.SetLength(_handle, length);
+        return true;
+    });
+
+    public void Sync()
+    {
+        try
+        {
+            FileSync.FlushData(_handle);
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        {
+            throw new DiskException($"{_path} cannot be brought to the disk: {FileErrors.Describe(problem)}", FileErrors.IsFull(problem));
+        }
+    }
+
+    public void Dispose() => _handle.Dispose();
+
+    private static T Try<T>(Func<T> action)
+    {
+        try
+        {
+            return action();
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        {
+            throw new DiskException(problem.Message, problem);
+        }
+    }
+}

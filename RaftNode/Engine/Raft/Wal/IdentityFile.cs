@@ -1,0 +1,83 @@
+using System.Globalization;
+using System.Text;
+using RaftNode.Raft.Wal.Disks;
+using RaftNode.Raft.Wal.Format;
+
+namespace RaftNode.Raft.Wal;
+
+/// <summary>
+/// The file that names the member that owns a folder. A folder without it belongs to a new node, which joins under an unused id: a member
+/// that has lost its votes and acknowledged entries must not act under its old id.
+/// </summary>
+/// <remarks>
+/// The file is text, so that operators can read it:
+/// <code>
+/// raftnode-log 1
+/// cluster 0123456789abcdef0123456789abcdef
+/// member 7
+/// checksum 89abcdef
+/// </code>
+/// </remarks>
+internal static class IdentityFile
+{
+    public const string Name = "identity";
+
+    internal const string TemporaryName = "identity.new";
+
+    private const string Form = "raftnode-log";
+
+    /// <summary>Such a file has about a hundred bytes.</summary>
+    private const int MaxBytes = 4096;
+
+    /// <summary>Returns the identity of the member that the folder belongs to; null for the folder of a new node.</summary>
+    /// <exception cref="LogException">The file is not one that this version reads, or is damaged.</exception>
+    /// <exception cref="DiskException">The file cannot be read.</exception>
+    public static LogIdentity? Read(IDisk disk)
+    {
+        if (!disk.List().Contains(Name))
+        {
+            return null;
+        }
+
+        using var file = disk.Open(Name);
+        var bytes = new byte[MaxBytes];
+        return Parse(Encoding.Latin1.GetString(bytes, 0, file.Read(bytes, 0)));
+    }
+
+    /// <summary>Writes the file under a temporary name. It takes effect when it is renamed.</summary>
+    internal static void Prepare(IDisk disk, LogIdentity identity)
+    {
+        var text = $"{Form} {LogFormat.Version}\ncluster {identity.Cluster}\nmember {identity.MemberId}\n";
+        using var file = disk.Create(TemporaryName);
+        file.Write(Encoding.ASCII.GetBytes($"{text}checksum {Checksum(text)}\n"), 0);
+        file.Sync();
+    }
+
+    internal static void PutInPlace(IDisk disk)
+    {
+        disk.Rename(TemporaryName, Name);
+        disk.SyncFolder();
+    }
+
+    private static LogIdentity Parse(string text)
+    {
+        var words = text.Split([' ', '\n']);
+        var end = text.LastIndexOf("checksum ", StringComparison.Ordinal);
+        if (words is not [Form, var version, "cluster", var cluster, "member", var member, "checksum", var checksum, ""]
+            || checksum != Checksum(text[..end])
+            || !UInt128.TryParse(cluster, NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var clusterId)
+            || !ulong.TryParse(member, NumberStyles.None, CultureInfo.InvariantCulture, out var memberId))
+        {
+            throw new LogException(
+                $"The file {Name} is damaged, so whose log this is cannot be known. "
+                + "Remove the folder, and join the cluster as a new member.");
+        }
+
+        return version == $"{LogFormat.Version}"
+            ? new LogIdentity(clusterId, memberId)
+            : throw LogFormat.UnknownVersion(Name, version);
+    }
+
+    private static string Checksum(string text) =>
+        Crc32C.Append(0, Encoding.ASCII.GetBytes(text)).ToString("x8", CultureInfo.InvariantCulture);
+}

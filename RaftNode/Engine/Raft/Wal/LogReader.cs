@@ -1,0 +1,112 @@
+using RaftNode.Raft.Core.Log;
+using RaftNode.Raft.Wal.Disks;
+using RaftNode.Raft.Wal.Format;
+using RaftNode.Raft.Wal.Segments;
+
+namespace RaftNode.Raft.Wal;
+
+/// <summary>Reads entries that are on the disk, also while the log is written and compacted by another thread.</summary>
+/// <remarks>
+/// One thread uses it. Synced bytes of a segment never change. A removed segment stays readable through an open handle, or its file is
+/// reused and no checksum fits the old number. An entry that is read was on the disk, and no other entry has its position. The caller must
+/// not ask for entries that it has truncated, since the truncation may not be on the disk yet.
+/// </remarks>
+internal sealed class LogReader : ILogReader, IDisposable
+{
+    private readonly IDisk _disk;
+    private readonly LogIdentity _identity;
+    private readonly EntryPlaces _places;
+    private IDiskFile? _file;
+    private ulong _segment;
+
+    internal LogReader(IDisk disk, LogIdentity identity, EntryPlaces places)
+    {
+        _disk = disk;
+        _identity = identity;
+        _places = places;
+    }
+
+    /// <inheritdoc />
+    public bool TryRead(long first, long last, long maxBytes, List<LogEntry> entries)
+    {
+        var start = entries.Count;
+        var budget = maxBytes;
+        try
+        {
+            while (first + entries.Count - start is var next && next <= last && _places.TryFind(next, out var place, out var end))
+            {
+                if (!TryReadRun(place, next, Math.Min(last, end), ref budget, start, entries))
+                {
+                    break;
+                }
+            }
+        }
+        catch (DiskException)
+        {
+            // The segment was just removed, or the disk fails. The caller sees that from the entries it gets.
+            Close();
+        }
+
+        return entries.Count > start;
+    }
+
+    public void Dispose() => Close();
+
+    /// <summary>Reads entries from a place on that follow each other.</summary>
+    /// <returns>Whether all were read, and there may be more.</returns>
+    private bool TryReadRun(EntryPlace place, long first, long last, ref long budget, int start, List<LogEntry> entries)
+    {
+        var cursor = new SegmentCursor(Open(place.Segment), place.Offset, _places.Spacing);
+        var seed = _identity.Seed(place.Segment);
+        for (var index = place.Position.Index; index <= last;)
+        {
+            if (!cursor.TryPeekRecord(seed, out var header, out var payload))
+            {
+                return false;
+            }
+
+            if (header.Type == RecordType.Entry)
+            {
+                if (header.Position.Index != index || header.Position.Term != place.Position.Term)
+                {
+                    return false;
+                }
+
+                budget -= index >= first ? (long)header.PayloadLength + LogEntry.OverheadBytes : 0;
+                if (budget < 0 && entries.Count > start)
+                {
+                    return false;
+                }
+
+                if (index >= first)
+                {
+                    entries.Add(new LogEntry(header.Position, header.Kind, payload.ToArray()));
+                }
+
+                index++;
+            }
+
+            cursor.Skip(header.TotalLength);
+        }
+
+        return true;
+    }
+
+    private IDiskFile Open(ulong segment)
+    {
+        if (_file is null || _segment != segment)
+        {
+            Close();
+            _file = _disk.Open(SegmentName.Of(segment));
+            _segment = segment;
+        }
+
+        return _file;
+    }
+
+    private void Close()
+    {
+        _file?.Dispose();
+        _file = null;
+    }
+}

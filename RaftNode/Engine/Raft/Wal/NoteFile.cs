@@ -1,0 +1,34 @@
+using System.Text;
+using RaftNode.Raft.Wal.Disks;
+
+namespace RaftNode.Raft.Wal;
+
+/// <summary>A text file beside the log that is replaced as a whole. Failures are a <see cref="DiskException"/>.</summary>
+internal static class NoteFile
+{
+    /// <summary>Returns the text that <see cref="Write"/> wrote last, or null.</summary>
+    public static string? Read(IDisk disk, string name, int maxBytes)
+    {
+        if (!disk.List().Contains(name))
+        {
+            return null;
+        }
+
+        using var file = disk.Open(name);
+        var bytes = new byte[Math.Min(file.Length, maxBytes)];
+        return Encoding.UTF8.GetString(bytes, 0, file.Read(bytes, 0)).TrimEnd('\n');
+    }
+
+    /// <summary>Returns when the text is on the disk.</summary>
+    public static void Write(IDisk disk, string name, string text)
+    {
+        using (var file = disk.Create($"{name}.new"))
+        {
+            file.Write(Encoding.UTF8.GetBytes($"{text}\n"), 0);
+            file.Sync();
+        }
+
+        disk.Rename($"{name}.new", name);
+        disk.SyncFolder();
+    }
+}

@@ -1,0 +1,65 @@
+using RaftNode.Raft.Core;
+using RaftNode.Raft.Core.Membership;
+using RaftNode.Raft.Wal.Disks;
+using RaftNode.Raft.Wal.Format;
+
+namespace RaftNode.Raft.Wal.Snapshots;
+
+/// <summary>Reads a whole snapshot to verify it.</summary>
+internal static class SnapshotCheck
+{
+    /// <summary>The most bytes that are read in one go.</summary>
+    private const int ChunkBytes = 256 * 1024;
+
+    /// <summary>Looks at a file.</summary>
+    /// <returns>Null when any part of it is not there or has changed.</returns>
+    /// <exception cref="LogException">The snapshot is another member's, or has a version that this program does not read.</exception>
+    public static StoredSnapshot? Run(IDiskFile file, string name, LogIdentity identity)
+    {
+        Span<byte> bytes = stackalloc byte[SnapshotHeader.Length];
+        if (!SnapshotHeader.TryRead(bytes[..file.Read(bytes, 0)], out var header))
+        {
+            return null;
+        }
+
+        if (header.Version != LogFormat.Version)
+        {
+            throw LogFormat.UnknownVersion(name, $"{header.Version}");
+        }
+
+        if (header.Identity != identity)
+        {
+            throw new LogException(
+                $"The file {name} belongs to {header.Identity}, and this is {identity}. Give each member a folder of its own.");
+        }
+
+        var end = file.Length - SnapshotFooter.Length;
+        Span<byte> footerBytes = stackalloc byte[SnapshotFooter.Length];
+        return end >= header.DataOffset
+            && SnapshotFooter.TryRead(footerBytes[..file.Read(footerBytes, end)], out var footer)
+            && footer.DataLength == end - header.DataOffset
+            && Checksum(file, identity.Seed((ulong)header.Position.Index), end) == footer.ContentChecksum
+            ? new StoredSnapshot(new SnapshotContent(header.Position, ReadMembers(file, header)), footer.DataLength)
+            : null;
+    }
+
+    private static uint Checksum(IDiskFile file, uint seed, long end)
+    {
+        var bytes = new byte[ChunkBytes];
+        var checksum = seed;
+        for (long offset = SnapshotHeader.Length; offset < end; offset += bytes.Length)
+        {
+            var count = file.Read(bytes.AsSpan(0, (int)Math.Min(bytes.Length, end - offset)), offset);
+            checksum = Crc32C.Append(checksum, bytes.AsSpan(0, count));
+        }
+
+        return checksum;
+    }
+
+    private static MemberSet ReadMembers(IDiskFile file, SnapshotHeader header)
+    {
+        var bytes = new byte[header.MembersLength];
+        file.Read(bytes, SnapshotHeader.Length);
+        return MemberSetCodec.Decode(bytes);
+    }
+}

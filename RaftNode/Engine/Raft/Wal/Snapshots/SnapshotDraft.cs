@@ -1,0 +1,73 @@
+using RaftNode.Persistence.Snapshots;
+using RaftNode.Raft.Core;
+using RaftNode.Raft.Core.Membership;
+using RaftNode.Raft.Wal.Disks;
+using RaftNode.Raft.Wal.Format;
+
+namespace RaftNode.Raft.Wal.Snapshots;
+
+/// <summary>
+/// A snapshot that is being written, beside those that count. Disposed of before <see cref="Commit"/> it leaves nothing behind.
+/// </summary>
+/// <remarks>Any thread may use it, one at a time.</remarks>
+internal sealed class SnapshotDraft : ISnapshotTarget
+{
+    /// <summary>The size of a snapshot's pieces. The buffer collects smaller writes.</summary>
+    private const int BufferBytes = 64 * 1024;
+
+    private readonly SnapshotStore _store;
+    private readonly SnapshotContent _content;
+    private readonly string _name;
+    private readonly IDiskFile _file;
+    private readonly SnapshotOutput _output;
+    private readonly BufferedStream _stream;
+    private StoredSnapshot? _stored;
+    private bool _isInPlace;
+
+    internal SnapshotDraft(SnapshotStore store, SnapshotContent content, string name, IDiskFile file, LogIdentity identity)
+    {
+        _store = store;
+        _content = content;
+        _name = name;
+        _file = file;
+        var members = MemberSetCodec.Encode(content.Members);
+        var header = new SnapshotHeader(LogFormat.Version, members.Length, identity, content.Position);
+        _output = new SnapshotOutput(file, header, members);
+        _stream = new BufferedStream(_output, BufferBytes);
+    }
+
+    /// <summary>Takes the data.</summary>
+    public Stream Stream => _stream;
+
+    /// <inheritdoc />
+    public void Complete()
+    {
+        _stream.Flush();
+        var length = _output.Length;
+        _output.WriteFooter();
+        _file.Sync();
+        _stored = new StoredSnapshot(_content, length);
+    }
+
+    /// <inheritdoc />
+    public void Commit()
+    {
+        if (_stored is null)
+        {
+            Complete();
+        }
+
+        _store.PutInPlace(_name, _stored!);
+        _isInPlace = true;
+    }
+
+    /// <summary>Removes the file, unless it was committed.</summary>
+    public void Dispose()
+    {
+        _file.Dispose();
+        if (!_isInPlace)
+        {
+            _store.Drop(_name);
+        }
+    }
+}

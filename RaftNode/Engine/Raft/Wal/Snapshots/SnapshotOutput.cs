@@ -1,0 +1,79 @@
+using RaftNode.Raft.Wal.Disks;
+using RaftNode.Raft.Wal.Format;
+
+namespace RaftNode.Raft.Wal.Snapshots;
+
+/// <summary>The data of a snapshot on its way to a file.</summary>
+internal sealed class SnapshotOutput : Stream
+{
+    /// <summary>
+    /// The bytes between two syncs. A system with much memory would otherwise flush all at the end, and stall the log on the same disk.
+    /// </summary>
+    private const int SyncBytes = 4 * 1024 * 1024;
+
+    private readonly IDiskFile _file;
+    private readonly long _dataOffset;
+    private long _offset;
+    private long _syncedOffset;
+    private uint _checksum;
+
+    public SnapshotOutput(IDiskFile file, SnapshotHeader header, ReadOnlySpan<byte> members)
+    {
+        _file = file;
+        _dataOffset = header.DataOffset;
+        _offset = _dataOffset;
+        var bytes = new byte[_dataOffset];
+        header.Write(bytes);
+        members.CopyTo(bytes.AsSpan(SnapshotHeader.Length));
+        file.Write(bytes, 0);
+        _checksum = Crc32C.Append(header.Identity.Seed((ulong)header.Position.Index), bytes.AsSpan(SnapshotHeader.Length));
+    }
+
+    public override bool CanRead => false;
+
+    public override bool CanSeek => false;
+
+    public override bool CanWrite => true;
+
+    /// <summary>The length of the data.</summary>
+    public override long Length => _offset - _dataOffset;
+
+    public override long Position
+    {
+        get => Length;
+        set => throw new NotSupportedException();
+    }
+
+    /// <summary>Ends the file.</summary>
+    public void WriteFooter()
+    {
+        Span<byte> bytes = stackalloc byte[SnapshotFooter.Length];
+        new SnapshotFooter(Length, _checksum).Write(bytes);
+        _file.Write(bytes, _offset);
+    }
+
+    public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
+
+    public override void Write(ReadOnlySpan<byte> buffer)
+    {
+        _file.Write(buffer, _offset);
+        _checksum = Crc32C.Append(_checksum, buffer);
+        _offset += buffer.Length;
+        if (_offset - _syncedOffset >= SyncBytes)
+        {
+            _file.Sync();
+            _syncedOffset = _offset;
+        }
+    }
+
+    public override void Flush()
+    {
+        // This stream has no buffer.
+    }
+
+    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+}

@@ -1,0 +1,165 @@
+using System.Security.Cryptography;
+using RaftNode.Acl;
+using RaftNode.Commands;
+using RaftNode.Commands.Introspection;
+using RaftNode.Server.Sessions;
+using RedisLib.Resp;
+
+namespace RaftNode.Server.Features.Acl;
+
+/// <summary>The subcommands of ACL that change no user.</summary>
+internal sealed class AclQueries(ServerContext server)
+{
+    // These numbers are Redis's.
+    private const long UsualPasswordBits = 256;
+    private const long MaxPasswordBits = 4096;
+    private const long UsualLogEntries = 10;
+    private const int MaxQuotedBytes = 128;
+
+    public static void WhoAmI(CommandContext context) => Write(context.Reply, ((Session)context.Client).User.Name);
+
+    public static void GeneratePassword(CommandContext context)
+    {
+        var bits = UsualPasswordBits;
+        if (context.Count == 3 && !context.TryReadInteger(2, out bits))
+        {
+            return;
+        }
+
+        if (bits is <= 0 or > MaxPasswordBits)
+        {
+            context.Fail(
+                $"ERR ACL GENPASS argument must be the number of bits for the output password, a positive number up to {MaxPasswordBits}");
+            return;
+        }
+
+        context.Reply.WriteBulkString(RandomNumberGenerator.GetHexString((int)(bits + 3) / 4, lowercase: true));
+    }
+
+    public void List(CommandContext context) => WriteArray(context.Reply, [.. AllUsers(context).Select(user => user.Line)]);
+
+    public void Names(CommandContext context) => WriteArray(context.Reply, [.. AllUsers(context).Select(user => user.Name)]);
+
+    public void Categories(CommandContext context)
+    {
+        if (context.Count == 2)
+        {
+            WriteArray(context.Reply, [.. CommandWords.Of(~AclCategories.None).Select(word => word[1..])]);
+        }
+        else if (CommandWords.CategoryOf(AclText.Decode(context[2])) is { } category)
+        {
+            var all = server.Commands.All.SelectMany(command => command.Subcommands.Prepend(command));
+            WriteArray(context.Reply, [.. all.Where(command => command.AllCategories.HasFlag(category)).Select(command => command.Name)]);
+        }
+        else
+        {
+            context.Fail($"ERR Unknown category '{Errors.Repeated(context[2], MaxQuotedBytes)}'");
+        }
+    }
+
+    public void GetUser(CommandContext context)
+    {
+        var reply = context.Reply;
+        if (NamedUser(context) is not { } user)
+        {
+            reply.WriteNull();
+            return;
+        }
+
+        reply.WriteMapHeader(3 + FieldCountOf(user.Selectors[0]));
+        Write(reply, "flags");
+        reply.WriteSetHeader(user.Flags.Length);
+        Write(reply, user.Flags);
+        Write(reply, "passwords");
+        WriteArray(reply, [.. user.Passwords.Hashes]);
+        WriteFields(reply, user.Selectors[0]);
+        Write(reply, "selectors");
+        reply.WriteArrayHeader(user.Selectors.Length - 1);
+        foreach (var selector in user.Selectors.Skip(1))
+        {
+            reply.WriteMapHeader(FieldCountOf(selector));
+            WriteFields(reply, selector);
+        }
+    }
+
+    public void DryRun(CommandContext context)
+    {
+        var request = context.Request.From(3);
+        if (NamedUser(context) is not { } user)
+        {
+            context.Fail($"ERR User '{Errors.Repeated(context[2])}' not found");
+        }
+        else if (server.Commands.Find(request) is not { } command)
+        {
+            context.Fail($"ERR Command '{Errors.Repeated(request[0])}' not found");
+        }
+        else if (!command.Accepts(request.Count))
+        {
+            context.Fail(Errors.WrongArity(command.Name));
+        }
+        else if (server.Permissions.Judge(user, command, request, context.Client.Database) is { } denial)
+        {
+            var (verb, name) = (denial.Right == Right.Command ? "run" : "access", AclText.Decode(denial.ObjectIn(request)));
+            var denied = denial is { Right: Right.Database, Position: 0 } ? $"the database of '{name}'" : $"the '{name}' {denial.Reason}";
+            Write(context.Reply, $"This user has no permissions to {verb} {denied}");
+        }
+        else
+        {
+            context.Reply.WriteOk();
+        }
+    }
+
+    public void Log(CommandContext context)
+    {
+        var (reply, count) = (context.Reply, UsualLogEntries);
+        if (context.Count == 3 && context.Is(2, "RESET"u8))
+        {
+            server.Denials.Clear();
+            reply.WriteOk();
+        }
+        else if (context.Count == 2 || context.TryReadInteger(2, out count))
+        {
+            var entries = server.Denials.Entries.Take(int.CreateSaturating(count)).ToArray();
+            reply.WriteArrayHeader(entries.Length);
+            foreach (var (kind, times, time, client) in entries)
+            {
+                reply.WriteMapHeader(7);
+                Write(reply, "count");
+                reply.WriteInteger(times);
+                Write(reply, "reason", kind.Reason, "context", kind.Context, "object", kind.Object, "username", kind.User, "age-seconds");
+                reply.WriteDouble((context.Now - time) / 1000.0);
+                Write(reply, "client-info");
+                reply.WriteBulkString(client);
+            }
+        }
+    }
+
+    private IEnumerable<User> AllUsers(CommandContext context) => server.Users.ResolveAll(VisibleChanges(context));
+
+    private User? NamedUser(CommandContext context) => server.Users.Resolve(AclText.Decode(context[2]), VisibleChanges(context));
+
+    /// <summary>A transaction sees its own changes, since its reply waits for their commit. Other requests see committed ones.</summary>
+    private UserChanges VisibleChanges(CommandContext context) =>
+        server.Users.Log?.HasPendingChange((Session)context.Client) == true ? server.Users.Latest : server.Users.OfGroup;
+
+    private static int FieldCountOf(Selector selector) => selector.Databases is null ? 3 : 4;
+
+    /// <summary>Redis has no <c>databases</c> field, so it appears only where Valkey's rules limit them.</summary>
+    private static void WriteFields(RespWriter reply, Selector selector)
+    {
+        Write(reply, "commands", selector.Commands.ToString(), "keys", selector.KeyRules, "channels", selector.ChannelRules);
+        if (selector.Databases is { } databases)
+        {
+            Write(reply, "databases", databases == DatabaseRule.None ? "" : $"{databases}");
+        }
+    }
+
+    private static void WriteArray(RespWriter reply, string[] texts)
+    {
+        reply.WriteArrayHeader(texts.Length);
+        Write(reply, texts);
+    }
+
+    private static void Write(RespWriter reply, params string[] texts) =>
+        Array.ForEach(texts, text => reply.WriteBulkString(AclText.Encode(text)));
+}

@@ -1,0 +1,82 @@
+using RaftNode.Commands;
+
+namespace RaftNode.Server.Features.Acl;
+
+/// <summary>The rows of ACL for the command table. https://redis.io/docs/latest/commands/acl/</summary>
+internal sealed class AclRows(AclQueries queries, AclChanges changes, bool isOfGroup)
+{
+    private const CommandFlags Plain = CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale;
+    private const CommandFlags Admin = Plain | CommandFlags.Admin;
+    private const string OfUsers = "O(N) of the users";
+    private const string OfRules = "O(N) of the rules";
+
+    public Command Container => new("acl", -2, CommandFlags.None, KeySpecification.None, static _ => { })
+    {
+        Summary = "A container for commands about users and their rights", Since = "6.0.0", Complexity = "depends on the subcommand",
+        Subcommands = [.. Queries, .. Changes],
+    };
+
+    private CommandFlags Changing => isOfGroup ? Admin | CommandFlags.MayReplicate : Admin;
+
+    private Command[] Queries =>
+    [
+        Optional("cat", Plain, queries.Categories, "List the categories, or the commands of one", "[categoryname]"),
+        Row("dryrun", -4, Admin, queries.DryRun, "Say whether a user may run a command, without running it") with
+        {
+            Since = "7.0.0", Arguments = "username command [arg...]",
+        },
+        Optional("genpass", Plain, AclQueries.GeneratePassword, "Generate a random password", "[bits:integer]"),
+        Row("getuser", 3, Admin, queries.GetUser, "Get the rules of a user", OfRules) with
+        {
+            Arguments = "username", Difference = "shows the rules about commands in the order in which they were given, as Redis 7.2 does",
+        },
+        Row("help", 2, CommandFlags.Loading | CommandFlags.Stale, Help, "Show helpful text about the different subcommands"),
+        Row("list", 2, Admin, queries.List, "List all users with their rules", OfUsers),
+        Optional("log", Admin, queries.Log, "List the latest denials, or forget them", "[count:integer | RESET]"),
+        Row("users", 2, Admin, queries.Names, "List the names of all users", OfUsers),
+        Row("whoami", 2, Plain, AclQueries.WhoAmI, "Get the user of this connection"),
+    ];
+
+    private Command[] Changes =>
+    [
+        Row("deluser", -3, Changing, changes.DeleteUsers, "Delete users and disconnect their clients", "O(N) of the clients") with
+        {
+            Arguments = "username...",
+        },
+        Row("load", 2, Changing, changes.Load, "Replace all users with those of the aclfile", OfUsers),
+        Row("save", 2, Admin, changes.Save, "Write all users to the aclfile", OfUsers),
+        Row("setuser", -3, Changing, changes.SetUser, "Create a user, or apply rules to one", $"{OfRules} and of the clients") with
+        {
+            Arguments = "username [rule...]",
+            Difference = "changes the user on all members of a Raft group. A blocked command that loses its right ends with NOPERM",
+        },
+    ];
+
+    private static Command Row(string name, int arity, CommandFlags flags, CommandMethod method, string summary, string cost = "O(1)") =>
+        new($"acl|{name}", arity, flags, KeySpecification.None, method) { Summary = summary, Since = "6.0.0", Complexity = cost };
+
+    /// <summary>Makes the row of a subcommand with one optional argument.</summary>
+    private static Command Optional(string name, CommandFlags flags, CommandMethod method, string summary, string argument)
+    {
+        return Row(name, -2, flags, Run, summary) with { Arguments = argument };
+
+        void Run(CommandContext context)
+        {
+            if (context.Count > 3)
+            {
+                context.FailSubcommand();
+            }
+            else
+            {
+                method(context);
+            }
+        }
+    }
+
+    private void Help(CommandContext context) => context.Reply.WriteHelp(
+    [
+        "ACL <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
+        .. Container.Subcommands.OrderBy(row => row.Name, StringComparer.Ordinal).SelectMany(
+            row => (string[])[$"{row.Name.Split('|')[1].ToUpperInvariant()} {row.Arguments}".TrimEnd(), $"    {row.Summary}."]),
+    ]);
+}

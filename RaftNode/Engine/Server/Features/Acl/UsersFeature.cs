@@ -1,0 +1,61 @@
+using RaftNode.Commands;
+using RaftNode.Server.Configuration;
+
+namespace RaftNode.Server.Features.Acl;
+
+/// <summary>Has the ACL users of the settings, and the commands that show and change users.</summary>
+internal sealed class UsersFeature : Feature
+{
+    /// <summary>Null while the start reads the settings.</summary>
+    private ConfiguredUsers? _configured;
+
+    private enum ChannelDefault
+    {
+        None,
+        All,
+    }
+
+    public override IEnumerable<Setting> Settings(ServerConfiguration configuration)
+    {
+        var (users, server) = (configuration.Users, configuration.Server);
+        return
+        [
+            Setting.Text("aclfile", () => users.File, value => users.File = value) with { IsFixed = true },
+            Setting.Number("acllog-max-len", () => users.MaxLogEntries, value => users.MaxLogEntries = value, 0, long.MaxValue),
+            Setting.Choice(
+                "acl-pubsub-default", [("allchannels", ChannelDefault.All), ("resetchannels", ChannelDefault.None)],
+                () => users.GrantsChannels == true ? ChannelDefault.All : ChannelDefault.None,
+                value => users.GrantsChannels = value == ChannelDefault.All),
+            Setting.Choice(
+                "tls-auth-clients-user", [("off", CertificateUser.Off), ("CN", CertificateUser.CommonName), ("URI", CertificateUser.Uri)],
+                () => users.CertificateUser, value => users.CertificateUser = value),
+            Setting.Text("requirepass", () => server.Password, value => SetPassword(server, value)) with
+            {
+                IsSecret = true, Step = SettingStep.Last,
+            },
+        ];
+    }
+
+    public override FeatureParts Join(ServerContext server)
+    {
+        var clients = new AffectedClients(server);
+        _configured = new ConfiguredUsers(server);
+        server.Users.Changed = clients.Update;
+        server.SettingsTable.Directives.UserLines = _configured.LinesToRewrite;
+        var rows = new AclRows(new AclQueries(server), new AclChanges(server, _configured, clients), server.Configuration.Group.IsOn);
+        return new FeatureParts
+        {
+            Commands = CommandGroup.Server.Of([rows.Container]), Open = _configured.Open, Forget = server.Authentication.Forget,
+        };
+    }
+
+    private void SetPassword(ServerSettings server, string password)
+    {
+        // Setting an empty value again must not remove the passwords that rules have given.
+        if (password.Length > 0 || server.Password.Length > 0)
+        {
+            _configured?.Require(password);
+            server.Password = password;
+        }
+    }
+}

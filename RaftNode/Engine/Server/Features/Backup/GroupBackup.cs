@@ -1,0 +1,137 @@
+using RaftNode.Backups;
+using RaftNode.Backups.Copying;
+using RaftNode.Backups.Layout;
+using RaftNode.Backups.Stores;
+using RaftNode.Telemetry.Logging;
+using RaftNode.Telemetry.Metrics;
+
+namespace RaftNode.Server.Features.Backup;
+
+/// <summary>Runs the backup while this member leads, and reports its state.</summary>
+internal sealed class GroupBackup(ServerContext server, BackupSettings settings) : IDisposable
+{
+    /// <summary>The milliseconds between steps while objects are under way. One object a tick would be 40 MB a second at most.</summary>
+    private const long BusyInterval = 10;
+
+    /// <summary>A lasting problem is logged again after this many milliseconds.</summary>
+    private const long LogInterval = 60_000;
+
+    /// <summary>A successor has taken over the backup after leading for this many milliseconds.</summary>
+    private const long TakeoverTime = 60_000;
+
+    /// <summary>The longest wait of a shutdown for the store: half of the ten seconds after which orchestrators kill a process.</summary>
+    private static readonly TimeSpan ShutdownPatience = TimeSpan.FromSeconds(5);
+
+    /// <summary>The latest term, until a successor has taken over. In a group that shuts down, the leader steps down without one.</summary>
+    private BackupTerm? _responsible;
+    private long _withoutSuccessorAt;
+    private Archive? _archive;
+    private Task? _authentication;
+    private long _failures;
+    private long? _warnedAt;
+
+    public bool IsOn => settings.Location is not null;
+
+    /// <summary>Null unless this member leads.</summary>
+    public BackupTerm? Term { get; private set; }
+
+    public Alarm Alarm => field ??= new Alarm(Step);
+
+    public Action? Stepped { get; set; }
+
+    private long Now => server.State.Now;
+
+    /// <summary>Creates the store's client and checks its credentials, so that a follower reports a problem before it leads.</summary>
+    public void Open()
+    {
+        var archive = _archive = new Archive(settings.Location!, StoreVariables.OfProcess);
+        _authentication = Task.Run(archive.AuthenticateAsync);
+    }
+
+    /// <summary>Begins or ends <see cref="Term"/> with the member's lead.</summary>
+    public void FollowLead()
+    {
+        var (node, group) = (server.Group.Lifecycle.Node, server.Group.Lifecycle.Identity);
+        var lead = node?.Lead is { IsCurrent: true } current ? current : null;
+        if (lead != Term?.Lead)
+        {
+            Term?.Dispose();
+            _warnedAt = null;
+            Term = lead is null
+                ? null
+                : new BackupTerm(new CopyContext(settings, _archive!, group.Cluster, node!, lead, server.Log, () => _failures++), Now);
+        }
+
+        _withoutSuccessorAt = Term is not null || node?.Core.Leader == 0 ? Now : _withoutSuccessorAt;
+        _responsible = Term ?? (_responsible?.Node == node && Now - _withoutSuccessorAt < TakeoverTime ? _responsible : null);
+    }
+
+    public void Step()
+    {
+        if (_authentication is { Exception.InnerException: { } problem })
+        {
+            _authentication = null;
+            server.Log.BackupLacksCredentials(problem.Message);
+        }
+
+        FollowLead();
+        Term?.Step(Now);
+        Alarm.At = Term is { IsBusy: true } ? Now + BusyInterval : null;
+        Log(Term?.Problem);
+        Stepped?.Invoke();
+    }
+
+    public BackupMetrics? Metrics() =>
+        Term is { } term ? new BackupMetrics(term.Problem is not null, term.LagAt(Now) / 1000.0, _failures, term.Catalog?.Gaps ?? 0) : null;
+
+    public IEnumerable<(string Name, object Value)> Lines() => Term is not { } term
+        ? [("backup_status", IsOn ? "standby" : "off"), ("backup_location", $"{settings.Location}")]
+        :
+        [
+            ("backup_status", term.Problem is not null ? "failing" : term is { Catalog.Base: null } or { Reach: null } ? "starting" : "ok"),
+            ("backup_location", $"{settings.Location}"),
+            ("backup_until", term.Reach is { } reach ? Moment.Text(reach) : ""),
+            ("backup_lag_ms", term.LagAt(Now)),
+            ("backup_index", term.Catalog?.LastIndex ?? 0),
+            ("backup_windows", string.Join(',', term.Catalog?.Windows ?? [])),
+            ("backup_gaps", term.Catalog?.Gaps ?? 0),
+            ("backup_damaged_objects", term.Catalog?.Damaged.Count ?? 0),
+            ("backup_failures", _failures),
+            ("backup_problem", term.Problem ?? ""),
+        ];
+
+    public void Dispose()
+    {
+        if (server.IsOver)
+        {
+            CopyRest();
+        }
+
+        Term?.Dispose();
+        _archive?.Dispose();
+    }
+
+    private void CopyRest()
+    {
+        FollowLead();
+        var start = server.Time.GetTimestamp();
+        if (_responsible is { } term && !term.TryCopyRest(Now, () => ShutdownPatience - server.Time.GetElapsedTime(start)))
+        {
+            server.Log.BackupLeftBehind(term.Problem ?? "The store is slow, or the backup needs a snapshot first");
+        }
+    }
+
+    private void Log(string? problem)
+    {
+        if (problem is null && _warnedAt is not null)
+        {
+            _warnedAt = null;
+            server.Log.BackupRecovered();
+        }
+        else if (problem is not null && (_warnedAt is null || Now - _warnedAt >= LogInterval))
+        {
+            _warnedAt = Now;
+            server.Log.BackupFails(problem);
+        }
+    }
+}

@@ -1,0 +1,13 @@
+using RaftNode.Commands;
+
+namespace RaftNode.Server.Features.Config;
+
+/// <summary>Shows and changes the settings of all.</summary>
+internal sealed class SettingsFeature : Feature
+{
+    public override FeatureParts Join(ServerContext server) => new()
+    {
+        Commands = CommandGroup.Server.Of(
+            new ConfigCommands(server.SettingsTable, server.Settings, server.Configuration.Path, server.ResetStatistics, server.Log).Rows),
+    };
+}

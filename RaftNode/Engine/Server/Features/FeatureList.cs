@@ -1,0 +1,55 @@
+using RaftNode.Server.Features.Acl;
+using RaftNode.Server.Features.Backup;
+using RaftNode.Server.Features.ClientCaching;
+using RaftNode.Server.Features.Clients;
+using RaftNode.Server.Features.Config;
+using RaftNode.Server.Features.Debugging;
+using RaftNode.Server.Features.Info;
+using RaftNode.Server.Features.KeyTransfer;
+using RaftNode.Server.Features.Latency;
+using RaftNode.Server.Features.Lolwut;
+using RaftNode.Server.Features.Memory;
+using RaftNode.Server.Features.Monitor;
+using RaftNode.Server.Features.Persistence;
+using RaftNode.Server.Features.PubSub;
+using RaftNode.Server.Features.Raft;
+using RaftNode.Server.Features.Replication;
+using RaftNode.Server.Features.Scripts;
+using RaftNode.Server.Features.Slowlog;
+using RaftNode.Server.Features.Streams;
+using RaftNode.Server.Features.Tls;
+using RaftNode.Server.Features.Tracing;
+using RaftNode.Server.Features.Transactions;
+
+namespace RaftNode.Server.Features;
+
+/// <summary>All features of the server.</summary>
+internal static class FeatureList
+{
+    /// <summary>Makes them for one server, in the order in which they begin, and are asked whether a command may run.</summary>
+    public static IReadOnlyList<Feature> Create() =>
+    [
+        new UsersFeature(),
+        new ClientsFeature(),
+        new PersistenceFeature(),
+        new BackupFeature(),
+        new GroupFeature(),
+        new MemoryFeature(),
+        new ReplicationFeature(),
+        new KeyTransferFeature(),
+        new PubSubFeature(),
+        new TransactionsFeature(),
+        new ScriptsFeature(),
+        new MonitorFeature(),
+        new SlowlogFeature(),
+        new LatencyFeature(),
+        new TracingFeature(),
+        new InfoFeature(),
+        new ClientCachingFeature(),
+        new TlsFeature(),
+        new SettingsFeature(),
+        new DebuggingFeature(),
+        new StreamClaimsFeature(),
+        new LolwutFeature(),
+    ];
+}

@@ -1,0 +1,80 @@
+using System.Text;
+using RaftNode.Persistence.Aof;
+using RaftNode.Server.Replay;
+using RaftNode.Server.Sessions;
+using RaftNode.Telemetry.Logging;
+using RedisLib.Resp;
+
+namespace RaftNode.Server.Features.Persistence.AppendOnly;
+
+/// <summary>Executes one file of a log. A request that is not understood stops the start: its change would be lost.</summary>
+internal sealed class AofExecution(ServerContext server, string fileName)
+{
+    private const string WayOut = "If another server wrote the file, have it run BGREWRITEAOF with aof-use-rdb-preamble yes "
+        + "while no client writes, and bring the files again";
+
+    /// <summary>The beginnings of errors that are about the data and not about the request. Redis passes over such requests too.</summary>
+    private static readonly string[] DataErrors =
+    [
+        "WRONGTYPE", "NOGROUP", "BUSY", "INVALIDOBJ", "ERR no such key", "ERR resulting score", "ERR The ID specified",
+        "ERR The entries_added specified", "ERR The stream has exhausted", "ERR The XGROUP subcommand requires the key",
+    ];
+
+    private readonly Session _session = Session.OfLog();
+    private readonly RespWriter _reply = new();
+
+    /// <summary>The number of requests that failed for a reason that is no obstacle.</summary>
+    public long Errors { get; private set; }
+
+    /// <summary>Checks that the command of a request exists, before the request is queued.</summary>
+    /// <exception cref="AofException">The command is unknown, or has the wrong number of arguments.</exception>
+    public void CheckKnown(in RespRequest request, long offset)
+    {
+        var command = server.Commands.Whole.Find(request);
+        if (command?.Accepts(request.Count) != true && NewerCommands.Find(request[0]) is null)
+        {
+            throw Refusal(offset, server.Dispatcher.Replay(_session, request, _reply)!);
+        }
+    }
+
+    /// <summary>Executes a request of this server or of a newer one.</summary>
+    /// <exception cref="AofException">The server does not understand the request.</exception>
+    public void Execute(in RespRequest request, long offset)
+    {
+        _reply.Clear();
+        var refusal = server.Dispatcher.Replay(_session, request, _reply);
+        if (refusal is null && _reply.Written.Span is not [(byte)'-', ..])
+        {
+            return;
+        }
+
+        var error = refusal ?? Encoding.UTF8.GetString(_reply.Written.Span[1..]).TrimEnd();
+        if (refusal is null && IsAboutData(request, error))
+        {
+            if (Errors++ == 0)
+            {
+                server.Log.AofError(fileName, offset, error);
+            }
+        }
+        else if (!TryExecuteNewer(request))
+        {
+            throw Refusal(offset, refusal ?? $"{error} ({Encoding.UTF8.GetString(request[0]).ToUpperInvariant()})");
+        }
+    }
+
+    /// <summary>Logs of old servers have scripts and commands that had failed. An unknown option, though, can cause any error.</summary>
+    private bool IsAboutData(in RespRequest request, string error) => server.Commands.Whole.Find(request)! switch
+    {
+        { Name: "eval" or "evalsha" } => true,
+        { Name: "select" or "move" or "swapdb" } => false,
+        { Arity: > 0 } => !error.StartsWith("ERR syntax", StringComparison.Ordinal),
+        _ => DataErrors.Any(start => error.StartsWith(start, StringComparison.Ordinal)),
+    };
+
+    private bool TryExecuteNewer(in RespRequest request) =>
+        NewerCommands.TryExecute(request, new ReplayedData(server, server.Dispatcher, _session));
+
+    private AofException Refusal(long offset, string problem) =>
+        new($"The request at offset {offset} of the append only file {fileName} cannot be executed: {problem.TrimEnd()}. "
+            + (problem.StartsWith("ERR DB index", StringComparison.Ordinal) ? "Raise the setting databases" : WayOut));
+}

@@ -1,0 +1,149 @@
+using System.Text;
+using RaftNode.Persistence.Aof;
+using RaftNode.Persistence.Files;
+using RaftNode.Persistence.Rdb;
+using RaftNode.Telemetry.Logging;
+using RedisLib.Resp;
+
+namespace RaftNode.Server.Features.Persistence.AppendOnly;
+
+/// <summary>Loads the log by executing its requests without a client.</summary>
+internal sealed class AofReplay(ServerContext server)
+{
+    /// <summary>Loads all files that count into databases that are empty. An end within a request is cut off the last one.</summary>
+    /// <exception cref="AofException">One of them is damaged, or not there.</exception>
+    /// <exception cref="IOException">One cannot be read.</exception>
+    public void Load(AofFolder folder)
+    {
+        server.State.IsReplaying = true;
+        try
+        {
+            var files = folder.Manifest.Files;
+            foreach (var file in files)
+            {
+                var start = server.Time.GetTimestamp();
+                Load(folder.PathOf(file), file.Name, isLast: file == files[^1]);
+                server.Log.AofLoaded(
+                    file.Kind == AofFileKind.Base ? "base" : "incr", file.Name, server.Time.GetElapsedTime(start).TotalSeconds);
+            }
+        }
+        finally
+        {
+            server.State.IsReplaying = false;
+        }
+    }
+
+    private void Load(string path, string name, bool isLast)
+    {
+        long length;
+        long offset;
+        using (var stream = DataFiles.OpenRead(path))
+        {
+            length = stream.Length;
+            stream.Position = LoadRdb(stream, name);
+            offset = Replay(stream, name);
+        }
+
+        if (offset == length)
+        {
+            return;
+        }
+
+        if (!isLast || !server.Configuration.Aof.LoadsTruncated)
+        {
+            throw new AofException(
+                $"Unexpected end of file reading the append only file {name}: what begins at offset {offset} is not complete. You can: "
+                + "1) Make a backup of your AOF file, then use redis-check-aof --fix <filename.manifest>. "
+                + "2) If it is the last file, set the 'aof-load-truncated' configuration option to yes and restart the server");
+        }
+
+        DataFiles.Cut(path, offset);
+        server.Log.AofTruncated(name, length, offset);
+    }
+
+    /// <summary>Loads the RDB that a base begins with, if it does.</summary>
+    /// <returns>The end of the RDB in the file.</returns>
+    private long LoadRdb(FileStream stream, string name)
+    {
+        Span<byte> head = stackalloc byte[RdbFormat.HeaderBytes];
+        var isRdb = RdbFormat.IsFile(head[..stream.ReadAtLeast(head, head.Length, throwOnEndOfStream: false)]);
+        stream.Position = 0;
+        if (!isRdb)
+        {
+            return 0;
+        }
+
+        try
+        {
+            var loader = new RdbLoader(stream, server.Databases, server.State, server.Configuration.Store, server.Configuration.Rdb)
+            {
+                KeepsExpired = true,
+            };
+            loader.LoadAll();
+            Report(name, loader.Adaptations);
+            return loader.Position;
+        }
+        catch (RdbException problem)
+        {
+            throw new AofException($"Error reading the RDB base file {name}, AOF loading aborted: {problem.Message}", problem);
+        }
+    }
+
+    /// <summary>Executes the requests of a file.</summary>
+    /// <returns>The end of the last whole request, with the transaction that it belongs to.</returns>
+    private long Replay(FileStream stream, string name)
+    {
+        var reader = new AofReader(stream, name, stream.Position);
+        var execution = new AofExecution(server, name);
+        var end = reader.Offset;
+
+        // Transactions are queued here, since the reply of EXEC would hide a request that fails.
+        List<(RespRequest Request, long Offset)>? transaction = null;
+        for (var start = end; reader.TryRead(out var request); start = reader.Offset)
+        {
+            if (Is(request, "MULTI"u8))
+            {
+                transaction ??= [];
+            }
+            else if (transaction is null)
+            {
+                execution.Execute(request, start);
+            }
+            else if (Is(request, "EXEC"u8))
+            {
+                transaction.ForEach(queued => execution.Execute(queued.Request, queued.Offset));
+                transaction = null;
+            }
+            else if (Is(request, "DISCARD"u8))
+            {
+                transaction = null;
+            }
+            else
+            {
+                // A damaged EXEC must stop the start. Otherwise the rest of the file would be cut off as an open transaction.
+                execution.CheckKnown(request, start);
+                transaction.Add((request.Copy(), start));
+            }
+
+            end = transaction is null ? reader.Offset : end;
+        }
+
+        if (execution.Errors > 1)
+        {
+            server.Log.AofErrors(execution.Errors, name);
+        }
+
+        return transaction is null && !reader.IsTruncated ? reader.Offset : end;
+    }
+
+    private static bool Is(in RespRequest request, ReadOnlySpan<byte> command) =>
+        request.Count == 1 && Ascii.EqualsIgnoreCase(request[0], command);
+
+    private void Report(string name, IEnumerable<string> adaptations)
+    {
+        foreach (var adaptation in adaptations)
+        {
+            server.Log.DataAdapted(name, adaptation);
+        }
+    }
+}

@@ -1,0 +1,161 @@
+using RaftNode.Acl;
+using RaftNode.Commands;
+using RaftNode.Raft.Transport.Handshakes;
+using RaftNode.Server.Acl;
+using RaftNode.Server.Sessions;
+
+namespace RaftNode.Server.Features.Raft.Acl;
+
+/// <summary>Puts changes of users into the log as RAFT.USER, and lets a follower act for a client by RAFT.AS.</summary>
+internal sealed class GroupUserCommands(ServerContext server, GroupView group, GroupUsers users) : IUserLog
+{
+    public UserChanges Latest => users.Executed;
+
+    public IEnumerable<Command> Rows =>
+    [
+        RaftRow.Own("raft.as", 2, RaftRow.Admin, ActAs) with
+        {
+            Summary = "Go on with the rights of another user, as a follower does when it forwards commands", Arguments = "username",
+        },
+        RaftRow.Own("raft.user", 3, RaftRow.Admin | CommandFlags.MayReplicate | CommandFlags.SkipSlowlog, Change) with
+        {
+            Summary = "Forget the group's changes of a user, so that the settings of each member count again",
+            Arguments = "FORGET username",
+        },
+    ];
+
+    public bool HasPendingChange(Session session) => users.Guard.HasPendingChange(session);
+
+    public void Propose(CommandContext context, IReadOnlyList<UserChange> changes)
+    {
+        // A change of the default user's rights leaves its password to requirepass.
+        var keepsPasswords = users.Executed.Find(User.DefaultName) is null or { KeepsPasswords: true };
+        var passwords = server.Users.Resolve(User.DefaultName, users.Executed)!.Passwords;
+        UserChange[] stored =
+        [
+            .. changes.Select(change =>
+                keepsPasswords && change.Name == User.DefaultName && change.User!.Passwords.AreSameAs(passwords)
+                    ? new UserChange(change.Name, change.User, KeepsPasswords: true)
+                    : change),
+        ];
+        var next = users.Executed.With(stored);
+        var needsUpgrade = Array.Exists(stored, change => change.User is { NeedsUpgradedGroup: true });
+        if (IsAllowed(context, next) && (!needsUpgrade || context.RequireUpgradedGroup()))
+        {
+            AddRecord(context, "KEEP"u8, string.Join('\n', stored.Select(change => change.Line)));
+            users.Propose(next, NamesOf(stored), (Session)context.Client);
+        }
+    }
+
+    private static string[] NamesOf(UserChange[] changes) => Array.ConvertAll(changes, change => change.Name);
+
+    /// <summary>Either command could give a user more rights than it has.</summary>
+    private static bool RequireAllRights(CommandContext context)
+    {
+        if (!((Session)context.Client).User.IsUnrestricted)
+        {
+            context.Fail($"NOPERM '{context.Command.Name}' is for users with ~* &* +@all");
+        }
+
+        return !context.HasFailed;
+    }
+
+    private void ActAs(CommandContext context)
+    {
+        if (!RequireAllRights(context))
+        {
+            return;
+        }
+
+        if (server.Users.Find(AclText.Decode(context[1])) is not { } user)
+        {
+            context.Fail($"ERR this member has no user '{Errors.Repeated(context[1])}': give all members the same users");
+            return;
+        }
+
+        var session = (Session)context.Client;
+        server.Authentication.Assign(session, user, isAuthenticated: true);
+        session.IsDelegated = true;
+        context.Reply.WriteOk();
+    }
+
+    private void Change(CommandContext context)
+    {
+        var (forgets, text) = (context.Is(1, "FORGET"u8), AclText.Decode(context[2]));
+        if (((Session)context.Client).IsOfLog)
+        {
+            Replay(forgets, text);
+        }
+        else if (!forgets)
+        {
+            context.Fail("ERR RAFT.USER supports FORGET username only"u8);
+        }
+        else if (RequireAllRights(context))
+        {
+            Forget(context, text);
+        }
+    }
+
+    private void Replay(bool forgets, string text)
+    {
+        if (forgets)
+        {
+            users.Replay(users.Executed.Without(text), [text]);
+            return;
+        }
+
+        var changes = Array.ConvertAll(text.Split('\n'), UserChange.Parse);
+        users.Replay(users.Executed.With(changes), NamesOf(changes));
+    }
+
+    private void Forget(CommandContext context, string name)
+    {
+        var next = users.Executed.Without(name);
+        if (users.Executed.Find(name) is null)
+        {
+            context.Reply.WriteInteger(0);
+        }
+        else if (IsAllowed(context, next))
+        {
+            AddRecord(context, "FORGET"u8, name);
+            users.Propose(next, [name], (Session)context.Client);
+            context.Reply.WriteInteger(1);
+        }
+    }
+
+    private void AddRecord(CommandContext context, ReadOnlySpan<byte> verb, string argument)
+    {
+        var effect = context.Propagation.Add(3);
+        effect.WriteBulkString("RAFT.USER"u8);
+        effect.WriteBulkString(verb);
+        effect.WriteBulkString(AclText.Encode(argument));
+        context.Propagation.Hasten();
+        group.Node!.Peers.RequireVersion(ProtocolVersions.Users);
+    }
+
+    /// <summary>Checks whether the group may have these users, and replies with an error if not.</summary>
+    private bool IsAllowed(CommandContext context, UserChanges next)
+    {
+        if (ProblemOf(next) is { } problem)
+        {
+            context.Fail($"ERR {problem}");
+        }
+
+        return !context.HasFailed;
+    }
+
+    private string? ProblemOf(UserChanges next)
+    {
+        if (!users.AreInLog && group.Node!.Peers.OldestVersion < ProtocolVersions.Users)
+        {
+            return "a member of the group runs a version without users: update all members first";
+        }
+
+        if (next.Length > GroupUsers.MaxBytes)
+        {
+            return $"a group keeps {GroupUsers.MaxBytes >> 20} MB of users at most: RAFT.USER FORGET drops a user, also a deleted one";
+        }
+
+        return MemberAccess.ProblemWith(server, users.Executed) is null ? MemberAccess.ProblemWith(server, next) : null;
+    }
+}

@@ -1,0 +1,26 @@
+using RaftNode.Acl;
+using RaftNode.Server.Configuration;
+
+namespace RaftNode.Server.Features.Raft.Acl;
+
+/// <summary>Members sign in at each other's client ports to join, to announce an address and to forward commands.</summary>
+internal static class MemberAccess
+{
+    private const string Advice = "set raft.user and raft.password on all members to a user with ~* &* +@all";
+
+    public static IEnumerable<Setting> Settings(ServerSettings server) =>
+    [
+        Setting.Text("raft.user", () => server.MemberUser, value => server.MemberUser = value),
+        Setting.Text("raft.password", () => server.MemberPassword, value => server.MemberPassword = value) with { IsSecret = true },
+    ];
+
+    /// <summary>Returns the reason why members could not sign in if the group had these users, or null.</summary>
+    public static string? ProblemWith(ServerContext server, UserChanges changes)
+    {
+        var (name, password) = server.Settings.MemberCredentials;
+        var user = server.Users.Resolve(AclText.Decode(ByteText.Encode(name)), changes);
+        return user is { IsUnrestricted: true } && user.Accepts(ByteText.Encode(password))
+            ? null
+            : $"members sign in to each other as '{name}', which needs their password and all rights. Keep that, or {Advice}";
+    }
+}

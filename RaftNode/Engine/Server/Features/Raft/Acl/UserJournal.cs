@@ -1,0 +1,70 @@
+using System.Globalization;
+using RaftNode.Acl;
+using RaftNode.Raft.Core.Log;
+
+namespace RaftNode.Server.Features.Raft.Acl;
+
+/// <summary>
+/// The format of the file of committed users: a header, then batches. A batch has a <see cref="UserChange.Line"/> or
+/// <c>forgotten name</c> for each changed user, and ends with <c>commit term index checksum</c>. The first batch has all users.
+/// </summary>
+internal static class UserJournal
+{
+    private const string Header = "raftnode-users 2";
+    private const string Forgotten = "forgotten ";
+    private const string Commit = "commit ";
+
+    public static string Whole(UserChanges users, LogPosition position) => $"{Header}\n{Batch(users, users.Names, position)}";
+
+    public static string Batch(UserChanges users, IEnumerable<string> names, LogPosition position)
+    {
+        string[] lines = [.. names.Select(name => users.Find(name)?.Line ?? Forgotten + name)];
+        return string.Join('\n', [.. lines, CommitLine(lines, position)]);
+    }
+
+    /// <summary>Reads the users and their log position, which is null for a file of version 1. A torn last batch is ignored.</summary>
+    /// <exception cref="RuleException">The text is damaged, or of a later version.</exception>
+    public static (UserChanges Users, LogPosition? Position) Parse(string text)
+    {
+        if (text.Split('\n') is not [Header, .. var lines])
+        {
+            return (UserChanges.Parse(text), null);
+        }
+
+        var (users, position) = (UserChanges.None, (LogPosition?)null);
+        for (var start = 0; Array.FindIndex(lines, start, IsCommit) is >= 0 and var end; start = end + 1)
+        {
+            if (VerifiedPosition(lines[start..end], lines[end]) is { } verified)
+            {
+                (users, position) = (lines[start..end].Aggregate(users, Apply), verified);
+            }
+            else if (end < lines.Length - 1)
+            {
+                // Each batch is synced before the next is written, so a crash can tear only the last one.
+                throw new RuleException($"The checksum in line {end + 2} is wrong");
+            }
+        }
+
+        return position is null ? throw new RuleException("The first batch of users is incomplete") : (users, position);
+    }
+
+    private static bool IsCommit(string line) => line.StartsWith(Commit, StringComparison.Ordinal);
+
+    private static UserChanges Apply(UserChanges users, string line) => line.StartsWith(Forgotten, StringComparison.Ordinal)
+        ? users.Without(line[Forgotten.Length..])
+        : users.With([UserChange.Parse(line)]);
+
+    private static LogPosition? VerifiedPosition(string[] lines, string commit) =>
+        commit.Split(' ') is [_, var termText, var indexText, _]
+        && long.TryParse(termText, CultureInfo.InvariantCulture, out var term)
+        && long.TryParse(indexText, CultureInfo.InvariantCulture, out var index)
+        && commit == CommitLine(lines, new LogPosition(term, index))
+            ? new LogPosition(term, index)
+            : null;
+
+    private static string CommitLine(string[] lines, LogPosition position)
+    {
+        var start = string.Create(CultureInfo.InvariantCulture, $"{Commit}{position.Term} {position.Index}");
+        return $"{start} {Crc32C.Append(0, AclText.Encode(string.Join('\n', [.. lines, start]))):x8}";
+    }
+}

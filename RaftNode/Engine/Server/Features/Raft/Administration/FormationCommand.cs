@@ -1,0 +1,170 @@
+using System.Security.Cryptography;
+using RaftNode.Commands;
+using RaftNode.Raft.Core.Membership;
+using RaftNode.Raft.Host;
+using RaftNode.Store.Keys;
+
+namespace RaftNode.Server.Features.Raft.Administration;
+
+/// <summary>RAFT.CLUSTER founds a group or joins one. The reply waits until the next command of a set-up script can succeed.</summary>
+internal sealed class FormationCommand(
+    GroupLifecycle lifecycle, GroupView group, GroupSettings settings, GroupBlockedClients waits, StoreState state)
+{
+    /// <summary>The time in which running members connect to each other or refuse to, in milliseconds. It mostly takes a few.</summary>
+    private const long ConnectTime = 1000;
+
+    public Command Row => RaftRow.OfRedisRaft("raft.cluster", -2, Cluster) with
+    {
+        Summary = "Make this server the first of a group (INIT), one of its first (CREATE), "
+            + "or have it join one or find its own again (JOIN)",
+        Arguments = "(INIT | CREATE | JOIN) [argument...]",
+    };
+
+    private bool IsSoleVoter => group.Members.VoterCount == 1 && group.Members.IsVoter(group.Id);
+
+    private void Cluster(CommandContext context)
+    {
+        if (context.Is(1, "INIT"u8) && context.Count <= 3)
+        {
+            Initialize(context);
+        }
+        else if (context.Is(1, "CREATE"u8) && context.Count >= 7 && (context.Count - 4) % 3 == 0)
+        {
+            Create(context);
+        }
+        else if (context.Is(1, "JOIN"u8) && context.Count >= 3)
+        {
+            Join(context);
+        }
+        else
+        {
+            context.Fail("ERR RAFT.CLUSTER supports INIT [id] / CREATE id own-id (id address client-address)... / JOIN address... only"u8);
+        }
+    }
+
+    private void Initialize(CommandContext context)
+    {
+        var clusterId = BitConverter.ToUInt128(RandomNumberGenerator.GetBytes(2 * sizeof(ulong)));
+        if (RequireNoGroup(context) && (context.Count == 2 || context.TryReadClusterId(2, out clusterId)))
+        {
+            var own = new Member((ulong)Math.Max(1, settings.Id), lifecycle.Endpoints.Peer, lifecycle.Endpoints.Client, MemberRole.Voter);
+            AnswerFounded(context, lifecycle.Found(clusterId, own.Id, MemberSet.Of([own])));
+        }
+    }
+
+    private void Create(CommandContext context)
+    {
+        if (!RequireNoGroup(context) || !context.TryReadClusterId(2, out var clusterId) || !context.TryReadMemberId(3, out var own))
+        {
+            return;
+        }
+
+        var members = new List<Member>();
+        for (var i = 4; i < context.Count; i += 3)
+        {
+            if (!context.TryReadMemberId(i, out var id) || !context.TryReadAddress(i + 1, out var peer)
+                || !context.TryReadAddress(i + 2, out var client))
+            {
+                return;
+            }
+
+            members.Add(new Member(id, peer, client, MemberRole.Voter));
+        }
+
+        if (members.Count > MemberSet.MaxMembers || members.DistinctBy(member => member.Id).Count() < members.Count
+            || members.TrueForAll(member => member.Id != own))
+        {
+            context.Fail("ERR invalid members: each id is there once, this server's is among them"u8);
+            return;
+        }
+
+        AnswerFounded(context, lifecycle.Found(clusterId, own, MemberSet.Of(members)));
+    }
+
+    private void AnswerFounded(CommandContext context, string? problem)
+    {
+        if (problem is not null)
+        {
+            context.Fail(problem);
+            return;
+        }
+
+        var start = state.RealNow;
+        waits.Await(context, () => IsElectionOver(state.RealNow - start) ? $"OK {group.ClusterId:x32}" : null);
+    }
+
+    private void Join(CommandContext context)
+    {
+        // A member without a leader may have moved, and the others too. A sole voter is about to lead.
+        var isMember = group is { Phase: GroupPhase.Up or GroupPhase.Loading, Node: not null, Leader: null } && !IsSoleVoter;
+        if (!isMember && group.Phase != GroupPhase.Joining && !RequireNoGroup(context))
+        {
+            return;
+        }
+
+        var addresses = new List<HostAndPort>();
+        for (var i = 2; i < context.Count; i++)
+        {
+            if (!context.TryReadAddress(i, out var address))
+            {
+                return;
+            }
+
+            addresses.Add(address);
+        }
+
+        // Set-up scripts mostly give each server the same list.
+        addresses.RemoveAll(lifecycle.Endpoints.IsOwn);
+        if (addresses.Count == 0)
+        {
+            context.Fail("ERR a server cannot join itself: name another member of the group"u8);
+            return;
+        }
+
+        if (isMember)
+        {
+            waits.Await(context, done => lifecycle.Joining.Rejoin(addresses, done), OutcomeOfRejoin);
+        }
+        else
+        {
+            waits.Await(context, done => lifecycle.Joining.Join(addresses, done), OutcomeOfJoin);
+        }
+    }
+
+    /// <summary>
+    /// Whether a leader serves, or none can be expected yet. Members get their commands one after the other, so the first ones must not
+    /// wait for a majority.
+    /// </summary>
+    private bool IsElectionOver(long waited) =>
+        group.HasReadyMaster || waited >= ConnectTime + (group.ReachesMajority ? 2L * settings.LeaderlessMilliseconds : 0);
+
+    /// <summary>The reply for a server that the group has taken in; null until its vote counts.</summary>
+    private string? OutcomeOfJoin(long waited) =>
+        group is { HasReadyMaster: true, Node.Core.AreMembersCommitted: true } && group.Members.IsVoter(group.Id) ? "OK"
+        : waited >= ConnectTime && ExclusionError() is { } error ? error
+        : waited < settings.JoinMilliseconds ? null
+        : $"ERR this server is member {group.Id} of the group now, but has not caught up within raft.join-timeout. It goes on trying: "
+            + "RAFT.INFO shows whether it reaches the leader";
+
+    private string? OutcomeOfRejoin(long waited) => IsElectionOver(waited) ? ExclusionError() ?? "OK" : null;
+
+    private string? ExclusionError() => group is { Leader: null, Node.Peers.Exclusion: { } reason }
+        ? $"ERR this server is member {group.Id} of the group now, but speaks with no other one: {reason}. Mend that, and start it again"
+        : null;
+
+    private bool RequireNoGroup(CommandContext context)
+    {
+        if (group.Phase == GroupPhase.None)
+        {
+            return true;
+        }
+
+        context.Fail(group.Phase switch
+        {
+            GroupPhase.Joining => "ERR Already joining a cluster",
+            GroupPhase.Removed => GroupView.RemovedError,
+            _ => "ERR Already cluster member",
+        });
+        return false;
+    }
+}

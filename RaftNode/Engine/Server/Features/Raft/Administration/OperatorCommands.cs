@@ -1,0 +1,103 @@
+using RaftNode.Commands;
+using RaftNode.Raft.Host;
+using RaftNode.Raft.Host.Snapshots;
+
+namespace RaftNode.Server.Features.Raft.Administration;
+
+/// <summary>The commands that inspect and maintain a running group.</summary>
+internal sealed class OperatorCommands(
+    GroupView group, GroupSettings settings, Handover handover, GroupBlockedClients waits, RaftSection info)
+{
+    public IEnumerable<Command> Rows =>
+    [
+        RaftRow.OfRedisRaft("raft.info", 1, Info) with
+        {
+            // Clients find the leader by it, so it is not for administrators alone.
+            Flags = RaftRow.AnyTime | CommandFlags.NoMulti | CommandFlags.SkipMonitor, Categories = AclCategories.Connection,
+            Summary = "This server's view of its group, as INFO raft has it",
+        },
+        RaftRow.OfRedisRaft("raft.snapshot", 1, Snapshot) with { Summary = "Take a snapshot and shorten the log" },
+        RaftRow.OfRedisRaft("raft.transfer_leader", -1, Transfer) with
+        {
+            Summary = "Hand the lead to another server, or to the one that is named", Arguments = "[id]",
+        },
+        RaftRow.Own("raft.debug", -2, RaftRow.Admin | CommandFlags.Protected, Debug) with
+        {
+            Summary = "Neither send to some members nor hear them (CUTOFF id...), or hear all again (CUTOFF)",
+            Arguments = "CUTOFF [id:integer...]",
+        },
+    ];
+
+    private void Info(CommandContext context) =>
+        context.Reply.WriteBulkString(string.Concat(info.Lines().Select(line => $"{line.Name}:{line.Value}\r\n")));
+
+    private void Snapshot(CommandContext context)
+    {
+        if (group.Node is { Snapshots: var snapshots })
+        {
+            waits.Await(context, snapshots.Request, static _ => "OK");
+        }
+        else
+        {
+            context.Fail(group.Phase is GroupPhase.None or GroupPhase.Joining ? group.NoGroupError : MemberSnapshots.Away);
+        }
+    }
+
+    private void Transfer(CommandContext context)
+    {
+        var target = 0L;
+        if (!group.IsServing)
+        {
+            context.Fail("ERR not leader"u8);
+        }
+        else if (context.Count == 1 || context.TryReadAtLeast(1, 0, "ERR invalid target node id"u8, out target))
+        {
+            Transfer(context, (ulong)target);
+        }
+    }
+
+    private void Transfer(CommandContext context, ulong target)
+    {
+        if (target == group.Id || (target != 0 && !group.Members.IsVoter(target)))
+        {
+            var reason = target == group.Id ? "this server leads already" : "no voting member has it, see RAFT.INFO";
+            context.Fail($"ERR invalid node id: {reason}");
+            return;
+        }
+
+        waits.Await(
+            context,
+            done => handover.Begin(target, done),
+            waited => group.HasReadyMaster ? "OK" : waited >= settings.LeaderlessMilliseconds ? Handover.TimedOut : null);
+    }
+
+    private void Debug(CommandContext context)
+    {
+        if (!context.Is(1, "CUTOFF"u8))
+        {
+            context.Fail("ERR RAFT.DEBUG supports CUTOFF [id...] only"u8);
+            return;
+        }
+
+        var ids = new HashSet<ulong>();
+        for (var i = 2; i < context.Count; i++)
+        {
+            if (!context.TryReadMemberId(i, out var id))
+            {
+                return;
+            }
+
+            ids.Add(id);
+        }
+
+        if (group.Node is { } node)
+        {
+            node.Inbox.CutOff = ids;
+            context.Reply.WriteOk();
+        }
+        else
+        {
+            context.Fail(group.NoGroupError);
+        }
+    }
+}

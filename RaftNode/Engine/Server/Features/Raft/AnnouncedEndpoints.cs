@@ -1,0 +1,47 @@
+using System.Net;
+using System.Net.Sockets;
+using RaftNode.Raft.Core.Membership;
+using RaftNode.Raft.Host;
+using RaftNode.Raft.Transport.Handshakes;
+using RaftNode.Server.Configuration;
+
+namespace RaftNode.Server.Features.Raft;
+
+/// <summary>The endpoints that a server announces to its group, from its settings.</summary>
+internal static class AnnouncedEndpoints
+{
+    /// <summary>The distance of the port for members from that for clients, as in Redis Cluster.</summary>
+    private const int PortOffset = 10_000;
+
+    public static MemberEndpoints Of(GroupSettings group, ServerSettings server)
+    {
+        var (main, ports) = (server.MainPort, PortsOf(server));
+        var port = group.Port != 0 ? group.Port : main + (main + PortOffset > IPEndPoint.MaxPort ? -PortOffset : PortOffset);
+        var announcedClient = HostAndPort.Parse(group.ClientAddress);
+        var host = announcedClient?.Host ?? BoundHostOf(server);
+        var peer = HostAndPort.Parse(group.Address) ?? new HostAndPort(host ?? IPAddress.Loopback.ToString(), port);
+        var client = announcedClient ?? new HostAndPort(peer.Host, server.PrefersTls ? ports.Tls : ports.Clear);
+        return new MemberEndpoints(peer, client, [.. EndpointsOf(server, port)], server.MemberCredentials)
+        {
+            IsAnnounced = group.Address.Length > 0 || group.ClientAddress.Length > 0,
+            HasHost = host is not null || group.Address.Length > 0,
+            Tls = () => server.TlsContext,
+            RequestTls = server.PrefersTls ? server.TlsContext : null,
+            Ports = () => server is { Port: > 0, Tls.Port: > 0 } ? PortsOf(server) : default,
+        };
+    }
+
+    private static ClientPorts PortsOf(ServerSettings server) => new(
+        server.AnnouncedPort != 0 ? server.AnnouncedPort : server.Port,
+        server.AnnouncedTlsPort != 0 ? server.AnnouncedTlsPort : server.Tls.Port);
+
+    /// <summary>The first bound address that is no wildcard, or null.</summary>
+    private static string? BoundHostOf(ServerSettings server) => server.Bind.Select(bind => bind.Address)
+        .FirstOrDefault(address => !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any))?.ToString();
+
+    /// <summary>Leaves out optional addresses on a machine without IPv6.</summary>
+    private static IEnumerable<IPEndPoint> EndpointsOf(ServerSettings server, int port) =>
+        from bind in server.Bind
+        where !bind.IsOptional || Socket.OSSupportsIPv6
+        select new IPEndPoint(bind.Address, port);
+}

@@ -1,0 +1,120 @@
+using RaftNode.Commands;
+using RaftNode.Raft.Host;
+using RaftNode.Server.Sessions;
+using RedisLib.Resp;
+
+namespace RaftNode.Server.Features.Raft.Caches;
+
+/// <summary>RAFT.CACHE: the leases and acknowledgements of an exact near cache. docs/design/near-cache.md has the protocol.</summary>
+internal sealed class CacheCommand(LeasedCaches caches, GroupView group, GroupSettings settings, Handover handover)
+{
+    public Command Row => RaftRow.Own("raft.cache", -2, RaftRow.AnyTime | CommandFlags.Fast | CommandFlags.NoMulti, Execute) with
+    {
+        Summary = "Keep a near cache that is never stale: writes wait until it has acknowledged their invalidations, or its lease is over",
+        Arguments = "(OPEN | LEASE invalidations:integer | ACK invalidations:integer | CLOSE)",
+        Categories = AclCategories.Connection,
+    };
+
+    private TimeSpan LongestLease => TimeSpan.FromMilliseconds(settings.CacheLeaseMilliseconds);
+
+    private TimeSpan SlowDelay => LongestLease / 4;
+
+    private static ReadOnlySpan<byte> WrongCount => "ERR RAFT.CACHE takes the number of invalidations that this connection has received"u8;
+
+    private void Acknowledge(CommandContext context)
+    {
+        if (TakeCount(context) is not null)
+        {
+            context.Reply.WriteOk();
+        }
+    }
+
+    private void Close(CommandContext context)
+    {
+        if (FindCache(context) is { Lease: var lease } cache)
+        {
+            cache.Acknowledge(lease.Sent, SlowDelay);
+            lease.End = TimeSpan.Zero;
+            LeasedCaches.Forget((Session)context.Client);
+            context.Reply.WriteOk();
+        }
+    }
+
+    /// <summary>Takes the acknowledgement of a request and returns its cache, or answers an error and returns null.</summary>
+    private LeasedCache? TakeCount(CommandContext context)
+    {
+        if (FindCache(context) is not { } cache || !context.TryReadAtLeast(2, 0, WrongCount, out var count))
+        {
+            return null;
+        }
+
+        if (count > cache.Lease.Sent)
+        {
+            context.Fail(WrongCount);
+            return null;
+        }
+
+        cache.Acknowledge(count, SlowDelay);
+        return cache;
+    }
+
+    private static LeasedCache? FindCache(CommandContext context)
+    {
+        var cache = GroupSession.Of((Session)context.Client).Cache;
+        if (cache is null)
+        {
+            context.Fail("ERR this connection has no cache: begin with RAFT.CACHE OPEN"u8);
+        }
+
+        return cache;
+    }
+
+    private void Execute(CommandContext context)
+    {
+        switch (context.Count)
+        {
+            case 3 when context.Is(1, "LEASE"u8):
+                Renew(context);
+                break;
+            case 3 when context.Is(1, "ACK"u8):
+                Acknowledge(context);
+                break;
+            case 2 when context.Is(1, "OPEN"u8):
+                Open(context, (Session)context.Client);
+                break;
+            case 2 when context.Is(1, "CLOSE"u8):
+                Close(context);
+                break;
+            default:
+                context.Fail("ERR RAFT.CACHE supports OPEN / LEASE invalidations / ACK invalidations / CLOSE only"u8);
+                break;
+        }
+    }
+
+    private void Open(CommandContext context, Session session)
+    {
+        var error = session.Version != RespVersion.Resp3 ? "ERR RAFT.CACHE needs the pushes of RESP3: send HELLO 3 first"u8
+            : GroupSession.Of(session).HasOpenedCache ? "ERR RAFT.CACHE OPEN works once on a connection: connect again"u8
+            : !group.IsServing ? "NOTLEADER only the leader gives leases: ROLE names it"u8
+            : settings.CacheLeaseMilliseconds == 0 ? "ERR this server gives no leases to near caches: raft.cache-lease is 0"u8
+            : caches.HasPlainTracking(session) ? "ERR this connection gets invalidations: send RAFT.CACHE OPEN before CLIENT TRACKING"u8
+            : [];
+        if (!error.IsEmpty)
+        {
+            context.Fail(error);
+            return;
+        }
+
+        caches.Open(session, group.Node!);
+        context.Reply.WriteInteger(session.Id);
+    }
+
+    private void Renew(CommandContext context)
+    {
+        if (TakeCount(context) is { } cache)
+        {
+            var length = handover.IsOn || !group.DoAllHonorLeases ? TimeSpan.Zero : cache.Renew(LongestLease);
+            context.Reply.WriteInteger((long)length.TotalMilliseconds);
+        }
+    }
+}

@@ -1,0 +1,51 @@
+using RaftNode.Raft.Host;
+using RaftNode.Raft.Host.Leases;
+using RaftNode.Server.Sessions;
+using RaftNode.Server.Tracking;
+using RedisLib.Resp;
+
+namespace RaftNode.Server.Features.Raft.Caches;
+
+/// <summary>A near cache that the group waits for. Its invalidations are never held, so they travel while the members replicate.</summary>
+internal sealed class LeasedCache(Session owner, GroupNode node, Outputs outputs, LeasePenalty penalty) : IKeyCache
+{
+    private readonly ClientLeases _leases = node.Lead!.Leases;
+
+    /// <summary>The connection for leases and invalidations; null once it is lost.</summary>
+    public Session? Owner { get; set; } = owner;
+
+    public ClientLease Lease { get; } = new(penalty);
+
+    public bool HasLease => node.Now < Lease.End;
+
+    /// <inheritdoc cref="ClientLeases.Renew"/>
+    public TimeSpan Renew(TimeSpan longest) => _leases.Renew(Lease, longest, node.Now);
+
+    /// <inheritdoc cref="ClientLease.Acknowledge"/>
+    public void Acknowledge(long count, TimeSpan slow) => Lease.Acknowledge(count, node.Now, slow);
+
+    public void Invalidate(ReadOnlySpan<byte> key, Session? changer)
+    {
+        if (BeginPush() is { } push)
+        {
+            push.WriteArrayHeader(1);
+            push.WriteBulkString(key);
+        }
+    }
+
+    public void InvalidateAll() => BeginPush()?.WriteNull();
+
+    private RespWriter? BeginPush()
+    {
+        _leases.NoteInvalidation(Lease, node.Now);
+        if (Owner is not { IsClosed: false } session)
+        {
+            return null;
+        }
+
+        var push = outputs.WriterOf(session);
+        push.WritePushHeader(2);
+        push.WriteBulkString("invalidate"u8);
+        return push;
+    }
+}

@@ -1,0 +1,92 @@
+using RaftNode.Commands;
+using RaftNode.Raft.Core.Membership;
+using RedisLib.Resp;
+using static RaftNode.Commands.NestedReply;
+
+namespace RaftNode.Server.Features.Raft.Discovery;
+
+/// <summary>
+/// SENTINEL, for clients that find their master that way: each member of a group knows the leader, whatever the group is called there.
+/// https://redis.io/docs/latest/develop/reference/sentinel-clients/
+/// </summary>
+internal sealed class SentinelCommands(GroupView group, SentinelEvents events)
+{
+    public IEnumerable<Command> Rows =>
+    [
+        new("sentinel", -2, CommandFlags.None, KeySpecification.None, static _ => { })
+        {
+            Summary = "A container for Sentinel commands", Since = "2.8.4", Complexity = "depends on the subcommand",
+            Subcommands =
+            [
+                Row("get-master-addr-by-name", 3, Address) with { Summary = "Get the address of the leader", Arguments = "name:string" },
+                Row("master", 3, Master) with { Summary = "Show what is known of the leader", Arguments = "name:string" },
+                Row("masters", 2, Masters) with { Summary = "Show what is known of the leader, as of the only master" },
+                Row("replicas", 3, Replicas) with { Summary = "Show the other members of the group", Arguments = "name:string" },
+                Row("sentinels", 3, Sentinels) with
+                {
+                    Summary = "Show the other members of the group, as sentinels: each of them knows the leader", Arguments = "name:string",
+                },
+                Row("slaves", 3, Replicas) with { Summary = "As SENTINEL REPLICAS", Arguments = "name:string" },
+            ],
+        },
+    ];
+
+    private static Command Row(string name, int arity, CommandMethod method) => new(
+        $"sentinel|{name}", arity, CommandFlags.Admin | CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None, method)
+    {
+        Summary = "", Since = "2.8.4", Complexity = "O(N) of the members",
+        Difference = "is served by a member of a Raft group, under whatever name it is asked for; it is unknown unless raft.enabled is yes",
+    };
+
+    private void Address(CommandContext context)
+    {
+        events.RememberName(context[2]);
+        context.Reply.Write(group.MasterAddress is var (host, port) ? List(host, $"{port}") : RespValue.NullArray);
+    }
+
+    private void Master(CommandContext context)
+    {
+        if (group.Master is { } master)
+        {
+            context.Reply.Write(MasterOf(master, events.RememberName(context[2])));
+        }
+        else
+        {
+            context.Fail("ERR No such master with that name"u8);
+        }
+    }
+
+    private void Masters(CommandContext context) =>
+        context.Reply.Write(group.Master is { } master ? List(events.ListedNames.Select(name => MasterOf(master, name))) : List());
+
+    private void Replicas(CommandContext context) => context.Reply.Write(List(group.Replicas.Select(ReplicaOf)));
+
+    private void Sentinels(CommandContext context) => context.Reply.Write(
+        List(group.Members.Members.Where(one => one.Id != group.Id).Select(one => FieldsOf(one, group.NodeIdOf(one.Id), "sentinel"))));
+
+    private NestedReply MasterOf(Member master, string name) => FieldsOf(
+        master, name, "master",
+        ("config-epoch", $"{group.Term}"),
+        ("num-slaves", $"{group.Members.Members.Length - 1}"),
+        ("num-other-sentinels", $"{group.Members.Members.Length - 1}"),
+        ("quorum", $"{group.Members.Quorum}"));
+
+    private NestedReply ReplicaOf(Member replica) => FieldsOf(
+        replica, group.AddressOf(replica).Unbracketed, "slave",
+        ("master-link-status", group.IsConnected(replica.Id) ? "ok" : "err"),
+        ("master-host", group.MasterAddress?.Host ?? "?"),
+        ("master-port", $"{group.MasterAddress?.Port ?? 0}"),
+        ("slave-priority", "100"),
+        ("slave-repl-offset", $"{group.MatchOf(replica.Id)}"));
+
+    /// <summary>A sentinel sends numbers as text too.</summary>
+    private NestedReply FieldsOf(Member member, string name, string kind, params (string Name, NestedReply Value)[] more) => Map(
+    [
+        ("name", name),
+        ("ip", member.Client.Host),
+        ("port", $"{group.AddressOf(member).Port}"),
+        ("runid", group.NodeIdOf(member.Id)),
+        ("flags", group.IsConnected(member.Id) ? kind : $"{kind},disconnected"),
+        .. more,
+    ]);
+}

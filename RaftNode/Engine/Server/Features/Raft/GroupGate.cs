@@ -1,0 +1,285 @@
+using System.Text;
+using RaftNode.Commands;
+using RaftNode.Persistence.Rdb;
+using RaftNode.Raft.Host;
+using RaftNode.Server.Features.Raft.Caches;
+using RaftNode.Server.Features.Raft.Maintenance;
+using RaftNode.Server.Features.Raft.Proxying;
+using RaftNode.Server.Requests;
+using RaftNode.Server.Sessions;
+using RaftNode.Store.Keys;
+using RedisLib.Resp;
+using RedisLib.Slots;
+
+namespace RaftNode.Server.Features.Raft;
+
+/// <summary>Decides once for each attempt of a command whether it runs here, waits, goes to the leader or is refused.</summary>
+internal sealed class GroupGate(
+    ServerContext server, GroupView group, Handover handover, LongRequests longRequests, FollowerProxy proxy, MaintenanceWindow maintenance)
+    : IGroupGate
+{
+    private const string Moved = "MOVED";
+    private const int PayloadOfRestore = 3;
+
+    /// <summary>The time in which a client of Redis Cluster follows MOVED and stops writing here, in milliseconds.</summary>
+    private const int RedirectPatience = 500;
+
+    private static readonly HashSet<string> DebugPastTheLog =
+        new(StringComparer.OrdinalIgnoreCase) { "RELOAD", "LOADAOF", "POPULATE", "CHANGE-REPL-ID" };
+
+    private readonly ReadIndexWaits _reads = new(server.Configuration.Group, server.Holds);
+    private readonly List<Session> _waitingForGroup = [];
+    private readonly List<KeyPosition> _keys = [];
+
+    /// <summary>The transport is asked for this once a round, and not for each command.</summary>
+    private bool _leadsOlderMember;
+
+    /// <summary>The term in which this server serves data, or null. <see cref="GroupRounds"/> sets it at the end of a round.</summary>
+    public LeaderTerm? Lead { get; set; }
+
+    public bool TakesWrites => Lead is { MayWrite: true } && !handover.HoldsCommands;
+
+    public Decision Decide(Session session, Command command, in RespRequest request)
+    {
+        // A request that was sent ahead stays a write, even if it calls a function that has become read-only since.
+        var lead = Lead;
+        var isSentAhead = lead is not null && longRequests.IsSent(session);
+        var flags = isSentAhead ? CommandFlags.Write : Transaction.FlagsOf(session, command);
+        var isOfData = (flags & CommandUse.OfData) != CommandFlags.None;
+        if (!isSentAhead && UnsupportedError(session, command, request, isOfData) is { } error)
+        {
+            return new Decision(Route.Refused, error);
+        }
+
+        if (lead is null)
+        {
+            if (maintenance.Delays(session, command, request))
+            {
+                return new Decision(Route.WaitForHandover);
+            }
+
+            var needsLeader = isOfData && !MayReadHere(session, flags);
+            var mayForward = proxy.Serves(session, command);
+            if (needsLeader && !mayForward)
+            {
+                return new Decision(Route.Refused, NotLeaderError(session, command, request));
+            }
+
+            if (mayForward && FollowerProxy.IsForLeader(session, command, needsLeader))
+            {
+                return new Decision(Route.Leader);
+            }
+        }
+
+        var route = OwesReplies(session) ? Route.WaitForLeader
+            : !isOfData || Transaction.Queues(session, command) ? Route.Here
+            : lead is null ? RouteOfFollowerRead(session)
+            : handover.HoldsCommands ? Route.WaitForGroup
+            : !CommandUse.MayChangeData(flags) ? Route.Here
+            : !lead.MayWrite ? Route.WaitForGroup
+            : !isSentAhead && longRequests.NeedsChunks(session, command, request) ? Route.WaitForChunks
+            : Route.Here;
+        return new Decision(route, Error: null, isOfData, isSentAhead);
+    }
+
+    public Route Carry(in Decision decision, Session session, Command command, in RespRequest request, RespWriter reply)
+    {
+        var client = GroupSession.Of(session);
+        var route = decision.Route == Route.Leader && proxy.AwaitsLeader ? Route.WaitForGroup : decision.Route;
+        if (decision.IsOfData && Lead is not null)
+        {
+            client.RedirectedAt = 0;
+        }
+
+        switch (route)
+        {
+            case Route.Here when !decision.IsOfData && maintenance.TryAnswer(session, command, request, reply):
+                return Route.Leader;
+            case Route.Here:
+                Admit(decision, session, client, command, request);
+                break;
+            case Route.Leader:
+                return proxy.TryForward(session, command, request, reply) ? Route.Leader : Route.WaitForLeader;
+            case Route.WaitForLeader:
+                AwaitReplies(session);
+                break;
+            case Route.WaitForReadIndex:
+                _reads.Add(session);
+                break;
+            case Route.WaitForHandover:
+                maintenance.HoldClient(session);
+                break;
+            case Route.WaitForChunks:
+                longRequests.Add(session);
+                break;
+            default:
+                ClientHolds.Hold(session, Hold.Group);
+                _waitingForGroup.Add(session);
+                break;
+        }
+
+        return route;
+    }
+
+    public void NoteRefused(in Decision decision, Session session)
+    {
+        GroupSession.Of(session).IsReadRefused = false;
+        proxy.DropFailedConnection(session);
+        if (decision.Error!.StartsWith(Moved, StringComparison.Ordinal))
+        {
+            NoteRedirected(session);
+        }
+    }
+
+    public bool OwesReplies(Session session) => GroupSession.Of(session).Proxy is { IsQuiet: false };
+
+    public bool MayTakeLong(Session session) => GroupSession.Of(session).Proxy is { Exchange.OwesWhatMayTakeLong: true };
+
+    public void AwaitReplies(Session session) => GroupSession.Of(session).Proxy!.HoldClient(untilOwed: 0);
+
+    public void AbandonReplies(Session session)
+    {
+        if (GroupSession.Of(session).Proxy is { IsQuiet: false } connection)
+        {
+            connection.Fail("the client has sent a malformed request");
+        }
+    }
+
+    /// <summary>Resumes the clients whose wait is over, at the end of a round.</summary>
+    public void Step()
+    {
+        _leadsOlderMember = Lead is not null && group.HasOlderMember;
+        maintenance.Step();
+        proxy.Step();
+        if (Lead is null && group.Node is { } follower)
+        {
+            _reads.Step(follower);
+        }
+        else
+        {
+            _reads.Cancel();
+        }
+
+        if (_waitingForGroup.Count > 0 && (Lead is null ? !proxy.AwaitsLeader : TakesWrites))
+        {
+            _waitingForGroup.ForEach(session => server.Holds.Release(session, Hold.Group));
+            _waitingForGroup.Clear();
+        }
+    }
+
+    public void Forget(Session session)
+    {
+        if (session.Holds.HasFlag(Hold.Group))
+        {
+            _waitingForGroup.Remove(session);
+        }
+
+        LeasedCaches.Forget(session);
+        maintenance.Forget(session);
+        longRequests.Forget(session);
+        GroupSession.Of(session).Proxy?.Close();
+    }
+
+    /// <summary>Whether a command writes the files of a single server, or changes data without the log.</summary>
+    private static bool BypassesLog(Command command, in RespRequest request) =>
+        command.Name is "save" or "bgsave" or "bgrewriteaof"
+        || (command.Name == "debug" && request.Count > 1 && DebugPastTheLog.Contains(Encoding.ASCII.GetString(request[1])));
+
+    /// <summary>
+    /// Whether a request would put something into the log that ends a member of the first release. A running script is judged by the
+    /// commands that it calls.
+    /// </summary>
+    private static bool IsNewToOlderMembers(Command command, in RespRequest request) =>
+        CommandUse.MayChangeData(command.Flags)
+        && (command.Group == CommandGroup.Bitmap || command.Group == CommandGroup.HyperLogLog || command.Group == CommandGroup.Stream
+            || (command.Group == CommandGroup.Scripting && command.Name.Contains('|'))
+            || string.CompareOrdinal(command.Since, ServerVersion.RedisOfFirstRelease) > 0
+            || (command.Name == "restore" && request.Count > PayloadOfRestore
+                && (DumpPayload.VersionOf(request[PayloadOfRestore]) > RdbFormat.Version
+                    || DumpPayload.IsOf(DataType.Stream, request[PayloadOfRestore]))));
+
+    private string? UnsupportedError(Session session, Command command, in RespRequest request, bool isOfData) =>
+        BypassesLog(command, request)
+            ? "ERR not supported by a server of a Raft group: its log keeps the data, and RAFT.SNAPSHOT shortens it"
+        : isOfData && server.Tracking.IsOn && GroupSession.Of(session).Cache is not null
+            ? "ERR after RAFT.CACHE OPEN a connection carries only leases: use another connection for data"
+        : isOfData && session.Transaction is { Bytes: > LongRequests.MaxBytes }
+            ? $"ERR a Raft group agrees on {LongRequests.MaxBytes} bytes at most at a time: make this several transactions"
+        : _leadsOlderMember && IsNewToOlderMembers(command, request)
+            ? $"ERR a member of the group runs a version that does not know this {command.Name}: update all members first"
+        : null;
+
+    private string NotLeaderError(Session session, Command command, in RespRequest request) => group.Phase switch
+    {
+        GroupPhase.None or GroupPhase.Joining => group.NoGroupError,
+        GroupPhase.Removed => GroupView.RemovedError,
+        GroupPhase.Loading when group.DiskProblem is null => "LOADING Raft log and snapshot are being loaded",
+        _ when group.Master is { } master =>
+            $"{Moved} {SlotOf(command, request)} {group.AddressOf(master, session.Socket.IsEncrypted).Unbracketed}",
+        _ => group.NoLeaderError,
+    };
+
+    /// <summary>
+    /// Whether this follower answers a command itself. A client that watches keys at the leader reads there too, so that it sees every
+    /// change before its WATCH.
+    /// </summary>
+    private bool MayReadHere(Session session, CommandFlags flags) =>
+        (flags & (CommandUse.OfData | CommandFlags.Blocking)) == CommandFlags.ReadOnly
+        && group.Phase == GroupPhase.Up
+        && GroupSession.Of(session) is { Proxy: not { Watches: true } } client
+        && session.Reads switch
+        {
+            ReadMode.Follower => !client.IsReadRefused,
+            ReadMode.Stale => group.Node!.DataAge <= client.MaxStaleness,
+            _ => false,
+        };
+
+    private Route RouteOfFollowerRead(Session session) =>
+        session.Reads == ReadMode.Stale || ReadIndexWaits.IsConfirmed(session, group.Node!.Execution) ? Route.Here : Route.WaitForReadIndex;
+
+    private void Admit(in Decision decision, Session session, GroupSession client, Command command, in RespRequest request)
+    {
+        client.IsReadRefused = false;
+        if (client.Proxy is { } connection)
+        {
+            proxy.CloseIfUnneeded(connection, command);
+        }
+
+        if (decision.IsSentAhead)
+        {
+            longRequests.BeginExecution(session, request);
+        }
+        else if (command.Flags.Has(CommandFlags.ChangesRole))
+        {
+            // A write that is being sent ahead has passed the guards, and would run in a group that has become read-only.
+            longRequests.GiveUp();
+        }
+    }
+
+    /// <summary>
+    /// Disconnects a client that this server has served as the leader and that keeps writing to it, as Sentinel does: such clients look
+    /// for the master only when they connect. A client that came to a follower on purpose stays.
+    /// </summary>
+    private void NoteRedirected(Session session)
+    {
+        var client = GroupSession.Of(session);
+        if (client.RedirectedAt == 0)
+        {
+            client.RedirectedAt = server.State.RealNow;
+        }
+        else if (server.State.RealNow - client.RedirectedAt > RedirectPatience
+            && session.Reader.UnreadBytes == 0 && !OwesReplies(session))
+        {
+            // Its whole pipeline is answered by now. An unanswered request would have an unknown outcome for the client.
+            client.RedirectedAt = null;
+            server.Outputs.CloseAfterReply(session);
+        }
+    }
+
+    /// <summary>Returns the slot of the first key, by which clients of Redis Cluster update their map.</summary>
+    private int SlotOf(Command command, in RespRequest request)
+    {
+        _keys.Clear();
+        return command.Keys.TryFind(request, _keys) && _keys.Count > 0 ? HashSlot.Of(request[_keys[0].Position]) : 0;
+    }
+}

@@ -1,0 +1,60 @@
+using RaftNode.Raft.Core.Membership;
+using RaftNode.Raft.Host;
+using RaftNode.Server.Configuration;
+
+namespace RaftNode.Server.Features.Raft;
+
+/// <summary>The settings of a Raft group, as rows of the table.</summary>
+internal static class GroupSettingRows
+{
+    private const int MostMilliseconds = 3_600_000;
+    private const long Megabyte = 1 << 20;
+
+    public static IEnumerable<Setting> Of(GroupSettings settings) => FixedOf(settings).Select(setting => setting with { IsFixed = true })
+        .Concat(ChangeableOf(settings)).OrderBy(setting => setting.Name, StringComparer.Ordinal);
+
+    private static IEnumerable<Setting> ChangeableOf(GroupSettings settings) =>
+    [
+        Milliseconds("raft.cache-lease", () => settings.CacheLeaseMilliseconds, value => settings.CacheLeaseMilliseconds = value, least: 0),
+        Setting.Flag("raft.follower-proxy", () => settings.IsProxy, value => settings.IsProxy = value),
+        Milliseconds("raft.join-timeout", () => settings.JoinMilliseconds, value => settings.JoinMilliseconds = value),
+        Setting.Memory("raft.log-max-file-size", () => settings.SnapshotLogBytes, value => settings.SnapshotLogBytes = value, Megabyte),
+        Milliseconds("raft.moving-timeout", () => settings.MovingMilliseconds, value => settings.MovingMilliseconds = value, least: 0),
+        Milliseconds("raft.proxy-response-timeout", () => settings.ProxyMilliseconds, value => settings.ProxyMilliseconds = value),
+        Setting.Flag("raft.quorum-reads", () => settings.HasQuorumReads, value => settings.HasQuorumReads = value),
+    ];
+
+    /// <summary>The settings that only the start can set.</summary>
+    private static IEnumerable<Setting> FixedOf(GroupSettings settings) =>
+    [
+        Setting.Text("cluster-service-name", () => settings.ServiceName, value => settings.ServiceName = ServiceName(value)),
+        Setting.Text("raft.addr", () => settings.Address, value => settings.Address = Address(value)),
+        Setting.Text("raft.client-addr", () => settings.ClientAddress, value => settings.ClientAddress = Address(value)),
+        Milliseconds(
+            "raft.election-timeout", () => settings.ElectionMilliseconds, value => settings.ElectionMilliseconds = value,
+            GroupSettings.LeastElectionMilliseconds),
+        Setting.Flag("raft.enabled", () => settings.IsOn, value => settings.IsOn = value),
+        Setting.Text("raft.folder", () => settings.FolderName, value => settings.FolderName = Name(value)),
+        Setting.Number("raft.id", () => settings.Id, value => settings.Id = value, 0, long.MaxValue),
+        Setting.Memory("raft.log-max-cache-size", () => settings.CachedLogBytes, value => settings.CachedLogBytes = value, Megabyte),
+        Setting.Number("raft.port", () => settings.Port, value => settings.Port = (int)value, 0, ushort.MaxValue),
+        Milliseconds("raft.request-timeout", () => settings.HeartbeatMilliseconds, value => settings.HeartbeatMilliseconds = value),
+        Setting.Text("raft.secret", () => settings.Secret, value => settings.Secret = value) with { IsSecret = true },
+    ];
+
+    private static Setting Milliseconds(string name, Func<long> read, Action<int> write, int least = 1) =>
+        Setting.Number(name, read, value => write((int)value), least, MostMilliseconds);
+
+    private static string Address(string value) => value.Length == 0 || HostAndPort.Parse(value) is not null
+        ? value
+        : throw new SettingException("argument must be host:port");
+
+    /// <summary>Sentinel events separate their fields with spaces.</summary>
+    private static string ServiceName(string value) => value.All(character => character is > ' ' and <= '~')
+        ? value
+        : throw new SettingException("argument must consist of printable ASCII characters without spaces");
+
+    private static string Name(string value) => value.Length > 0 && Path.GetFileName(value) == value
+        ? value
+        : throw new SettingException("raft.folder can't be a path, just a dirname");
+}

@@ -1,0 +1,79 @@
+using System.Globalization;
+using RaftNode.Commands;
+using RaftNode.Raft.Host;
+using RaftNode.Raft.Transport.Handshakes;
+using RaftNode.Server.Sessions;
+
+namespace RaftNode.Server.Features.Raft;
+
+/// <summary>
+/// The protocol version that a node needs to apply this group's log. The first write that needs a newer version raises it with a
+/// <c>RAFT.VERSION</c> record, so that later leaders know it without having contacted every node.
+/// </summary>
+internal sealed class GroupVersion(ServerContext server, GroupLifecycle lifecycle) : IGroupField, IGroupVersion
+{
+    private long _version;
+
+    public string Name => "raft-version";
+
+    public string Text
+    {
+        get => _version == 0 ? "" : _version.ToString(CultureInfo.InvariantCulture);
+        set => _version = value.Length == 0 ? 0
+            : long.TryParse(value, CultureInfo.InvariantCulture, out var version) && version <= ProtocolVersions.Newest ? version
+            : throw new FormatException($"It needs protocol version {value}. Upgrade this node");
+    }
+
+    public bool IsDataPartial => false;
+
+    /// <summary>Whether every node is known to support the current version. A node that hasn't connected yet may be older.</summary>
+    public bool IsSupportedByAll =>
+        _version == ProtocolVersions.Newest
+        || lifecycle.Node?.Peers is { OldestVersion: ProtocolVersions.Newest, AreAllVersionsKnown: true };
+
+    public Command Row => RaftRow.Own("raft.version", 2, CommandFlags.Admin | CommandFlags.NoScript, Replay) with
+    {
+        Summary = "An internal log record of the protocol version that every node must support", Arguments = "version:integer",
+    };
+
+    public bool TryRaise()
+    {
+        var isReplay = server.State.IsReplaying;
+        if (_version == ProtocolVersions.Newest || (isReplay && lifecycle.Node?.Lead is not { IsCurrent: true }))
+        {
+            return true;
+        }
+
+        if (!IsSupportedByAll)
+        {
+            // On a leader, replayed commands come from an import's replication stream. Older nodes can already apply those.
+            return isReplay;
+        }
+
+        var effect = server.Propagation.Insert(2);
+        effect.WriteBulkString("RAFT.VERSION"u8);
+        effect.WriteBulkInteger(ProtocolVersions.Newest);
+        _version = ProtocolVersions.Newest;
+        RejectOlderNodes();
+        return true;
+    }
+
+    /// <summary>Makes the transport reject nodes that can't apply the log.</summary>
+    public void RejectOlderNodes() => lifecycle.Node?.Peers.RequireVersion((int)_version);
+
+    private void Replay(CommandContext context)
+    {
+        if (!((Session)context.Client).IsOfLog)
+        {
+            context.Fail("ERR RAFT.VERSION is an internal command"u8);
+        }
+        else if (context.TryReadAtLeast(1, 1, "ERR invalid version"u8, out var version) && version > ProtocolVersions.Newest)
+        {
+            context.Fail($"ERR the group uses protocol version {version}. Upgrade this node");
+        }
+        else
+        {
+            _version = Math.Max(_version, version);
+        }
+    }
+}

@@ -1,0 +1,120 @@
+using System.Text;
+using RaftNode.Commands;
+using RaftNode.Raft.Core.Membership;
+using RaftNode.Server.Sessions;
+using RedisLib.Resp;
+
+namespace RaftNode.Server.Features.Raft.Maintenance;
+
+/// <summary>CLIENT MAINT_NOTIFICATIONS and its pushes, in the form that clients know from Redis Enterprise.</summary>
+/// <remarks>
+/// <code>
+/// FAILING_OVER number seconds shards   clients lengthen their timeouts
+/// FAILED_OVER number shards            they restore them
+/// MOVING number seconds host:port      they connect there, await their replies here, and disconnect
+/// </code>
+/// </remarks>
+internal sealed class MaintenanceNotifications(ServerContext server, GroupView group)
+{
+    public const string Name = "client|maint_notifications";
+
+    /// <summary>A list in JSON. A group is one shard.</summary>
+    private const string Shards = "[\"1\"]";
+    private const string NoAddress = "none";
+
+    private static readonly string[] EndpointTypes = ["internal-ip", "internal-fqdn", "external-ip", "external-fqdn", NoAddress];
+
+    private readonly Dictionary<Session, Listener> _listeners = [];
+    private long _number;
+    private long _numberOfMove;
+
+    public Command Row => RaftRow.Own(Name, -3, RaftRow.AnyTime, Set) with
+    {
+        Summary = "Ask for pushes before this member hands the lead over or ends", Group = CommandGroup.Connection,
+        Arguments = "(ON | OFF) [MOVING-ENDPOINT-TYPE type]",
+        Difference = "is Redis Enterprise's; it is unknown unless raft.enabled is yes",
+    };
+
+    /// <summary>Whether a client that was sent MOVING is still connected.</summary>
+    public bool HasMovingClient => _listeners.Values.Any(listener => listener.IsMoving);
+
+    private IEnumerable<Listener> Reachable =>
+        _listeners.Values.Where(listener => listener.Session is { Version: RespVersion.Resp3, ClosesAfterReply: false });
+
+    public bool Has(Session session) => _listeners.ContainsKey(session);
+
+    public void Forget(Session session) => _listeners.Remove(session);
+
+    public void SendFailingOver(long milliseconds) => Send(NestedReply.Push("FAILING_OVER", NextNumber(), SecondsOf(milliseconds), Shards));
+
+    public void SendFailedOver() => Send(NestedReply.Push("FAILED_OVER", NextNumber(), Shards));
+
+    /// <summary>Begins a new move. All its pushes have one number, so that a pool acts on it once.</summary>
+    public void BeginMove()
+    {
+        _numberOfMove = NextNumber();
+        foreach (var listener in _listeners.Values)
+        {
+            listener.IsMoving = false;
+        }
+    }
+
+    /// <summary>Sends MOVING to the clients that can use it and have not had it.</summary>
+    public void SendMoving(Member leader, long milliseconds, bool isEnding)
+    {
+        // Without an address a client connects anew as it is configured, which may lead here. Some parsers fail on an IPv6 address.
+        // A role seeker has a connection to the leader already.
+        var moving = Reachable.Where(listener => !listener.IsMoving && !GroupSession.Of(listener.Session).SeeksRole
+            && (listener.WantsAddress ? !leader.Client.Host.Contains(':') : isEnding));
+        foreach (var listener in moving)
+        {
+            listener.IsMoving = true;
+            var address = listener.WantsAddress ? group.AddressOf(leader, listener.Session.Socket.IsEncrypted).Unbracketed : null;
+            server.Outputs.WriterOf(listener.Session).Write(NestedReply.Push("MOVING", _numberOfMove, SecondsOf(milliseconds), address));
+        }
+    }
+
+    private static long SecondsOf(long milliseconds) => (long)Math.Ceiling(TimeSpan.FromMilliseconds(milliseconds).TotalSeconds);
+
+    /// <summary>Clients drop a number that they have seen. The clock keeps the numbers rising across members and restarts.</summary>
+    private long NextNumber() => _number = Math.Max(_number + 1, server.State.RealNow);
+
+    private void Send(RespValue push)
+    {
+        foreach (var listener in Reachable)
+        {
+            server.Outputs.WriterOf(listener.Session).Write(push);
+        }
+    }
+
+    private void Set(CommandContext context)
+    {
+        var session = (Session)context.Client;
+        var type = context.Count == 5 && context.Is(3, "MOVING-ENDPOINT-TYPE"u8)
+            ? Array.Find(EndpointTypes, known => Ascii.EqualsIgnoreCase(context[4], known))
+            : null;
+        if (!(context.Is(2, "ON"u8) || context.Is(2, "OFF"u8)) || (context.Count > 3 && type is null))
+        {
+            context.Fail($"ERR CLIENT MAINT_NOTIFICATIONS supports ON / OFF [moving-endpoint-type {string.Join('|', EndpointTypes)}] only");
+        }
+        else if (context.Is(2, "OFF"u8))
+        {
+            Forget(session);
+            context.Reply.WriteOk();
+        }
+        else if (session.Version != RespVersion.Resp3)
+        {
+            context.Fail("ERR CLIENT MAINT_NOTIFICATIONS needs RESP3: send HELLO 3 first"u8);
+        }
+        else
+        {
+            _listeners[session] = new Listener(session, WantsAddress: type != NoAddress);
+            context.Reply.WriteOk();
+        }
+    }
+
+    private sealed record Listener(Session Session, bool WantsAddress)
+    {
+        public bool IsMoving { get; set; }
+    }
+}

@@ -1,0 +1,152 @@
+using RaftNode.Acl;
+using RaftNode.Commands;
+using RaftNode.Raft.Host.Retries;
+using RaftNode.Server.Sessions;
+using RedisLib.Resp;
+
+namespace RaftNode.Server.Features.Raft;
+
+/// <summary>RAFT.ONCE: a numbered request takes effect once, however often it is sent.</summary>
+internal sealed class OnceCommands(RetryTable retries, GroupVersion version, ServerContext server)
+{
+    /// <summary>The words before the request: the command's name, session, sequence, acknowledged.</summary>
+    public const int FirstInner = 4;
+
+    private const CommandFlags Flags = CommandFlags.Write | CommandFlags.NoScript | CommandFlags.NoMulti;
+
+    private static ReadOnlySpan<byte> NotKept => "-ERR the request was executed before, and its answer was too long to be kept\r\n"u8;
+
+    public IEnumerable<Command> Rows =>
+    [
+        RaftRow.Own("raft.done", -6, Flags, Done) with
+        {
+            Summary = "An internal command of the log, for what RAFT.ONCE has answered",
+            Arguments = "session:integer sequence:integer acknowledged:integer time:integer reply:string [user:string]",
+        },
+        RaftRow.Own("raft.once", -5, Flags | CommandFlags.AnyUser, Once) with
+        {
+            Keys = new(KeyRange.Unknown("The keys are those of the command that is executed", KeyUse.ReadWrite)) { Finder = FindKeys },
+            Summary = "Execute a command, or answer what was answered when the same client has sent the same number before",
+            Complexity = "that of the command", InnerAt = FirstInner,
+            Arguments = "session:integer sequence:integer acknowledged:integer command:string [argument...]",
+        },
+    ];
+
+    private bool FindKeys(in RespRequest request, List<KeyPosition> found)
+    {
+        var inner = request.From(FirstInner);
+        if (server.Commands.Find(inner) is not { InnerAt: 0 } command || !command.Accepts(inner.Count))
+        {
+            return false;
+        }
+
+        var start = found.Count;
+        var isFound = command.Keys.TryFind(inner, found);
+        for (var i = start; i < found.Count; i++)
+        {
+            found[i] = found[i] with { Position = found[i].Position + FirstInner };
+        }
+
+        return isFound;
+    }
+
+    private void Once(CommandContext context)
+    {
+        if (!TryRead(context, out var session, out var sequence, out var acknowledged))
+        {
+            return;
+        }
+
+        var user = version.IsSupportedByAll ? ((Session)context.Client).User.Name : RetryTable.AnyUser;
+        switch (retries.Find(user, session, sequence, acknowledged, context.Now, out var known))
+        {
+            case RetryOutcome.Executed:
+                context.Reply.WriteRaw(known);
+                break;
+            case RetryOutcome.Acknowledged:
+                context.Fail($"ERR sequence {sequence} of the session was acknowledged before");
+                break;
+            case RetryOutcome.Evicted:
+                context.Fail("TIMEOUT session evicted: the request was not run again, and an earlier attempt may have been applied"u8);
+                break;
+            case RetryOutcome.TooManySessions:
+                context.Fail("ERR this user has opened too many RAFT.ONCE sessions in ten minutes: reuse connections"u8);
+                break;
+            case RetryOutcome.TooManyBytes:
+                context.Fail(
+                    $"ERR {RetryLimits.MaxSessionBytes >> 20} MB of replies are not acknowledged: acknowledge those that have arrived");
+                break;
+            default:
+                Execute(context, user, session, sequence, acknowledged);
+                break;
+        }
+    }
+
+    private void Execute(CommandContext context, string user, ulong session, long sequence, long acknowledged)
+    {
+        var start = context.Reply.WrittenCount;
+        if (!server.Dispatcher.ExecuteWithin((Session)context.Client, context.Request.From(FirstInner), context.Reply))
+        {
+            return;
+        }
+
+        if (context.State.IsReadOnly && context.Reply.Written.Span[start..].StartsWith("-READONLY "u8))
+        {
+            // A script was refused its first write. The client sends the same number again when the group takes writes.
+            return;
+        }
+
+        var reply = KeptOf(context.Reply.Written.Span[start..]);
+        var isOwned = user != RetryTable.AnyUser && version.TryRaise();
+        retries.Record(isOwned ? user : RetryTable.AnyUser, session, sequence, acknowledged, context.Now, reply);
+        var effect = context.Propagation.Add(isOwned ? 7 : 6);
+        effect.WriteBulkString("RAFT.DONE"u8);
+        effect.WriteBulkInteger((long)session);
+        effect.WriteBulkInteger(sequence);
+        effect.WriteBulkInteger(acknowledged);
+        effect.WriteBulkInteger(context.Now);
+        effect.WriteBulkString(reply);
+        if (isOwned)
+        {
+            effect.WriteBulkString(AclText.Encode(user));
+        }
+    }
+
+    /// <summary>Returns the reply to remember. A very long one would not fit into a snapshot's field.</summary>
+    private static byte[] KeptOf(ReadOnlySpan<byte> reply) => reply.Length <= RetryLimits.MaxBytes ? reply.ToArray() : NotKept.ToArray();
+
+    private void Done(CommandContext context)
+    {
+        if (!((Session)context.Client).IsOfLog)
+        {
+            context.Fail("ERR RAFT.DONE is for the log alone"u8);
+        }
+        else if (TryRead(context, out var session, out var sequence, out var acknowledged)
+            && context.TryReadAtLeast(4, 0, "ERR invalid time"u8, out var time))
+        {
+            var user = context.Count > 6 ? AclText.Decode(context[6]) : RetryTable.AnyUser;
+            retries.Record(user, session, sequence, acknowledged, time, context[5].ToArray());
+        }
+    }
+
+    private static bool TryRead(CommandContext context, out ulong session, out long sequence, out long acknowledged)
+    {
+        session = 0;
+        sequence = acknowledged = 0;
+        if (!context.TryReadAtLeast(1, 1, "ERR invalid session"u8, out var id)
+            || !context.TryReadAtLeast(2, 1, "ERR invalid sequence"u8, out sequence)
+            || !context.TryReadAtLeast(3, 0, "ERR invalid acknowledged sequence"u8, out acknowledged))
+        {
+            return false;
+        }
+
+        if (acknowledged >= sequence)
+        {
+            context.Fail("ERR a request that is acknowledged is not sent again"u8);
+            return false;
+        }
+
+        session = (ulong)id;
+        return true;
+    }
+}

@@ -1,0 +1,67 @@
+using RaftNode.Commands;
+using RaftNode.Server.Features.Raft.Proxying;
+using RaftNode.Server.Sessions;
+
+namespace RaftNode.Server.Features.Raft;
+
+/// <summary>RAFT.READS and RAFT.PROXY choose how the requests of a connection are routed.</summary>
+internal sealed class SessionCommands(GroupView group)
+{
+    private const long LongestMilliseconds = long.MaxValue / TimeSpan.TicksPerMillisecond;
+
+    public IEnumerable<Command> Rows =>
+    [
+        RaftRow.Own("raft.reads", -2, RaftRow.AnyTime | CommandFlags.AnyUser | CommandFlags.Fast, SetReads) with
+        {
+            Summary = "Choose the members that answer the reads of this connection, and their consistency",
+            Arguments = "(LINEARIZABLE | LEASE | FOLLOWER | STALE milliseconds:integer)",
+        },
+        RaftRow.Own("raft.proxy", 2, RaftRow.AnyTime | CommandFlags.AnyUser | CommandFlags.Fast | CommandFlags.NoMulti, SetForwarding) with
+        {
+            Summary = "Say whether a follower forwards what this connection asks to the leader (YES), "
+                + "to the presumed leader and no further (ONCE), or names the leader (NO)",
+            Arguments = "(YES | ONCE | NO)",
+        },
+    ];
+
+    private static void SetReads(CommandContext context)
+    {
+        ReadMode? mode = context.Is(1, "LINEARIZABLE"u8) ? ReadMode.Linearizable
+            : context.Is(1, "LEASE"u8) ? ReadMode.Lease
+            : context.Is(1, "FOLLOWER"u8) ? ReadMode.Follower
+            : context.Is(1, "STALE"u8) ? ReadMode.Stale
+            : null;
+        var milliseconds = 0L;
+        if (mode is not { } chosen || context.Count != (chosen == ReadMode.Stale ? 3 : 2))
+        {
+            context.Fail("ERR RAFT.READS supports LINEARIZABLE / LEASE / FOLLOWER / STALE milliseconds only"u8);
+        }
+        else if (chosen != ReadMode.Stale || context.TryReadAtLeast(2, 1, "ERR invalid milliseconds"u8, out milliseconds))
+        {
+            var session = (Session)context.Client;
+            session.Reads = chosen;
+            GroupSession.Of(session).MaxStaleness = TimeSpan.FromMilliseconds(Math.Min(milliseconds, LongestMilliseconds));
+            context.Reply.WriteOk();
+        }
+    }
+
+    private void SetForwarding(CommandContext context)
+    {
+        Forwarding? forwarding = context.Is(1, "YES"u8) ? Forwarding.Yes
+            : context.Is(1, "ONCE"u8) ? Forwarding.Once
+            : context.Is(1, "NO"u8) ? Forwarding.No
+            : null;
+        if (forwarding is not { } chosen)
+        {
+            context.Fail("ERR RAFT.PROXY supports YES / ONCE / NO only"u8);
+            return;
+        }
+
+        var session = (Session)context.Client;
+        GroupSession.Of(session).Forwarding = chosen;
+
+        // A forwarded client may have written over an earlier connection, and its WAIT may come over this one.
+        session.Kept<AgreedEntry>().Index = group.Node?.Execution.Position.Index ?? 0;
+        context.Reply.WriteOk();
+    }
+}

@@ -1,0 +1,225 @@
+using RaftNode.Commands;
+using RaftNode.Raft.Core.Membership;
+using RaftNode.Raft.Host;
+using RaftNode.Raft.Transport.Handshakes;
+using RaftNode.Server.Blocking;
+using RaftNode.Server.Features.Replication.Link;
+using RaftNode.Server.Features.Replication.Shared;
+using RaftNode.Telemetry.Logging;
+
+namespace RaftNode.Server.Features.Replication.Import;
+
+/// <summary>A Raft group as the replica of a master. REPLICAOF puts the address into the log, and each leader links to it.</summary>
+internal sealed class GroupImport : IDisposable
+{
+    private readonly ServerContext _server;
+    private readonly Action _dropReplicas;
+    private readonly ImportRecord _record;
+    private readonly ImportWindow _window = new();
+    private readonly ImportTarget _target;
+    private readonly MasterLink _link;
+    private readonly ImportGuard _guard;
+
+    /// <summary>The term and the master for which the link was started.</summary>
+    private (LeaderTerm? Lead, HostAndPort? Master) _linked;
+    private (bool IsReady, long Offset) _reported;
+
+    public GroupImport(ServerContext server, ReplicaSettings settings, ImportSettings own, Action dropReplicas)
+    {
+        (_server, _dropReplicas) = (server, dropReplicas);
+        _record = new ImportRecord(server) { Changed = Enforce };
+        _target = new ImportTarget(server, _record, _window);
+        _link = new MasterLink(server, settings, _target) { UsesTls = () => own.UsesTls(server.Settings) };
+        _guard = new ImportGuard(server, _record, () => _link.Phase == LinkPhase.Streaming);
+        server.GroupFields.AddRange([_record, _record.Origin]);
+    }
+
+    public FeatureParts Parts => _link.Parts with
+    {
+        Commands =
+        [
+            .. CommandGroup.Server.Of(new ReplicaOfCommand(Follow).Rows.Select(row => row with
+            {
+                Flags = row.Flags | CommandFlags.MayReplicate | CommandFlags.ChangesRole | CommandFlags.NoMulti,
+            })),
+            .. CommandGroup.Cluster.Of([_record.Row]),
+        ],
+        Info = [new InfoSection("Replication", Describe)],
+        Guard = _guard,
+        EndRound = Step,
+        Close = Dispose,
+    };
+
+    private GroupLifecycle Group => _server.Group.Lifecycle;
+
+    private string Stage => _link.Phase switch
+    {
+        _ when Group.Node?.Lead is null => _window.Committed.IsLoading ? "loading" : "following",
+        LinkPhase.Streaming when _window.Committed.Position is { } position && position.Id == _target.Position?.Id => "streaming",
+        LinkPhase.Streaming or LinkPhase.Loading => "loading",
+        LinkPhase.Transfer => "receiving",
+        LinkPhase.Stopped => "stopped",
+        _ => "connecting",
+    };
+
+    /// <summary>A new leader serves before it knows which entries are committed. A retired group must not seem writable then.</summary>
+    private bool IsMasterUnknown => Group.Node?.Lead is not null && !_window.IsCurrent && _window.Committed.Master != _record.State.Master;
+
+    public void Dispose()
+    {
+        _link.Dispose();
+        _target.Dispose();
+    }
+
+    private IEnumerable<(string Name, object Value)> Describe() => IsMasterUnknown ? [("import_state", "unknown")]
+        : _window.Committed is { Master: var (host, port) } state ?
+        [
+            ("import_state", Stage),
+            ("import_master_host", host),
+            ("import_master_port", port),
+            ("import_replid", state.Position?.Id ?? ""),
+            ("import_offset", state.Offset),
+            ("import_sync_read_bytes", _link.Transfer?.ReadBytes ?? 0),
+            ("import_sync_total_bytes", _link.Transfer?.TotalBytes ?? -1),
+            ("import_loading_perc", (int)(100 * _target.Progress)),
+            ("import_data_protected", _link.IsProtectingData ? 1 : 0),
+            ("import_last_error", _link.Problem ?? ""),
+        ]
+        : [("import_state", "none"), .. DescribeLastImport()];
+
+    /// <summary>The offset is -1 if the group has never followed a master. The fields are absent if the position is unknown.</summary>
+    private (string, object)[] DescribeLastImport() =>
+        _record.State.EndedAt is var (id, offset) ? [("import_ended_replid", id), ("import_ended_offset", offset)]
+        : _record.IsInLog ? []
+        : [("import_ended_offset", -1)];
+
+    private void Follow(CommandContext context, HostAndPort? master)
+    {
+        if (master is not { } address)
+        {
+            context.Reply.WriteSimpleString(
+                _record.State.IsLoading ? "OK the group is empty: it had only a part of the master's snapshot"u8 : "OK"u8);
+            End("REPLICAOF NO ONE");
+        }
+        else if (ProblemOf(address, Group.Node!) is { } problem)
+        {
+            context.Fail($"ERR {problem}");
+        }
+        else if (address == _record.State.Master && _link.Phase is not (LinkPhase.Stopped or LinkPhase.Off))
+        {
+            context.Reply.WriteSimpleString("OK Already connected to specified master"u8);
+        }
+        else
+        {
+            // The position stays: the new master may be a promoted replica of the former one.
+            // A stopped link needs a snapshot, since it would stop at the same command again.
+            var position = _link.Phase == LinkPhase.Stopped ? null : _record.State.Position;
+            Unlink();
+            Group.Node!.Peers.RequireVersion(ProtocolVersions.Users);
+
+            // Naming a master is the operator's decision to accept its data, so the previous source is forgotten.
+            _record.Set(_record.State with { Group = Group.Identity.ClusterId, Master = address, Position = position, Source = null });
+            context.Reply.WriteOk();
+        }
+    }
+
+    private string? ProblemOf(HostAndPort master, GroupNode node) =>
+        !_record.IsInLog && node.Peers.OldestVersion < ProtocolVersions.Users
+            ? "a member of the group runs a version without REPLICAOF: update all members first"
+        : node.Core.Members.Members.Any(member => member.Client == master)
+            ? "REPLICAOF names a member of this group: RAFT.TRANSFER_LEADER changes the leader"
+        : null;
+
+    private void End(string reason)
+    {
+        if (_record.State.Master is null)
+        {
+            return;
+        }
+
+        _server.Log.ImportEnded(reason, _record.State.Offset);
+        if (_record.State.IsLoading)
+        {
+            _server.Log.PartialImportRemoved();
+        }
+
+        Unlink();
+        _record.End();
+    }
+
+    /// <summary>Makes this member treat keys and clients as the state requires.</summary>
+    private void Enforce()
+    {
+        var state = _record.State;
+        _server.State.FollowsMaster = _server.State.IsReadOnly = _server.Memory.IgnoresLimit = _guard.IsOn = state.Master is not null;
+        if (state.IsLoading)
+        {
+            // The group's own replicas keep their whole data until there is a new whole.
+            _dropReplicas();
+        }
+
+        // A client that waits in BLPOP would take the master's elements, and one in XREAD would see a part of a snapshot.
+        var blocked = _server.Sessions.All.Where(
+            session => _guard.IsOn && session.Blocked is { KeyCount: > 0 } wait && (wait.Command.IsWrite || state.IsLoading));
+        foreach (var session in blocked.ToArray())
+        {
+            _server.Blocked.Unblock(session, BlockedClients.Demoted);
+        }
+    }
+
+    /// <summary>Follows the group's commits and changes of leader, at the end of a round.</summary>
+    private void Step()
+    {
+        if (!_record.IsInLog && _linked == default && _window.Committed.Master is null)
+        {
+            return;
+        }
+
+        var node = Group.Node;
+        node?.Peers.RequireVersion(ProtocolVersions.Users);
+        if (node?.Lead is { } lead)
+        {
+            Lead(lead);
+            return;
+        }
+
+        Unlink();
+        _window.Reset(node is { Execution.IsAgreed: true } ? _record.State : _window.Committed);
+    }
+
+    private void Lead(LeaderTerm lead)
+    {
+        if (_record.State.Group != Group.Identity.ClusterId && _record.State.Master is not null)
+        {
+            End("the group was restored from the backup of another one");
+            _server.Propagation.Complete();
+        }
+
+        if (!lead.HasUnproposed)
+        {
+            _window.Propose(lead.ChangedIndex, _record.State);
+        }
+
+        _window.Commit(lead.Reached.Index);
+        if (_record.State.Master is { Port: > 0 } master && _linked != (lead, master) && _window.Committed.Master == master)
+        {
+            _linked = (lead, master);
+            _link.Start(master);
+        }
+
+        if (_reported != (_target.IsReady, _target.AcknowledgedOffset))
+        {
+            _reported = (_target.IsReady, _target.AcknowledgedOffset);
+            _link.Wake();
+        }
+    }
+
+    private void Unlink()
+    {
+        if (_linked != default)
+        {
+            _linked = default;
+            _link.Stop();
+        }
+    }
+}

@@ -1,0 +1,254 @@
+using System.Globalization;
+using System.Net;
+using RaftNode.Network;
+using RaftNode.Persistence.Rdb;
+using RaftNode.Raft.Core.Membership;
+using RaftNode.Server.Features.Replication.Shared;
+using RaftNode.Server.Sessions;
+using RaftNode.Telemetry.Logging;
+using RedisLib.Resp;
+
+namespace RaftNode.Server.Features.Replication.Link;
+
+/// <summary>Keeps a target in step with a master: connects, and connects again after each failure that another attempt may mend.</summary>
+internal sealed class MasterLink : IDisposable
+{
+    /// <summary>The rest between attempts grows by this with each failure in a row.</summary>
+    private static readonly TimeSpan RestStep = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>The longest rest, in steps: a second, as in Redis.</summary>
+    private const int MaxRestSteps = 20;
+
+    private readonly ServerContext _server;
+    private readonly ReplicaSettings _settings;
+    private readonly IReplicaTarget _target;
+    private readonly NameResolver _resolver;
+    private readonly Alarm _alarm;
+    private Task<IPAddress[]>? _addresses;
+    private MasterSync? _sync;
+    private Action<string?>? _failover;
+    private int _failures;
+    private long _failedAt;
+    private long? _lostAt;
+
+    public MasterLink(ServerContext server, ReplicaSettings settings, IReplicaTarget target)
+    {
+        (_server, _settings, _target) = (server, settings, target);
+        _resolver = new NameResolver(server.Poller.Wake);
+        _alarm = new Alarm(() => Step(Readiness.None));
+        UsesTls = () => server.Settings.Tls.Replication;
+    }
+
+    /// <summary>Whether the next connection is encrypted.</summary>
+    public Func<bool> UsesTls { get; init; }
+
+    /// <summary>Called after each change of <see cref="Phase"/>.</summary>
+    public Action? PhaseChanged { get; init; }
+
+    public HostAndPort? Master { get; private set; }
+
+    public LinkPhase Phase { get; private set; }
+
+    /// <summary>The reason why the link is down, in one line, or null.</summary>
+    public string? Problem { get; private set; }
+
+    /// <summary>Whether the link stopped because the master's snapshot could have replaced newer data.</summary>
+    public bool IsProtectingData { get; private set; }
+
+    /// <summary>The snapshot that is being received or loaded, or null.</summary>
+    public SnapshotTransfer? Transfer => _sync?.Transfer;
+
+    /// <summary>The link's part in the event loop.</summary>
+    public FeatureParts Parts => new() { Alarm = _alarm, Tick = Wake, Forget = Forget, Close = Dispose };
+
+    /// <summary>The link's lines of INFO.</summary>
+    public IEnumerable<(string Name, object Value)> Info
+    {
+        get
+        {
+            var (isUp, silence) = (Phase == LinkPhase.Streaming, (long)(_sync?.Silence.TotalSeconds ?? 0));
+            yield return ("master_host", Master?.Host ?? "");
+            yield return ("master_port", Master?.Port ?? 0);
+            yield return ("master_link_status", isUp ? "up" : "down");
+            yield return ("master_last_io_seconds_ago", isUp ? silence : -1);
+            yield return ("master_sync_in_progress", _sync?.Transfer is null ? 0 : 1);
+            if (_sync?.Transfer is { TotalBytes: var total, ReadBytes: var read })
+            {
+                yield return ("master_sync_total_bytes", total);
+                yield return ("master_sync_read_bytes", read);
+                yield return ("master_sync_left_bytes", total < 0 ? -1 : total - read);
+                yield return ("master_sync_perc", (total > 0 ? 100.0 * read / total : 0).ToString("F2", CultureInfo.InvariantCulture));
+                yield return ("master_sync_last_io_seconds_ago", silence);
+            }
+
+            if (!isUp)
+            {
+                var seconds = _lostAt is { } lostAt ? (long)_server.Time.GetElapsedTime(lostAt).TotalSeconds : -1;
+                yield return ("master_link_down_since_seconds", seconds);
+                yield return ("master_link_stopped", Phase == LinkPhase.Stopped ? 1 : 0);
+                yield return ("master_link_data_protected", IsProtectingData ? 1 : 0);
+                yield return ("master_link_error", Problem ?? "");
+            }
+        }
+    }
+
+    /// <summary>The bytes of the stream that have come and are not applied yet.</summary>
+    public int UnappliedBytes => Phase == LinkPhase.Streaming ? _sync!.UnreadBytes : 0;
+
+    /// <summary>Follows a master from now on, instead of any other.</summary>
+    /// <inheritdoc cref="IUpstream.Follow" path="/param"/>
+    public void Start(HostAndPort master, Action<string?>? failover = null)
+    {
+        Stop();
+        (Master, _failover) = (master, failover);
+        _server.Log.FollowingMaster(master.Host, master.Port);
+        Enter(LinkPhase.Waiting);
+        Wake();
+    }
+
+    public void Stop()
+    {
+        Disconnect(LinkPhase.Off);
+        (Master, Problem, _failover, _lostAt, _failures) = (null, null, null, null, 0);
+        IsProtectingData = false;
+    }
+
+    /// <summary>Has the link go on in this round or the next.</summary>
+    public void Wake() => _alarm.At = Phase is LinkPhase.Off or LinkPhase.Stopped ? null : 0;
+
+    public void Dispose()
+    {
+        Stop();
+        _resolver.Dispose();
+    }
+
+    private void Forget(Session session)
+    {
+        if (session.IsMaster)
+        {
+            Wake();
+        }
+    }
+
+    private void Step(Readiness readiness)
+    {
+        _alarm.At = null;
+        if (_server.IsOver)
+        {
+            return;
+        }
+
+        try
+        {
+            ConnectIfDue();
+            _sync?.Step(readiness);
+            if (_sync?.Silence.TotalSeconds > _settings.TimeoutSeconds)
+            {
+                Fail($"it has been silent for {_settings.TimeoutSeconds} seconds (repl-timeout)", LinkPhase.Waiting);
+            }
+            else if (_sync is { HasMore: true })
+            {
+                Wake();
+            }
+        }
+        catch (DataProtectedException rejection)
+        {
+            IsProtectingData = true;
+            Fail(rejection.Message, LinkPhase.Stopped);
+        }
+        catch (Exception problem) when (problem is NotAppliedException or RdbException or RespProtocolException)
+        {
+            Fail($"its {(Phase == LinkPhase.Streaming ? "stream" : "snapshot")} cannot be applied: {problem.Message}", LinkPhase.Stopped);
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        {
+            Fail(problem.Message, LinkPhase.Waiting);
+        }
+    }
+
+    private void ConnectIfDue()
+    {
+        if (Phase != LinkPhase.Waiting || _server.Time.GetElapsedTime(_failedAt) < RestStep * Math.Min(_failures, MaxRestSteps))
+        {
+            return;
+        }
+
+        var (host, port) = Master!.Value;
+        if (port == 0)
+        {
+            // No server has this port. Operators use it to make a server read-only.
+            return;
+        }
+
+        // Each attempt resolves the name anew, since a master that comes back may have another address.
+        _addresses ??= _resolver.Resolve(host);
+        if (!_addresses.IsCompleted)
+        {
+            return;
+        }
+
+        if (_addresses is not { IsCompletedSuccessfully: true, Result: { Length: > 0 } found })
+        {
+            throw new IOException(NameResolver.ProblemOf(_addresses));
+        }
+
+        // A failover has one attempt, and more servers listen at IPv4 than at IPv6.
+        var address = found.OrderBy(one => one.AddressFamily).ElementAt(_failures % found.Length);
+        var own = _server.Settings;
+        var ownPort = own.Tls.Port != 0 && (UsesTls() || own.Port == 0) ? own.Tls.Port : own.Port;
+        var handshake = new MasterHandshake(_settings, ownPort, _target.Position, isFailover: _failover is not null);
+        _sync = new MasterSync(_server, new(_server, host, new IPEndPoint(address, port), UsesTls(), Step), handshake, _target, Enter);
+        Enter(LinkPhase.Connecting);
+    }
+
+    private void Fail(string problem, LinkPhase next)
+    {
+        problem = problem.ReplaceLineEndings(" ").TrimEnd();
+        if (IsProtectingData)
+        {
+            _server.Log.MasterSnapshotRejected($"{Master}", problem);
+        }
+        else if (next == LinkPhase.Stopped)
+        {
+            _server.Log.MasterLinkStopped($"{Master}", problem);
+        }
+        else if (problem != Problem)
+        {
+            _server.Log.MasterLinkDown($"{Master}", problem);
+        }
+
+        (Problem, _failedAt) = (problem, _server.Time.GetTimestamp());
+        _lostAt = Phase == LinkPhase.Streaming ? _failedAt : _lostAt;
+        _failures++;
+        Disconnect(next);
+        EndFailover(problem);
+    }
+
+    private void Disconnect(LinkPhase next)
+    {
+        _sync?.Dispose();
+        (_sync, _addresses) = (null, null);
+        Enter(next);
+    }
+
+    private void Enter(LinkPhase phase)
+    {
+        Phase = phase;
+        if (phase == LinkPhase.Streaming)
+        {
+            (Problem, _failures) = (null, 0);
+        }
+
+        PhaseChanged?.Invoke();
+        if (phase is LinkPhase.Transfer or LinkPhase.Streaming)
+        {
+            EndFailover(problem: null);
+        }
+    }
+
+    private void EndFailover(string? problem)
+    {
+        (var failover, _failover) = (_failover, null);
+        failover?.Invoke(problem);
+    }
+}

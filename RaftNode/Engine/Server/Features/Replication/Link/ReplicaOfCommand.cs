@@ -1,0 +1,33 @@
+using System.Text;
+using RaftNode.Commands;
+using RaftNode.Raft.Core.Membership;
+using RaftNode.Server.Features.Replication.Shared;
+
+namespace RaftNode.Server.Features.Replication.Link;
+
+/// <summary>REPLICAOF and SLAVEOF. https://redis.io/docs/latest/commands/replicaof/</summary>
+/// <param name="follow">Acts and answers. Its master is null for NO ONE.</param>
+internal sealed class ReplicaOfCommand(Action<CommandContext, HostAndPort?> follow)
+{
+    public IEnumerable<Command> Rows => [Row("replicaof", "5.0.0"), Row("slaveof", "1.0.0")];
+
+    private Command Row(string name, string since) =>
+        new(name, 3, CommandFlags.Admin | CommandFlags.NoScript | CommandFlags.Stale | CommandFlags.NoAsyncLoading,
+            KeySpecification.None, Execute)
+        {
+            Summary = "Make the server a replica of another instance, or promote it as master.", Since = since, Complexity = "O(1)",
+            Arguments = "(host port:integer | NO ONE)",
+        };
+
+    private void Execute(CommandContext context)
+    {
+        if (MasterAddress.Parse(Encoding.UTF8.GetString(context[1]), Encoding.UTF8.GetString(context[2]), out var master) is { } problem)
+        {
+            context.Fail($"ERR {problem}");
+        }
+        else
+        {
+            follow(context, master);
+        }
+    }
+}

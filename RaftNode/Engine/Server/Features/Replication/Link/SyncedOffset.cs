@@ -1,0 +1,29 @@
+using RaftNode.Telemetry.Metrics;
+
+namespace RaftNode.Server.Features.Replication.Link;
+
+/// <summary>Tracks the replication offset that a replica has synced to its append-only file, for the master's WAITAOF.</summary>
+internal sealed class SyncedOffset
+{
+    private (long Offset, long Appended)? _awaited;
+    private long? _synced;
+
+    /// <summary>Records the offset that has been applied. Returns the synced offset, or null if there is none.</summary>
+    public long? Advance(long applied, AofStatus log)
+    {
+        if (log.Synced is not { } synced)
+        {
+            (_awaited, _synced) = (null, null);
+        }
+        else if (synced >= log.Appended)
+        {
+            (_awaited, _synced) = (null, applied);
+        }
+        else if (_awaited is not { } awaited || synced >= awaited.Appended)
+        {
+            (_awaited, _synced) = ((applied, log.Appended), _awaited?.Offset ?? _synced);
+        }
+
+        return _synced;
+    }
+}

@@ -1,0 +1,160 @@
+using RaftNode.Commands;
+using RaftNode.Raft.Core.Membership;
+using RaftNode.Server.Features.Replication.Shared;
+using RaftNode.Telemetry.Logging;
+
+namespace RaftNode.Server.Features.Replication.Master;
+
+/// <summary>
+/// FAILOVER: holds writes until a replica has all of them, and then changes roles with it. https://redis.io/docs/latest/commands/failover/
+/// </summary>
+internal sealed class Failover(ServerContext server, ReplicationHistory history, IUpstream? upstream, ReplicaFeed feed, MasterGuard guard)
+{
+    private const CommandFlags Flags = CommandFlags.Admin | CommandFlags.NoScript | CommandFlags.Stale;
+
+    private FailoverRequest? _request;
+    private long _begunAt;
+    private bool _isSwitching;
+
+    /// <summary>The offset that the replica has to report; null until it has been asked.</summary>
+    private long? _finalOffset;
+
+    /// <summary>The replica's answer to PSYNC FAILOVER; null while there is none.</summary>
+    private bool? _isAccepted;
+
+    public Command Row => new("failover", -1, Flags, KeySpecification.None, Answer)
+    {
+        Summary = "Change roles with a replica, without losing a write", Since = "6.2.0", Complexity = "O(1)",
+        Arguments = "[TO (host port:integer [FORCE])] [ABORT] [TIMEOUT milliseconds:integer]",
+        Difference = "a Raft group has RAFT.TRANSFER_LEADER instead.",
+    };
+
+    /// <summary>The state in the words of INFO.</summary>
+    public string State => _request is null ? "no-failover" : _isSwitching ? "failover-in-progress" : "waiting-for-sync";
+
+    public void EndRound()
+    {
+        if (_request is not { } request)
+        {
+            return;
+        }
+
+        if (!_isSwitching)
+        {
+            AwaitReplica(request);
+        }
+        else if (_isAccepted == true)
+        {
+            End();
+        }
+        else if (_isAccepted == false)
+        {
+            Abort("the replica has not taken over");
+        }
+    }
+
+    private void Answer(CommandContext context)
+    {
+        if (upstream is null)
+        {
+            context.Fail("ERR FAILOVER is not for a Raft group: RAFT.TRANSFER_LEADER hands the lead to another member"u8);
+        }
+        else if (context.Count == 2 && context.Is(1, "ABORT"u8))
+        {
+            AnswerAbort(context);
+        }
+        else if (FailoverRequest.Read(context) is { } request)
+        {
+            Begin(context, request);
+        }
+    }
+
+    private void AnswerAbort(CommandContext context)
+    {
+        if (_request is null || _isAccepted == true)
+        {
+            context.Fail("ERR No failover in progress."u8);
+            return;
+        }
+
+        Abort("a client has sent FAILOVER ABORT");
+        context.Reply.WriteOk();
+    }
+
+    private void Begin(CommandContext context, FailoverRequest request)
+    {
+        if (ProblemOf(request) is { } problem)
+        {
+            context.Fail(problem);
+            return;
+        }
+
+        (_request, _begunAt, _finalOffset, _isAccepted) = (request, server.Time.GetTimestamp(), null, null);
+        server.State.IsFailingOver = true;
+        guard.Update();
+        context.Reply.WriteOk();
+    }
+
+    private string? ProblemOf(FailoverRequest request) =>
+        _request is not null ? "ERR FAILOVER already in progress."
+        : history.IsRelaying ? "ERR FAILOVER is not valid when server is a replica."
+        : feed.Replicas.Length == 0 ? "ERR FAILOVER requires connected replicas."
+        : request is { IsForced: true } and ({ Target: null } or { Milliseconds: null })
+            ? "ERR FAILOVER with force option requires both a timeout and target HOST and IP."
+        : request.Target is null ? null
+        : !feed.Replicas.Any(request.Allows) ? "ERR FAILOVER target HOST and PORT is not a replica."
+        : !feed.Replicas.Any(replica => request.Allows(replica) && replica.IsOnline) ? "ERR FAILOVER target replica is not online."
+        : null;
+
+    private void AwaitReplica(FailoverRequest request)
+    {
+        if (_finalOffset is null)
+        {
+            // Unasked, a replica reports once a second. Its answer does not count the question, so the ping tells it from older ones.
+            feed.Recorder.Ping();
+            _finalOffset = history.Offset;
+            feed.Recorder.RequestAcknowledgements();
+        }
+
+        if (Array.Find(feed.Replicas, one => request.Allows(one) && one.IsOnline && one.Acknowledged >= _finalOffset) is { } replica)
+        {
+            Switch(replica.Host, (int)replica.Options.Port);
+        }
+        else if (server.Time.GetElapsedTime(_begunAt).TotalMilliseconds >= request.Milliseconds)
+        {
+            if (request is { IsForced: true, Target: var (host, port) })
+            {
+                Switch(host, port);
+            }
+            else
+            {
+                Abort("no replica has caught up within its TIMEOUT");
+            }
+        }
+    }
+
+    private void Switch(string host, int port)
+    {
+        _isSwitching = true;
+        server.Log.FailingOver(host, port);
+        upstream!.Follow(new HostAndPort(host, port), problem => _isAccepted = problem is null);
+    }
+
+    private void Abort(string reason)
+    {
+        server.Log.FailoverAborted(reason);
+        if (_isSwitching)
+        {
+            upstream!.Promote();
+        }
+
+        End();
+    }
+
+    private void End()
+    {
+        (_request, _isSwitching) = (null, false);
+        server.State.IsFailingOver = false;
+        guard.Update();
+    }
+}

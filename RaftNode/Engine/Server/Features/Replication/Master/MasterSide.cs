@@ -1,0 +1,68 @@
+using RaftNode.Commands;
+using RaftNode.Server.Configuration;
+using RaftNode.Server.Features.Replication.Shared;
+using RaftNode.Telemetry.Logging;
+
+namespace RaftNode.Server.Features.Replication.Master;
+
+/// <summary>Puts the parts together with which a server serves replicas.</summary>
+internal static class MasterSide
+{
+    /// <summary>Returns the parts. A member of a group has no <paramref name="upstream"/>, and its group answers ROLE and WAIT.</summary>
+    public static FeatureParts Join(
+        ServerContext server, ReplicationHistory history, MasterSettings settings, ReplicaSettings link, IUpstream? upstream)
+    {
+        if (upstream is null && settings.MinReplicas > 0)
+        {
+            throw new ConfigurationException(MasterSettings.NoMinimumInGroup);
+        }
+
+        var feed = new ReplicaFeed(server, history, settings, upstream);
+        var watch = new ReplicaWatch(server, history, settings, link, feed);
+        var guard = new MasterGuard(server, history, settings, feed);
+        var failover = new Failover(server, history, upstream, feed, guard);
+        var waits = new ReplicaWaits(server, history, feed);
+        var report = new MasterReport(history, settings, upstream, feed, guard, failover);
+        settings.MinimumChanged = guard.Update;
+        server.ReplicaDrain = upstream is null ? null : new ReplicaDrain(server, settings, feed, guard);
+        var rows = CommandGroup.Server.Of(
+            new SyncCommands(server, history, upstream, feed).Rows, [new ReplconfCommand(feed).Row, failover.Row]);
+        return new FeatureParts
+        {
+            Commands = upstream is null
+                ? rows
+                : [.. rows, .. CommandGroup.Server.Of([report.Role]), .. CommandGroup.Generic.Of(waits.Rows)],
+            Debugging = [ChangeId(server, history)],
+            Info = [report.Section],
+            Guard = guard,
+            Open = guard.Update,
+            Close = feed.Close,
+            Alarm = feed.Alarm,
+            Tick = watch.Tick,
+            EndRound = () =>
+            {
+                waits.EndRound();
+                failover.EndRound();
+                feed.EndRound();
+                watch.EndRound();
+                guard.CountReplicas();
+            },
+            Forget = session =>
+            {
+                feed.Forget(session);
+                guard.Forget(session);
+                guard.CountReplicas();
+            },
+        };
+    }
+
+    private static DebugSubcommand ChangeId(ServerContext server, ReplicationHistory history) => new(
+        "CHANGE-REPL-ID", 2, 2,
+        ["CHANGE-REPL-ID", "    Change the replication id, so that all replicas need a new snapshot."],
+        context =>
+        {
+            server.Log.ReplicationIdChanged();
+            history.ChangeId();
+            context.Reply.WriteOk();
+        });
+}

@@ -1,0 +1,231 @@
+using RaftNode.Server.Features.Replication.Shared;
+using RaftNode.Server.Sessions;
+using RaftNode.Telemetry.Logging;
+
+namespace RaftNode.Server.Features.Replication.Master;
+
+/// <summary>Holds the replicas of this server, and sends them their snapshots and the stream at the end of each round.</summary>
+internal sealed class ReplicaFeed
+{
+    /// <summary>A replica catches up by so many pieces in a round, 1 MB, so that clients wait about a millisecond for it.</summary>
+    private const int CatchUpPieces = 64;
+
+    private readonly ServerContext _server;
+    private readonly ReplicationHistory _history;
+    private readonly MasterSettings _settings;
+    private readonly IUpstream? _upstream;
+    private readonly List<SyncSnapshot> _snapshots = [];
+    private CommittedOffset _committed = new(0);
+    private (string Id, Backlog? Backlog) _stream;
+
+    public ReplicaFeed(ServerContext server, ReplicationHistory history, MasterSettings settings, IUpstream? upstream)
+    {
+        (_server, _history, _settings, _upstream) = (server, history, settings, upstream);
+        Recorder = new StreamRecorder(history, Alarm);
+        Compatibility = new ReplicaCompatibility(server);
+        history.Changed += FollowHistory;
+        server.Propagation.DataReplaced += () =>
+        {
+            if (IsRecording)
+            {
+                history.Discard();
+            }
+        };
+    }
+
+    /// <summary>Brings about the next round at once while there is more to send.</summary>
+    public Alarm Alarm { get; } = new(static () => { });
+
+    public StreamRecorder Recorder { get; }
+
+    public ReplicaCompatibility Compatibility { get; }
+
+    /// <summary>Whether this server's own changes make the stream.</summary>
+    public bool IsRecording { get; private set; }
+
+    /// <summary>Whether the stream may grow by more than changes. A pause keeps the offset still, so that replicas can reach it.</summary>
+    public bool MayPrompt => IsRecording && !_server.State.IsPaused && !_server.State.IsFailingOver;
+
+    /// <summary>Whether the data is up to date, so that a replica may give its own up for it.</summary>
+    public bool IsCurrent => _server.Group.Progress.IsCurrent && (!_history.IsRelaying || _upstream!.IsLinkUp);
+
+    /// <summary>The replicas in order of arrival. The array is replaced when one comes or goes.</summary>
+    public AttachedReplica[] Replicas { get; private set; } = [];
+
+    public AttachedReplica? Find(Session session) => Array.Find(Replicas, replica => replica.Session == session);
+
+    /// <summary>Makes a client a replica. It gets a snapshot unless it is told to continue within this round.</summary>
+    public AttachedReplica Attach(Session session, bool usesOffsets)
+    {
+        // A reply would land in the middle of the stream.
+        (session.IsReplica, session.Replies) = (true, ReplyMode.Off);
+        Replicas = [.. Replicas, new AttachedReplica(_server, session, usesOffsets)];
+        return Replicas[^1];
+    }
+
+    public void Forget(Session session)
+    {
+        if (session.IsReplica && Find(session) is { } gone)
+        {
+            if (gone.IsLoading)
+            {
+                Compatibility.NoteFailedLoad(gone);
+            }
+
+            // After RESET the connection is still open, and may be in the middle of a command of the stream.
+            session.IsKilled = true;
+            _server.Outputs.MarkPending(session);
+            _server.Log.ReplicaLeft(gone.Name);
+            Replicas = [.. Replicas.Except([gone])];
+        }
+    }
+
+    /// <summary>Whether a replica can execute all of the stream behind an offset.</summary>
+    public bool IsUnderstood(ReplicaOptions options, long offset) =>
+        !IsRecording || options.SupportedVersion >= Recorder.VersionAfter(offset);
+
+    public void EndRound()
+    {
+        Alarm.At = null;
+        if (IsRecording && Recorder.HasGap)
+        {
+            _history.Discard();
+        }
+
+        if (Replicas.Length > 0 || _history.IsKept)
+        {
+            Send(_server.Group.Progress);
+        }
+
+        if (_snapshots.Count > 0)
+        {
+            _snapshots.RemoveAll(TryDisposeUnused);
+        }
+    }
+
+    public void Close() => _snapshots.ForEach(static snapshot => snapshot.Dispose());
+
+    private void Send(LogProgress log)
+    {
+        foreach (var replica in Replicas)
+        {
+            if (replica is { Sent: null, IsEnded: false } && log.Executed is { } index && IsCurrent)
+            {
+                BeginSnapshot(replica, index);
+            }
+        }
+
+        var before = _committed.Value;
+        _committed.Advance(_history.Offset, log);
+        var needed = Math.Min(_committed.Value, _history.Offset - _settings.BacklogBytes);
+        foreach (var replica in Replicas)
+        {
+            Send(replica, log, CatchUpPieces + ((_committed.Value - before) / Backlog.BlockBytes));
+            if (replica is { Sent: { } sent, IsEnded: false, Options.WantsSnapshotOnly: false })
+            {
+                needed = Math.Min(needed, sent);
+                replica.Session.StreamBytes = Math.Max(0, _committed.Value - sent);
+            }
+        }
+
+        _history.Backlog?.DropBefore(needed);
+        CountMemory();
+    }
+
+    private void Send(AttachedReplica replica, LogProgress log, long pieces)
+    {
+        replica.Listen();
+        if (replica is { Sent: { } sent, IsEnded: false } && !IsUnderstood(replica.Options, sent))
+        {
+            // An older server would drop each transaction with such a command, and acknowledge it all the same.
+            Compatibility.NoteUnsupported(replica, Recorder.VersionAfter(sent));
+            replica.Disconnect(SyncProblems.OfCommand(Recorder.VersionAfter(sent)));
+        }
+
+        while (replica.TrySendPiece(_history, _committed.Value, log.Committed))
+        {
+            if (--pieces == 0)
+            {
+                Alarm.At = 0;
+                return;
+            }
+        }
+    }
+
+    /// <summary>Begins a snapshot for a replica and for all that wait for the same format, unless another one is running.</summary>
+    private void BeginSnapshot(AttachedReplica replica, long logIndex)
+    {
+        if (!_history.IsKept)
+        {
+            _history.Reset(ReplicationHistory.NewId(), _history.Offset);
+        }
+
+        var hasKeys = !replica.Options.WantsFunctionsOnly;
+        if (hasKeys && _server.Snapshots.IsRunning)
+        {
+            return;
+        }
+
+        // The data may have changed since the replica's PSYNC was accepted.
+        if (!Compatibility.TryChooseVersion(replica.Host, replica.Options, out var version, out var problem))
+        {
+            replica.Disconnect(problem);
+            return;
+        }
+
+        var snapshot = new SyncSnapshot(_server, _history, IsRecording ? 0 : _upstream!.StreamDatabase, logIndex, hasKeys, version);
+        _snapshots.Add(snapshot);
+        Recorder.SelectAgain();
+        foreach (var waiting in Replicas.Where(other => other.Sent is null && other.Options.WantsFunctionsOnly != hasKeys))
+        {
+            if (waiting == replica || (Compatibility.TryChooseVersion(waiting.Host, waiting.Options, out var own, out _) && own == version))
+            {
+                waiting.Await(snapshot);
+            }
+        }
+    }
+
+    private bool TryDisposeUnused(SyncSnapshot snapshot)
+    {
+        var isUnused = !Array.Exists(Replicas, replica => replica.Snapshot == snapshot && !replica.IsEnded);
+        if (isUnused)
+        {
+            snapshot.Dispose();
+        }
+
+        return isUnused;
+    }
+
+    private void CountMemory()
+    {
+        var bytes = _history.Backlog?.MemoryBytes ?? 0;
+        var ofReplicas = Replicas.Length > 0 ? Math.Max(0, bytes - _settings.BacklogBytes) : 0;
+        (_server.Memory.BacklogBytes, _server.Memory.ReplicaBytes) = (bytes - ofReplicas, ofReplicas);
+    }
+
+    private void FollowHistory()
+    {
+        if (_stream != (_history.Id, _history.Backlog))
+        {
+            _stream = (_history.Id, _history.Backlog);
+            _committed = new CommittedOffset(_history.Offset);
+            CountMemory();
+            foreach (var replica in Replicas.Where(static replica => replica.Sent is not null))
+            {
+                replica.Disconnect("the replication id has changed");
+            }
+        }
+
+        var wasRecording = IsRecording;
+        _server.Propagation.CarriesMessages = IsRecording = _history is { IsKept: true, IsRelaying: false };
+        if (IsRecording && !wasRecording)
+        {
+            Recorder.Begin();
+            _server.Propagation.Follow(Recorder);
+        }
+        else if (!IsRecording)
+        {
+            _server.Propagation.Unfollow(Recorder);
+        }
+    }
+}

@@ -1,0 +1,126 @@
+using System.Text;
+using RaftNode.Commands;
+using RaftNode.Server.Features.Replication.Shared;
+using RaftNode.Server.Sessions;
+using RaftNode.Telemetry.Logging;
+
+namespace RaftNode.Server.Features.Replication.Master;
+
+/// <summary>SYNC and PSYNC, by which a client becomes a replica. https://redis.io/docs/latest/commands/psync/</summary>
+internal sealed class SyncCommands(ServerContext server, ReplicationHistory history, IUpstream? upstream, ReplicaFeed feed)
+{
+    private const CommandFlags Flags = CommandFlags.Admin | CommandFlags.NoScript | CommandFlags.NoAsyncLoading | CommandFlags.NoMulti;
+
+    public IEnumerable<Command> Rows =>
+    [
+        new("psync", -3, Flags, KeySpecification.None, ContinueOrCopy)
+        {
+            Summary = "Continue the replication stream, or get a snapshot first", Since = "2.8.0",
+            Complexity = "O(1), and O(N) of all keys between the commands that follow",
+            Arguments = "replicationid:string offset:integer",
+            Difference = "any member of a Raft group serves it, and sends only committed writes.",
+        },
+        new("sync", 1, Flags, KeySpecification.None, Copy)
+        {
+            Summary = "Get a snapshot, and then the replication stream", Since = "1.0.0",
+            Complexity = "O(1), and O(N) of all keys between the commands that follow",
+        },
+    ];
+
+    private void Copy(CommandContext context)
+    {
+        if (TryAdmit(context))
+        {
+            // Only tools use SYNC today. They show commands, and execute none.
+            ((Session)context.Client).Kept<ReplicaOptions>().AcceptsAll = true;
+            Copy(context, usesOffsets: false, "it has asked for it");
+        }
+    }
+
+    private void ContinueOrCopy(CommandContext context)
+    {
+        var (session, id) = ((Session)context.Client, Errors.Repeated(context[1]));
+        var isFailover = context.Count > 3 && context.Is(3, "FAILOVER"u8);
+        if (!context.TryReadInteger(2, out var next) || (isFailover && !TryTakeOver(context, id)) || !TryAdmit(context))
+        {
+            return;
+        }
+
+        var (options, offset) = (session.Kept<ReplicaOptions>(), Math.Max(0, next) - 1);
+        options.SnapshotVersion = feed.Compatibility.LoadedVersion(AttachedReplica.HostOf(session), options);
+        if (options.WantsSnapshotOnly || !history.Continues(id, offset) || !feed.IsUnderstood(options, offset))
+        {
+            Copy(context, usesOffsets: true, id == "?" ? "it has asked for it"
+                : id == history.Id && offset < history.Backlog?.Start ? "it has missed more than repl-backlog-size keeps"
+                : "it cannot continue this server's stream");
+            server.Statistics.RefusedPartialSyncs += id == "?" || context.HasFailed ? 0 : 1;
+            return;
+        }
+
+        context.Reply.WriteSimpleString(Encoding.ASCII.GetBytes(options.KnowsSecondId ? $"CONTINUE {history.Id}" : "CONTINUE"));
+        var replica = feed.Attach(session, usesOffsets: true);
+        replica.Continue(offset);
+        server.Statistics.PartialSyncs++;
+        server.Log.ReplicaContinues(replica.Name, history.Offset - offset);
+    }
+
+    private void Copy(CommandContext context, bool usesOffsets, string reason)
+    {
+        var session = (Session)context.Client;
+        if (!feed.Compatibility.TryChooseVersion(AttachedReplica.HostOf(session), session.Kept<ReplicaOptions>(), out _, out var problem))
+        {
+            // With this prefix, a replica logs the error, keeps its data and retries. After any other, it would fall back to SYNC.
+            context.Fail($"NOMASTERLINK Can't SYNC: {problem}");
+            return;
+        }
+
+        var replica = feed.Attach(session, usesOffsets);
+        server.Statistics.FullSyncs++;
+        server.Log.ReplicaNeedsSnapshot(replica.Name, reason);
+    }
+
+    /// <summary>Becomes the master at the request of the present one.</summary>
+    private bool TryTakeOver(CommandContext context, string id)
+    {
+        if (upstream is null)
+        {
+            context.Fail("ERR PSYNC FAILOVER can't be sent to a Raft group: pause the master's writes, then send REPLICAOF NO ONE"u8);
+        }
+        else if (!history.IsRelaying)
+        {
+            context.Fail("ERR PSYNC FAILOVER can't be sent to a master."u8);
+        }
+        else if (!id.Equals(history.Id, StringComparison.OrdinalIgnoreCase))
+        {
+            context.Fail("ERR PSYNC FAILOVER replid must match my replid."u8);
+        }
+        else
+        {
+            upstream.Promote();
+        }
+
+        return !context.HasFailed;
+    }
+
+    /// <summary>A replica that gets NOMASTERLINK keeps its data, and asks again.</summary>
+    private bool TryAdmit(CommandContext context)
+    {
+        var session = (Session)context.Client;
+        if (server.State.IsFailingOver)
+        {
+            context.Fail("NOMASTERLINK Can't SYNC while failing over"u8);
+        }
+        else if (!feed.IsCurrent)
+        {
+            context.Fail(history.IsRelaying
+                ? "NOMASTERLINK Can't SYNC while not connected with my master"u8
+                : "NOMASTERLINK Can't SYNC while this member is not up to date with the leader of a Raft group"u8);
+        }
+        else if (context.IsInScript || session.IsReplica || session.IsMonitor)
+        {
+            context.Fail("ERR SYNC and PSYNC need a connection of their own"u8);
+        }
+
+        return !context.HasFailed;
+    }
+}

@@ -1,0 +1,124 @@
+using System.Security.Cryptography;
+using RaftNode.Persistence.Rdb;
+using RaftNode.Server.Core;
+using RaftNode.Server.Features.Replication.Link;
+using RaftNode.Server.Features.Replication.Shared;
+using RaftNode.Store.Keys;
+using RaftNode.Store.Scripts;
+using RaftNode.Telemetry.Logging;
+
+namespace RaftNode.Server.Features.Replication.Replica;
+
+/// <summary>Applies a master's snapshot and stream to the data of a single server.</summary>
+internal sealed class LocalTarget(ServerContext server, IDownstream downstream) : IReplicaTarget
+{
+    /// <summary>So many entries take about a tenth of a millisecond.</summary>
+    private const int EntriesInStep = 256;
+
+    private readonly StreamExecutor _executor = new(server);
+    private readonly StoreState _state = server.State;
+
+    /// <summary>The identity of the master that the data came from, or null after REPLICAOF.</summary>
+    public string? Source { get; set; }
+
+    public int Database => _executor.Database;
+
+    public ReplicationPosition? Position => downstream.HasHistory ? downstream.Position : null;
+
+    public ReplicaCopy? Copy => ReplicaCopy.Of(server, Position, Source);
+
+    public long AcknowledgedOffset => downstream.Position.Offset;
+
+    /// <summary>The stream waits during CLIENT PAUSE, and while the append-only file cannot be written.</summary>
+    public bool IsReady => server.IsLoading || _state.MayChange;
+
+    public void Continue(string id, string source)
+    {
+        downstream.Continue(id);
+        Source = source;
+    }
+
+    /// <summary>Loads beside the old data, which stays if the snapshot turns out to be unusable.</summary>
+    public IEnumerable<long> Load(Stream snapshot, ReplicationPosition position, string source)
+    {
+        Keyspace[] loaded = [.. server.Databases.Select(database => new Keyspace(_state, database.Number))];
+        try
+        {
+            var loader = new RdbLoader(snapshot, loaded, _state, server.Configuration.Store, server.Configuration.Rdb)
+            {
+                KeepsExpired = true,
+                Libraries = new ProgramTexts(),
+            };
+            while (LoadSome(loader))
+            {
+                yield return loader.Position;
+            }
+
+            _executor.SelectFrom(loader.Auxiliary);
+            Adopt(loaded, loader);
+            downstream.Restart(position);
+            Source = source;
+        }
+        finally
+        {
+            Array.ForEach(loaded, database => database.Free());
+        }
+    }
+
+    public void Apply(StreamUnit unit)
+    {
+        try
+        {
+            _executor.Execute(unit);
+        }
+        catch (NotAppliedException)
+        {
+            // The data may hold a part of the unit, so no server shares its history. The next link begins with a snapshot.
+            var id = RandomNumberGenerator.GetHexString(ServerIdentity.RunIdLength, lowercase: true);
+            downstream.Restart(downstream.Position with { Id = id });
+            throw;
+        }
+
+        downstream.Relay(unit.Bytes);
+        server.Dispatcher.ServeReady();
+    }
+
+    private bool LoadSome(RdbLoader loader)
+    {
+        _state.IsReplaying = true;
+        try
+        {
+            return loader.Load(EntriesInStep);
+        }
+        finally
+        {
+            _state.IsReplaying = false;
+        }
+    }
+
+    private void Adopt(Keyspace[] loaded, RdbLoader loader)
+    {
+        server.Snapshots.Stop();
+        foreach (var (database, replacement) in server.Databases.Zip(loaded))
+        {
+            server.News.Changed(database, replacement);
+            server.Blocked.DatabaseBecomes(database, replacement);
+            _state.Changes += database.Count + (long)replacement.Count;
+            database.Swap(replacement);
+        }
+
+        _state.Libraries.Clear();
+        foreach (var library in loader.Libraries.All)
+        {
+            _state.Libraries.Add(library);
+        }
+
+        // The old keys go before the next snapshot begins, which would have to look at each of them.
+        Array.ForEach(loaded, old => old.Clear());
+        server.Storage.DataReplaced();
+        foreach (var adaptation in loader.Adaptations)
+        {
+            server.Log.DataAdapted("The master's snapshot", adaptation);
+        }
+    }
+}

@@ -1,0 +1,42 @@
+using RaftNode.Raft.Core.Membership;
+using RaftNode.Server.Configuration;
+
+namespace RaftNode.Server.Features.Replication.Shared;
+
+/// <summary>The rows of <see cref="ReplicaSettings"/>.</summary>
+internal static class ReplicaSettingRows
+{
+    /// <summary>Makes the rows.</summary>
+    /// <param name="settings">Holds the values.</param>
+    /// <param name="activate">Puts a change of the rules for keys into effect.</param>
+    public static IEnumerable<Setting> Of(ReplicaSettings settings, Action activate) =>
+    [
+        Setting.OfWords(
+            "replicaof", () => settings.Master is var (host, port) ? $"{host} {port}" : "", MasterOf, value => settings.Master = value)
+            with { IsFixed = true, WhenEmpty = "no one" },
+        Setting.Flag("replica-protect-data", () => settings.ProtectsData == true, value => settings.ProtectsData = value),
+        .. TuningRows(settings, activate).Select(static row => row with { WasIgnored = true }),
+    ];
+
+    private static Setting[] TuningRows(ReplicaSettings settings, Action activate) =>
+    [
+        Setting.Text("masterauth", () => settings.Password, value => settings.Password = value) with { IsSecret = true },
+        Setting.Text("masteruser", () => settings.User, value => settings.User = value) with { IsSecret = true },
+        Setting.Number("repl-timeout", () => settings.TimeoutSeconds, value => settings.TimeoutSeconds = value, 1, int.MaxValue),
+        Setting.Flag("replica-read-only", () => settings.IsReadOnly, value => settings.IsReadOnly = value) with { Activate = activate },
+        Setting.Flag("replica-ignore-maxmemory", () => settings.IgnoresMaxMemory, value => settings.IgnoresMaxMemory = value)
+            with { Activate = activate },
+        Setting.Flag("replica-serve-stale-data", () => settings.ServesStaleData, value => settings.ServesStaleData = value),
+        Setting.Text("replica-announce-ip", () => settings.AnnouncedHost, value => settings.AnnouncedHost = value),
+        Setting.Number("replica-announce-port", () => settings.AnnouncedPort, value => settings.AnnouncedPort = value, 0, ushort.MaxValue),
+        Setting.Flag("replica-announced", () => settings.IsAnnounced, value => settings.IsAnnounced = value),
+        Setting.Number("replica-priority", () => settings.Priority, value => settings.Priority = value, 0, int.MaxValue),
+    ];
+
+    private static HostAndPort? MasterOf(IReadOnlyList<string> words) => words switch
+    {
+        [] or [""] => null,
+        [var host, var port] => MasterAddress.Parse(host, port, out var master) is { } why ? throw new SettingException(why) : master,
+        _ => throw new SettingException("wrong number of arguments"),
+    };
+}

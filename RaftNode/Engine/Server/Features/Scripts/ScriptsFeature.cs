@@ -1,0 +1,56 @@
+using RaftNode.Commands;
+using RaftNode.Server.Configuration;
+using RaftNode.Server.Features.Scripts.Functions;
+using RaftNode.Store.Scripts;
+
+namespace RaftNode.Server.Features.Scripts;
+
+/// <summary>Runs scripts of clients.</summary>
+internal sealed class ScriptsFeature : Feature
+{
+    private readonly ScriptSettings _settings = new();
+
+    public override IEnumerable<Setting> Settings(ServerConfiguration configuration) =>
+    [
+        Setting.Number(
+            "busy-reply-threshold", () => _settings.LongestMilliseconds, value => _settings.LongestMilliseconds = value, 0, long.MaxValue),
+    ];
+
+    public override FeatureParts Join(ServerContext server)
+    {
+        var isOfGroup = server.Configuration.Group.IsOn;
+        var cache = new ScriptCache(isOfGroup ? server.State.Scripts : new ProgramTexts());
+        var engine = new ScriptEngine(new ScriptCalls(server, _settings), _settings, server.Time, server.Log);
+
+        // As in Redis functions have an instance of Lua of their own: scripts find nothing that these have changed.
+        var functionEngine = new ScriptEngine(new ScriptCalls(server, _settings), _settings, server.Time, server.Log);
+        var libraries = new FunctionLibraries(functionEngine, server.State.Libraries, server.Log);
+        var functions = new FunctionCommands(libraries, functionEngine, server.Configuration.Rdb, isOfGroup);
+        return new FeatureParts
+        {
+            Commands = CommandGroup.Scripting.Of(new ScriptCommands(cache, engine, isOfGroup).Rows, functions.Rows),
+            Debugging =
+            [
+                new DebugSubcommand(
+                    "SET-DISABLE-DENY-SCRIPTS", 3, 3,
+                    ["SET-DISABLE-DENY-SCRIPTS <0|1>", "    Whether scripts may call commands that are not for them."], AllowAllCommands),
+            ],
+            Info =
+            [
+                new InfoSection("Memory", () =>
+                [
+                    ("used_memory_scripts_eval", cache.Bytes),
+                    ("number_of_cached_scripts", cache.Count),
+                    ("number_of_functions", libraries.All.FunctionCount),
+                    ("number_of_libraries", libraries.All.Libraries.Count),
+                ]),
+            ],
+        };
+    }
+
+    private void AllowAllCommands(CommandContext context)
+    {
+        _settings.AllowsAllCommands = context.Is(2, "1"u8);
+        context.Reply.WriteOk();
+    }
+}

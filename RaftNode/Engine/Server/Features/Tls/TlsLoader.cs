@@ -1,0 +1,120 @@
+using System.Net.Sockets;
+using RaftNode.Network.Tls;
+using RaftNode.Network.Tls.Files;
+using RaftNode.Server.Configuration;
+using RaftNode.Telemetry.Logging;
+
+namespace RaftNode.Server.Features.Tls;
+
+/// <summary>Keeps <see cref="ServerSettings.TlsContext"/> in step with the settings and their files.</summary>
+internal sealed class TlsLoader(ServerContext server)
+{
+    private Task<TlsContext?>? _reload;
+    private long _checkedAt;
+    private string? _loggedProblem;
+
+    /// <summary>Puts the settings into effect, or changes nothing.</summary>
+    /// <exception cref="TlsException">A setting or a file is unusable.</exception>
+    /// <exception cref="SocketException">The port is taken.</exception>
+    public void Load()
+    {
+        var context = Read(server.Configuration);
+        server.Settings.MovingTls(server.Settings.Tls.Port);
+
+        // A reload that began under the former settings must not undo these.
+        _reload = null;
+        Use(context);
+    }
+
+    /// <summary><see cref="Load"/> for CONFIG SET.</summary>
+    public void Activate()
+    {
+        try
+        {
+            Load();
+        }
+        catch (TlsException problem)
+        {
+            server.Log.CertificatesNotLoaded(problem.Message);
+            throw new SettingException($"Unable to update TLS configuration. {problem.Message.ReplaceLineEndings(" ")}");
+        }
+        catch (SocketException problem)
+        {
+            throw new SettingException($"Unable to listen on this port. {problem.Message}");
+        }
+    }
+
+    /// <summary>Looks for changed files on another thread, since a disk may be slow. An interval of zero means never.</summary>
+    public void ReloadIfDue(TimeSpan interval)
+    {
+        if (_reload is { IsCompleted: true } done)
+        {
+            _reload = null;
+            Complete(done);
+        }
+
+        if (_reload is null && server.Settings.TlsContext is { } current
+            && interval > TimeSpan.Zero && server.Time.GetElapsedTime(_checkedAt) >= interval)
+        {
+            _checkedAt = server.Time.GetTimestamp();
+            _reload = ReadIfChangedAsync(current.Credentials.Files);
+        }
+    }
+
+    private Task<TlsContext?> ReadIfChangedAsync(TlsFiles used) => Task.Run(() =>
+    {
+        var files = new TlsFiles(used.Settings, used.Folder);
+        return files.HasSameContent(used) ? null : new TlsContext(files, server.Time.GetUtcNow());
+    });
+
+    private void Complete(Task<TlsContext?> reload)
+    {
+        var problem = reload.Exception?.InnerException!.Message;
+        if (problem is null && reload.Result is { } renewed)
+        {
+            Use(renewed);
+        }
+        else if (problem is not null && problem != _loggedProblem)
+        {
+            server.Log.CertificatesNotLoaded(problem);
+        }
+
+        _loggedProblem = problem;
+    }
+
+    private TlsContext? Read(ServerConfiguration configuration)
+    {
+        var settings = configuration.Server.Tls;
+        var dialsMembers = configuration.Group.IsOn && configuration.Server.PrefersTls;
+        if (settings.Port == 0 && dialsMembers)
+        {
+            throw new TlsException("tls-cluster and tls-replication need tls-port, at which followers reach their leader");
+        }
+
+        if (settings.Port == 0 && configuration.Http is not { UsesTls: true, Port: > 0 })
+        {
+            return null;
+        }
+
+        var files = new TlsFiles(settings, Path.GetFullPath(configuration.Snapshots.Folder));
+        var verifies = dialsMembers || settings is { Port: > 0, ClientCertificates: not ClientCertificates.NotAsked };
+        return verifies && files.Authorities.Count == 0
+            ? throw new TlsException("Either tls-ca-cert-file or tls-ca-cert-dir must be specified when tls-cluster, tls-replication or "
+                + $"tls-auth-clients are enabled{(dialsMembers ? ", or a member of a group has port 0" : "")}!")
+            : new TlsContext(files, server.Time.GetUtcNow());
+    }
+
+    private void Use(TlsContext? context)
+    {
+        server.Settings.TlsContext = context;
+        if (context?.Credentials.Server.Certificate is { } certificate)
+        {
+            server.Log.CertificatesLoaded(certificate.Subject, certificate.SerialNumber, $"{certificate.NotAfter.ToUniversalTime():u}");
+        }
+
+        foreach (var problem in context?.Credentials.Skipped ?? [])
+        {
+            server.Log.AuthoritySkipped(problem);
+        }
+    }
+}

@@ -1,0 +1,35 @@
+using System.Diagnostics;
+using System.Text;
+using RaftNode.Commands;
+using RaftNode.Server.Instrumentation;
+using RaftNode.Server.Sessions;
+
+namespace RaftNode.Server.Features.Tracing;
+
+/// <summary>RAFT.TRACE: the trace that the next request of a connection belongs to, since the protocol has no place for it.</summary>
+internal sealed class TraceCommand(CommandSpans spans)
+{
+    private const CommandFlags Flags = CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale | CommandFlags.Fast
+        | CommandFlags.SkipMonitor | CommandFlags.SkipSlowlog | CommandFlags.NoQueue | CommandFlags.WhileSubscribed | CommandFlags.AnyUser;
+
+    public IEnumerable<Command> Rows =>
+    [
+        new("raft.trace", 2, Flags, KeySpecification.None, Trace)
+        {
+            Summary = "Say to which trace the next request of this connection belongs", Since = "7.0.0", Complexity = "O(1)",
+            Arguments = "traceparent", Difference = "is RaftNode's own",
+        },
+    ];
+
+    private void Trace(CommandContext context)
+    {
+        if (!ActivityContext.TryParse(Encoding.ASCII.GetString(context[1]), null, isRemote: true, out var parent))
+        {
+            context.Fail("ERR invalid traceparent"u8);
+            return;
+        }
+
+        ((Session)context.Client).Span = parent.TraceFlags.HasFlag(ActivityTraceFlags.Recorded) ? spans.Begin(parent) : null;
+        context.Reply.WriteOk();
+    }
+}

@@ -1,0 +1,287 @@
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.Extensions.Logging;
+using RaftNode.Network;
+using RaftNode.Network.Tls;
+using RaftNode.Network.Tls.Engines;
+using RaftNode.Server.Configuration;
+using RaftNode.Telemetry.Logging;
+using RaftNode.Telemetry.Metrics;
+
+namespace RaftNode.Server.Http;
+
+/// <summary>
+/// Answers <c>/metrics</c> and <c>/health</c> on a thread and a port of its own. It asks the thread that executes commands for metrics
+/// and answers when they come; it never waits for it, nor the other way round.
+/// </summary>
+internal sealed class HttpMonitor : IDisposable
+{
+    /// <summary>More than there are scrapers and probes. A further connection waits in the system's queue until one is over.</summary>
+    private const int MaxExchanges = 64;
+
+    /// <summary>Connections that the system keeps until there is room for them.</summary>
+    private const int Backlog = 64;
+
+    private const int FirstListenerToken = MaxExchanges + 1;
+
+    /// <summary>A request that is not complete by then, or an answer that is not taken, is given up.</summary>
+    private static readonly TimeSpan ExchangeTime = TimeSpan.FromSeconds(10);
+
+    /// <summary>The event loop answers within a round. After this time it is reported as busy.</summary>
+    private static readonly TimeSpan MetricsPatience = TimeSpan.FromSeconds(2);
+
+    /// <summary>The longest wait for sockets. A deadline may be noticed this late, and an idle listener wakes this often.</summary>
+    private const int TickMilliseconds = 250;
+    private const int IdleTickMilliseconds = 60_000;
+
+    private readonly ServerConfiguration _configuration;
+    private readonly RefusedHandshakes _refused;
+    private readonly MetricsCache _cache;
+    private readonly MetricsPage _metrics;
+    private readonly TimeProvider _time;
+    private readonly TlsPoller _poller;
+    private readonly List<IListener> _listeners = [];
+    private readonly HttpExchange?[] _exchanges = new HttpExchange?[MaxExchanges + 1];
+    private readonly Thread _thread;
+    private int _count;
+    private bool _isListening;
+    private bool _isExhausted;
+    private volatile bool _isEnding;
+
+    /// <summary>Listens from now on.</summary>
+    /// <exception cref="ConfigurationException">The port is in use, or the address is not this machine's.</exception>
+    public HttpMonitor(ServerConfiguration configuration, MetricsCache cache, MetricsPage metrics, TimeProvider time, ILogger log)
+    {
+        var settings = configuration.Http;
+        _configuration = configuration;
+        _refused = new RefusedHandshakes(log, "http-port");
+        _cache = cache;
+        _metrics = metrics;
+        _time = time;
+        var network = INetwork.OfThisSystem;
+        _poller = new TlsPoller(network.CreatePoller());
+        foreach (var address in settings.Bind)
+        {
+            Listen(network, address, settings.Port);
+        }
+
+        _isListening = true;
+        cache.Follow(_poller.Wake);
+        _thread = new Thread(Run) { IsBackground = true, Name = "http" };
+        _thread.UnsafeStart();
+    }
+
+    /// <summary>Closes all connections and ends.</summary>
+    public void Dispose()
+    {
+        _cache.Unfollow(_poller.Wake);
+        _isEnding = true;
+        _poller.Wake();
+        _thread.Join();
+        _listeners.ForEach(listener => listener.Dispose());
+        _poller.Dispose();
+    }
+
+    private void Listen(INetwork network, BindAddress address, int port)
+    {
+        try
+        {
+            var listener = network.Accepting(ListeningSocket.OfTcp(new IPEndPoint(address.Address, port), Backlog), path: null);
+            _poller.Add(listener, FirstListenerToken + _listeners.Count);
+            _listeners.Add(listener);
+        }
+        catch (SocketException) when (address.IsOptional)
+        {
+            // The address is marked as one to do without.
+        }
+        catch (SocketException problem)
+        {
+            throw new ConfigurationException($"http-port {port} on {address}: {problem.Message}");
+        }
+    }
+
+    private void Run()
+    {
+        var ready = new (int Token, Readiness Readiness)[MaxExchanges];
+        while (!_isEnding)
+        {
+            var count = _poller.Wait(ready, _count == 0 && !_isExhausted ? IdleTickMilliseconds : TickMilliseconds);
+            _isExhausted = false;
+            for (var i = 0; i < count; i++)
+            {
+                Serve(ready[i].Token);
+            }
+
+            AnswerWaiting();
+            GiveUpLate();
+            WatchListeners();
+        }
+
+        foreach (var exchange in _exchanges.OfType<HttpExchange>())
+        {
+            Close(exchange);
+        }
+    }
+
+    private void Serve(int token)
+    {
+        if (token >= FirstListenerToken)
+        {
+            Accept(_listeners[token - FirstListenerToken]);
+        }
+        else if (_exchanges[token] is { } exchange)
+        {
+            Serve(exchange);
+        }
+    }
+
+    private void Accept(IListener listener)
+    {
+        while (_count < MaxExchanges)
+        {
+            var outcome = listener.TryAccept(out var socket);
+            if (outcome != AcceptOutcome.Accepted)
+            {
+                _isExhausted |= outcome == AcceptOutcome.Exhausted;
+                return;
+            }
+
+            socket = _configuration.Http.UsesTls ? new TlsSocket(socket!, _configuration.Server.TlsContext!, TlsRole.AcceptsHttp) : socket;
+            var token = Array.FindIndex(_exchanges, 1, static exchange => exchange is null);
+            var deadline = _time.GetTimestamp() + (long)(ExchangeTime.TotalSeconds * _time.TimestampFrequency);
+            _exchanges[token] = new HttpExchange(socket!, token, deadline);
+            _count++;
+            _poller.Add(socket!, token);
+        }
+    }
+
+    private void Serve(HttpExchange exchange)
+    {
+        if (exchange.IsAnswered)
+        {
+            exchange.Send();
+        }
+        else if (exchange.Request is null)
+        {
+            exchange.Receive();
+            if (exchange.Request is { } request)
+            {
+                Begin(exchange, request);
+            }
+        }
+        else
+        {
+            // Nothing is looked for while metrics are waited for, so this is the end of the connection.
+            Close(exchange);
+            return;
+        }
+
+        Continue(exchange);
+    }
+
+    /// <summary>A request that needs metrics waits for them. Nothing else is read from this connection any more.</summary>
+    private void Begin(HttpExchange exchange, HttpRequest request)
+    {
+        exchange.AskedAt = _time.GetTimestamp();
+        if (request.Method is not ("GET" or "HEAD"))
+        {
+            exchange.Answer(HttpAnswer.MethodNotAllowed);
+        }
+        else if (request.Path is not ("/metrics" or "/health"))
+        {
+            exchange.Answer(HttpAnswer.NotFound);
+        }
+        else if (!TryAnswer(exchange, request))
+        {
+            _poller.Watch(exchange.Socket, exchange.Token, Readiness.None);
+            _cache.Want();
+        }
+    }
+
+    private void AnswerWaiting()
+    {
+        foreach (var exchange in _exchanges)
+        {
+            if (exchange is { IsAnswered: false, IsOver: false, Request: { } request } && TryAnswer(exchange, request))
+            {
+                Continue(exchange);
+            }
+        }
+    }
+
+    private bool TryAnswer(HttpExchange exchange, HttpRequest request)
+    {
+        var metrics = _cache.Since(exchange.AskedAt);
+        var isLate = _time.GetElapsedTime(exchange.AskedAt) > MetricsPatience;
+        if (metrics is null && _cache.Phase == ServerPhase.Serving && !isLate)
+        {
+            return false;
+        }
+
+        exchange.Answer(request.Path == "/health" ? Health(metrics) : Metrics(metrics));
+        return true;
+    }
+
+    private HttpAnswer Health(ServerMetrics? metrics)
+    {
+        var report = HealthReport.Of(_cache.Phase, metrics);
+        return new HttpAnswer(report.IsHealthy ? "200 OK" : "503 Service Unavailable", HttpAnswer.Json, report.ToJson() + "\n");
+    }
+
+    private HttpAnswer Metrics(ServerMetrics? metrics) =>
+        new("200 OK", PrometheusText.ContentType, _metrics.Of(metrics ?? _cache.Latest));
+
+    /// <summary>Closes what is over, and waits for room where an answer did not go out whole.</summary>
+    private void Continue(HttpExchange exchange)
+    {
+        if (exchange.IsOver)
+        {
+            Close(exchange);
+        }
+        else if (exchange.IsAnswered)
+        {
+            _poller.Watch(exchange.Socket, exchange.Token, Readiness.Write);
+        }
+    }
+
+    private void GiveUpLate()
+    {
+        var now = _time.GetTimestamp();
+        foreach (var exchange in _exchanges)
+        {
+            if (exchange is not null && now > exchange.Deadline)
+            {
+                Close(exchange);
+            }
+        }
+    }
+
+    /// <summary>At the limit of exchanges or descriptors, new connections stay in the system's queue for at least a tick.</summary>
+    private void WatchListeners()
+    {
+        var hasRoom = _count < MaxExchanges && !_isExhausted;
+        if (hasRoom == _isListening)
+        {
+            return;
+        }
+
+        _isListening = hasRoom;
+        for (var i = 0; i < _listeners.Count; i++)
+        {
+            _poller.Watch(_listeners[i], FirstListenerToken + i, hasRoom ? Readiness.Read : Readiness.None);
+        }
+    }
+
+    private void Close(HttpExchange exchange)
+    {
+        if (exchange.Socket is TlsSocket { HasHeard: true, TlsProblem: { } problem })
+        {
+            _refused.Add(exchange.Socket.RemoteAddress, problem, _time.GetUtcNow().ToUnixTimeMilliseconds());
+        }
+
+        _poller.Remove(exchange.Socket, exchange.Token);
+        exchange.Socket.Dispose();
+        _exchanges[exchange.Token] = null;
+        _count--;
+    }
+}

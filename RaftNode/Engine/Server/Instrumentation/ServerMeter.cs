@@ -1,0 +1,94 @@
+using System.Diagnostics.Metrics;
+using RaftNode.Telemetry.Metrics;
+
+namespace RaftNode.Server.Instrumentation;
+
+/// <summary>
+/// The server's metrics as observable instruments, which cost commands nothing. Durations are reported as a count, a sum and some
+/// quantiles, since OpenTelemetry's histograms would record them one by one.
+/// </summary>
+internal sealed class ServerMeter : IDisposable
+{
+    /// <summary>The instruments are read in sequence and need the metrics of one moment. The event loop answers within a round.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+
+    private static readonly double[] Shares = [0.5, 0.99, 0.999];
+
+    private readonly Meter _meter = new(RaftNodeTelemetry.MeterName);
+    private readonly ManualResetEventSlim _isTaken = new();
+    private readonly MetricsCache _cache;
+    private readonly TimeProvider _time;
+
+    public ServerMeter(MetricsCache cache, TimeProvider time)
+    {
+        _cache = cache;
+        _time = time;
+        cache.Follow(_isTaken.Set);
+        foreach (var metric in MetricTable.All)
+        {
+            Add(metric);
+        }
+    }
+
+    public void Dispose()
+    {
+        _cache.Unfollow(_isTaken.Set);
+        _meter.Dispose();
+        _isTaken.Dispose();
+    }
+
+    private void Add(Metric metric)
+    {
+        var name = metric.OpenTelemetryName;
+        switch (metric)
+        {
+            case NumberMetric { Kind: MetricKind.Counter } counter:
+                _meter.CreateObservableCounter(name, () => Read(counter), counter.Unit.Symbol, counter.Help);
+                break;
+            case NumberMetric gauge:
+                _meter.CreateObservableGauge(name, () => Read(gauge), gauge.Unit.Symbol, gauge.Help);
+                break;
+            case DurationMetric durations:
+                _meter.CreateObservableCounter(
+                    $"{name}.count", () => Read(durations, static times => times.Count), "{time}", durations.Help);
+                _meter.CreateObservableCounter(
+                    $"{name}.sum", () => Read(durations, static times => times.Seconds), durations.Unit.Symbol, durations.Help);
+                _meter.CreateObservableGauge($"{name}.quantile", () => ReadQuantiles(durations), durations.Unit.Symbol, durations.Help);
+                break;
+        }
+    }
+
+    private IEnumerable<Measurement<double>> Read(NumberMetric metric) =>
+        Metrics() is { } metrics
+            ? metric.Read(metrics).Select(value => new Measurement<double>(value.Value, Tags(metric, value.Label)))
+            : [];
+
+    private IEnumerable<Measurement<double>> Read(DurationMetric metric, Func<DurationMetrics, double> read) =>
+        Metrics() is { } metrics
+            ? metric.Read(metrics).Select(value => new Measurement<double>(read(value.Durations), Tags(metric, value.Label)))
+            : [];
+
+    private IEnumerable<Measurement<double>> ReadQuantiles(DurationMetric metric) =>
+        Metrics() is { } metrics
+            ? from value in metric.Read(metrics)
+              from share in Shares
+              select new Measurement<double>(value.Durations.Quantile(share), [.. Tags(metric, value.Label), new("quantile", share)])
+            : [];
+
+    private static KeyValuePair<string, object?>[] Tags(Metric metric, string? label) =>
+        metric.Label is { } name ? [new($"raftnode.{name}", label)] : [];
+
+    /// <summary>Metrics that are not old, or the last ones of a server that is busy; null while it loads its data.</summary>
+    private ServerMetrics? Metrics()
+    {
+        var now = _time.GetTimestamp();
+        if (_cache.Phase == ServerPhase.Serving && _cache.Since(now) is null)
+        {
+            _isTaken.Reset();
+            _cache.Want();
+            _isTaken.Wait(Patience);
+        }
+
+        return _cache.Latest;
+    }
+}

@@ -1,0 +1,272 @@
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.Extensions.Logging;
+using RaftNode.Network;
+using RaftNode.Server.Acl;
+using RaftNode.Server.Configuration;
+using RaftNode.Server.Sessions;
+using RaftNode.Store.Keys;
+using RaftNode.Telemetry.Logging;
+using RaftNode.Telemetry.Metrics;
+
+namespace RaftNode.Server.Loop;
+
+/// <summary>Accepts or refuses new connections.</summary>
+internal sealed class Acceptor(
+    INetwork network, IPoller poller, SessionTable sessions, ServerSettings settings, ServerStatistics statistics, StoreState state,
+    Authentication authentication, ILogger log) : IDisposable
+{
+    /// <summary>Accepted in one round, so that a storm of connections does not hold up those that are here.</summary>
+    private const int MaxAccepts = 1000;
+
+    /// <summary>The listeners by their tokens; null for those that were closed.</summary>
+    private readonly List<IListener?> _listeners = [];
+    private readonly List<int> _resting = [];
+    private readonly TlsHandshakes _handshakes = new(poller, settings, log);
+
+    /// <summary>The tokens of the listeners at the settings' addresses and port.</summary>
+    private List<int> _tcp = [];
+    private List<int> _tls = [];
+    private int _tlsPort;
+
+    private static ReadOnlySpan<byte> TooMany => "-ERR max number of clients reached\r\n"u8;
+
+    private static ReadOnlySpan<byte> Protected =>
+        "-DENIED Redis is running in protected mode because protected mode is enabled and no password is set for the default user. In "u8
+        + "this mode connections are only accepted from the loopback interface. If you want to connect from external computers to Redis "u8
+        + "you may adopt one of the following solutions: 1) Just disable protected mode sending the command 'CONFIG SET protected-mode "u8
+        + "no' from the loopback interface by connecting to Redis from the same host the server is running, however MAKE SURE Redis is "u8
+        + "not publicly accessible from internet if you do so. Use CONFIG REWRITE to make this change permanent. 2) Alternatively you "u8
+        + "can just disable the protected mode by editing the Redis configuration file, and setting the protected mode option to 'no', "u8
+        + "and then restarting the server. 3) If you started the server manually just for testing, restart it with the "u8
+        + "'--protected-mode no' option. 4) Setup a an authentication password for the default user. NOTE: You only need to do one of "u8
+        + "the above things in order for the server to start accepting connections from the outside.\r\n"u8;
+
+    /// <summary>Accepts connections where the settings say, from the next round on.</summary>
+    /// <exception cref="IOException">The port is in use, or the address is not this machine's.</exception>
+    public void Listen()
+    {
+        _tcp = OpenAtStart("port", settings.Port);
+        (_tls, _tlsPort) = (OpenAtStart("tls-port", settings.Tls.Port), settings.Tls.Port);
+        if (settings.UnixSocket.Length > 0)
+        {
+            Add(
+                network.Accepting(
+                    ListeningSocket.OfUnix(settings.UnixSocket, settings.UnixSocketMode, settings.Backlog), settings.UnixSocket));
+        }
+    }
+
+    /// <summary>Accepts connections at other addresses or another port than the settings say. Clients that are here stay.</summary>
+    /// <exception cref="SocketException">The change failed, and the listeners are as before.</exception>
+    public void Move(IReadOnlyList<BindAddress> addresses, int port)
+    {
+        if (port != settings.Port)
+        {
+            var opened = Open(addresses, port);
+            _tcp.ForEach(Close);
+            _tcp = opened;
+            return;
+        }
+
+        // One address may be among others, such as 127.0.0.1 among all, and the system gives a port once.
+        try
+        {
+            Reopen(addresses);
+        }
+        catch (SocketException)
+        {
+            Reopen(settings.Bind);
+            throw;
+        }
+    }
+
+    /// <summary>Accepts TLS connections at another port, or at none for 0.</summary>
+    /// <exception cref="SocketException">The change failed, and the listeners are as before.</exception>
+    public void MoveTls(int port)
+    {
+        if (port != _tlsPort)
+        {
+            var opened = Open(settings.Bind, port);
+            _tls.ForEach(Close);
+            (_tls, _tlsPort) = (opened, port);
+        }
+    }
+
+    /// <summary>Accepts the pending connections of a listener, or one whose handshake is over.</summary>
+    public void Accept(int token)
+    {
+        if (token >= TlsHandshakes.FirstToken)
+        {
+            if (_handshakes.End(token, state.RealNow) is { } encrypted)
+            {
+                Admit(encrypted);
+            }
+
+            return;
+        }
+
+        if (_listeners[token - SessionTable.FirstListenerToken] is not { } listener)
+        {
+            return;
+        }
+
+        for (var i = 0; i < MaxAccepts; i++)
+        {
+            switch (listener.TryAccept(out var socket))
+            {
+                case AcceptOutcome.Accepted when _tls.Contains(token):
+                    _handshakes.Begin(socket!, state.RealNow);
+                    break;
+                case AcceptOutcome.Accepted:
+                    Admit(socket!);
+                    break;
+                case AcceptOutcome.Exhausted:
+                    Rest(listener, token);
+                    return;
+                default:
+                    return;
+            }
+        }
+    }
+
+    /// <summary>Ends late handshakes, and lets the listeners that rested try again.</summary>
+    public void Tick()
+    {
+        _handshakes.CloseLate(state.RealNow);
+        foreach (var token in _resting)
+        {
+            if (_listeners[token - SessionTable.FirstListenerToken] is { } listener)
+            {
+                poller.Watch(listener, token, Readiness.Read);
+            }
+        }
+
+        _resting.Clear();
+    }
+
+    public void Dispose()
+    {
+        _handshakes.Dispose();
+        _listeners.ForEach(listener => listener?.Dispose());
+        if (settings.UnixSocket.Length > 0)
+        {
+            File.Delete(settings.UnixSocket);
+        }
+    }
+
+    private List<int> OpenAtStart(string setting, int port)
+    {
+        try
+        {
+            return Open(settings.Bind, port);
+        }
+        catch (SocketException problem)
+        {
+            throw new IOException(
+                $"The server cannot listen on port {port} of "
+                + $"{string.Join(", ", settings.Bind.Select(address => address.Address))}: {problem.Message}. "
+                + $"Set another port (--{setting}) or other addresses (--bind), or end the program that has it.",
+                problem);
+        }
+    }
+
+    private void Reopen(IReadOnlyList<BindAddress> addresses)
+    {
+        _tcp.ForEach(Close);
+        _tls.ForEach(Close);
+        (_tcp, _tls) = ([], []);
+        _tcp = Open(addresses, settings.Port);
+        _tls = Open(addresses, _tlsPort);
+    }
+
+    private List<int> Open(IReadOnlyList<BindAddress> addresses, int port)
+    {
+        var opened = new List<int>();
+        foreach (var address in addresses.Where(_ => port > 0))
+        {
+            try
+            {
+                opened.Add(
+                    Add(network.Accepting(ListeningSocket.OfTcp(new IPEndPoint(address.Address, port), settings.Backlog), path: null)));
+            }
+            catch (SocketException problem) when (address.IsOptional
+                && problem.SocketErrorCode is SocketError.AddressNotAvailable or SocketError.AddressFamilyNotSupported
+                    or SocketError.ProtocolNotSupported)
+            {
+                log.AddressNotAvailable(address.Address);
+            }
+            catch (SocketException)
+            {
+                opened.ForEach(Close);
+                throw;
+            }
+        }
+
+        return opened;
+    }
+
+    private int Add(IListener listener)
+    {
+        var token = SessionTable.FirstListenerToken + _listeners.Count;
+        poller.Add(listener, token);
+        _listeners.Add(listener);
+        return token;
+    }
+
+    private void Close(int token)
+    {
+        var place = token - SessionTable.FirstListenerToken;
+        poller.Remove(_listeners[place]!, token);
+        _listeners[place]!.Dispose();
+        _listeners[place] = null;
+    }
+
+    /// <summary>The connection stays in the system's queue, and the poller would report it again and again.</summary>
+    private void Rest(IListener listener, int token)
+    {
+        log.AcceptFailed();
+        poller.Watch(listener, token, Readiness.None);
+        _resting.Add(token);
+    }
+
+    /// <summary>Admits a client if there is room.</summary>
+    public void Admit(INetworkSocket socket)
+    {
+        statistics.Connections++;
+        var isRefused = settings.IsProtected && authentication.LacksPassword && !socket.IsLoopback;
+        if (isRefused && socket.RemoteAddress == INetworkSocket.Gone)
+        {
+            // This is no refusal. The origin of the connection is unknown by now, so none of its requests is executed.
+            socket.Dispose();
+        }
+        else if (sessions.Count >= settings.MaxClients)
+        {
+            log.TooManyClients(socket.RemoteAddress);
+            statistics.RejectedConnections++;
+            TurnAway(socket, TooMany);
+        }
+        else if (isRefused)
+        {
+            log.RefusedByProtectedMode(socket.RemoteAddress);
+            statistics.RejectedConnections++;
+            TurnAway(socket, Protected);
+        }
+        else
+        {
+            if (settings.KeepAliveSeconds > 0 && !socket.IsUnix)
+            {
+                socket.KeepAlive(settings.KeepAliveSeconds);
+            }
+
+            var session = sessions.Add(socket, state.Now);
+            authentication.Begin(session);
+            poller.Add(session.Socket, session.Token);
+        }
+    }
+
+    private static void TurnAway(INetworkSocket socket, ReadOnlySpan<byte> error)
+    {
+        socket.Send(error);
+        socket.Dispose();
+    }
+}

@@ -1,0 +1,69 @@
+using System.Text;
+using RaftNode.Commands;
+using RaftNode.Server.Features;
+using RaftNode.Server.Instrumentation;
+using RaftNode.Server.Memory;
+using RaftNode.Store.Keys;
+using RaftNode.Telemetry.Metrics;
+
+namespace RaftNode.Server.Loop;
+
+/// <summary>
+/// Collects the metrics of the server, on the thread that executes commands: some microseconds, and some more for each command in use.
+/// </summary>
+internal sealed class ServerMetricsCollector(ServerContext server)
+{
+    /// <summary>Collects the server's metrics.</summary>
+    /// <param name="rounds">The times that the rounds of the event loop took.</param>
+    public ServerMetrics Collect(LatencyHistogram rounds) => new()
+    {
+        WriteProblem = server.Storage.WriteProblem ?? server.Group.DiskProblem,
+        Clients = Clients(),
+        Memory = new MemoryMetrics(UsedMemory.DataBytes, server.Memory.ManagedBytes, server.Memory.PeakBytes, server.Settings.MaxMemory),
+        Traffic = Traffic(server.Statistics, server.State.Reads),
+        Saves = server.Storage.Saves,
+        Log = server.Storage.Log,
+        Databases = [.. server.Databases.Where(database => database.Count > 0 || database.Number == 0).Select(Of)],
+        Commands = [.. server.Commands.All.SelectMany(command => command.Subcommands.Prepend(command)).Where(IsUsed).Select(Of)],
+        Errors = [.. server.Errors.ByCode.Select(error => (Encoding.UTF8.GetString(error.Key), error.Value))],
+        Rounds = DurationMetrics.Of(rounds),
+        Backup = server.BackupMetrics?.Invoke(),
+        Group = server.Group.Metrics,
+    };
+
+    private ClientMetrics Clients()
+    {
+        var (channels, patterns) = server.Publisher.Counts;
+        return new ClientMetrics(server.Sessions.Count, server.Blocked.Count, server.Settings.MaxClients, channels, patterns);
+    }
+
+    private static DatabaseMetrics Of(Keyspace database) => new(database.Number, database.Count, database.ExpiringCount);
+
+    private static bool IsUsed(Command command) =>
+        command.Statistics is { Calls: > 0 } or { Rejected: > 0 } or { Failed: > 0 };
+
+    private static CommandMetrics Of(Command command)
+    {
+        var counted = command.Statistics;
+        return new CommandMetrics(
+            command.Name,
+            counted.Calls,
+            counted.Nanoseconds / 1e9,
+            counted.Rejected,
+            counted.Failed,
+            counted.Latencies is { } latencies ? DurationMetrics.Of(latencies) : null);
+    }
+
+    private static TrafficMetrics Traffic(ServerStatistics statistics, KeyReads reads) => new()
+    {
+        Connections = statistics.Connections,
+        RejectedConnections = statistics.RejectedConnections,
+        Commands = statistics.Commands,
+        InputBytes = statistics.InputBytes,
+        OutputBytes = statistics.OutputBytes,
+        ExpiredKeys = statistics.ExpiredKeys,
+        EvictedKeys = statistics.EvictedKeys,
+        Hits = reads.Hits,
+        Misses = reads.Misses,
+    };
+}

@@ -1,0 +1,93 @@
+using Microsoft.Extensions.Logging;
+using RaftNode.Network;
+using RaftNode.Network.Tls;
+using RaftNode.Network.Tls.Engines;
+using RaftNode.Server.Configuration;
+using RaftNode.Server.Sessions;
+using RaftNode.Telemetry.Logging;
+
+namespace RaftNode.Server.Loop;
+
+/// <summary>The connections at <c>tls-port</c> that are no clients yet. Times are milliseconds.</summary>
+internal sealed class TlsHandshakes(IPoller poller, ServerSettings settings, ILogger log) : IDisposable
+{
+    public const int FirstToken = SessionTable.FirstListenerToken + TokenCount;
+
+    /// <summary>Longer than clients wait for a connection, and enough for several lost packets.</summary>
+    public const int TimeoutMilliseconds = 10_000;
+
+    private const int TokenCount = 1 << 28;
+
+    /// <summary>The limit of handshakes is <c>maxclients</c>, but at least this: clients beyond a low limit can read the error.</summary>
+    private const int LeastLimit = 128;
+
+    private readonly Dictionary<int, (TlsSocket Socket, string Address)> _pending = [];
+    private readonly Queue<(int Token, long Deadline)> _byAge = [];
+    private readonly RefusedHandshakes _refused = new(log, "tls-port");
+    private int _next;
+
+    public void Begin(INetworkSocket accepted, long now)
+    {
+        // Silent connections must not keep clients out, so the oldest makes room.
+        while (_pending.Count >= Math.Max(LeastLimit, settings.MaxClients))
+        {
+            Refuse(_byAge.Dequeue().Token, "more handshakes are under way than maxclients", now);
+        }
+
+        _next = (_next + 1) % TokenCount;
+        var (token, socket) = (FirstToken + _next, new TlsSocket(accepted, settings.TlsContext!, TlsRole.AcceptsClient));
+        _pending.Add(token, (socket, accepted.RemoteAddress));
+        _byAge.Enqueue((token, now + TimeoutMilliseconds));
+        poller.Add(socket, token);
+    }
+
+    /// <summary>Takes a connection that the poller has reported, and returns it if its handshake has succeeded.</summary>
+    public TlsSocket? End(int token, long now)
+    {
+        if (_pending.GetValueOrDefault(token).Socket is { TlsProblem: { } problem } failed)
+        {
+            Refuse(token, failed.HasHeard ? problem : null, now);
+        }
+
+        return Take(token)?.Socket;
+    }
+
+    public void CloseLate(long now)
+    {
+        while (_byAge.TryPeek(out var oldest) && (oldest.Deadline <= now || !_pending.ContainsKey(oldest.Token)))
+        {
+            Refuse(_byAge.Dequeue().Token, $"its handshake was not complete after {TimeoutMilliseconds / 1000} seconds", now);
+        }
+    }
+
+    public void Dispose()
+    {
+        foreach (var (socket, _) in _pending.Values)
+        {
+            socket.Dispose();
+        }
+    }
+
+    private (TlsSocket Socket, string Address)? Take(int token)
+    {
+        if (!_pending.Remove(token, out var pending))
+        {
+            return null;
+        }
+
+        poller.Remove(pending.Socket, token);
+        return pending;
+    }
+
+    private void Refuse(int token, string? problem, long now)
+    {
+        if (Take(token) is var (socket, address))
+        {
+            socket.Dispose();
+            if (problem is not null)
+            {
+                _refused.Add(address, problem, now);
+            }
+        }
+    }
+}

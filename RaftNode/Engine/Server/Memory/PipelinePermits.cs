@@ -1,0 +1,70 @@
+using RaftNode.Server.Sessions;
+
+namespace RaftNode.Server.Memory;
+
+/// <summary>Limits how many clients may buffer more than their share of memory at the same time.</summary>
+/// <remarks>
+/// A client that sends a whole pipeline before it reads can only finish if the server buffers that pipeline. Such clients take turns,
+/// so the total stays bounded however many there are.
+/// </remarks>
+internal sealed class PipelinePermits(MemoryBudget budget)
+{
+    /// <summary>The longest time that a client may be inactive while it keeps another client waiting.</summary>
+    private const long StallMilliseconds = 10_000;
+
+    private static readonly Predicate<Session> IsDone =
+        session => session.IsClosed || session.OutputBytes + session.Reader.UnreadBytes <= MemoryBudget.MinClientBytes;
+
+    private readonly List<Session> _holders = [];
+    private readonly List<Session> _waiting = [];
+
+    /// <summary>Whether any client holds a permit or waits for one.</summary>
+    public bool IsInUse => _holders.Count + _waiting.Count > 0;
+
+    /// <summary>Returns whether the client holds a permit. If none is free, the client is queued for <see cref="GrantNext"/>.</summary>
+    public bool TryAcquire(Session session)
+    {
+        if (_holders.Contains(session))
+        {
+            return true;
+        }
+
+        if (_waiting.Count == 0 && _holders.Count < budget.LargePipelines)
+        {
+            _holders.Add(session);
+            return true;
+        }
+
+        if (!_waiting.Contains(session))
+        {
+            _waiting.Add(session);
+        }
+
+        return false;
+    }
+
+    /// <summary>Reclaims the permits of clients that have finished, and grants one to the client that has waited longest.</summary>
+    /// <returns>The client that got a permit, or null.</returns>
+    public Session? GrantNext()
+    {
+        _holders.RemoveAll(IsDone);
+        _waiting.RemoveAll(IsDone);
+        if (_waiting.Count == 0 || _holders.Count >= budget.LargePipelines)
+        {
+            return null;
+        }
+
+        _holders.Add(_waiting[0]);
+        _waiting.RemoveAt(0);
+        return _holders[^1];
+    }
+
+    /// <summary>Returns a permit holder that neither sends nor reads while another client can't proceed without the permit.</summary>
+    /// <param name="now">The current Unix time in milliseconds.</param>
+    public Session? FindStalledHolder(long now)
+    {
+        return _waiting.Exists(IsStalled) ? _holders.Find(IsStalled) : null;
+
+        bool IsStalled(Session session) => now - session.ActiveAt > StallMilliseconds;
+    }
+}

@@ -1,0 +1,227 @@
+using System.Text;
+using RaftNode.Network;
+using RaftNode.Network.Tls;
+using RaftNode.Server.Configuration;
+using RaftNode.Server.Core;
+using RaftNode.Server.Instrumentation;
+using RaftNode.Server.Memory;
+using RaftNode.Server.Sessions;
+using RaftNode.Server.Tracking;
+using RaftNode.Telemetry.Logging;
+using RaftNode.Telemetry.Metrics;
+using RedisLib.Resp;
+
+namespace RaftNode.Server.Requests;
+
+/// <summary>Receives what clients ask for and has it executed, unless their requests are to wait.</summary>
+internal sealed class Inputs(ServerCore server, Dispatcher dispatcher, IGroupGate? group)
+{
+    private readonly Dispatcher _dispatcher = dispatcher;
+    private readonly IGroupGate? _group = group;
+    private readonly TracedRequests _traced = new(dispatcher, server.Propagation, server.Held);
+    private readonly CommandMeter _meter = server.Meter;
+    private readonly KeyTracking _tracking = server.Tracking;
+    private readonly Outputs _outputs = server.Outputs;
+    private readonly ServerSettings _settings = server.Settings;
+    private readonly ServerStatistics _statistics = server.Statistics;
+    private readonly RefusedHandshakes _refused = new(server.Log, "port");
+
+    /// <summary>Receives and executes the available requests.</summary>
+    /// <returns>Whether the connection goes on.</returns>
+    public bool Receive(Session session)
+    {
+        if (session.ClosesAfterReply)
+        {
+            // Nothing is to be read any more: with nothing to be sent either, this is the end of the connection.
+            return session.IsPending || session.IsWriteBlocked || session.IsHeld;
+        }
+
+        var buffer = session.Reader.GetBuffer().Span;
+        var count = session.Socket.Receive(buffer);
+        if (count <= 0)
+        {
+            return count < 0 || TryServeToEnd(session);
+        }
+
+        if (session.Reader.ReceivedBytesInAll == 0 && TlsSocket.IsGreeting(buffer[..count]))
+        {
+            // The greeting would pass as the beginning of a command, and both ends would wait.
+            _refused.Add(session.Socket.RemoteAddress, "it speaks TLS, which only tls-port does", server.State.Now);
+            _outputs.Fail(_outputs.WriterOf(session), "ERR this port has no TLS: connect to tls-port"u8);
+            _outputs.CloseAfterReply(session);
+            return true;
+        }
+
+        session.Reader.Advance(count);
+        server.ReadTestClock();
+        session.ActiveAt = server.State.Now;
+        _statistics.InputBytes += count;
+        _statistics.Reads++;
+        if (session.Holds.HasFlag(Hold.Output) && session.LongReply is null && !IsOutputFull(session))
+        {
+            server.Holds.Release(session, Hold.Output);
+        }
+
+        if (session.IsServed)
+        {
+            KeyPrefetch.Run(session.Reader.Ahead, server.Databases[session.Database].Keys);
+        }
+
+        _meter.BeginBatch();
+        Serve(session);
+        return session.Reader.UnreadBytes + (session.Transaction?.Bytes ?? 0) <= _settings.MaxQueryBytes || Refuse(session);
+    }
+
+    /// <summary>Whether a client's requests must wait until it has read its replies.</summary>
+    /// <remarks>
+    /// Some clients send a whole pipeline before they read. To avoid a deadlock, the server keeps receiving from them, and buffers
+    /// whichever is smaller: their requests or their replies. Subscribers have an output limit instead.
+    /// </remarks>
+    private bool IsOutputFull(Session session) =>
+        session.OutputBytes is > MemoryBudget.MinClientBytes and var bytes && session.Class == ClientClass.Normal
+        && (bytes > server.Budget.PipelineBytes
+            || (bytes > session.Reader.UnreadBytes && bytes > server.Budget.ClientBytes(server.Sessions.Count)));
+
+    /// <summary>Serves the clients whose holds have ended.</summary>
+    public void ServeReleased()
+    {
+        while (server.Holds.TryTakeReleased(out var session))
+        {
+            _meter.BeginBatch();
+            Serve(session);
+            if (session.EndsWhenServed)
+            {
+                EndOnceServed(session);
+            }
+
+            if (!session.Watched.HasFlag(Readiness.Read))
+            {
+                // It may be heard again, whether or not it is answered now.
+                _outputs.MarkPending(session);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Keeps a client that has stopped sending, if the group or the leader still owes it a reply. A blocked client gets none.
+    /// </summary>
+    private bool TryServeToEnd(Session session)
+    {
+        if (session.Holds.HasFlag(Hold.Output))
+        {
+            // Its remaining requests run once it has read the replies.
+            session.EndsWhenServed = true;
+            return true;
+        }
+
+        if (_group is null || WaitsForKey(session))
+        {
+            return false;
+        }
+
+        // The group's answer and the end of the input can arrive in one round: the client then waits no longer, and has no reply yet.
+        if (server.Holds.IsResuming(session))
+        {
+            session.EndsWhenServed = true;
+            return true;
+        }
+
+        if (!(session.IsPending || session.IsHeld || session.Holds.HasFlag(Hold.Group) || _group.OwesReplies(session)))
+        {
+            return false;
+        }
+
+        session.EndsWhenServed = true;
+        EndOnceServed(session);
+        return true;
+    }
+
+    private bool WaitsForKey(Session session) => session.Blocked is not null || _group?.MayTakeLong(session) == true;
+
+    private void EndOnceServed(Session session)
+    {
+        if (session.Holds.HasFlag(Hold.Output))
+        {
+            return;
+        }
+
+        if (WaitsForKey(session))
+        {
+            // It may be gone, and an element that it was given would be lost.
+            session.IsKilled = true;
+            _outputs.MarkPending(session);
+        }
+        else if (!session.IsWaiting && _group?.OwesReplies(session) == true)
+        {
+            _group.AwaitReplies(session);
+        }
+        else if (!session.IsWaiting)
+        {
+            _outputs.CloseAfterReply(session);
+        }
+    }
+
+    private void Serve(Session session)
+    {
+        try
+        {
+            while (session.IsServed && TryRead(session, out var request))
+            {
+                if (request.Count == 0)
+                {
+                    continue;
+                }
+
+                if (session.Span is null)
+                {
+                    _dispatcher.Execute(session, request, _outputs.ReplyTo(session));
+                }
+                else
+                {
+                    _traced.Execute(session, request, _outputs.ReplyTo(session));
+                }
+
+                if (_tracking.IsOn)
+                {
+                    _tracking.EndRequest(session);
+                }
+
+                if (!session.IsWaiting)
+                {
+                    session.CommandEnded();
+                }
+
+                if (IsOutputFull(session))
+                {
+                    ClientHolds.Hold(session, Hold.Output);
+                }
+            }
+        }
+        catch (RespProtocolException malformed)
+        {
+            server.Log.MalformedRequest(malformed.Message, ClientText.NameOf(session));
+            _group?.AbandonReplies(session);
+            _outputs.Fail(_outputs.WriterOf(session), Encoding.UTF8.GetBytes("ERR " + malformed.Problem));
+            _outputs.CloseAfterReply(session);
+        }
+
+        // The next client receives into the same buffer, which is in the processor's cache by now.
+        session.Reader.Release();
+    }
+
+    /// <summary>Reads a request within the limits of this moment: AUTH and CONFIG SET change them for the request that follows.</summary>
+    private bool TryRead(Session session, out RespRequest request)
+    {
+        session.Reader.Limits = session.IsAuthenticated || server.Users.IsOpen
+            ? _settings.RequestLimits
+            : RequestLimits.BeforePassword;
+        return session.Reader.TryRead(out request);
+    }
+
+    private bool Refuse(Session session)
+    {
+        server.Log.QueryBufferExceeded(ClientText.NameOf(session), session.Reader.UnreadBytes + (session.Transaction?.Bytes ?? 0));
+        _statistics.QueryBufferDisconnections++;
+        return false;
+    }
+}

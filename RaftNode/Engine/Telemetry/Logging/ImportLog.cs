@@ -1,0 +1,13 @@
+using Microsoft.Extensions.Logging;
+
+namespace RaftNode.Telemetry.Logging;
+
+/// <summary>The log messages of a group that follows a master; ids 890 to 899.</summary>
+internal static partial class ImportLog
+{
+    [LoggerMessage(890, LogLevel.Information, "The group stops following its master at offset {Offset}: {Reason}")]
+    public static partial void ImportEnded(this ILogger log, string reason, long offset);
+
+    [LoggerMessage(891, LogLevel.Warning, "The group is empty now: it had only a part of its master's snapshot")]
+    public static partial void PartialImportRemoved(this ILogger log);
+}

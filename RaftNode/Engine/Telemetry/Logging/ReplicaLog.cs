@@ -1,0 +1,34 @@
+using Microsoft.Extensions.Logging;
+
+namespace RaftNode.Telemetry.Logging;
+
+/// <summary>The lines about the link to a master. They begin as Redis's do, which tools look for.</summary>
+internal static partial class ReplicaLog
+{
+    [LoggerMessage(860, LogLevel.Information, "Connecting to MASTER {Host}:{Port}")]
+    public static partial void FollowingMaster(this ILogger log, string host, int port);
+
+    [LoggerMessage(861, LogLevel.Information, "Full resync from master: {Id}:{Offset}")]
+    public static partial void FullResync(this ILogger log, string id, long offset);
+
+    [LoggerMessage(862, LogLevel.Information, "Successful partial resynchronization with master: {Id}:{Offset}")]
+    public static partial void PartialResync(this ILogger log, string id, long offset);
+
+    [LoggerMessage(863, LogLevel.Information, "MASTER <-> REPLICA sync: Loading DB in memory, {Bytes} bytes")]
+    public static partial void LoadingFromMaster(this ILogger log, long bytes);
+
+    [LoggerMessage(864, LogLevel.Information, "MASTER <-> REPLICA sync: Finished with success, loaded in {Seconds:F3} seconds")]
+    public static partial void LoadedFromMaster(this ILogger log, double seconds);
+
+    [LoggerMessage(865, LogLevel.Warning, "The link to master {Master} is down and will be tried again: {Problem}")]
+    public static partial void MasterLinkDown(this ILogger log, string master, string problem);
+
+    [LoggerMessage(866, LogLevel.Error, "The link to master {Master} has stopped: {Problem}. Remove the cause, and send REPLICAOF again")]
+    public static partial void MasterLinkStopped(this ILogger log, string master, string problem);
+
+    [LoggerMessage(868, LogLevel.Error, "The snapshot of master {Master} was rejected, and the link has stopped: {Problem}")]
+    public static partial void MasterSnapshotRejected(this ILogger log, string master, string problem);
+
+    [LoggerMessage(867, LogLevel.Information, "MASTER MODE enabled")]
+    public static partial void MasterModeEnabled(this ILogger log);
+}

@@ -1,0 +1,16 @@
+namespace RaftNode.Telemetry.Metrics;
+
+/// <summary>The backup of a group, as its leader sees it.</summary>
+internal sealed record BackupMetrics(bool IsFailing, double LagSeconds, long Failures, int Gaps)
+{
+    public static IEnumerable<Metric> Rows =>
+    [
+        Row("failing", MetricKind.Gauge, MetricUnit.Truth, "Whether the backup's store fails or is late.", one => one.IsFailing ? 1 : 0),
+        Row("lag", MetricKind.Gauge, MetricUnit.Seconds, "The age of the latest moment that can be restored.", one => one.LagSeconds),
+        Row("failures", MetricKind.Counter, MetricUnit.Of("failure"), "Failed attempts of the backup.", one => one.Failures),
+        Row("gaps", MetricKind.Gauge, MetricUnit.Of("gap"), "Places at which the backup lacks entries.", one => one.Gaps),
+    ];
+
+    private static NumberMetric Row(string name, MetricKind kind, MetricUnit unit, string help, Func<BackupMetrics, double> read) =>
+        new($"raft.backup.{name}", kind, unit, help, metrics => metrics.Backup is { } backup ? [(null, read(backup))] : []);
+}

@@ -1,9 +1,0 @@
-using RaftNode.Raft.Log;
-
-namespace RaftNode.Persistence.ConsensusLog.Segments;
-
-/// <summary>The place of an entry's record on the disk.</summary>
-/// <param name="Position">Of the entry.</param>
-/// <param name="Segment">The number of the segment.</param>
-/// <param name="Offset">The position of the record in the segment, in bytes.</param>
-internal readonly record struct EntryPlace(LogPosition Position, ulong Segment, long Offset);

@@ -1,4 +1,0 @@
-namespace RaftNode.Transport.Handshakes;
-
-/// <summary>One end of a connection. The random instance tells two processes with the same member id apart.</summary>
-internal readonly record struct PeerIdentity(ulong Id, Guid Instance);

@@ -1,0 +1,124 @@
+using RaftNode.Raft.Core;
+using RaftNode.Raft.Core.Log;
+
+namespace RaftNode.Tests.Raft.Core.Log;
+
+public sealed class RaftLogTests
+{
+    /// <summary>The log does what a plain list of all entries does, whatever is appended, truncated, compacted and released.</summary>
+    [Fact]
+    public void It_is_a_list_of_which_the_beginning_is_gone()
+    {
+        for (var seed = 0; seed < 200; seed++)
+        {
+            var model = new Model(seed);
+            for (var step = 0; step < 200; step++)
+            {
+                model.Step();
+                model.Check();
+            }
+        }
+    }
+
+    [Fact]
+    public void The_highest_common_position_is_the_last_one_of_a_term_that_both_can_have()
+    {
+        var log = new RaftLog(new Model(0));
+        log.Reset(new LogPosition(2, 10));
+        foreach (var (term, index) in ((long, long)[])[(2, 11), (4, 12), (4, 13), (7, 14)])
+        {
+            log.Append(TestMember.Entry(term, index));
+        }
+
+        Assert.Equal(new LogPosition(4, 13), log.HighestCommon(new LogPosition(6, 20)));
+        Assert.Equal(new LogPosition(4, 12), log.HighestCommon(new LogPosition(4, 12)));
+        Assert.Equal(new LogPosition(2, 11), log.HighestCommon(new LogPosition(3, 14)));
+        Assert.Equal(new LogPosition(2, 10), log.HighestCommon(new LogPosition(9, 10)));
+        Assert.True(log.HighestCommon(new LogPosition(1, 13)).Index < 10);
+        Assert.Equal(new LogPosition(1, 3), log.HighestCommon(new LogPosition(1, 3)));
+    }
+
+    [Fact]
+    public void What_does_not_follow_ends_the_member()
+    {
+        var log = new RaftLog(new Model(0));
+        log.Reset(new LogPosition(2, 10));
+
+        Assert.Throws<InvariantException>(() => log.Append(TestMember.Entry(2, 12)));
+        Assert.Throws<InvariantException>(() => log.Append(TestMember.Entry(1, 11)));
+        Assert.Throws<InvariantException>(() => log.TruncateFrom(10));
+        Assert.Throws<InvariantException>(() => log.PositionOf(9));
+    }
+
+    /// <summary>All entries that were ever appended and not truncated; it also serves as the disk.</summary>
+    private sealed class Model : ILogReader
+    {
+        private readonly Random _random;
+        private readonly List<LogEntry> _entries = [];
+        private readonly RaftLog _log;
+        private long _start;
+
+        public Model(int seed)
+        {
+            _random = new Random(seed);
+            _log = new RaftLog(this);
+            _log.Reset(LogPosition.Origin);
+        }
+
+        private long Last => _entries.Count;
+
+        public bool TryRead(long first, long last, long maxBytes, List<LogEntry> entries)
+        {
+            entries.AddRange(_entries.Skip((int)first - 1).Take((int)Math.Min(last - first + 1, 3)));
+            return true;
+        }
+
+        public void Step()
+        {
+            var number = _random.Next(20);
+            if (number < 14)
+            {
+                var term = Last == 0 ? 1 : _entries[^1].Term;
+                var entry = TestMember.Entry(term + (_random.Next(5) / 4), Last + 1, new string('a', _random.Next(100)));
+                _entries.Add(entry);
+                _log.Append(entry);
+            }
+            else if (number < 16 && Last > _start)
+            {
+                var index = _random.NextInt64(_start + 1, Last + 1);
+                _entries.RemoveRange((int)index - 1, (int)(Last - index + 1));
+                _log.TruncateFrom(index);
+            }
+            else if (number < 18)
+            {
+                _start = _random.NextInt64(_start, Last + 1);
+                _log.Compact(_start);
+            }
+            else
+            {
+                _log.Release(_random.NextInt64(_start, Last + 1), _random.Next(3000));
+            }
+        }
+
+        public void Check()
+        {
+            Assert.Equal((PositionOf(_start), PositionOf(Last)), (_log.Start, _log.Last));
+            for (var index = _start; index <= Last; index++)
+            {
+                Assert.Equal(PositionOf(index), _log.PositionOf(index));
+                Assert.True(_log.Has(PositionOf(index)));
+                Assert.False(_log.Has(PositionOf(index) with { Term = 99 }));
+            }
+
+            if (Last > _start)
+            {
+                var first = _random.NextInt64(_start + 1, Last + 1);
+                var read = _log.Read(first, _random.Next(1000))!;
+                Assert.NotEmpty(read);
+                Assert.Equal(_entries.Skip((int)first - 1).Take(read.Length), read);
+            }
+        }
+
+        private LogPosition PositionOf(long index) => index == 0 ? LogPosition.Origin : _entries[(int)index - 1].Position;
+    }
+}

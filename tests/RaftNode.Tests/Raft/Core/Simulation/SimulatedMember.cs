@@ -1,0 +1,351 @@
+using RaftNode.Raft.Core;
+using RaftNode.Raft.Core.Log;
+using RaftNode.Raft.Core.Membership;
+using RaftNode.Raft.Core.Messages;
+using Simulation.Checkers;
+
+namespace RaftNode.Tests.Raft.Core.Simulation;
+
+/// <summary>A member with its disk, its clock and its state machine: what the shell is in a server.</summary>
+internal sealed class SimulatedMember(ulong id, RaftGroup group, RecoveredState first)
+{
+    private readonly SimulatedDisk _disk = new(first);
+    private readonly Dictionary<long, long> _reads = [];
+    private readonly List<(long Floor, long Index)> _confirmed = [];
+    private readonly List<byte> _received = [];
+    private readonly List<RaftMessage> _unread = [];
+    private HashChain _state;
+    private bool _isSynchronizing;
+    private int _run;
+    private long _nextToken;
+
+    public ulong Id => id;
+
+    /// <summary>Null while it is down.</summary>
+    public RaftMember? Raft { get; private set; }
+
+    public bool IsPaused { get; private set; }
+
+    public bool IsUp => Raft is not null && !IsPaused;
+
+    /// <summary>The rate at which its clock runs.</summary>
+    public double ClockRate { get; set; } = 1;
+
+    /// <summary>The longest time that a write takes.</summary>
+    public TimeSpan SlowestWrite { get; set; } = TimeSpan.FromMilliseconds(2);
+
+    /// <summary>Whether it loads no snapshot to its end.</summary>
+    public bool FailsToLoad { get; set; }
+
+    /// <summary>Whether it never finishes to load a snapshot.</summary>
+    public bool LoadsForever { get; set; }
+
+    /// <summary>Whether its writes reach the disk at all.</summary>
+    public bool IsDiskStuck { get; set; }
+
+    /// <summary>Bytes of a snapshot that came.</summary>
+    public long SnapshotPartsReceived { get; private set; }
+
+    public long SnapshotsInstalled { get; private set; }
+
+    public List<TransferEnd> Transfers { get; } = [];
+
+    /// <summary>Reads that were answered, and those that were refused.</summary>
+    public int ReadsAnswered { get; private set; }
+
+    public int ReadsRefused { get; private set; }
+
+    public HashChain State => _state;
+
+    private TimeSpan Clock => (group.Agenda.Now * ClockRate) + TimeSpan.FromHours(id);
+
+    public void Start()
+    {
+        _run++;
+        IsPaused = false;
+        var recovered = _disk.Recover();
+        _state = _disk.Snapshot.Data.Length > 0 ? HashChain.FromBytes(_disk.Snapshot.Data) : default;
+        Raft = new RaftMember(id, group.Settings, new Random(group.Random.Next()), _disk, recovered, Clock);
+        Work();
+    }
+
+    public void Crash()
+    {
+        _run++;
+        Raft = null;
+        IsPaused = false;
+        _isSynchronizing = false;
+        _disk.LosePower(group.Random);
+        ReadsRefused += _reads.Count + _confirmed.Count;
+        _reads.Clear();
+        _confirmed.Clear();
+        _received.Clear();
+        _unread.Clear();
+    }
+
+    public void DeleteOldSnapshots() => _disk.DeleteOldSnapshots();
+
+    public void Damage(long index) => _disk.Damage(index);
+
+    public void Pause() => IsPaused = Raft is not null;
+
+    public void Resume()
+    {
+        IsPaused = false;
+        Tick();
+        var unread = _unread.ToArray();
+        _unread.Clear();
+        Array.ForEach(unread, Receive);
+        Synchronize();
+    }
+
+    public void Tick()
+    {
+        if (IsUp)
+        {
+            Raft!.Tick(Clock);
+            Work();
+        }
+    }
+
+    public void Receive(RaftMessage message)
+    {
+        if (IsPaused)
+        {
+            _unread.Add(message);
+        }
+        else if (IsUp)
+        {
+            Raft!.Receive(message, Clock);
+            Work();
+        }
+    }
+
+    public Proposal Propose(byte[] payload)
+    {
+        var proposal = Raft!.Propose(payload);
+        Work();
+        return proposal;
+    }
+
+    public ChangeRefusal Change(MembersChange change)
+    {
+        var refusal = Raft!.ChangeMembers(change, out _);
+        Work();
+        return refusal;
+    }
+
+    public TransferRefusal TransferTo(ulong target)
+    {
+        var refusal = Raft!.TransferTo(target, Clock);
+        Work();
+        return refusal;
+    }
+
+    public void Read(bool mayUseLease)
+    {
+        _reads.Add(_nextToken, group.Logs.Committed);
+        Raft!.Read(_nextToken++, mayUseLease, Clock);
+        Work();
+    }
+
+    public void Unreachable(ulong other)
+    {
+        Raft!.Unreachable(other);
+        Work();
+    }
+
+    /// <summary>Takes a snapshot of the state, and drops entries that it has.</summary>
+    /// <param name="kept">The number of these entries that stay in the log.</param>
+    public void TakeSnapshot(long kept)
+    {
+        if (_state.Index > Raft!.Snapshot.Position.Index && !Raft.IsLoading)
+        {
+            Raft.SnapshotTaken(_state.Index);
+            _disk.Save(Raft.Snapshot, _state.ToBytes(id));
+            _disk.Compact(Raft.Compact(_state.Index - kept));
+            Work();
+        }
+    }
+
+    /// <summary>Carries out what its member wants done.</summary>
+    private void Work()
+    {
+        while (Raft is { } raft && !IsPaused)
+        {
+            var effects = raft.TakeEffects();
+            if (effects.IsEmpty)
+            {
+                return;
+            }
+
+            Note(raft, effects);
+            _disk.Post(effects);
+            Synchronize();
+            effects.Messages.ForEach(group.Network.Send);
+            Transfers.AddRange(effects.Transfer is { } end ? [end] : []);
+            Apply(raft, effects.Committed);
+            Answer(effects.Reads);
+            effects.SnapshotPartsWanted.ForEach(wanted => Later(() => ReadPart(wanted)));
+            effects.SnapshotPartsReceived.ForEach(Take);
+        }
+    }
+
+    private void Note(RaftMember raft, RaftEffects effects)
+    {
+        if (effects.HasNewRole && raft.Role == RaftRole.Leader)
+        {
+            group.Leaders.Leads(raft.Term, id);
+            group.Logs.Leads(raft);
+        }
+
+        for (var i = 0; i < effects.Entries.Count; i++)
+        {
+            var entry = effects.Entries[i];
+            var previous = i > 0 ? effects.Entries[i - 1].Position : raft.PositionOf(entry.Index - 1);
+            if (previous is { } position)
+            {
+                group.Logs.Appends(position, entry);
+            }
+        }
+    }
+
+    private void Apply(RaftMember raft, List<LogEntry> committed)
+    {
+        foreach (var entry in committed)
+        {
+            Assert.True(entry.Index == _state.Index + 1, $"{id} is to apply {entry.Position} after {_state.Index}");
+            group.Logs.Commits(id, raft.Term, entry.Position);
+            _state = _state.Apply(entry);
+            group.States.Has(id, entry.Position, $"{_state}");
+            raft.NoteApplied(entry.Index);
+        }
+
+        AnswerConfirmed();
+    }
+
+    private void Answer(List<ReadOutcome> reads)
+    {
+        foreach (var read in reads)
+        {
+            Assert.True(_reads.Remove(read.Token, out var floor), "a read is decided once");
+            if (read.IsConfirmed)
+            {
+                _confirmed.Add((floor, read.Index));
+            }
+            else
+            {
+                ReadsRefused++;
+            }
+        }
+
+        AnswerConfirmed();
+    }
+
+    private void AnswerConfirmed() => ReadsAnswered += _confirmed.RemoveAll(read =>
+    {
+        if (read.Index > _state.Index)
+        {
+            return false;
+        }
+
+        ViolationException.Require(
+            _state.Index >= read.Floor, "I2", $"a read of {id} sees {_state.Index} entries, but {read.Floor} were committed before it began");
+        return true;
+    });
+
+    private void Synchronize()
+    {
+        if (_isSynchronizing || _disk.Waiting == 0 || IsDiskStuck || Raft is null)
+        {
+            return;
+        }
+
+        _isSynchronizing = true;
+        var count = _disk.Waiting;
+        Later(() =>
+        {
+            _isSynchronizing = false;
+            var last = _disk.Synchronize(count);
+            Raft!.Persisted(last);
+            Work();
+            Synchronize();
+        });
+    }
+
+    private void ReadPart(SnapshotPartWanted wanted)
+    {
+        if (_disk.Read(wanted.Position) is not { } data)
+        {
+            Raft!.SnapshotUnavailable(wanted.To);
+        }
+        else
+        {
+            var length = (int)Math.Min(wanted.MaxBytes, data.Length - wanted.Offset);
+            var part = data.AsMemory((int)wanted.Offset, length);
+            Raft!.SendSnapshotPart(new SnapshotPart(wanted.To, wanted.Position, wanted.Offset, data.Length, part));
+        }
+
+        Work();
+    }
+
+    private void Take(SnapshotPartReceived part)
+    {
+        SnapshotPartsReceived++;
+        if (part.Offset == 0)
+        {
+            _received.Clear();
+        }
+
+        Assert.True(_received.Count == part.Offset, "parts of a snapshot come without gaps");
+        _received.AddRange(part.Data.ToArray());
+        if (part.IsLast && !LoadsForever)
+        {
+            Later(() => Load(part.Content, [.. _received]));
+        }
+    }
+
+    private void Load(SnapshotContent content, byte[] data)
+    {
+        var state = HashChain.FromBytes(data);
+        if (FailsToLoad)
+        {
+            Raft!.SnapshotFailed(content.Position);
+        }
+        else
+        {
+            Assert.Equal(content.Position.Index, state.Index);
+            _disk.Save(content, data);
+            _state = state;
+            group.States.Has(id, content.Position, $"{_state}");
+            SnapshotsInstalled++;
+            Raft!.SnapshotInstalled(content.Position);
+            AnswerConfirmed();
+        }
+
+        Work();
+    }
+
+    /// <summary>Does something after a while unless it crashes before; while it is paused, it waits.</summary>
+    private void Later(Action action)
+    {
+        var run = _run;
+        group.Agenda.In(SlowestWrite * group.Random.NextDouble(), Try);
+
+        void Try()
+        {
+            if (run != _run)
+            {
+                return;
+            }
+
+            if (IsPaused)
+            {
+                group.Agenda.In(TimeSpan.FromMilliseconds(10), Try);
+                return;
+            }
+
+            action();
+        }
+    }
+}

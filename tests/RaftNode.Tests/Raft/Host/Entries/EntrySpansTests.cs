@@ -1,0 +1,69 @@
+using System.Diagnostics;
+using RaftNode.Commands;
+using RaftNode.Raft.Core.Log;
+using RaftNode.Raft.Host.Entries;
+using RaftNode.Telemetry.Logging;
+using RaftNode.Telemetry.Tracing;
+
+namespace RaftNode.Tests.Raft.Host.Entries;
+
+/// <summary>Alone, since other servers of the process would be heard too.</summary>
+[Collection(AloneCollection.Name)]
+public sealed class EntrySpansTests : IDisposable
+{
+    private readonly ManualTime _time = new();
+    private readonly ActivityListener _listener = new()
+    {
+        ShouldListenTo = source => source.Name == Spans.SourceName,
+        Sample = static (ref _) => ActivitySamplingResult.AllDataAndRecorded,
+    };
+
+    public EntrySpansTests() => ActivitySource.AddActivityListener(_listener);
+
+    public void Dispose() => _listener.Dispose();
+
+    [Fact]
+    public void An_entry_has_a_span_in_the_trace_of_each_of_its_requests()
+    {
+        var span = Assert.Single(EntrySpans.Begin("append", EntryOf(Trace), _time));
+
+        Assert.Equal(Trace.TraceId, span.TraceId);
+        Assert.Equal(Trace.SpanId, span.ParentSpanId);
+        Assert.Equal(5L, span.GetTagItem("raftnode.raft.index"));
+        Assert.Null(Activity.Current);
+        Assert.Empty(EntrySpans.Begin("append", EntryOf(null), _time));
+    }
+
+    /// <summary>Else the trace would be as long as a member was away.</summary>
+    [Fact]
+    public void An_entry_that_comes_late_has_none()
+    {
+        var entry = EntryOf(Trace);
+        _time.Advance(TimeSpan.FromSeconds(11));
+
+        Assert.Empty(EntrySpans.Begin("append", entry, _time));
+    }
+
+    /// <summary>An entry comes from another member, whose bytes may say anything.</summary>
+    [Fact]
+    public void An_entry_whose_time_is_none_does_no_harm()
+    {
+        var entry = EntryOf(Trace);
+        var payload = entry.Payload.ToArray();
+        payload.AsSpan(1, sizeof(long)).Fill(0x7F);
+
+        EntrySpans.End(EntrySpans.Begin("append", entry with { Payload = payload }, _time));
+    }
+
+    private static ActivityContext Trace { get; } = new(ActivityTraceId.CreateRandom(), ActivitySpanId.CreateRandom(), ActivityTraceFlags.Recorded, isRemote: true);
+
+    private LogEntry EntryOf(ActivityContext? trace)
+    {
+        var effects = new Effects { Trace = trace };
+        effects.Begin(0).WriteArrayHeader(1);
+        var writer = new EntryWriter();
+        var now = _time.GetUtcNow().ToUnixTimeMilliseconds();
+        writer.Add(effects, now);
+        return new LogEntry(new LogPosition(2, 5), EntryKind.Data, writer.Seal(now)[0]);
+    }
+}

@@ -1,0 +1,198 @@
+using System.Diagnostics;
+using System.Text;
+using RaftNode.Commands;
+using RaftNode.Raft.Host.Entries;
+using RedisLib.Resp;
+
+namespace RaftNode.Tests.Raft.Host.Entries;
+
+/// <summary>The chunks that were sent ahead, and the entry that names them, are the same requests as an entry that has them all.</summary>
+public sealed class LongRequestEntriesTests
+{
+    private const long Time = 1_700_000_000_123;
+
+    [Fact]
+    public void Members_read_the_same_requests_whether_or_not_their_strings_were_sent_ahead()
+    {
+        var named = 0;
+        for (var seed = 0; seed < 2000; seed++)
+        {
+            var random = new Random(seed);
+            var requests = Enumerable.Range(0, random.Next(1, 5)).Select(_ => Request(random)).ToArray();
+            var isOnce = random.Next(3) == 0 && requests[0].Count > 1;
+            var changes = random.Next();
+            var reader = new EntryReader();
+            var expected = Read(reader, Entry(requests, sentAhead: null));
+
+            foreach (var chunk in Chunks(requests, random.Next(1, 60)))
+            {
+                Assert.Empty(Read(reader, chunk));
+            }
+
+            var entry = Entry(requests, new SentStrings(requests));
+            named += entry.Length < Entry(requests, sentAhead: null).Length ? 1 : 0;
+            Assert.Equal(expected, Read(reader, entry));
+            Assert.Equal(expected, Read(reader, entry));
+
+            ReadOnlyMemory<byte> Entry(RespRequest[] executed, ISentAhead? sentAhead) =>
+                PayloadOf(isOnce ? [executed[0].From(1), .. executed[1..]] : executed, sentAhead, new Random(changes));
+        }
+
+        Assert.InRange(named, 1000, 2000);
+    }
+
+    [Fact]
+    public void A_chunk_that_is_missing_and_a_name_of_what_was_not_sent_are_errors()
+    {
+        RespRequest[] requests = [RequestOf("SET", "key", new string('x', 100))];
+        var chunks = Chunks(requests, 50).ToArray();
+        var entry = PayloadOf(requests, new SentStrings(requests), new Random(0));
+
+        var reader = new EntryReader();
+        Assert.Throws<EntryException>(() => Read(reader, entry));
+        Read(reader, chunks[0]);
+        Assert.Throws<EntryException>(() => Read(reader, entry));
+        Assert.Throws<EntryException>(() => Read(reader, chunks[2]));
+        Array.ForEach(chunks, chunk => Read(reader, chunk));
+        Assert.Equal(["SET key " + new string('x', 100)], Read(reader, entry));
+        Read(reader, EntryChunk.End(Time));
+        Assert.Throws<EntryException>(() => Read(reader, entry));
+    }
+
+    /// <summary>Members that SPOP removes were not sent. To search all requests that are left for each of them takes minutes here.</summary>
+    [Fact]
+    public void What_was_not_sent_is_not_looked_for_for_long()
+    {
+        const int Count = 100_000;
+        var sent = new SentStrings([.. Enumerable.Repeat(RequestOf("SPOP", "key"), Count)]);
+        var member = new byte[36];
+        var start = Stopwatch.GetTimestamp();
+
+        for (var i = 0; i < Count; i++)
+        {
+            Assert.False(sent.TryFind(member, out _));
+        }
+
+        Assert.InRange(Stopwatch.GetElapsedTime(start).TotalSeconds, 0, 10);
+    }
+
+    /// <summary>A snapshot of the leader may come while a follower copies a long string of the log.</summary>
+    [Fact]
+    public void An_entry_that_was_left_in_the_middle_leaves_nothing_in_the_next_request()
+    {
+        RespRequest[] left = [RequestOf("SET", "key", new string('x', 100))];
+        RespRequest[] next = [RequestOf("SET", "other", new string('y', 100))];
+        for (var seed = 0; seed < 20; seed++)
+        {
+            var reader = new EntryReader();
+            Array.ForEach([.. Chunks(left, 50)], chunk => Read(reader, chunk));
+            reader.Begin(PayloadOf(left, new SentStrings(left), new Random(seed)));
+            Assert.True(reader.TryRead(out _));
+
+            Array.ForEach([.. Chunks(next, 1000)], chunk => Read(reader, chunk));
+
+            Assert.Equal(["SET other " + new string('y', 100)], Read(reader, PayloadOf(next, new SentStrings(next), new Random(0))));
+        }
+    }
+
+    /// <summary>Log and wire have them, and members of another version read them: they stay as they are.</summary>
+    [Fact]
+    public void A_chunk_and_an_entry_that_names_it_have_their_bytes_for_good()
+    {
+        RespRequest[] requests = [RequestOf("SET", "key", "01234567")];
+
+        Assert.Equal(
+            "03" + "7B68E5CF8B010000" + "20000000" + "00000000" + Convert.ToHexString("$3\r\nSET\r\n$3\r\nkey\r\n$8\r\n01234567\r\n"u8),
+            Convert.ToHexString(Assert.Single(Chunks(requests, 100)).Span));
+        Assert.Equal(
+            "01" + "7B68E5CF8B010000" + "00000000" + "FFFFFFFF" + "00000000" + "20000000" + "04000000" + "00000000" + Convert.ToHexString("*3\r\n"u8),
+            Convert.ToHexString(PayloadOf(requests, new SentStrings(requests), new Random(0)).Span));
+        Assert.Equal("03" + "7B68E5CF8B010000" + "00000000" + "00000000", Convert.ToHexString(EntryChunk.End(Time).Span));
+    }
+
+    /// <summary>Returns the payload of requests as commands propagate what they change: some as they are, others in other words around the same strings.</summary>
+    private static ReadOnlyMemory<byte> PayloadOf(RespRequest[] requests, ISentAhead? sentAhead, Random random)
+    {
+        var follower = new Follower();
+        var propagation = new Propagation();
+        propagation.Follow(follower);
+        if (sentAhead is not null)
+        {
+            propagation.SentAhead = sentAhead;
+        }
+
+        foreach (var request in requests)
+        {
+            propagation.Begin(database: 0);
+            if (random.Next(3) == 0)
+            {
+                var other = propagation.Add(request.Count + 2);
+                other.WriteBulkString("OTHER"u8);
+                for (var i = 0; i < request.Count; i++)
+                {
+                    other.WriteBulkString(request[i]);
+                }
+
+                other.WriteBulkInteger(random.Next(10) == 0 ? 1 : long.MaxValue);
+            }
+
+            propagation.End(request);
+        }
+
+        propagation.Complete();
+        return follower.Writer.Seal(Time)[0];
+    }
+
+    private static IEnumerable<ReadOnlyMemory<byte>> Chunks(RespRequest[] requests, int length)
+    {
+        var total = (int)requests.Sum(request => RequestStream.LengthOf(request, 0, request.Count));
+        var stream = new RequestStream();
+        for (var sent = 0; sent < total;)
+        {
+            var chunk = EntryChunk.Create(Time, total, sent, Math.Min(length, total - sent));
+            sent += stream.Read(requests, chunk.AsSpan(EntryChunk.HeaderBytes));
+            yield return chunk;
+        }
+    }
+
+    private static List<string> Read(EntryReader reader, ReadOnlyMemory<byte> payload)
+    {
+        reader.Begin(payload);
+        var requests = new List<string>();
+        while (reader.TryRead(out var request))
+        {
+            requests.Add(string.Join(' ', Enumerable.Range(0, request.Count).Select(index => Encoding.ASCII.GetString(request[index]))));
+        }
+
+        return requests;
+    }
+
+    private static RespRequest Request(Random random) => RequestOf(
+        [$"C{random.Next(100)}", .. Enumerable.Range(0, random.Next(6)).Select(_ => new string((char)('a' + random.Next(26)), random.Next(4) == 0 ? random.Next(2000) : random.Next(20)))]);
+
+    private static RespRequest RequestOf(params string[] words)
+    {
+        var writer = new RespWriter();
+        writer.WriteArrayHeader(words.Length);
+        Array.ForEach(words, writer.WriteBulkString);
+        var reader = new RespRequestReader();
+        for (var bytes = writer.Written; !bytes.IsEmpty;)
+        {
+            var buffer = reader.GetBuffer();
+            var count = Math.Min(buffer.Length, bytes.Length);
+            bytes[..count].CopyTo(buffer);
+            reader.Advance(count);
+            bytes = bytes[count..];
+        }
+
+        Assert.True(reader.TryRead(out var request));
+        return request;
+    }
+
+    private sealed class Follower : IEffectFollower
+    {
+        public EntryWriter Writer { get; } = new();
+
+        public void Take(Effects effects) => Writer.Add(effects, Time);
+    }
+}

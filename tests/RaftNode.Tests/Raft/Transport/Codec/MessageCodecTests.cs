@@ -1,0 +1,191 @@
+using System.Runtime.InteropServices;
+using RaftNode.Raft.Core.Log;
+using RaftNode.Raft.Core.Membership;
+using RaftNode.Raft.Core.Messages;
+using RaftNode.Raft.Transport;
+using RaftNode.Raft.Transport.Codec;
+using RaftNode.Raft.Transport.Sending;
+using RaftNode.Tests.Raft.Transport.Framing;
+
+namespace RaftNode.Tests.Raft.Transport.Codec;
+
+public sealed class MessageCodecTests
+{
+    public static TheoryData<string> Kinds { get; } = [.. SomeMessages.OfEachKind.Select(message => message.GetType().Name)];
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
+    public void Each_message_comes_out_as_it_went_in(string kind)
+    {
+        var message = SomeMessages.OfEachKind.Single(message => message.GetType().Name == kind);
+
+        Assert.Equal(message, MessageCodec.Decode(SomeMessages.BytesOf(MessageCodec.Encode(message))));
+    }
+
+    [Fact]
+    public void There_is_a_form_for_every_message_that_there_is()
+    {
+        var messages = typeof(RaftMessage).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(RaftMessage)));
+
+        Assert.Equal(messages.Select(type => type.Name).Order(), SomeMessages.OfEachKind.Select(message => message.GetType().Name).Order());
+        Assert.Equal(SomeMessages.OfEachKind.Count, Enum.GetValues<MessageKind>().Length);
+    }
+
+    [Fact]
+    public void The_bytes_of_messages_never_change()
+    {
+        var bytes = SomeMessages.OfEachKind.Select(message => Convert.ToHexString(SomeMessages.BytesOf(MessageCodec.Encode(message))));
+
+        const string Head = "010000000000000002000000000000000300000000000000";
+        Assert.Equal(
+        [
+            $"01{Head}02000000000000000A00000000000000",
+            $"02{Head}01",
+            $"03{Head}02000000000000000A0000000000000001",
+            $"04{Head}00",
+            $"05{Head}",
+            $"06{Head}02000000000000000A000000000000000900000000000000030000000200000000000000010300000003000000000000000200000000030000000000000001"
+                + "0100000061626364",
+            $"07{Head}000A000000000000000100000000000000080000000000000001",
+            $"08{Head}09000000000000004D000000000000000B00000000000000",
+            $"09{Head}4D00000000000000",
+            $"0A{Head}02000000000000000A000000000000006400000000000000E8030000000000006E000000"
+                + "01030001000000000000000109003132372E302E302E31591B09003132372E302E302E317117020000000000000001"
+                + "09003132372E302E302E315A1B09003132372E302E302E317217030000000000000001"
+                + "09003132372E302E302E315B1B09003132372E302E302E317317000070617274",
+            $"0B{Head}02000000000000000A00000000000000016800000000000000",
+            $"0C{Head}0500000000000000",
+            $"0D{Head}0500000000000000010C00000000000000",
+        ],
+            bytes);
+    }
+
+    [Fact]
+    public void Payloads_are_not_copied_on_the_way_out_nor_on_the_way_in()
+    {
+        var request = SomeMessages.Append(1, 2, payloadBytes: 1_000_000);
+
+        var outgoing = MessageCodec.Encode(request);
+        Assert.True(MemoryMarshal.TryGetArray(request.Entries[0].Payload, out var original));
+        original[^1] = 7;
+
+        // A copy would lack the change that came after encoding.
+        var arrived = SomeMessages.BytesOf(outgoing);
+        Assert.Equal(7, arrived[^1]);
+        var decoded = (AppendRequest)MessageCodec.Decode(arrived);
+        Assert.True(MemoryMarshal.TryGetArray(decoded.Entries[0].Payload, out var received));
+        Assert.Same(arrived, received.Array);
+    }
+
+    [Fact]
+    public void Elections_go_before_all_and_entries_and_snapshots_after_all()
+    {
+        var precedences = SomeMessages.OfEachKind.ToLookup(message => MessageCodec.Encode(message).Precedence, message => message.GetType().Name);
+
+        Assert.Equal(["PreVoteRequest", "PreVoteReply", "VoteRequest", "VoteReply", "TransferRequest"], precedences[Precedence.Vote]);
+        Assert.Equal(["AppendRequest", "SnapshotRequest"], precedences[Precedence.Bulk]);
+        Assert.Equal(6, precedences[Precedence.Urgent].Count());
+    }
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
+    public void F10_a_message_that_is_cut_off_or_too_long_is_refused(string kind)
+    {
+        var bytes = SomeMessages.BytesOf(MessageCodec.Encode(SomeMessages.OfEachKind.Single(message => message.GetType().Name == kind)));
+        for (var length = 0; length < bytes.Length; length++)
+        {
+            // The data of a snapshot is what is left, so a part that is cut off is a shorter part.
+            if (kind != nameof(SnapshotRequest) || length < bytes.Length - 4)
+            {
+                Assert.Throws<PeerProtocolException>(() => MessageCodec.Decode(bytes.AsMemory(0, length)));
+            }
+        }
+
+        if (kind != nameof(SnapshotRequest))
+        {
+            Assert.Throws<PeerProtocolException>(() => MessageCodec.Decode((byte[])[.. bytes, 0]));
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
+    public void J21_F10_flipped_and_random_bytes_lead_to_a_message_or_to_the_one_exception(string kind)
+    {
+        var bytes = SomeMessages.BytesOf(MessageCodec.Encode(SomeMessages.OfEachKind.Single(message => message.GetType().Name == kind)));
+        for (var bit = 0; bit < bytes.Length * 8; bit++)
+        {
+            var flipped = bytes.ToArray();
+            flipped[bit / 8] ^= (byte)(1 << (bit % 8));
+            Decode(flipped);
+        }
+
+        for (var seed = 0; seed < 2000; seed++)
+        {
+            var random = new Random(seed);
+            var damaged = bytes.ToArray();
+            for (var i = random.Next(1, 6); i > 0; i--)
+            {
+                damaged[random.Next(damaged.Length)] = random.Next(3) == 0 ? byte.MaxValue : (byte)random.Next(256);
+            }
+
+            Decode(damaged);
+            Decode([bytes[0], .. FrameStreams.Random(random, random.Next(200))]);
+        }
+    }
+
+    [Fact]
+    public void F10_counts_that_cannot_be_are_refused_before_memory_is_taken_for_them()
+    {
+        var bytes = SomeMessages.BytesOf(MessageCodec.Encode(SomeMessages.OfEachKind.OfType<AppendRequest>().Single()));
+        bytes.AsSpan(49, sizeof(int)).Fill(0x7F);
+        var start = GC.GetAllocatedBytesForCurrentThread();
+
+        Assert.Throws<PeerProtocolException>(() => MessageCodec.Decode(bytes));
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - start, 0, 100_000);
+    }
+
+    [Fact]
+    public void Indexes_at_the_end_of_all_numbers_do_not_begin_anew()
+    {
+        var request = new AppendRequest(1, 2, 3, new LogPosition(1, long.MaxValue), 0, [new LogEntry(new LogPosition(1, long.MinValue), EntryKind.Data, default)]);
+
+        Assert.Throws<PeerProtocolException>(() => MessageCodec.Decode(SomeMessages.BytesOf(MessageCodec.Encode(request))));
+    }
+
+    /// <summary>The members count as soon as the entry is in a log, where nobody could refuse them any more.</summary>
+    [Fact]
+    public void F10_an_entry_whose_members_cannot_be_read_is_refused()
+    {
+        var members = new LogEntry(new LogPosition(1, 1), EntryKind.Members, MemberSetCodec.Encode(SomeMessages.Members(1, 2)));
+        var request = new AppendRequest(1, 2, 3, LogPosition.Origin, 0, [members]);
+        Assert.Equal(request, MessageCodec.Decode(SomeMessages.BytesOf(MessageCodec.Encode(request))));
+
+        var damaged = request with { Entries = [members with { Payload = members.Payload[..^1] }] };
+        Assert.Throws<PeerProtocolException>(() => MessageCodec.Decode(SomeMessages.BytesOf(MessageCodec.Encode(damaged))));
+    }
+
+    [Fact]
+    public void Entries_that_do_not_follow_each_other_are_not_sent()
+    {
+        var entry = new LogEntry(new LogPosition(1, 5), EntryKind.Data, default);
+
+        Assert.Throws<ArgumentException>(() => MessageCodec.Encode(new AppendRequest(1, 2, 3, new LogPosition(1, 5), 0, [entry])));
+        Assert.Throws<ArgumentException>(() => MessageCodec.Encode(new AppendRequest(1, 2, 3, new LogPosition(1, 4), 0, [entry, entry])));
+    }
+
+    private static void Decode(byte[] bytes)
+    {
+        try
+        {
+            var message = MessageCodec.Decode(bytes);
+            Assert.NotEqual(0UL, message.From);
+            Assert.NotEqual(0UL, message.To);
+            Assert.InRange(message.Term, 0, long.MaxValue);
+        }
+        catch (PeerProtocolException)
+        {
+            // The named one, and no other.
+        }
+    }
+}

@@ -1,0 +1,119 @@
+using RaftNode.Raft.Transport;
+using RaftNode.Raft.Transport.Codec;
+using RaftNode.Raft.Transport.Framing;
+using RaftNode.Raft.Transport.Handshakes;
+using RaftNode.Raft.Transport.Sending;
+using RaftNode.Tests.Raft.Transport.Codec;
+using RaftNode.Tests.Raft.Transport.Framing;
+
+namespace RaftNode.Tests.Raft.Transport.Handshakes;
+
+/// <summary>The control frames as released versions send and expect them.</summary>
+public sealed class WireFormatTests
+{
+    private const string DialerNonce = "000102030405060708090A0B0C0D0E0F101112131415161718191A1B1C1D1E1F";
+    private const string AcceptorNonce = "202122232425262728292A2B2C2D2E2F303132333435363738393A3B3C3D3E3F";
+
+    private const string HelloBytes = "526166744E6F6465" + "0100" + "0300" + "0100000000000000" + "0200000000000000"
+        + "01000000000000000000000000000000" + DialerNonce + "6F6E6520636C7573746572";
+
+    private const string ChallengeBytes = "0300" + "0200000000000000" + "02000000000000000000000000000000" + AcceptorNonce;
+
+    [Fact]
+    public void A_released_dialer_gets_the_same_bytes_as_from_its_own_release()
+    {
+        var acceptor = ProtocolEnd.Of(HandshakePair.Self(2), target: null, Convert.FromHexString(AcceptorNonce));
+
+        acceptor.Feed(FrameOf(FrameKind.Hello, HelloBytes));
+        Sends(acceptor, FrameKind.Challenge, ChallengeBytes);
+        acceptor.Feed(FrameOf(FrameKind.Proof, "AAA6C81B77BB319566A72CCD95C2CC253AD7849F32D0BEE7E962BE6B2FD61208"));
+        Sends(acceptor, FrameKind.Welcome, "18C4AD94616EECB42FFF0926CBA07C7526443B6D31BB23BC6CE4D8C8507D39FE");
+        Assert.True(acceptor.Protocol.IsEstablished);
+    }
+
+    [Fact]
+    public void The_greeting_differs_from_a_released_one_only_in_the_newest_version()
+    {
+        var dialer = ProtocolEnd.Of(HandshakePair.Self(1), target: 2, Convert.FromHexString(DialerNonce));
+        dialer.Protocol.Begin();
+
+        Sends(dialer, FrameKind.Hello, HelloBytes.Replace("01000300", "01000400", StringComparison.Ordinal));
+        dialer.Feed(FrameOf(FrameKind.Challenge, ChallengeBytes));
+        Assert.Equal(ProtocolVersions.Users, dialer.Protocol.Version);
+    }
+
+    [Fact]
+    public void The_bytes_of_keep_alives_and_refusals_never_change()
+    {
+        var pair = new HandshakePair().Talk();
+
+        pair.Dialer.Protocol.Ping();
+        Passes(pair.Dialer, pair.Acceptor, FrameKind.Ping, "");
+        pair.Dialer.Protocol.Announce(new ClientPorts(Clear: 6379, Tls: 50_000));
+        Passes(pair.Dialer, pair.Acceptor, FrameKind.Ping, "EB18" + "50C3");
+        Assert.Equal(new ClientPorts(6379, 50_000), pair.Acceptor.Protocol.PeerPorts);
+
+        pair.Dialer.Protocol.Refuse(new Refusal(RefusalReason.Removed, "né"));
+        Passes(pair.Dialer, pair.Acceptor, FrameKind.Refusal, "0600" + "6EC3A9");
+        Assert.Equal(new Refusal(RefusalReason.Removed, "né"), pair.Acceptor.Protocol.Refusal);
+    }
+
+    [Fact]
+    public void The_frames_of_a_long_message_never_change()
+    {
+        var message = SomeMessages.Append(1, 2, payloadBytes: 70_000);
+        var bytes = SomeMessages.BytesOf(MessageCodec.Encode(message));
+        var (dialer, queue, sent) = (new HandshakePair().Talk().Dialer, new SendQueue(new SendLimits()), new List<byte>());
+        queue.Add(MessageCodec.Encode(message), isConnected: true);
+
+        do
+        {
+            dialer.Protocol.Fill(queue);
+            sent.AddRange(dialer.Take(int.MaxValue));
+        }
+        while (dialer.Protocol.IsWithinMessage);
+
+        byte[] expected =
+        [
+            .. FrameStreams.Frame(FrameKind.PartsBegin, Convert.FromHexString("B2110100")),
+            .. FrameStreams.Frame(FrameKind.Part, bytes.AsSpan(0, 65_536)),
+            .. FrameStreams.Frame(FrameKind.Part, bytes.AsSpan(65_536)),
+        ];
+        Assert.Equal(expected, sent.ToArray());
+    }
+
+    [Fact]
+    public void A_malformed_greeting_is_told_in_its_own_words()
+    {
+        const string NoMember = "the connecting program is no member of a cluster";
+        var hello = Convert.FromHexString(HelloBytes);
+        var withoutCluster = hello[..^HandshakePair.Cluster.Length];
+        var challenge = Convert.FromHexString(ChallengeBytes);
+
+        Assert.Equal(NoMember, ProblemOf(FrameKind.Hello, withoutCluster));
+        Assert.Equal(NoMember, ProblemOf(FrameKind.Hello, [.. withoutCluster, .. new byte[65]]));
+        Assert.Equal(NoMember, ProblemOf(FrameKind.Hello, [0, .. hello[1..]]));
+        Assert.Equal("the connecting program has no id", ProblemOf(FrameKind.Hello, [.. hello[..12], 0, .. hello[13..]]));
+        Assert.Equal("the listening program is no member of a cluster", ProblemOf(FrameKind.Challenge, challenge[..^1]));
+        Assert.Equal("the listening program is no member of a cluster", ProblemOf(FrameKind.Challenge, [.. challenge, 0]));
+        Assert.Equal("a refusal is cut off", ProblemOf(FrameKind.Refusal, [1]));
+    }
+
+    private static void Passes(ProtocolEnd from, ProtocolEnd to, FrameKind kind, string payload) => to.Feed(Sends(from, kind, payload));
+
+    private static byte[] Sends(ProtocolEnd from, FrameKind kind, string payload)
+    {
+        var sent = from.Take(int.MaxValue);
+        Assert.Equal(Convert.ToHexString(FrameOf(kind, payload)), Convert.ToHexString(sent));
+        return sent;
+    }
+
+    private static byte[] FrameOf(FrameKind kind, string payload) => FrameStreams.Frame(kind, Convert.FromHexString(payload));
+
+    private static string ProblemOf(FrameKind kind, byte[] payload)
+    {
+        var pair = new HandshakePair();
+        var end = kind == FrameKind.Hello ? pair.Acceptor : pair.Dialer;
+        return Assert.Throws<PeerProtocolException>(() => end.Feed(FrameStreams.Frame(kind, payload))).Message;
+    }
+}

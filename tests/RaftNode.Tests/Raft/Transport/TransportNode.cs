@@ -1,0 +1,171 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Text;
+using RaftNode.Network;
+using RaftNode.Raft.Core.Membership;
+using RaftNode.Raft.Core.Messages;
+using RaftNode.Raft.Transport;
+
+namespace RaftNode.Tests.Raft.Transport;
+
+/// <summary>A transport with a poller and a thread of its own, over real sockets of the loopback address.</summary>
+internal sealed class TransportNode : IPeerEvents, IDisposable
+{
+    private const int MaxWaitMilliseconds = 1000;
+
+    private readonly ConcurrentQueue<Action<PeerTransport>> _posted = new();
+    private readonly IPoller _poller;
+    private readonly PeerTransport _transport;
+    private readonly Thread _thread;
+    private readonly long _start = TimeProvider.System.GetTimestamp();
+    private volatile bool _isEnding;
+    private volatile Exception? _problem;
+
+    public TransportNode(ulong id, int port = 0, Func<TransportSettings, TransportSettings>? change = null, INetwork? network = null)
+    {
+        var settings = new TransportSettings { Cluster = "tests", Id = id, Secret = Encoding.UTF8.GetBytes("a secret") };
+        settings = change is null ? settings : change(settings);
+        network ??= INetwork.OfThisSystem;
+        Id = id;
+        _poller = network.CreatePoller();
+        _transport = new PeerTransport(settings, network, _poller, this, Log);
+        Port = _transport.Listeners.Listen(new IPEndPoint(IPAddress.Loopback, port));
+        _thread = new Thread(Run) { IsBackground = true, Name = $"transport {id}" };
+        _thread.Start();
+    }
+
+    public ulong Id { get; }
+
+    public int Port { get; }
+
+    public RecordedLog Log { get; } = new();
+
+    public ConcurrentQueue<RaftMessage> Received { get; } = new();
+
+    public ConcurrentQueue<ulong> Unreachables { get; } = new();
+
+    public ConcurrentQueue<ulong> Gone { get; } = new();
+
+    /// <summary>Is called on the thread of the transport about every ten milliseconds.</summary>
+    public Action<PeerTransport>? Beat { get; init; }
+
+    /// <summary>Is called on the thread of the transport for each message.</summary>
+    public Action<PeerTransport, RaftMessage>? Answer { get; init; }
+
+    private TimeSpan Now => TimeProvider.System.GetElapsedTime(_start);
+
+    /// <summary>Has something done on the thread of the transport.</summary>
+    public void Post(Action<PeerTransport> action)
+    {
+        _posted.Enqueue(action);
+        _poller.Wake();
+    }
+
+    public void Send(RaftMessage message) => Post(transport => transport.Send(message));
+
+    public void SetMembers(MemberSet members, bool areLatest = false) => Post(transport => transport.SetMembers(members, areLatest));
+
+    /// <summary>The transport's statistics of a member; null when it has none.</summary>
+    public PeerStatistics? StatisticsOf(ulong id)
+    {
+        PeerStatistics? statistics = null;
+        using var isTaken = new ManualResetEventSlim();
+        Post(transport =>
+        {
+            statistics = transport.Statistics.SingleOrDefault(peer => peer.Id == id);
+            isTaken.Set();
+        });
+        Assert.True(isTaken.Wait(TimeSpan.FromSeconds(30)), $"The thread of node {Id} does not answer: {_problem}");
+        return statistics;
+    }
+
+    public bool IsConnectedWith(ulong id) => StatisticsOf(id)?.State == PeerState.Connected;
+
+    /// <summary>Stops the thread until the result is disposed.</summary>
+    public Freeze Freeze()
+    {
+        var freeze = new Freeze();
+        Post(_ => freeze.Hold());
+        freeze.AwaitHold();
+        return freeze;
+    }
+
+    void IPeerEvents.Received(RaftMessage message)
+    {
+        Received.Enqueue(message);
+        Answer?.Invoke(_transport, message);
+    }
+
+    void IPeerEvents.Unreachable(ulong id) => Unreachables.Enqueue(id);
+
+    void IPeerEvents.Gone(ulong id) => Gone.Enqueue(id);
+
+    public void Dispose()
+    {
+        _isEnding = true;
+        _poller.Wake();
+        _thread.Join();
+        _transport.Dispose();
+        _poller.Dispose();
+        Assert.Null(_problem);
+    }
+
+    private void Run()
+    {
+        try
+        {
+            var ready = new (int Token, Readiness Readiness)[64];
+            var beatsAt = TimeSpan.Zero;
+            while (!_isEnding)
+            {
+                var count = _poller.Wait(ready, Milliseconds());
+                for (var i = 0; i < count; i++)
+                {
+                    Assert.True(PeerTransport.Owns(ready[i].Token));
+                    _transport.Ready(ready[i].Token, ready[i].Readiness, Now);
+                }
+
+                while (_posted.TryDequeue(out var action))
+                {
+                    action(_transport);
+                }
+
+                if (Beat is not null && Now >= beatsAt)
+                {
+                    beatsAt = Now + TimeSpan.FromMilliseconds(10);
+                    Beat(_transport);
+                }
+
+                _transport.Advance(Now);
+                _transport.Flush(Now);
+            }
+        }
+        catch (Exception problem)
+        {
+            _problem = problem;
+        }
+    }
+
+    private int Milliseconds()
+    {
+        var wait = _transport.NextDeadline - Now ?? TimeSpan.MaxValue;
+        return (int)Math.Clamp(Math.Ceiling(wait.TotalMilliseconds), 0, Beat is null ? MaxWaitMilliseconds : 5);
+    }
+}
+
+/// <summary>Holds a thread until it is disposed.</summary>
+internal sealed class Freeze : IDisposable
+{
+    private readonly ManualResetEventSlim _isHeld = new();
+    private readonly ManualResetEventSlim _isOver = new();
+
+    public void Hold()
+    {
+        _isHeld.Set();
+        _isOver.Wait();
+    }
+
+    public void AwaitHold() => _isHeld.Wait();
+
+    public void Dispose() => _isOver.Set();
+}

@@ -1,0 +1,377 @@
+using RaftNode.Raft.Core;
+using RaftNode.Raft.Core.Log;
+using RaftNode.Raft.Wal;
+using RaftNode.Raft.Wal.Disks;
+using RaftNode.Raft.Wal.Recovery;
+using RaftNode.Tests.Raft.Core;
+using Simulation.Disks;
+
+namespace RaftNode.Tests.Raft.Wal;
+
+/// <summary>The recovery of a member's log when the member starts.</summary>
+public sealed class LogRecoveryTests
+{
+    private static readonly LogLimits SmallSegments = new() { SegmentBytes = 500 };
+
+    [Fact]
+    public void A_folder_without_an_identity_is_that_of_a_new_node()
+    {
+        // K3: whoever lost all of it lost what it had voted, and does not speak for its old self.
+        var disk = new FaultyDisk();
+        Assert.Null(IdentityFile.Read(disk));
+
+        using (var log = LogWrites.Open(disk))
+        {
+            Assert.Null(log.Damage);
+            Assert.Equal(default, log.State.HardState);
+            Assert.Empty(log.State.Entries);
+        }
+
+        Assert.Equal(LogWrites.Identity, IdentityFile.Read(disk));
+    }
+
+    /// <summary>Else it would be a member that waits for ever to be told of the others, and cannot be made another one.</summary>
+    [Fact]
+    public void A_founding_that_is_broken_off_leaves_no_member_or_one_that_has_the_founding_entry()
+    {
+        var founding = RecoveredState.Founding(TestMember.Voters(1));
+        var outcomes = new HashSet<bool>();
+        for (var step = 0; step < 40; step++)
+        {
+            foreach (var end in new Action<FaultyDisk>[] { disk => disk.ChangesLeft = null, disk => disk.Kill(), disk => disk.CutPower(new Random(step), 0.5) })
+            {
+                var disk = new FaultyDisk { ChangesLeft = step };
+                try
+                {
+                    LogWrites.Open(disk, founding: founding).Dispose();
+                }
+                catch (DiskException)
+                {
+                    // So it ends.
+                }
+
+                end(disk);
+                var known = IdentityFile.Read(disk);
+                using var log = LogWrites.Open(disk, identity: known ?? LogWrites.Identity with { ClusterId = 5 }, founding: known is null ? founding : null);
+                Assert.Equal(founding.Entries, log.State.Entries);
+                Assert.Equal(founding.HardState, log.State.HardState);
+                outcomes.Add(known is null);
+            }
+        }
+
+        Assert.Equal(2, outcomes.Count);
+    }
+
+    [Fact]
+    public void A_long_entry_is_found_and_what_follows_it()
+    {
+        var disk = new FaultyDisk();
+        LogEntry[] entries = [.. LogWrites.Entries(1, 1, 1, payloadBytes: 2_000_000), .. LogWrites.Entries(1, 2, 2)];
+        using (var log = LogWrites.Open(disk))
+        {
+            log.Write(LogWrites.Append(entries[..2]));
+            log.Write(LogWrites.Append(entries[2]));
+        }
+
+        using var again = LogWrites.Open(disk);
+        Assert.Equal(entries, again.State.Entries);
+    }
+
+    [Fact]
+    public void Only_the_latest_entries_stay_in_memory_and_the_terms_of_the_others_are_kept()
+    {
+        var disk = new FaultyDisk();
+        LogEntry[] entries = [.. LogWrites.Entries(1, 1, 3), .. LogWrites.Entries(2, 4, 5)];
+        using var log = LogWrites.Open(disk);
+        log.Write(LogWrites.Append(entries));
+
+        var (outline, tail) = LogTail.Read(log.Reader, LogPosition.Origin, last: 8, maxBytes: 2 * entries[0].Size);
+
+        Assert.Equal([new(1, 1), new(2, 4), new(2, 6)], outline.Select(entry => entry.Position));
+        Assert.Equal(entries[^2..], tail);
+    }
+
+    [Fact]
+    public void A_log_or_a_snapshot_without_an_identity_is_nobodys()
+    {
+        foreach (var name in new[] { "log-00000000000000000001", "snapshot-00000000000000000001-00000000000000000001" })
+        {
+            var disk = new FaultyDisk();
+            disk.Create(name).Dispose();
+
+            var problem = Assert.Throws<LogException>(() => LogWrites.Open(disk));
+            Assert.Equal(
+                $"The folder has the file {name}, but no file identity that says whose. Remove the folder, and join the cluster as a new member.",
+                problem.Message);
+        }
+    }
+
+    [Fact]
+    public void Files_full_of_anything_are_refused_or_found_empty()
+    {
+        for (var seed = 0; seed < 500; seed++)
+        {
+            var random = new Random(seed);
+            var disk = new FaultyDisk();
+            using (var log = LogWrites.Open(disk, limits: SmallSegments))
+            {
+                for (var i = 0; i < 3; i++)
+                {
+                    log.Write(LogWrites.Append(LogWrites.Entries(1, (i * 5) + 1, 5, payloadBytes: 90)));
+                }
+            }
+
+            foreach (var name in disk.List().Where(name => name != IdentityFile.Name))
+            {
+                var bytes = disk.Read(name);
+                for (var i = random.Next(40); i >= 0; i--)
+                {
+                    random.NextBytes(bytes.AsSpan(random.Next(bytes.Length - 8), random.Next(8)));
+                }
+
+                disk.Overwrite(name, bytes);
+            }
+
+            try
+            {
+                using var log = LogWrites.Open(disk, limits: SmallSegments);
+                Assert.Equal(LogWrites.Entries(1, 1, 15, payloadBytes: 90).Take(log.State.Entries.Count), log.State.Entries);
+            }
+            catch (LogException)
+            {
+                // The file of the term has nothing left.
+            }
+        }
+    }
+
+    [Fact]
+    public void The_power_can_go_at_any_step_of_the_first_start()
+    {
+        for (var seed = 0; seed < 300; seed++)
+        {
+            var random = new Random(seed);
+            var disk = new FaultyDisk { ChangesLeft = random.Next(30) };
+            try
+            {
+                LogWrites.Open(disk).Dispose();
+            }
+            catch (DiskException)
+            {
+                // So it ends.
+            }
+
+            disk.CutPower(random, random.Next(3) / 2.0);
+            using var log = LogWrites.Open(disk);
+            Assert.Null(log.Damage);
+            log.Write(LogWrites.Append(LogWrites.Entries(1, 1, 2)));
+        }
+    }
+
+    [Fact]
+    public void A_folder_whose_first_start_was_killed_is_that_of_its_member_also_after_a_loss_of_power()
+    {
+        for (var step = 0; step < 30; step++)
+        {
+            for (var seed = 0; seed < 10; seed++)
+            {
+                var disk = new FaultyDisk { ChangesLeft = step };
+                try
+                {
+                    LogWrites.Open(disk).Dispose();
+                }
+                catch (DiskException)
+                {
+                    // So it ends.
+                }
+
+                disk.Kill();
+                using (var log = LogWrites.Open(disk))
+                {
+                    // A file is made, and its name is not synced.
+                    disk.ChangesLeft = 2;
+                    Assert.Throws<DiskException>(() => log.Write(LogWrites.Append(LogWrites.Entries(1, 1, 2))));
+                }
+
+                disk.CutPower(new Random(seed), 0.5);
+                LogWrites.Open(disk).Dispose();
+            }
+        }
+    }
+
+    [Fact]
+    public void A_folder_of_another_member_is_refused()
+    {
+        var disk = new FaultyDisk();
+        LogWrites.Open(disk).Dispose();
+
+        var problem = Assert.Throws<LogException>(() => LogWrites.Open(disk, identity: LogWrites.Identity with { MemberId = 9 }));
+        Assert.StartsWith("The folder belongs to member 7 of cluster 0123456789abcdeffedcba9876543210, and this is member 9", problem.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_tail_that_was_replaced_stays_replaced_and_what_is_below_it_stays()
+    {
+        // J18
+        var disk = new FaultyDisk();
+        using (var log = LogWrites.Open(disk))
+        {
+            log.Write(LogWrites.Append(LogWrites.Entries(1, 1, 10)));
+            log.Write(new LogWrite { Number = 2, TruncateFrom = 6, Entries = LogWrites.Entries(2, 6, 2), HardState = new HardState(2, 0, LogPosition.Origin) });
+        }
+
+        disk.CutPower(new Random(1), 0);
+        using (var log = LogWrites.Open(disk))
+        {
+            Assert.Equal([.. LogWrites.Entries(1, 1, 5), .. LogWrites.Entries(2, 6, 2)], log.State.Entries);
+        }
+    }
+
+    [Fact]
+    public void Term_and_vote_survive_compaction_and_a_log_that_begins_anew()
+    {
+        // J17
+        var disk = new FaultyDisk();
+        var state = new HardState(5, 3, LogPosition.Origin);
+        using (var log = LogWrites.Open(disk, limits: SmallSegments))
+        {
+            log.Write(new LogWrite { Number = 1, HardState = state });
+            for (var i = 0; i < 10; i++)
+            {
+                log.Write(LogWrites.Append(LogWrites.Entries(5, (i * 5) + 1, 5, payloadBytes: 90)));
+            }
+
+            log.Log.Compact(45);
+            log.Write(new LogWrite { Number = 2, Reset = new LogPosition(5, 100) });
+        }
+
+        disk.CutPower(new Random(1), 0);
+        using (var log = LogWrites.Open(disk, new LogPosition(5, 100), SmallSegments))
+        {
+            Assert.Equal(state, log.State.HardState);
+            Assert.Empty(log.State.Entries);
+        }
+    }
+
+    [Fact]
+    public void A_log_that_does_not_have_what_the_snapshot_ends_with_begins_anew()
+    {
+        // F1: the snapshot came to the disk, and the power went before the log was dropped.
+        foreach (var snapshot in new[] { new LogPosition(2, 5), new LogPosition(2, 50) })
+        {
+            var disk = new FaultyDisk();
+            using (var log = LogWrites.Open(disk))
+            {
+                log.Write(LogWrites.Append(LogWrites.Entries(1, 1, 10)));
+            }
+
+            for (var start = 0; start < 2; start++)
+            {
+                using var log = LogWrites.Open(disk, snapshot);
+                Assert.Null(log.Damage);
+                Assert.Empty(log.State.Entries);
+                Assert.Equal(snapshot, log.State.Start);
+                Assert.Equal(snapshot, log.Log.Places.Last);
+                Assert.Equal(new HardState(2, 0, LogPosition.Origin), log.State.HardState);
+            }
+        }
+    }
+
+    [Fact]
+    public void A_log_that_began_anew_in_the_memory_of_the_system_is_on_the_disk_before_the_older_one_goes()
+    {
+        for (var step = 0; step < 20; step++)
+        {
+            var disk = new FaultyDisk();
+            using (var log = LogWrites.Open(disk))
+            {
+                log.Write(LogWrites.Append(LogWrites.Entries(1, 1, 10)));
+
+                // Two changes make the file and write to it, and it is not synced.
+                disk.ChangesLeft = 2;
+                Assert.Throws<DiskException>(() => log.Write(new LogWrite { Number = 1, Reset = new LogPosition(2, 50) }));
+            }
+
+            disk.Kill();
+            disk.ChangesLeft = step;
+            try
+            {
+                LogWrites.Open(disk, new LogPosition(2, 50)).Dispose();
+            }
+            catch (DiskException)
+            {
+                // So it ends.
+            }
+
+            disk.CutPower(new Random(step), 0);
+            using (var log = LogWrites.Open(disk, new LogPosition(2, 50)))
+            {
+                Assert.Null(log.Damage);
+                Assert.Empty(log.State.Entries);
+            }
+        }
+    }
+
+    [Fact]
+    public void A_log_that_has_what_the_snapshot_ends_with_goes_on_behind_it()
+    {
+        var disk = new FaultyDisk();
+        using (var log = LogWrites.Open(disk))
+        {
+            log.Write(LogWrites.Append(LogWrites.Entries(1, 1, 10)));
+        }
+
+        using (var log = LogWrites.Open(disk, new LogPosition(1, 4)))
+        {
+            Assert.Equal(LogWrites.Entries(1, 5, 6), log.State.Entries);
+        }
+
+        using (var log = LogWrites.Open(disk, new LogPosition(1, 10)))
+        {
+            Assert.Empty(log.State.Entries);
+            log.Write(LogWrites.Append(LogWrites.Entries(1, 11, 1)));
+        }
+    }
+
+    [Fact]
+    public void What_must_be_reached_is_forgotten_only_with_the_entries_that_reach_it()
+    {
+        var disk = new FaultyDisk();
+        using (var log = LogWrites.Open(disk))
+        {
+            log.Write(new LogWrite { Number = 1, HardState = new HardState(3, 1, new LogPosition(2, 2)) });
+        }
+
+        for (var step = 0; ; step++)
+        {
+            var copy = disk.Copy();
+            var isWritten = false;
+            using (var log = LogWrites.Open(copy))
+            {
+                Assert.Equal(new LogPosition(2, 2), log.State.HardState.MustReach);
+                copy.ChangesLeft = step;
+                try
+                {
+                    log.Write(new LogWrite { Number = 2, Entries = LogWrites.Entries(2, 1, 2), HardState = new HardState(4, 0, LogPosition.Origin) });
+                    isWritten = true;
+                }
+                catch (DiskException)
+                {
+                    // So it ends.
+                }
+            }
+
+            copy.CutPower(new Random(step), 0);
+            using (var log = LogWrites.Open(copy))
+            {
+                Assert.Equal(log.State.Entries.Count == 0, log.State.HardState.MustReach != LogPosition.Origin);
+                Assert.True(log.State.Entries.Count == 0 || log.State.HardState.Term == 4);
+            }
+
+            if (isWritten)
+            {
+                Assert.True(step > 4);
+                return;
+            }
+        }
+    }
+}

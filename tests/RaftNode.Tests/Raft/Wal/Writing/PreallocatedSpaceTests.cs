@@ -1,0 +1,100 @@
+using RaftNode.Raft.Wal;
+using RaftNode.Raft.Wal.Disks;
+using Simulation.Disks;
+
+namespace RaftNode.Tests.Raft.Wal.Writing;
+
+/// <summary>Space that is prepared makes the log fast and nothing else.</summary>
+public sealed class PreallocatedSpaceTests
+{
+    private const string First = "log-00000000000000000001";
+    private static readonly LogLimits Limits = new() { SegmentBytes = 100_000, PreparedBytes = 1000 };
+
+    [Fact]
+    public void Batches_are_written_over_zeros_and_more_are_written_with_the_one_that_goes_beyond_them()
+    {
+        var disk = new FaultyDisk();
+        using var log = LogWrites.Open(disk, limits: Limits);
+        var (growths, length) = (0, 0);
+        for (var i = 1; i <= 100; i++)
+        {
+            log.Write(LogWrites.Append(LogWrites.Entry(1, i, "x")));
+            growths += disk.Read(First).Length > length ? 1 : 0;
+            length = disk.Read(First).Length;
+            Assert.InRange(length - log.Log.Statistics().Bytes, 0, 1000);
+        }
+
+        // Of 88 bytes each.
+        Assert.InRange(growths, 8, 10);
+        Assert.Equal(new byte[length - log.Log.Statistics().Bytes], disk.Read(First)[(int)log.Log.Statistics().Bytes..]);
+    }
+
+    [Fact]
+    public void Nothing_is_prepared_after_a_long_batch_nor_beyond_a_full_segment()
+    {
+        var disk = new FaultyDisk();
+        using var log = LogWrites.Open(disk, limits: Limits);
+        log.Write(LogWrites.Append(LogWrites.Entries(1, 1, 1, payloadBytes: 40_000)));
+        Assert.Equal(log.Log.Statistics().Bytes, disk.Read(First).Length);
+
+        log.Write(LogWrites.Append(LogWrites.Entries(1, 2, 1, payloadBytes: 30_000)));
+        log.Write(LogWrites.Append(LogWrites.Entries(1, 3, 1, payloadBytes: 29_000)));
+        Assert.Equal(100_000, disk.Read(First).Length);
+
+        log.Write(LogWrites.Append(LogWrites.Entries(1, 4, 1, payloadBytes: 3000)));
+        Assert.Equal(log.Log.Statistics().Bytes, disk.Read(First).Length);
+    }
+
+    [Fact]
+    public void A_full_disk_takes_every_batch_that_it_has_room_for()
+    {
+        for (var room = 0; room < 3000; room += 7)
+        {
+            var (_, plain) = WriteUntilFull(LogWrites.Unprepared, room);
+            var (disk, prepared) = WriteUntilFull(Limits, room);
+
+            Assert.True(prepared >= plain, $"{prepared} batches and not {plain} in {room} bytes");
+            disk.Kill();
+            using var log = LogWrites.Open(disk, limits: Limits);
+            Assert.Null(log.Damage);
+            Assert.True(log.State.Entries.Count >= prepared);
+        }
+    }
+
+    [Fact]
+    public void What_did_not_fit_is_given_back_and_tried_again_with_the_next_segment()
+    {
+        var disk = new FaultyDisk();
+        var limits = Limits with { SegmentBytes = 500 };
+        using var log = LogWrites.Open(disk, limits: limits);
+        disk.Room = 300;
+        log.Write(LogWrites.Append(LogWrites.Entries(1, 1, 1)));
+        Assert.Equal(log.Log.Statistics().Bytes, disk.Read(First).Length);
+        Assert.Equal(300 - log.Log.Statistics().Bytes, disk.Room);
+
+        disk.Room = null;
+        log.Write(LogWrites.Append(LogWrites.Entries(1, 2, 1, payloadBytes: 300)));
+        Assert.Equal(log.Log.Statistics().Bytes, disk.Read(First).Length);
+        log.Write(LogWrites.Append(LogWrites.Entries(1, 3, 1)));
+        Assert.Equal(500, disk.Read("log-00000000000000000002").Length);
+    }
+
+    private static (FaultyDisk Disk, int Batches) WriteUntilFull(LogLimits limits, long room)
+    {
+        var disk = new FaultyDisk();
+        using var log = LogWrites.Open(disk, limits: limits);
+        disk.Room = room;
+        for (var i = 1; ; i++)
+        {
+            try
+            {
+                log.Write(LogWrites.Append(LogWrites.Entry(1, i, "x")));
+            }
+            catch (DiskException problem)
+            {
+                Assert.True(problem.IsFull);
+                return (disk, i - 1);
+            }
+        }
+    }
+}

@@ -1,0 +1,151 @@
+using RaftNode.Raft.Core.Log;
+using RaftNode.Raft.Wal;
+using RaftNode.Raft.Wal.Disks;
+using RaftNode.Raft.Wal.Format;
+using Simulation.Disks;
+
+namespace RaftNode.Tests.Raft.Wal.Writing;
+
+/// <summary>A segment that is not needed any more is another one later, and what it had is gone.</summary>
+public sealed class SpareSegmentTests
+{
+    private static readonly LogLimits Limits = new() { SegmentBytes = 500 };
+
+    [Fact]
+    public void A_segment_that_was_compacted_is_the_next_one_that_is_begun()
+    {
+        var disk = new FaultyDisk();
+        using (var log = LogWrites.Open(disk, limits: Limits))
+        {
+            Write(log, 1, 3);
+            var third = disk.Read(SegmentName.Of(2));
+            log.Log.Compact(18);
+            Assert.Equal(["identity", SegmentName.Of(3), SegmentName.Spare, "term"], disk.List().Order(StringComparer.Ordinal));
+            Assert.Equal(third, disk.Read(SegmentName.Spare));
+
+            Write(log, 4, 1);
+            Assert.Equal(["identity", SegmentName.Of(3), SegmentName.Of(4), "term"], disk.List().Order(StringComparer.Ordinal));
+            Assert.Equal(third.Length, disk.Read(SegmentName.Of(4)).Length);
+            log.Write(LogWrites.Append(LogWrites.Entry(1, 25, "behind")));
+            var entries = new List<LogEntry>();
+            Assert.True(log.Reader.TryRead(13, 99, long.MaxValue, entries));
+            Assert.Equal([.. LogWrites.Entries(1, 13, 12, payloadBytes: 60), LogWrites.Entry(1, 25, "behind")], entries);
+        }
+
+        disk.CutPower(new Random(1), 0);
+        using (var log = LogWrites.Open(disk, new LogPosition(1, 18), Limits))
+        {
+            Assert.Null(log.Damage);
+            Assert.Equal([.. LogWrites.Entries(1, 19, 6, payloadBytes: 60), LogWrites.Entry(1, 25, "behind")], log.State.Entries);
+        }
+    }
+
+    [Fact]
+    public void What_a_segment_had_before_counts_in_no_statistic()
+    {
+        var disk = new FaultyDisk();
+        using var log = LogWrites.Open(disk, limits: Limits with { SegmentBytes = 2000, PreparedBytes = 400 });
+        Write(log, 1, 4);
+        log.Log.Compact(18);
+        log.Write(LogWrites.Append(LogWrites.Entry(1, 25)));
+
+        Assert.True(log.Log.Statistics().Bytes < disk.List().Where(name => SegmentName.TryParse(name, out _)).Sum(name => disk.Read(name).Length));
+        Assert.Equal(
+            disk.List().Count(name => SegmentName.TryParse(name, out _)), log.Log.Statistics().Segments);
+    }
+
+    [Fact]
+    public void Who_has_a_segment_open_that_became_another_one_reads_nothing_wrong_from_it()
+    {
+        var disk = new FaultyDisk();
+        using var log = LogWrites.Open(disk, limits: Limits);
+        Write(log, 1, 3);
+        var reader = new LogReader(disk, LogWrites.Identity, log.Log.Places);
+        Assert.True(reader.TryRead(8, 8, long.MaxValue, []));
+
+        log.Log.Compact(18);
+        Write(log, 4, 2);
+        var entries = new List<LogEntry>();
+        Assert.False(reader.TryRead(8, 8, long.MaxValue, entries));
+        Assert.True(reader.TryRead(19, 30, long.MaxValue, entries));
+        Assert.Equal(LogWrites.Entries(1, 19, 12, payloadBytes: 60), entries);
+    }
+
+    [Fact]
+    public void Segments_that_are_too_short_or_too_long_are_not_kept()
+    {
+        foreach (var count in new[] { 1, 40 })
+        {
+            var disk = new FaultyDisk();
+            using var log = LogWrites.Open(disk, limits: Limits);
+            log.Write(LogWrites.Append(LogWrites.Entries(1, 1, count, payloadBytes: 60)));
+            log.Write(new LogWrite { Number = 1, Reset = new LogPosition(1, 99) });
+            Assert.DoesNotContain(SegmentName.Spare, disk.List());
+        }
+    }
+
+    [Fact]
+    public void The_power_can_go_at_any_step_between_its_removal_and_its_next_use_and_again_in_the_next_life()
+    {
+        for (var step = 0; step < 30; step++)
+        {
+            for (var next = 0; next < 20; next++)
+            {
+                var random = new Random((step * 100) + next);
+                var disk = new FaultyDisk();
+                var acknowledged = 18;
+                using (var log = LogWrites.Open(disk, limits: Limits))
+                {
+                    Write(log, 1, 3);
+                    disk.ChangesLeft = step;
+                    acknowledged += Try(() => log.Log.Compact(18)) && Try(() => Write(log, 4, 1)) ? 6 : 0;
+                }
+
+                disk.CutPower(random, random.Next(3) / 2.0);
+                using (var log = LogWrites.Open(disk, new LogPosition(1, 12), Limits))
+                {
+                    Assert.Null(log.Damage);
+                    Assert.DoesNotContain(SegmentName.Spare, disk.List());
+                    Assert.InRange(12 + log.State.Entries.Count, acknowledged, 24);
+                    acknowledged = 12 + log.State.Entries.Count;
+                    log.Log.Compact(12);
+                    disk.ChangesLeft = next;
+
+                    // Others than those which may have been lost.
+                    var entries = LogWrites.Entries(2, acknowledged + 1, 6, payloadBytes: 60);
+                    Try(() => log.Write(LogWrites.Append(entries)));
+                }
+
+                disk.CutPower(random, random.Next(3) / 2.0);
+                using (var log = LogWrites.Open(disk, new LogPosition(1, 12), Limits))
+                {
+                    Assert.Null(log.Damage);
+                    Assert.True(12 + log.State.Entries.Count >= acknowledged);
+                    Assert.All(log.State.Entries, entry => Assert.Equal(entry.Index <= acknowledged ? 1 : 2, entry.Term));
+                }
+            }
+        }
+    }
+
+    /// <summary>Writes full segments of six entries each.</summary>
+    private static void Write(RecoveredLog log, int first, int count)
+    {
+        for (var i = first - 1; i < first - 1 + count; i++)
+        {
+            log.Write(LogWrites.Append(LogWrites.Entries(1, (i * 6) + 1, 6, payloadBytes: 60)));
+        }
+    }
+
+    private static bool Try(Action action)
+    {
+        try
+        {
+            action();
+            return true;
+        }
+        catch (DiskException)
+        {
+            return false;
+        }
+    }
+}

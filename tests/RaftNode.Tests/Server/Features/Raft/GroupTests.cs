@@ -1,0 +1,439 @@
+using System.Globalization;
+using RaftNode.Tests.Commands;
+using TestServers;
+using static TestServers.RaftGroupServers;
+
+namespace RaftNode.Tests.Server.Features.Raft;
+
+/// <summary>Three servers that are one group, as clients see them.</summary>
+public sealed class GroupTests
+{
+    private const string NoGroup = "NOCLUSTER No Raft Cluster: RAFT.CLUSTER INIT makes one, and RAFT.CLUSTER JOIN address joins one";
+
+    [Fact]
+    public async Task What_was_written_is_on_all_members_and_survives_the_leader()
+    {
+        await using var group = await RaftGroupServers.FormAsync(3, InProcess.Steady);
+        var first = await group.LeaderAsync();
+        for (var i = 0; i < 100; i++)
+        {
+            Assert.Equal("OK", await AskTextAsync(first, "SET", $"key:{i}", $"value:{i}"));
+        }
+
+        await first.KillAsync();
+        var second = await group.LeaderAsync();
+
+        Assert.NotEqual(first, second);
+        Assert.Equal("value:7", await AskTextAsync(second, "GET", "key:7"));
+        Assert.Equal("100", await AskTextAsync(second, "DBSIZE"));
+        Assert.Equal("OK", await AskTextAsync(second, "SET", "key:7", "later"));
+        await group.RestartAsync(first);
+        await Eventually.Is(async () => await AskTextAsync(first, "DEBUG", "DIGEST") == await AskTextAsync(second, "DEBUG", "DIGEST"));
+    }
+
+    [Fact]
+    public async Task A_follower_counts_for_a_command_of_the_log_the_time_that_it_took_and_not_the_time_before()
+    {
+        await using var group = await InProcess.FormGroupAsync(2, "--enable-debug-command", "yes");
+        var leader = await group.LeaderAsync();
+        var follower = group.Servers.First(server => server != leader);
+        await AskTextAsync(follower, "PING");
+        await AskTextAsync(leader, "DEBUG", "SLEEP", "0.3");
+
+        // The second is answered when the follower has it, and with it was told that the first is agreed upon. Nothing is asked of it until then.
+        await AskTextAsync(leader, "SET", "a", "1");
+        await AskTextAsync(leader, "SET", "a", "2");
+
+        var line = (await AskTextAsync(follower, "INFO", "commandstats")).Split('\n').Single(text => text.StartsWith("cmdstat_set:", StringComparison.Ordinal));
+        Assert.InRange(int.Parse(line.Split("usec=")[1].Split(',')[0], CultureInfo.InvariantCulture), 0, 250_000);
+    }
+
+    [Fact]
+    public async Task Who_has_joined_knows_the_leader()
+    {
+        await using var group = await InProcess.StartMembersAsync(2);
+        await AskTextAsync(group.Servers[0], "RAFT.CLUSTER", "INIT");
+        Assert.Equal("OK", await AskTextAsync(group.Servers[1], "RAFT.CLUSTER", "JOIN", $"{group.Servers[0].Endpoint}"));
+
+        Assert.Equal($"MOVED 15495 {group.Servers[0].Endpoint}", await AskTextAsync(group.Servers[1], "SET", "a", "1"));
+    }
+
+    [Fact]
+    public async Task A_follower_sends_clients_that_write_to_the_leader()
+    {
+        await using var group = await InProcess.FormGroupAsync();
+        var leader = await group.LeaderAsync();
+        var follower = group.Servers.First(server => server != leader);
+
+        Assert.Equal($"MOVED 15495 {leader.Endpoint}", await AskTextAsync(follower, "SET", "a", "1"));
+        Assert.Equal($"MOVED 0 {leader.Endpoint}", await AskTextAsync(follower, "FLUSHALL"));
+        Assert.Equal("PONG", await AskTextAsync(follower, "PING"));
+        Assert.Equal($"[{leader.Endpoint.Host}, {leader.Endpoint.Port}]", await AskTextAsync(follower, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "any"));
+        Assert.StartsWith($"[[0, 16383, [{leader.Endpoint.Host}, {leader.Endpoint.Port}, ", await AskTextAsync(follower, "CLUSTER", "SLOTS"), StringComparison.Ordinal);
+        Assert.StartsWith($"[slave, {leader.Endpoint.Host}, {leader.Endpoint.Port}, connected, ", await AskTextAsync(follower, "ROLE"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_cluster_client_is_told_the_state_and_the_nodes_as_text()
+    {
+        await using var group = await InProcess.FormGroupAsync(1);
+        await group.LeaderAsync();
+
+        var info = (await RaftGroupServers.AskAsync(group.Servers[0], "CLUSTER", "INFO")).AsString();
+        var nodes = (await RaftGroupServers.AskAsync(group.Servers[0], "CLUSTER", "NODES")).AsString();
+
+        Assert.StartsWith("cluster_state:ok\r\n", info, StringComparison.Ordinal);
+        Assert.Matches($"^[0-9a-f]{{40}} {group.Servers[0].Endpoint}@[0-9]+ myself,master - ", nodes);
+    }
+
+    [Fact]
+    public async Task A_server_is_a_member_of_nothing_until_it_is_told_to_be()
+    {
+        await using var group = await InProcess.StartMembersAsync(1);
+
+        Assert.Equal(NoGroup, await AskTextAsync(group.Servers[0], "GET", "a"));
+        Assert.StartsWith("ERR cluster id must be 32 characters", await AskTextAsync(group.Servers[0], "RAFT.CLUSTER", "INIT", "short"), StringComparison.Ordinal);
+        Assert.Equal("OK 0123456789abcdef0123456789abcdef", await AskTextAsync(group.Servers[0], "RAFT.CLUSTER", "INIT", "0123456789abcdef0123456789abcdef"));
+        Assert.Equal("ERR Already cluster member", await AskTextAsync(group.Servers[0], "RAFT.CLUSTER", "INIT"));
+        await group.LeaderAsync();
+        Assert.Equal("OK", await AskTextAsync(group.Servers[0], "SET", "a", "1"));
+        await group.RestartAsync(group.Servers[0]);
+        await group.LeaderAsync();
+        Assert.Equal("1", await AskTextAsync(group.Servers[0], "GET", "a"));
+    }
+
+    [Fact]
+    public async Task A_server_whose_answer_got_lost_when_it_was_taken_in_is_still_the_same_member()
+    {
+        await using var group = await InProcess.FormGroupAsync(1);
+        var leader = await group.LeaderAsync();
+        string[] newcomer = ["127.0.0.1:1", "127.0.0.1:2"];
+
+        var first = await RaftGroupServers.AskAsync(leader, ["RAFT.NODE", "ADD", "0", .. newcomer]);
+        var again = await RaftGroupServers.AskAsync(leader, ["RAFT.NODE", "ADD", "0", .. newcomer]);
+        var other = await RaftGroupServers.AskAsync(leader, "RAFT.NODE", "ADD", "0", "127.0.0.1:3", "127.0.0.1:4");
+        string[] named = ["RAFT.NODE", "ADD", "9", "127.0.0.1:5", "127.0.0.1:6"];
+        var firstNamed = await RaftGroupServers.AskAsync(leader, named);
+        var againNamed = await RaftGroupServers.AskAsync(leader, named);
+
+        Assert.Equal(["2", "2", "3", "9", "9"], new[] { first, again, other, firstNamed, againNamed }.Select(reply => $"{(reply.IsError ? reply : reply.AsArray()[0])}"));
+        Assert.Equal("4", await RaftGroupServers.InfoAsync(leader, "raft_num_nodes"));
+    }
+
+    [Fact]
+    public async Task A_leader_that_is_to_go_says_when_the_group_has_agreed_on_that()
+    {
+        await using var group = await InProcess.FormGroupAsync(5);
+        for (var i = 0; i < 3; i++)
+        {
+            var leader = await group.LeaderAsync();
+            Assert.Equal("OK", await AskTextAsync(leader, "RAFT.NODE", "REMOVE", (await RaftGroupServers.InfoAsync(leader, "raft_node_id"))!));
+            await leader.KillAsync();
+        }
+    }
+
+    /// <summary>J5, B15: what a leader without a majority was asked for is neither answered as done nor read.</summary>
+    [Fact]
+    public async Task A_leader_that_lost_its_majority_answers_nothing_that_was_not_agreed_upon()
+    {
+        await using var group = await InProcess.FormGroupAsync();
+        var old = await group.LeaderAsync();
+        Assert.Equal("OK", await AskTextAsync(old, "SET", "a", "before"));
+        var others = group.Servers.Where(server => server != old).ToArray();
+        using var writer = new TestConnection(old.Endpoint.Port);
+        using var reader = new TestConnection(old.Endpoint.Port);
+        using var watcher = new TestConnection(old.Endpoint.Port);
+        foreach (var other in others)
+        {
+            other.Pause();
+        }
+
+        writer.Send(Words("SET", "a", "lost"));
+        reader.Send(Words("GET", "a"));
+
+        // Whoever knows that a key is watched may read on another member next, and has to see what was changed before.
+        watcher.Send(Words("WATCH", "a"));
+
+        Assert.StartsWith("TIMEOUT", writer.Receive().AsString(), StringComparison.Ordinal);
+        Assert.StartsWith("TIMEOUT", reader.Receive().AsString(), StringComparison.Ordinal);
+        Assert.StartsWith("TIMEOUT", watcher.Receive().AsString(), StringComparison.Ordinal);
+        Assert.Throws<IOException>(() => writer.Receive());
+        foreach (var other in others)
+        {
+            other.Resume();
+        }
+
+        var leader = await group.LeaderAsync();
+        Assert.Contains(await AskTextAsync(leader, "GET", "a"), new[] { "before", "lost" });
+    }
+
+    [Fact]
+    public async Task The_lead_is_handed_over_to_whom_is_named()
+    {
+        await using var group = await InProcess.FormGroupAsync();
+        var old = await group.LeaderAsync();
+        var next = group.Servers.First(server => server != old);
+        var id = await RaftGroupServers.InfoAsync(next, "raft_node_id");
+
+        Assert.Equal("OK", await AskTextAsync(old, "RAFT.TRANSFER_LEADER", id!));
+
+        Assert.Equal(next, await group.LeaderAsync(except: old));
+        Assert.Equal("OK", await AskTextAsync(next, "SET", "a", "1"));
+        Assert.Equal("ERR not leader", await AskTextAsync(old, "RAFT.TRANSFER_LEADER"));
+    }
+
+    [Fact]
+    public async Task The_lead_is_not_handed_over_to_a_member_that_is_gone()
+    {
+        await using var group = await InProcess.FormGroupAsync(3);
+        var leader = await group.LeaderAsync();
+        using var client = new TestConnection(leader.Endpoint.Port);
+        Assert.Equal("OK", client.Ask("SET a 1").AsString());
+        Assert.Equal(2, client.Ask("WAIT 2 0").AsInt64());
+        await group.Servers.First(server => server != leader).KillAsync();
+
+        Assert.Equal("OK", await AskTextAsync(leader, "RAFT.TRANSFER_LEADER"));
+    }
+
+    [Fact]
+    public async Task A_member_that_was_away_gets_the_leaders_snapshot()
+    {
+        await using var group = await InProcess.FormGroupAsync();
+        var leader = await group.LeaderAsync();
+        var away = group.Servers.First(server => server != leader);
+        await away.KillAsync();
+        for (var i = 0; i < 100; i++)
+        {
+            await AskTextAsync(leader, "RPUSH", "list", $"{i}");
+        }
+
+        // Two generations of snapshots are kept: the log begins after the older one.
+        Assert.Equal("OK", await AskTextAsync(leader, "RAFT.SNAPSHOT"));
+        await AskTextAsync(leader, "SET", "a", "1");
+        Assert.Equal("OK", await AskTextAsync(leader, "RAFT.SNAPSHOT"));
+        await group.RestartAsync(away);
+
+        await Eventually.Is(async () => await AskTextAsync(away, "DEBUG", "DIGEST") == await AskTextAsync(leader, "DEBUG", "DIGEST"));
+        Assert.Equal("1", await RaftGroupServers.InfoAsync(away, "raft_snapshots_received"));
+    }
+
+    /// <summary>No member could take a snapshot of the longest ones.</summary>
+    [Fact]
+    public async Task Of_an_answer_that_is_too_long_it_is_known_that_there_was_one()
+    {
+        await using var group = await InProcess.FormGroupAsync(1);
+        var server = await group.LeaderAsync();
+        await AskTextAsync(server, "SETRANGE", "long", $"{70 << 20}", "x");
+
+        Assert.Equal((70 << 20) + 1, (await RaftGroupServers.AskAsync(server, "RAFT.ONCE", "77", "1", "0", "GETDEL", "long")).AsString().Length);
+        Assert.StartsWith("ERR the request was executed before", await AskTextAsync(server, "RAFT.ONCE", "77", "1", "0", "GETDEL", "long"), StringComparison.Ordinal);
+    }
+
+    /// <summary>B13: whoever leads knows what was answered, also after a snapshot and a restart.</summary>
+    [Fact]
+    public async Task A_numbered_request_has_its_effect_once_however_often_it_is_sent()
+    {
+        await using var group = await InProcess.FormGroupAsync();
+        var first = await group.LeaderAsync();
+        Assert.Equal("1", await AskTextAsync(first, "RAFT.ONCE", "77", "1", "0", "INCR", "counter"));
+        Assert.Equal("1", await AskTextAsync(first, "RAFT.ONCE", "77", "1", "0", "INCR", "counter"));
+        Assert.StartsWith("WRONGTYPE", await AskTextAsync(first, "RAFT.ONCE", "77", "2", "0", "RPUSH", "counter", "x"), StringComparison.Ordinal);
+        Assert.StartsWith("ERR wrong number", await AskTextAsync(first, "RAFT.ONCE", "77", "3", "1", "SET", "counter"), StringComparison.Ordinal);
+        Assert.StartsWith("ERR 'multi' cannot be executed", await AskTextAsync(first, "RAFT.ONCE", "77", "3", "1", "MULTI"), StringComparison.Ordinal);
+        Assert.StartsWith("ERR RAFT.DONE", await AskTextAsync(first, "RAFT.DONE", "77", "3", "1", "0", "x"), StringComparison.Ordinal);
+        await first.KillAsync();
+
+        var second = await group.LeaderAsync();
+        Assert.Equal("1", await AskTextAsync(second, "RAFT.ONCE", "77", "1", "0", "INCR", "counter"));
+        Assert.Equal("2", await AskTextAsync(second, "RAFT.ONCE", "77", "4", "0", "INCR", "counter"));
+        Assert.Equal("OK", await AskTextAsync(second, "RAFT.SNAPSHOT"));
+        await group.RestartAsync(first);
+        await second.KillAsync();
+        await group.RestartAsync(second);
+
+        var third = await group.LeaderAsync();
+        Assert.Equal("2", await AskTextAsync(third, "RAFT.ONCE", "77", "4", "0", "INCR", "counter"));
+        Assert.Equal("3", await AskTextAsync(third, "RAFT.ONCE", "77", "5", "4", "INCR", "counter"));
+        Assert.StartsWith("ERR sequence 4", await AskTextAsync(third, "RAFT.ONCE", "77", "4", "3", "INCR", "counter"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_follower_answers_reads_that_the_leader_has_confirmed()
+    {
+        await using var group = await InProcess.FormGroupAsync();
+        var leader = await group.LeaderAsync();
+        var follower = group.Servers.First(server => server != leader);
+        using var reader = new TestConnection(follower.Endpoint.Port);
+        for (var i = 0; i < 50; i++)
+        {
+            Assert.Equal("OK", await AskTextAsync(leader, "SET", "a", $"{i}"));
+            Assert.Equal($"{i}", reader.Ask("GET a").AsString());
+        }
+
+        Assert.StartsWith("MOVED", reader.Ask("SET a 1").AsString(), StringComparison.Ordinal);
+        Assert.Equal("OK", reader.Ask("RAFT.READS LINEARIZABLE").AsString());
+        Assert.StartsWith("MOVED", reader.Ask("GET a").AsString(), StringComparison.Ordinal);
+        Assert.Equal("OK", reader.Ask("RAFT.READS FOLLOWER").AsString());
+        Assert.Equal("49", reader.Ask("GET a").AsString());
+    }
+
+    [Fact]
+    public async Task A_follower_asks_the_leader_once_for_all_reads_of_a_pipeline()
+    {
+        await using var group = await InProcess.FormGroupAsync();
+        var leader = await group.LeaderAsync();
+        var follower = group.Servers.First(server => server != leader);
+        using var reader = new TestConnection(follower.Endpoint.Port);
+        Assert.Equal("OK", reader.Ask("RAFT.READS FOLLOWER").AsString());
+        Assert.Equal("OK", await AskTextAsync(leader, "SET", "a", "1"));
+        var before = long.Parse((await RaftGroupServers.InfoAsync(follower, "raft_read_rounds"))!);
+
+        var replies = reader.AskAll([.. Enumerable.Repeat(Words("GET", "a"), 100)]);
+
+        Assert.All(replies, reply => Assert.Equal("1", reply.AsString()));
+
+        // A pipeline may arrive in pieces.
+        Assert.InRange(long.Parse((await RaftGroupServers.InfoAsync(follower, "raft_read_rounds"))!) - before, 1, 10);
+    }
+
+    [Fact]
+    public async Task A_follower_that_hears_of_no_leader_answers_only_stale_reads_and_those_for_a_while()
+    {
+        await using var group = await InProcess.FormGroupAsync();
+        var leader = await group.LeaderAsync();
+        var follower = group.Servers.First(server => server != leader);
+        Assert.Equal("OK", await AskTextAsync(leader, "SET", "a", "1"));
+        using var stale = new TestConnection(follower.Endpoint.Port);
+        using var impatient = new TestConnection(follower.Endpoint.Port);
+        using var confirmed = new TestConnection(follower.Endpoint.Port);
+        Assert.Equal("OK", stale.Ask($"RAFT.READS STALE {long.MaxValue}").AsString());
+        Assert.Equal("OK", stale.Ask("RAFT.READS STALE 60000").AsString());
+        Assert.Equal("OK", impatient.Ask("RAFT.READS STALE 2000").AsString());
+        Assert.Equal("OK", confirmed.Ask("RAFT.READS FOLLOWER").AsString());
+        await Eventually.Is(() => stale.Ask("GET a").AsString() == "1");
+        Assert.Equal("1", impatient.Ask("GET a").AsString());
+        foreach (var server in group.Servers.Where(server => server != follower))
+        {
+            server.Pause();
+        }
+
+        Assert.Equal("1", stale.Ask("GET a").AsString());
+        Assert.True(confirmed.Ask("GET a").IsError);
+        await Eventually.Is(() => impatient.Ask("GET a").IsError);
+        Assert.Equal("1", stale.Ask("GET a").AsString());
+        foreach (var server in group.Servers)
+        {
+            server.Resume();
+        }
+    }
+
+    [Fact]
+    public async Task Info_and_metrics_tell_of_the_group()
+    {
+        var port = FreePorts.Next();
+        await using var group = await InProcess.StartMembersAsync(2);
+        var leader = await group.AddServerAsync("--http-port", $"{port}");
+        await RaftGroupServers.AskAsync(leader, "RAFT.CLUSTER", "INIT");
+        await group.LeaderAsync();
+        foreach (var server in group.Servers.Where(server => server != leader))
+        {
+            Assert.Equal("OK", await AskTextAsync(server, "RAFT.CLUSTER", "JOIN", $"{leader.Endpoint}"));
+        }
+
+        await AskTextAsync(leader, "SET", "a", "1");
+        await Eventually.Is(async () => (await AskTextAsync(leader, "INFO", "replication")).Contains("connected_slaves:2", StringComparison.Ordinal));
+        Assert.StartsWith("# Replication\r\nrole:master\r\n", await AskTextAsync(leader, "INFO", "replication"), StringComparison.Ordinal);
+        Assert.Contains($"role:slave\r\nmaster_host:{leader.Endpoint.Host}\r\nmaster_port:{leader.Endpoint.Port}\r\nmaster_link_status:up\r\n", await AskTextAsync(group.Servers[0], "INFO", "replication"), StringComparison.Ordinal);
+        using var client = new HttpClient();
+        var metrics = "";
+        await Eventually.Is(async () =>
+        {
+            metrics = await client.GetStringAsync(new Uri($"http://127.0.0.1:{port}/metrics"));
+            return metrics.Contains("raftnode_raft_peer_lag{member=\"3\"} 0\n", StringComparison.Ordinal)
+                && metrics.Contains("raftnode_raft_peer_round_trip_seconds{member=\"2\"} 0.0", StringComparison.Ordinal);
+        });
+        Assert.Contains("raftnode_raft_is_leader 1\n", metrics, StringComparison.Ordinal);
+        Assert.Contains("raftnode_raft_peer_connected{member=\"2\"} 1\n", metrics, StringComparison.Ordinal);
+        Assert.Matches("raftnode_raft_agreement_duration_seconds_count [1-9]", metrics);
+        Assert.Contains("raftnode_raft_proposals_failed_total 0\n", metrics, StringComparison.Ordinal);
+    }
+
+    /// <summary>A rolling restart: the lead is handed over before the leader ends, and nobody has to wait for an election.</summary>
+    [Theory]
+    [InlineData(null)]
+    [InlineData("SHUTDOWN")]
+    public async Task A_leader_that_is_stopped_hands_over_before(string? command)
+    {
+        await using var group = await RaftGroupServers.FormAsync(3, InProcess.Steady);
+        var leader = await group.LeaderAsync();
+        var term = long.Parse((await RaftGroupServers.InfoAsync(leader, "raft_current_term"))!);
+        using var client = new TestConnection(leader.Endpoint.Port);
+        Assert.Equal("OK", client.Ask("SET a 1").AsString());
+
+        if (command is not null)
+        {
+            client.Send(CommandRunner.Words(command));
+            await Eventually.Is(() => !leader.IsRunning);
+        }
+
+        await leader.StopAsync();
+
+        Assert.Equal(0, leader.ExitCode);
+        var next = await group.LeaderAsync();
+        Assert.Equal(term + 1, long.Parse((await RaftGroupServers.InfoAsync(next, "raft_current_term"))!));
+        Assert.Equal("1", await AskTextAsync(next, "GET", "a"));
+    }
+
+    [Fact]
+    public async Task A_leader_that_is_stopped_while_it_hands_over_ends_once_that_is_done()
+    {
+        await using var group = await InProcess.FormGroupAsync();
+        var leader = await group.LeaderAsync();
+        var next = group.Servers.First(server => server != leader);
+        using var client = new TestConnection(leader.Endpoint.Port);
+        var transfer = $"RAFT.TRANSFER_LEADER {await InfoAsync(next, "raft_node_id")}";
+        next.Pause();
+
+        // What comes in one piece is executed in one go.
+        client.SendAll([CommandRunner.Words("PING"), CommandRunner.Words(transfer)]);
+        Assert.Equal("PONG", client.Receive().AsString());
+
+        var end = leader.StopAsync();
+        next.Resume();
+
+        Assert.Equal("OK", client.Receive().AsString());
+        await end;
+        Assert.Equal(next, await group.LeaderAsync());
+    }
+
+    [Fact]
+    public async Task A_server_whose_port_for_members_is_taken_becomes_none()
+    {
+        using var taken = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Loopback, 0);
+        taken.Start();
+        var port = ((System.Net.IPEndPoint)taken.LocalEndpoint).Port;
+        await using var group = await InProcess.StartMembersAsync(0);
+        var server = await group.AddServerAsync("--raft.port", $"{port}");
+
+        Assert.StartsWith("ERR this server cannot be a member", await AskTextAsync(server, "RAFT.CLUSTER", "INIT"), StringComparison.Ordinal);
+        Assert.Equal(NoGroup, await AskTextAsync(server, "GET", "a"));
+        taken.Stop();
+
+        // A process that another test is just starting has a copy of the socket.
+        await Eventually.Is(async () => (await AskTextAsync(server, "RAFT.CLUSTER", "INIT")).StartsWith("OK", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("SAVE", "ERR not supported by a server of a Raft group: its log keeps the data, and RAFT.SNAPSHOT shortens it")]
+    [InlineData("BGREWRITEAOF", "ERR not supported by a server of a Raft group: its log keeps the data, and RAFT.SNAPSHOT shortens it")]
+    [InlineData("CONFIG SET maxclients 100 AppendOnly YES", "ERR CONFIG SET failed (possibly related to argument 'appendonly') - the log of the Raft group keeps the data")]
+    public async Task Beside_the_log_of_a_group_no_other_files_are_made(string command, string error)
+    {
+        await using var group = await InProcess.StartMembersAsync(1);
+
+        Assert.Equal(error, await AskTextAsync(group.Servers[0], command.Split(' ')));
+        Assert.Equal("OK", await AskTextAsync(group.Servers[0], "CONFIG", "SET", "appendonly", "no"));
+    }
+
+    private static IReadOnlyList<byte[]> Words(params string[] words) => [.. words.Select(System.Text.Encoding.UTF8.GetBytes)];
+}

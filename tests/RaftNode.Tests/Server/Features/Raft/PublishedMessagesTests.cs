@@ -1,0 +1,111 @@
+using System.Globalization;
+using RaftNode.Tests.Commands;
+using TestServers;
+
+namespace RaftNode.Tests.Server.Features.Raft;
+
+/// <summary>Messages that are published in a group, as subscribers get them.</summary>
+public sealed class PublishedMessagesTests
+{
+    /// <summary>An entry takes no more requests once it is as long as one of these.</summary>
+    private const int EntryBytes = 50_000;
+
+    private const int Entries = 10;
+
+    [Fact]
+    public async Task Subscribers_of_a_leader_that_was_cut_off_get_what_was_published_under_the_next_one_and_nothing_twice()
+    {
+        await using var group = await InProcess.FormGroupAsync(3);
+        var former = await group.LeaderAsync();
+        using var subscriber = Subscribe(former);
+        await RaftGroupServers.AskAsync(former, "PUBLISH", "news", "yesterday");
+        Assert.Equal("[message, news, yesterday]", $"{subscriber.Receive()}");
+        var next = await ReplaceAsync(group, former);
+
+        await RaftGroupServers.AskAsync(next, "PUBLISH", "news", "today");
+        await RaftGroupServers.AskAsync(former, "RAFT.DEBUG", "CUTOFF");
+
+        Assert.Equal("[message, news, today]", $"{subscriber.Receive()}");
+    }
+
+    [Fact]
+    public async Task Subscribers_of_a_leader_that_was_started_again_get_what_is_published_from_then_on()
+    {
+        await using var group = await InProcess.FormGroupAsync(3);
+        var former = await group.LeaderAsync();
+        await RaftGroupServers.AskAsync(former, "PUBLISH", "news", "yesterday");
+        var next = await ReplaceAsync(group, former);
+        await group.RestartAsync(former);
+        using var subscriber = Subscribe(former);
+
+        await RaftGroupServers.AskAsync(next, "PUBLISH", "news", "today");
+
+        Assert.Equal("[message, news, today]", $"{subscriber.Receive()}");
+    }
+
+    [Fact]
+    public async Task A_message_that_is_sent_again_under_its_number_is_delivered_once()
+    {
+        await using var group = await InProcess.FormGroupAsync(1);
+        var server = await group.LeaderAsync();
+        using var subscriber = Subscribe(server);
+
+        foreach (var message in new[] { "1 0 PUBLISH news today", "1 0 PUBLISH news today", "2 1 PUBLISH news tomorrow" })
+        {
+            Assert.Equal(1, (await RaftGroupServers.AskAsync(server, ["RAFT.ONCE", "77", .. message.Split(' ')])).AsInt64());
+        }
+
+        Assert.Equal("[message, news, today]", $"{subscriber.Receive()}");
+        Assert.Equal("[message, news, tomorrow]", $"{subscriber.Receive()}");
+    }
+
+    /// <summary>Followers hear with a heartbeat what the group has agreed upon, unless somebody waits for it.</summary>
+    [Fact]
+    public async Task Subscribers_of_a_follower_need_not_wait_for_a_heartbeat()
+    {
+        await using var group = await InProcess.FormGroupAsync();
+        var former = await group.LeaderAsync();
+        var others = group.Servers.Where(server => server != former).ToArray();
+        foreach (var server in others)
+        {
+            // Longer than the test waits for a message.
+            await group.RestartAsync(server, "--raft.election-timeout", "240000", "--raft.request-timeout", "60000");
+            await Eventually.Is(async () => await RaftGroupServers.InfoAsync(server, "raft_leader_id") == await RaftGroupServers.InfoAsync(former, "raft_node_id"));
+        }
+
+        using var subscriber = Subscribe(others[1]);
+        await Eventually.Is(async () =>
+            $"{await RaftGroupServers.AskAsync(former, "RAFT.TRANSFER_LEADER", (await RaftGroupServers.InfoAsync(others[0], "raft_node_id"))!)}" == "OK");
+        await former.KillAsync();
+
+        await RaftGroupServers.AskAsync(others[0], "PUBLISH", "news", "today");
+
+        Assert.Equal("[message, news, today]", $"{subscriber.Receive()}");
+    }
+
+    private static TestConnection Subscribe(RaftNodeProcess server)
+    {
+        var subscriber = new TestConnection(server.Endpoint.Port);
+        Assert.Equal("[subscribe, news, 1]", $"{subscriber.Ask("SUBSCRIBE news")}");
+        return subscriber;
+    }
+
+    /// <summary>Cuts a leader off, which goes on writing to its own log, and waits for the next one, whose entries will take the place of those.</summary>
+    private static async Task<RaftNodeProcess> ReplaceAsync(RaftGroupServers group, RaftNodeProcess leader)
+    {
+        var others = await Task.WhenAll(group.Servers.Where(server => server != leader).Select(server => RaftGroupServers.InfoAsync(server, "raft_node_id")));
+        var agreed = await PersistedAsync(leader);
+
+        // Nothing is proposed behind a reply that waits until the group has agreed.
+        using var writer = new TestConnection(leader.Endpoint.Port);
+        writer.Send(CommandRunner.Words("CLIENT REPLY OFF"));
+        Assert.Equal("OK", $"{await RaftGroupServers.AskAsync(leader, ["RAFT.DEBUG", "CUTOFF", .. others.Select(id => id!)])}");
+        writer.SendAll(Enumerable.Repeat<IReadOnlyList<byte[]>>(["SET"u8.ToArray(), "lost"u8.ToArray(), new byte[EntryBytes]], Entries));
+        await Eventually.Is(async () => await PersistedAsync(leader) >= agreed + Entries);
+
+        return await group.LeaderAsync(except: leader);
+    }
+
+    private static async Task<long> PersistedAsync(RaftNodeProcess server) =>
+        long.Parse((await RaftGroupServers.InfoAsync(server, "raft_persisted_index"))!, CultureInfo.InvariantCulture);
+}

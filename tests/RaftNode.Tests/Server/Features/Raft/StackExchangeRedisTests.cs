@@ -1,0 +1,87 @@
+using StackExchange.Redis;
+using TestServers;
+
+namespace RaftNode.Tests.Server.Features.Raft;
+
+/// <summary>The client that most .NET applications have takes a group for a master with replicas, and all of its calls work.</summary>
+public sealed class StackExchangeRedisTests(GroupClient client) : IClassFixture<GroupClient>
+{
+    private static readonly CommandFlags[] Preferences =
+        [CommandFlags.PreferMaster, CommandFlags.DemandMaster, CommandFlags.PreferReplica, CommandFlags.DemandReplica, CommandFlags.DemandReplica | CommandFlags.NoRedirect];
+
+    private readonly IDatabase _database = client.Database;
+
+    [Fact]
+    public void A_group_is_one_master_with_replicas()
+    {
+        var servers = client.Connection.GetServers();
+
+        Assert.All(servers, server => Assert.Equal(ServerType.Standalone, server.ServerType));
+        Assert.Equal([false, true, true], servers.Select(server => server.IsReplica).Order());
+    }
+
+    [Fact]
+    public async Task Whoever_answers_a_read_has_the_last_write()
+    {
+        for (var i = 0; i < 50; i++)
+        {
+            await _database.StringSetAsync("key", i);
+            foreach (var preference in Preferences)
+            {
+                Assert.Equal(i, await _database.StringGetAsync("key", preference));
+            }
+        }
+    }
+
+    [Fact]
+    public async Task Keys_of_different_slots_are_written_and_read_at_once()
+    {
+        RedisKey[] keys = ["a", "b", "c"];
+
+        Assert.True(await _database.StringSetAsync([.. keys.Select((key, number) => KeyValuePair.Create(key, (RedisValue)number))]));
+
+        foreach (var preference in Preferences)
+        {
+            Assert.Equal([0, 1, 2], (await _database.StringGetAsync(keys, preference)).Select(value => (int)value));
+        }
+
+        Assert.Equal(3, await _database.KeyDeleteAsync(keys));
+    }
+
+    [Fact]
+    public async Task A_transaction_has_keys_of_different_slots()
+    {
+        await _database.StringSetAsync("condition", "met");
+        var transaction = _database.CreateTransaction();
+        transaction.AddCondition(Condition.StringEqual("condition", "met"));
+        var counted = transaction.StringIncrementAsync("counter");
+        var pushed = transaction.ListRightPushAsync("list", "element");
+
+        Assert.True(await transaction.ExecuteAsync());
+
+        Assert.Equal((1, 1), (await counted, await pushed));
+        Assert.Equal("element", await _database.ListGetByIndexAsync("list", 0, CommandFlags.DemandReplica));
+    }
+
+    [Fact]
+    public async Task The_next_leader_is_found_and_subscriptions_go_on()
+    {
+        var subscription = await client.Connection.GetSubscriber().SubscribeAsync(RedisChannel.Literal("news"));
+        var isTold = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        client.Connection.ConfigurationChangedBroadcast += (_, _) => isTold.TrySetResult();
+        var former = client.Master;
+
+        Assert.Equal("OK", $"{await former.ExecuteAsync("RAFT.TRANSFER_LEADER")}");
+
+        await isTold.Task.WaitAsync(Eventually.DefaultDeadline);
+        await Eventually.Is(() => _database.StringSetAsync("key", "after"));
+        await Eventually.Is(() => !client.Master.EndPoint.Equals(former.EndPoint));
+        foreach (var preference in Preferences)
+        {
+            Assert.Equal("after", await _database.StringGetAsync("key", preference));
+        }
+
+        await _database.PublishAsync(RedisChannel.Literal("news"), "of today");
+        Assert.Equal("of today", (await subscription.ReadAsync().AsTask().WaitAsync(Eventually.DefaultDeadline)).Message);
+    }
+}

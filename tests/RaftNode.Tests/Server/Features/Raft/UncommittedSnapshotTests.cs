@@ -1,0 +1,70 @@
+using TestServers;
+using static RaftNode.Tests.Commands.CommandRunner;
+using static TestServers.RaftGroupServers;
+
+namespace RaftNode.Tests.Server.Features.Raft;
+
+/// <summary>A snapshot that is written whole while its leader is cut off, so that its thread waits for the commit.</summary>
+public sealed class UncommittedSnapshotTests
+{
+    private const string Drafts = "snapshot*.new";
+    private const string DraftsAndSnapshots = "snapshot*";
+
+    [Fact]
+    public async Task It_counts_once_the_follower_has_its_entries()
+    {
+        await using var group = await InProcess.FormGroupAsync(2, "--raft.election-timeout", "10000");
+        var leader = await group.LeaderAsync();
+        using var client = await BeginSnapshotAsync(group, leader);
+
+        await AskTextAsync(leader, "RAFT.DEBUG", "CUTOFF");
+
+        Assert.All(["CUTOFF", "SET", "RAFT.SNAPSHOT"], _ => Assert.Equal("OK", $"{client.Receive()}"));
+        Assert.Empty(FilesOf(leader, Drafts));
+        Assert.Contains(FilesOf(leader, DraftsAndSnapshots), HasTheValue);
+    }
+
+    [Fact]
+    public async Task It_is_dropped_when_another_leader_replaces_its_entries()
+    {
+        await using var group = await InProcess.FormGroupAsync(3, "--raft.election-timeout", "1000");
+        var leader = await group.LeaderAsync();
+        using var client = await BeginSnapshotAsync(group, leader);
+        await group.LeaderAsync(except: leader);
+
+        await AskTextAsync(leader, "RAFT.DEBUG", "CUTOFF");
+
+        await Eventually.Is(() => FilesOf(leader, Drafts).Length == 0);
+        Assert.DoesNotContain(FilesOf(leader, DraftsAndSnapshots), HasTheValue);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_embedded_leader_ends_without_it(bool isKilled)
+    {
+        await using var group = await InProcess.FormGroupAsync(2);
+        var leader = await group.LeaderAsync();
+        using var client = await BeginSnapshotAsync(group, leader);
+
+        await (isKilled ? leader.KillAsync() : leader.StopAsync()).WaitAsync(Eventually.DefaultDeadline);
+
+        Assert.DoesNotContain(FilesOf(leader, DraftsAndSnapshots), HasTheValue);
+    }
+
+    private static async Task<TestConnection> BeginSnapshotAsync(RaftGroupServers group, RaftNodeProcess leader)
+    {
+        var others = await Task.WhenAll(group.Servers.Except([leader]).Select(server => InfoAsync(server, "raft_node_id")));
+        var client = new TestConnection(leader.Endpoint.Port);
+
+        // One packet lets the write in before the leader can notice that it is alone.
+        client.SendAll([Words($"RAFT.DEBUG CUTOFF {string.Join(' ', others)}"), Words("SET key uncommitted"), Words("RAFT.SNAPSHOT")]);
+        await Eventually.Is(() => FilesOf(leader, Drafts).Any(HasTheValue));
+        return client;
+    }
+
+    private static bool HasTheValue(string path) => File.ReadAllBytes(path).AsSpan().IndexOf("uncommitted"u8) >= 0;
+
+    private static string[] FilesOf(RaftNodeProcess member, string pattern) =>
+        Directory.GetFiles(Path.Combine(member.Folder, "raft"), pattern);
+}
