@@ -1,7 +1,7 @@
 namespace RaftNode.Commands;
 
 /// <summary>
-/// The categories of commands that ACL rules name, <c>@read</c> and the like.
+/// The command categories used in ACL rules, such as <c>@read</c>. See
 /// https://redis.io/docs/latest/operate/oss_and_stack/management/security/acl/
 /// </summary>
 [Flags]

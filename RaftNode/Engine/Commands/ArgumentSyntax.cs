@@ -1,18 +1,18 @@
 namespace RaftNode.Commands;
 
-/// <summary>Reads the arguments of a command as its row writes them.</summary>
+/// <summary>Parses the notation that command definitions use to describe their arguments.</summary>
 /// <remarks>
 /// <code>
-/// value                a string
-/// count:integer        of another type: key, pattern, integer, double, time; an argument named key is one
-/// WITHSCORES           a word that stands for itself
-/// ""                   an empty string
-/// COUNT count:integer  an argument after its word
-/// [GET]                optional
-/// (LEFT | RIGHT)       one of several; [NX | XX] is optional
-/// (field value)...     several in a row, as often as wanted
-/// [GET pattern:pattern]...   the word comes again each time
-/// [MATCH (a b)]        a word before several
+/// value                     a string (an argument named "key" is a key)
+/// count:integer             a typed argument: key, pattern, integer, double, or time
+/// WITHSCORES                a keyword without a value
+/// ""                        an empty string
+/// COUNT count:integer       a keyword followed by a value
+/// [GET]                     an optional argument
+/// (LEFT | RIGHT)            a required choice; [NX | XX] is an optional choice
+/// (field value)...          a repeatable group of arguments
+/// [GET pattern:pattern]...  a repeatable argument whose keyword is also repeated
+/// [MATCH (a b)]             a keyword followed by a group of arguments
 /// </code>
 /// </remarks>
 internal sealed class ArgumentSyntax
@@ -26,8 +26,8 @@ internal sealed class ArgumentSyntax
         .Replace("[", " [ ").Replace("]", " ] ").Replace("(", " ( ").Replace(")", " ) ").Replace("|", " | ").Replace(Many, $" {Many} ")
         .Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
-    /// <summary>The arguments in order.</summary>
-    /// <exception cref="FormatException">The notation of a row is invalid.</exception>
+    /// <summary>Parses the argument notation and returns the arguments in order.</summary>
+    /// <exception cref="FormatException">The notation is invalid.</exception>
     public static IReadOnlyList<CommandArgument> Parse(string text)
     {
         var syntax = new ArgumentSyntax(text);
@@ -69,8 +69,8 @@ internal sealed class ArgumentSyntax
     }
 
     /// <summary>
-    /// Reads the argument that begins with a token. The next value belongs to it, unless the token is alone among its choices or another
-    /// token follows.
+    /// Parses an argument that starts with a keyword. If a value or a parenthesized group follows the keyword, it is part of the same
+    /// argument.
     /// </summary>
     private CommandArgument After(string token)
     {

@@ -6,63 +6,74 @@ namespace RaftNode.Commands;
 /// <summary>Executes a command and writes the reply.</summary>
 internal delegate void CommandMethod(CommandContext context);
 
-/// <summary>Whether a request is certain to change nothing; <paramref name="isQueued"/> says that it runs later, at EXEC.</summary>
+/// <summary>
+/// Returns true if the request is guaranteed not to modify data. <paramref name="isQueued"/> is true if the request is queued in a
+/// transaction and runs later, at EXEC.
+/// </summary>
 internal delegate bool ReadOnlyCheck(in RespRequest request, bool isQueued);
 
-/// <summary>A row of the command table: all that dispatch, COMMAND and the documentation know of a command.</summary>
-/// <param name="Name">In lower case, as COMMAND answers it.</param>
-/// <param name="Arity">The number of strings in a request, the name included; at least so many when negative.</param>
-/// <param name="Flags">The flags: what the command does and where it may run.</param>
-/// <param name="Keys">The positions of its keys in a request.</param>
-/// <param name="Method">Executes the command.</param>
+/// <summary>A command definition: the metadata and handler used for dispatch, the COMMAND reply, and the generated documentation.</summary>
+/// <param name="Name">The lowercase command name, as reported by COMMAND.</param>
+/// <param name="Arity">The number of arguments, including the command name. A negative value -N means at least N.</param>
+/// <param name="Flags">The flags that describe what the command does and when it can run.</param>
+/// <param name="Keys">The positions of the command's keys in a request.</param>
+/// <param name="Method">The handler that executes the command.</param>
 internal sealed record Command(string Name, int Arity, CommandFlags Flags, KeySpecification Keys, CommandMethod Method)
 {
     /// <summary>A short description of the command.</summary>
     public required string Summary { get; init; }
 
-    /// <summary>The version of Redis that had it first.</summary>
+    /// <summary>The Redis version that introduced the command.</summary>
     public required string Since { get; init; }
 
     /// <summary>The time complexity of the command.</summary>
     public required string Complexity { get; init; }
 
-    /// <summary>The command's arguments in the notation of <see cref="ArgumentSyntax"/>; empty for none.</summary>
+    /// <summary>
+    /// The command's arguments in <see cref="ArgumentSyntax"/> notation, or an empty string if the command has no arguments.
+    /// </summary>
     public string Arguments { get; init; } = "";
 
-    /// <summary>The tips for proxies and clients of a cluster, as COMMAND answers them.</summary>
+    /// <summary>The command tips that COMMAND reports for proxies and cluster clients.</summary>
     public IReadOnlyList<string> Tips { get; init; } = [];
 
-    /// <summary>The chapter that it belongs to; where a row does not say, that of its family.</summary>
+    /// <summary>
+    /// The documentation group of the command. If the definition doesn't set a group, one is assigned when the command is registered.
+    /// </summary>
     public CommandGroup? Group { get; init; }
 
-    /// <summary>The categories of its subject, where they are not those of its group.</summary>
+    /// <summary>The base ACL categories of the command, or null to use the categories of its group.</summary>
     public AclCategories? Categories { get; init; }
 
-    /// <summary>The deliberate difference from the command of Redis, and the reason; a sentence for the documentation.</summary>
+    /// <summary>
+    /// Describes how and why the command intentionally differs from Redis. This text appears in the generated documentation.
+    /// </summary>
     public string? Difference { get; init; }
 
-    /// <summary>The commands that its second string names; their own names are <c>client|list</c> and the like.</summary>
+    /// <summary>The subcommands of this command. Their names have the form <c>client|list</c>.</summary>
     public IReadOnlyList<Command> Subcommands { get; init; } = [];
 
-    /// <summary>The position of the command that this one executes, as RAFT.ONCE does; 0 for none.</summary>
+    /// <summary>The argument index of the wrapped command, for wrappers such as RAFT.ONCE. The value is 0 for other commands.</summary>
     public int InnerAt { get; init; }
 
-    /// <summary>Recognizes the reads among the requests of a command that may write, such as EVAL; null for other commands.</summary>
+    /// <summary>Detects read-only requests for a command that can also write, such as EVAL. Null for other commands.</summary>
     public ReadOnlyCheck? OnlyReads { get; init; }
 
-    /// <summary>The row for the requests that <see cref="OnlyReads"/> recognizes. It shares the statistics of this row.</summary>
+    /// <summary>
+    /// The read-only variant of this definition, used when <see cref="OnlyReads"/> returns true. Both variants share the same statistics.
+    /// </summary>
     private Command? AsRead { get; init; }
 
-    /// <summary>The statistics of the calls so far.</summary>
+    /// <summary>The call statistics for this command.</summary>
     public CommandStatistics Statistics { get; private init; } = new();
 
-    /// <summary>Whether it reads or changes data, or has effects beyond this server as PUBLISH has.</summary>
+    /// <summary>Whether the command reads data, modifies data, or may be replicated (like PUBLISH).</summary>
     public bool UsesData => (Flags & (CommandFlags.ReadOnly | CommandFlags.Write | CommandFlags.MayReplicate)) != CommandFlags.None;
 
-    /// <summary>Whether the command changes data.</summary>
+    /// <summary>Whether the command modifies data.</summary>
     public bool IsWrite => Flags.Has(CommandFlags.Write);
 
-    /// <summary>All categories that ACL rules find it in.</summary>
+    /// <summary>All ACL categories of the command, including the categories implied by its flags.</summary>
     public AclCategories AllCategories =>
         (Categories ?? Group?.Categories ?? AclCategories.None)
         | (IsWrite ? AclCategories.Write : AclCategories.None)
@@ -72,13 +83,15 @@ internal sealed record Command(string Name, int Arity, CommandFlags Flags, KeySp
         | (Flags.Has(CommandFlags.Blocking) ? AclCategories.Blocking : AclCategories.None)
         | (Flags.Has(CommandFlags.Fast) ? AclCategories.Fast : AclCategories.Slow);
 
-    /// <summary>Whether it is refused while writes cannot be persisted. PING is too, so that monitoring notices.</summary>
+    /// <summary>
+    /// Whether the command is rejected while writes can't be persisted. This includes PING, so that health checks detect the failure.
+    /// </summary>
     public bool TellsWriteProblem { get; } = Flags.Has(CommandFlags.Write) || Name == "ping";
 
-    /// <summary>Whether the arity allows a number of strings.</summary>
+    /// <summary>Returns whether the command's arity allows the given number of arguments, including the command name.</summary>
     public bool Accepts(int count) => Arity >= 0 ? count == Arity : count >= -Arity;
 
-    /// <summary>The same row as one of a server's own table: complete, and with nothing counted yet.</summary>
+    /// <summary>Returns a copy of this definition for a server's command table, with default values filled in and new statistics.</summary>
     public Command In(CommandGroup group)
     {
         var row = this with
@@ -92,11 +105,14 @@ internal sealed record Command(string Name, int Arity, CommandFlags Flags, KeySp
         return OnlyReads is null ? row : row with { AsRead = row with { Flags = readFlags } };
     }
 
-    /// <summary>The row with the flags of one request: a script that declares <c>no-writes</c> is a read.</summary>
+    /// <summary>
+    /// Returns the definition whose flags apply to the request. For example, a script that declares <c>no-writes</c> is treated as
+    /// read-only.
+    /// </summary>
     public Command For(in RespRequest request, bool isQueued) =>
         AsRead is not null && Accepts(request.Count) && OnlyReads!(request, isQueued) ? AsRead : this;
 
-    /// <summary>The subcommand of a name in any case, or null.</summary>
+    /// <summary>Finds a subcommand by name, ignoring case. Returns null if there is no match.</summary>
     public Command? FindSubcommand(ReadOnlySpan<byte> name)
     {
         foreach (var command in Subcommands)

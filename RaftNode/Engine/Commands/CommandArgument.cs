@@ -1,6 +1,6 @@
 namespace RaftNode.Commands;
 
-/// <summary>The type of an argument, in the words of COMMAND DOCS.</summary>
+/// <summary>The argument types reported by COMMAND DOCS.</summary>
 internal enum ArgumentType
 {
     String,
@@ -10,22 +10,24 @@ internal enum ArgumentType
     Pattern,
     UnixTime,
 
-    /// <summary>A word that stands for itself.</summary>
+    /// <summary>A keyword that takes no value, such as WITHSCORES.</summary>
     PureToken,
 
-    /// <summary>A choice of one argument among several.</summary>
+    /// <summary>A choice between several alternative arguments.</summary>
     OneOf,
 
-    /// <summary>Several in a row.</summary>
+    /// <summary>A sequence of arguments that are specified together.</summary>
     Block,
 }
 
-/// <summary>An argument of a command, as clients show it to users.</summary>
-/// <param name="Name">The name, which says what the argument means.</param>
+/// <summary>Describes a command argument for COMMAND DOCS.</summary>
+/// <param name="Name">The display name of the argument.</param>
 /// <param name="Type">The type of the argument.</param>
 internal sealed record CommandArgument(string Name, ArgumentType Type)
 {
-    /// <summary>The word before it, or that it is; null for none.</summary>
+    /// <summary>
+    /// The keyword that precedes the argument, or the keyword itself for a pure token. Null if the argument has no keyword.
+    /// </summary>
     public string? Token { get; init; }
 
     public bool IsOptional { get; init; }
@@ -33,9 +35,9 @@ internal sealed record CommandArgument(string Name, ArgumentType Type)
     /// <summary>Whether the argument may be repeated.</summary>
     public bool IsMultiple { get; init; }
 
-    /// <summary>Whether the word comes again each time.</summary>
+    /// <summary>Whether the keyword must be repeated before each occurrence of the argument.</summary>
     public bool RepeatsToken { get; init; }
 
-    /// <summary>The choices, or the parts.</summary>
+    /// <summary>The nested arguments: the alternatives of a choice, or the members of a block.</summary>
     public IReadOnlyList<CommandArgument> Parts { get; init; } = [];
 }

@@ -7,30 +7,31 @@ using RedisLib.Resp;
 namespace RaftNode.Commands;
 
 /// <summary>
-/// The context of a command: its arguments, the data, the time, and the writer of the reply. One context serves all commands in turn.
+/// Gives a command handler access to its arguments, the databases, the current time, and the reply writer. A single instance is reused for
+/// consecutive commands.
 /// </summary>
 internal sealed class CommandContext(
     StoreState state, IReadOnlyList<Keyspace> databases, StoreSettings settings, Propagation propagation, ICommandHost host)
 {
     private RespRequest _request;
 
-    /// <summary>The number of strings in the request, the name included.</summary>
+    /// <summary>The number of arguments in the request, including the command name.</summary>
     public int Count => _request.Count;
 
-    /// <summary>The request itself; it is gone when the command has ended.</summary>
+    /// <summary>The current request. It is valid only until the command completes.</summary>
     public RespRequest Request => _request;
 
-    /// <summary>One of the strings of the request; it is gone with the request.</summary>
+    /// <summary>Gets the request argument at the given index. The span is valid only until the command completes.</summary>
     public ReadOnlySpan<byte> this[int index] => _request[index];
 
-    /// <summary>The row of the table that is executed.</summary>
+    /// <summary>The definition of the command being executed.</summary>
     public Command Command { get; private set; } = null!;
 
     public IClient Client { get; private set; } = null!;
 
     public RespWriter Reply { get; private set; } = null!;
 
-    /// <summary>The database that the caller has selected.</summary>
+    /// <summary>The database that the client has selected.</summary>
     public Keyspace Database { get; private set; } = null!;
 
     public IReadOnlyList<Keyspace> Databases { get; } = databases;
@@ -40,44 +41,47 @@ internal sealed class CommandContext(
     public StoreSettings Settings { get; } = settings;
 
     /// <summary>
-    /// The limit of a string. It does not apply to a log: the server that accepted the entries may have had another limit.
+    /// The maximum length of a string value, in bytes. The configured limit is ignored during log replay, because the server that accepted
+    /// the writes may have had a different limit.
     /// </summary>
     public int MaxStringBytes => State.IsReplaying ? StoreSettings.MostStringBytes : Settings.MaxStringBytes;
 
-    /// <summary>Chance, the same for all members of a group.</summary>
+    /// <summary>The random number generator for commands that select random keys or elements.</summary>
     public Random Random { get; set; } = new();
 
-    /// <summary>In milliseconds of Unix time.</summary>
+    /// <summary>The current time, in Unix milliseconds.</summary>
     public long Now => State.Now;
 
-    /// <summary>The number of changes that the command has made. A request that makes none is not propagated.</summary>
+    /// <summary>The number of changes that the command has made. A command that makes no changes is not propagated.</summary>
     public long Changes { get; private set; }
 
-    /// <summary>The propagation of the changes to the followers.</summary>
+    /// <summary>Propagates the command's changes to the AOF, replicas, or the Raft log.</summary>
     public Propagation Propagation { get; } = propagation;
 
-    /// <summary>The errors of all commands so far.</summary>
+    /// <summary>The error reply counters, accumulated over all commands.</summary>
     public ErrorCounts ErrorCounts { get; init; } = new();
 
-    /// <summary>The strings of the request that MONITOR and SLOWLOG do not show, by their number: passwords.</summary>
+    /// <summary>The indexes of sensitive arguments, such as passwords, that MONITOR and SLOWLOG must redact.</summary>
     public List<int> Hidden { get; } = [];
 
-    /// <summary>Whether the command has answered an error.</summary>
+    /// <summary>Whether the command has replied with an error.</summary>
     public bool HasFailed { get; private set; }
 
-    /// <summary>Whether the client may block; false inside a transaction.</summary>
+    /// <summary>Whether the command is allowed to block the client. False inside a transaction.</summary>
     public bool MayBlock { get; private set; }
 
-    /// <summary>Whether it is one of the commands of a transaction.</summary>
+    /// <summary>Whether the command is running inside a transaction.</summary>
     public bool IsInTransaction => !MayBlock;
 
-    /// <summary>Whether a script or function calls the command.</summary>
+    /// <summary>Whether the command was called from a script or function.</summary>
     public bool IsInScript { get; set; }
 
-    /// <summary>The key that became ready, when a client is served that was made to wait for it; null when a client asks.</summary>
+    /// <summary>
+    /// The key that became ready, if a blocked client's request is being retried. Null when a request runs for the first time.
+    /// </summary>
     public byte[]? ReadyKey { get; private set; }
 
-    /// <summary>The version of the Raft group, or null on a standalone server.</summary>
+    /// <summary>The protocol version check for the Raft group, or null on a standalone server.</summary>
     public IGroupVersion? GroupVersion { get; set; }
 
     /// <summary>Call this before a write that nodes of protocol version 3 or older don't support.</summary>
@@ -93,14 +97,19 @@ internal sealed class CommandContext(
         return false;
     }
 
-    /// <summary>Enforces the output limits during a reply of unbounded length. Returns false when the command may stop.</summary>
+    /// <summary>
+    /// Enforces the client output buffer limits while a reply of unbounded length is being written. Returns false if the command can stop
+    /// writing the reply.
+    /// </summary>
     public bool TryContinueReply() => host.TryContinueReply(Client, Reply);
 
-    /// <summary>Answers a long string piece by piece where that is the whole reply, and says whether it does.</summary>
+    /// <summary>
+    /// Tries to stream a large string value to the client in chunks. Returns false if the caller must write the reply itself.
+    /// </summary>
     public bool TryAnswerInPieces(Entry entry) =>
         entry.ValueLength >= DetachedString.LeastBytes && MayBlock && host.TryAnswerInPieces(Client, Reply, entry);
 
-    /// <summary>Whether the client waits, and has no reply yet.</summary>
+    /// <summary>Whether the command has blocked the client instead of replying.</summary>
     public bool HasBlocked { get; private set; }
 
     public void Begin(
@@ -109,7 +118,8 @@ internal sealed class CommandContext(
         _request = request;
         Command = command;
 
-        // Storing a reference costs a write barrier, and these three seldom change within a pipeline.
+        // Skip the assignments when nothing has changed. Storing a reference incurs a GC write barrier, and these references rarely change
+        // within a pipeline.
         if (Client != client || Reply != reply || Database.Number != client.Database)
         {
             (Client, Reply, Database) = (client, reply, Databases[client.Database]);
@@ -128,7 +138,7 @@ internal sealed class CommandContext(
     /// <summary>Executes the command and propagates its changes.</summary>
     public void Run()
     {
-        // EXEC runs others in between.
+        // Copy the command to a local, because EXEC overwrites the property while it runs the queued commands.
         var command = Command;
         State.IsReading = command.Flags.Has(CommandFlags.ReadOnly);
         command.Method(this);
@@ -144,16 +154,18 @@ internal sealed class CommandContext(
     /// <summary>Sets whether the client's commands leave the LRU and LFU data of keys unchanged.</summary>
     public void SetNoTouch(bool isOn) => State.Uses.IsPaused = Client.IsNoTouch = isOn;
 
-    /// <summary>Counts changes that are invisible to clients. They wake no blocked client and break no WATCH.</summary>
+    /// <summary>Counts changes that aren't visible to clients. These changes don't wake blocked clients or invalidate a WATCH.</summary>
     public void CountChanges(long changes) => Changes += changes;
 
-    /// <summary>Makes the client wait until one of its keys holds a value of a type; a client that may not block gets null.</summary>
-    /// <param name="type">The type.</param>
-    /// <param name="firstKey">The position of the first key in the request.</param>
+    /// <summary>
+    /// Blocks the client until one of the keys holds a value of the given type. If blocking isn't allowed, replies with null instead.
+    /// </summary>
+    /// <param name="type">The type of value to wait for.</param>
+    /// <param name="firstKey">The index of the first key in the request.</param>
     /// <param name="keyCount">The number of keys.</param>
-    /// <param name="deadline">The end of the wait, as <see cref="BlockingTimeout"/> reads it.</param>
-    /// <param name="request">The request that is executed again when a key is ready; null for the one that runs.</param>
-    /// <param name="group">The consumer group of XREADGROUP, else null.</param>
+    /// <param name="deadline">The deadline in Unix milliseconds, or <see cref="BlockingTimeout.Never"/>.</param>
+    /// <param name="request">The request to retry when a key is ready, or null to retry the current request.</param>
+    /// <param name="group">The consumer group for XREADGROUP, or null for other commands.</param>
     public void Block(DataType type, int firstKey, int keyCount, long deadline, RespRequest? request = null, string? group = null)
     {
         if (!MayBlock)
@@ -162,7 +174,7 @@ internal sealed class CommandContext(
             return;
         }
 
-        // A client that is being served and finds nothing is in line already.
+        // If this is a retry of a blocked request, the client is still in the wait queue and must not be added again.
         HasBlocked = true;
         if (ReadyKey is null)
         {
@@ -172,14 +184,14 @@ internal sealed class CommandContext(
         }
     }
 
-    /// <summary>Makes the client wait until the time is over, if it may.</summary>
+    /// <summary>Blocks the client without waiting on any key. When the deadline passes, the callback writes the reply.</summary>
     public void Block(long deadline, Action<RespWriter> answer)
     {
         HasBlocked = true;
         host.Block(Client, Database, new BlockedRequest(Command, _request.Copy(), default, 0, 0, deadline) { AnswerTimeout = answer });
     }
 
-    /// <summary>Answers an error, in Redis's words.</summary>
+    /// <summary>Replies with an error and updates the error counters.</summary>
     public void Fail(ReadOnlySpan<byte> error)
     {
         HasFailed = true;
@@ -187,31 +199,28 @@ internal sealed class CommandContext(
         Reply.WriteError(error);
     }
 
-    /// <summary>Answers an error that repeats something of the request, as <see cref="Errors.Repeated"/> has it.</summary>
+    /// <summary>Replies with an error that may quote request arguments decoded by <see cref="Errors.Repeated"/>.</summary>
     public void Fail(string error) => Fail(Errors.BytesOf(error));
 
-    /// <summary>Answers an error that a command within this one has made, and that was counted then.</summary>
+    /// <summary>Replies with an error from a nested command, without counting the error a second time.</summary>
     public void FailWithin(string error)
     {
         HasFailed = true;
         Reply.WriteError(Errors.BytesOf(error));
     }
 
-    /// <summary>Answers that a subcommand has the wrong number of arguments.</summary>
+    /// <summary>Replies with the "unknown subcommand or wrong number of arguments" error.</summary>
     public void FailSubcommand() => Fail(Errors.SubcommandSyntax(this[1], Command));
 
-    /// <summary>Notes that the value of a key has changed, or is gone, and notifies the observers.</summary>
-    /// <param name="key">The key.</param>
+    /// <summary>Records that a key was modified or deleted, and raises a keyspace event.</summary>
+    /// <param name="key">The key that changed.</param>
     /// <param name="kind">The class of the event.</param>
     /// <param name="name">The name of the event.</param>
-    /// <param name="changes">The number of changes that the event counts for.</param>
+    /// <param name="changes">The amount to add to the change count.</param>
     public void Changed(ReadOnlySpan<byte> key, KeyEvents kind, ReadOnlySpan<byte> name, long changes = 1) =>
         Changed(Database, key, kind, name, changes);
 
-    /// <summary>
-    /// Notes a change as <see cref="Changed(ReadOnlySpan{byte}, KeyEvents, ReadOnlySpan{byte}, long)"/> does, for a key in a database that
-    /// is not selected.
-    /// </summary>
+    /// <summary>Records that a key in the given database was modified or deleted, and raises a keyspace event.</summary>
     public void Changed(Keyspace database, ReadOnlySpan<byte> key, KeyEvents kind, ReadOnlySpan<byte> name, long changes = 1)
     {
         Changes += changes;
@@ -219,13 +228,15 @@ internal sealed class CommandContext(
         host.Notify(kind, name, database, key);
     }
 
-    /// <summary>Notes that libraries of functions have changed, which counts as one change.</summary>
+    /// <summary>Records a change to the function libraries by incrementing the change count.</summary>
     public void LibrariesChanged() => Changes++;
 
-    /// <summary>Reports a new key to watching and blocked clients. It counts no change and raises no event.</summary>
+    /// <summary>
+    /// Notifies watching and blocked clients that a key was added, without counting a change or raising a keyspace event.
+    /// </summary>
     public void Came(ReadOnlySpan<byte> key) => host.KeyChanged(Database, key, Client);
 
-    /// <summary>Removes the key of the request when nothing is left in its value: no collection is empty.</summary>
+    /// <summary>Deletes the key if its collection has no elements left, because Redis doesn't store empty collections.</summary>
     public void RemoveIfEmpty(long count) => RemoveIfEmpty(this[1], count);
 
     /// <inheritdoc cref="RemoveIfEmpty(long)"/>
@@ -238,7 +249,7 @@ internal sealed class CommandContext(
         }
     }
 
-    /// <summary>Raises a further event for a key, beside that of the noted change.</summary>
+    /// <summary>Raises a keyspace event without counting a change.</summary>
     public void Notify(KeyEvents kind, ReadOnlySpan<byte> name, ReadOnlySpan<byte> key) => host.Notify(kind, name, Database, key);
 
     public void Clear(Keyspace database, long changes)
@@ -249,8 +260,7 @@ internal sealed class CommandContext(
     }
 
     /// <summary>
-    /// Empties all databases and forgets scripts and functions that are kept, which counts for no change: what is to be there is loaded
-    /// next.
+    /// Clears all databases, cached scripts, and function libraries before a new dataset is loaded. This doesn't count as a change.
     /// </summary>
     public void ClearAll()
     {
@@ -264,13 +274,15 @@ internal sealed class CommandContext(
         State.Libraries.Clear();
     }
 
-    /// <summary>The keyspace into which RESTORE reads a value, so that a damaged payload leaves the key as it is.</summary>
+    /// <summary>
+    /// A scratch keyspace that RESTORE deserializes values into, so that a corrupt payload doesn't affect the existing key.
+    /// </summary>
     public Keyspace? Aside { get; set; }
 
-    /// <summary>Notes that all databases were emptied.</summary>
+    /// <summary>Notifies the server that all databases were flushed.</summary>
     public void DataCleared() => host.DataCleared(Changes);
 
-    /// <summary>Notes that two databases are about to change places.</summary>
+    /// <summary>Notifies the server that two databases are about to be swapped.</summary>
     public void Swapped(Keyspace first, Keyspace second)
     {
         Changes++;
@@ -278,10 +290,10 @@ internal sealed class CommandContext(
         host.DatabaseChanges(second, becomes: first);
     }
 
-    /// <summary>Whether an argument is a word, in any case.</summary>
+    /// <summary>Returns whether the argument at the given index matches a keyword, ignoring case.</summary>
     public bool Is(int index, ReadOnlySpan<byte> word) => Ascii.EqualsIgnoreCase(this[index], word);
 
-    /// <summary>Reads an argument that is a number of 64 bits, or answers the error.</summary>
+    /// <summary>Parses an argument as a 64-bit integer, or replies with an error.</summary>
     public bool TryReadInteger(int index, out long number) => TryReadInteger(index, Errors.NotAnInteger, out number);
 
     /// <inheritdoc cref="TryReadInteger(int, out long)"/>
@@ -296,7 +308,10 @@ internal sealed class CommandContext(
         return false;
     }
 
-    /// <summary>Reads how many are wanted, which the caller may negate, or answers the error.</summary>
+    /// <summary>
+    /// Parses a count argument, or replies with an error. <see cref="long.MinValue"/> is rejected so that the caller can safely negate the
+    /// count.
+    /// </summary>
     public bool TryReadCount(int index, out long count)
     {
         if (!TryReadInteger(index, out count))
@@ -313,7 +328,9 @@ internal sealed class CommandContext(
         return false;
     }
 
-    /// <summary>Reads an argument that is a number and no less than a bound; else answers an error for either.</summary>
+    /// <summary>
+    /// Parses an integer argument that has a minimum value. Replies with the given error if the argument is not an integer or is too small.
+    /// </summary>
     public bool TryReadAtLeast(int index, long least, ReadOnlySpan<byte> error, out long number)
     {
         if (!TryReadInteger(index, error, out number))
@@ -329,7 +346,7 @@ internal sealed class CommandContext(
         return number >= least;
     }
 
-    /// <summary>Reads an argument that is a number of 32 bits, or answers the error.</summary>
+    /// <summary>Parses an argument as a 32-bit integer, or replies with an error.</summary>
     public bool TryReadInt32(int index, out int number)
     {
         number = 0;
@@ -348,11 +365,11 @@ internal sealed class CommandContext(
         return true;
     }
 
-    /// <summary>Finds a key. Answers the error, and false, when it holds another type; the entry may be none.</summary>
-    /// <param name="key">The key.</param>
-    /// <param name="type">The type.</param>
-    /// <param name="entry">The key's entry.</param>
-    /// <param name="isRead">Whether a command that changes data only reads this key.</param>
+    /// <summary>Looks up a key. If the key holds a different type, replies with a WRONGTYPE error and returns false.</summary>
+    /// <param name="key">The key to look up.</param>
+    /// <param name="type">The expected type.</param>
+    /// <param name="entry">The key's entry, or <see cref="Entry.None"/> if the key doesn't exist.</param>
+    /// <param name="isRead">True if a write command only reads this key, so the lookup counts as a keyspace hit or miss.</param>
     public bool TryFind(ReadOnlySpan<byte> key, DataType type, out Entry entry, bool isRead = false)
     {
         entry = Database.Find(key);
@@ -364,7 +381,7 @@ internal sealed class CommandContext(
         return IsOf(type, entry);
     }
 
-    /// <summary>Whether an entry holds a type, or is missing; else the error is answered.</summary>
+    /// <summary>Returns true if the entry doesn't exist or has the expected type. Otherwise, replies with a WRONGTYPE error.</summary>
     public bool IsOf(DataType type, Entry entry)
     {
         if (entry.IsNone || entry.Type == type)

@@ -12,7 +12,7 @@ using RaftNode.Persistence.Rdb;
 
 namespace RaftNode.Commands;
 
-/// <summary>The commands that need nothing but the data.</summary>
+/// <summary>Collects the definitions of the data commands, which operate on the keyspace and need no other server components.</summary>
 internal static class CommandFamilies
 {
     public static IEnumerable<Command> Rows(RdbSettings rdb) =>

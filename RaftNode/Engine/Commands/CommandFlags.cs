@@ -1,82 +1,89 @@
 namespace RaftNode.Commands;
 
-/// <summary>The flags of a command, in the words of COMMAND.</summary>
+/// <summary>The flags that describe a command's behavior. Most of them are reported by COMMAND.</summary>
 [Flags]
 internal enum CommandFlags
 {
     None = 0,
 
-    /// <summary>Changes data.</summary>
+    /// <summary>The command may modify data.</summary>
     Write = 1 << 0,
 
-    /// <summary>Only reads data.</summary>
+    /// <summary>The command reads data without modifying it.</summary>
     ReadOnly = 1 << 1,
 
-    /// <summary>May take more memory, and is refused when there is none.</summary>
+    /// <summary>The command may increase memory usage and is rejected when the server is out of memory.</summary>
     DenyOutOfMemory = 1 << 2,
 
-    /// <summary>For administrators.</summary>
+    /// <summary>The command is an administrative command.</summary>
     Admin = 1 << 3,
 
     PubSub = 1 << 4,
 
-    /// <summary>Is not for scripts.</summary>
+    /// <summary>The command can't be called from a script.</summary>
     NoScript = 1 << 5,
 
-    /// <summary>May make its caller wait.</summary>
+    /// <summary>The command may block the client.</summary>
     Blocking = 1 << 6,
 
-    /// <summary>Is served while data is loaded.</summary>
+    /// <summary>The command is allowed while the dataset is loading.</summary>
     Loading = 1 << 7,
 
-    /// <summary>Is not shown to MONITOR.</summary>
+    /// <summary>The command is not shown in MONITOR output.</summary>
     SkipMonitor = 1 << 8,
 
     SkipSlowlog = 1 << 9,
 
-    /// <summary>Takes constant or logarithmic time.</summary>
+    /// <summary>The command runs in constant or logarithmic time.</summary>
     Fast = 1 << 10,
 
-    /// <summary>May be called before AUTH.</summary>
+    /// <summary>The command can be called without authenticating.</summary>
     NoAuthentication = 1 << 11,
 
-    /// <summary>Cannot be queued by MULTI.</summary>
+    /// <summary>The command is not allowed inside a MULTI transaction.</summary>
     NoMulti = 1 << 12,
 
-    /// <summary>Is served by a replica that has lost its master.</summary>
+    /// <summary>The command is allowed on a replica that has lost the connection to its master.</summary>
     Stale = 1 << 15,
 
-    /// <summary>Is not served while a replica replaces its data.</summary>
+    /// <summary>The command is rejected while a replica is loading a new dataset asynchronously.</summary>
     NoAsyncLoading = 1 << 16,
 
-    /// <summary>Is served while a script runs for too long.</summary>
+    /// <summary>The command is allowed while the server is busy with a long-running script.</summary>
     AllowBusy = 1 << 17,
 
-    /// <summary>May have no keys though it has a place for them.</summary>
+    /// <summary>The command accepts key arguments but doesn't require any.</summary>
     NoMandatoryKeys = 1 << 18,
 
     /// <summary>
-    /// Has effects beyond this server without being a write; CLIENT PAUSE WRITE holds it up. Not among the words of COMMAND.
+    /// The command is not a write but may be replicated, so CLIENT PAUSE WRITE delays it. COMMAND doesn't report this flag.
     /// </summary>
     MayReplicate = 1 << 19,
 
-    /// <summary>Is allowed only where a setting says so. Not among the words of COMMAND.</summary>
+    /// <summary>The command must be enabled in the configuration before it can be used. COMMAND doesn't report this flag.</summary>
     Protected = 1 << 20,
 
-    /// <summary>Needs no right of its own, since it only says how other commands travel. Not among the words of COMMAND.</summary>
+    /// <summary>
+    /// The command requires no ACL permission, because it only controls how other commands are delivered. COMMAND doesn't report this flag.
+    /// </summary>
     AnyUser = 1 << 25,
 
-    /// <summary>Changes the master of a group. Any member takes it, also while writes are paused. Not among the words of COMMAND.</summary>
+    /// <summary>
+    /// The command changes the leader of a Raft group. Any node accepts it, even while writes are paused. COMMAND doesn't report this flag.
+    /// </summary>
     ChangesRole = 1 << 26,
 
-    /// <summary>Runs at once also after MULTI. Not among the words of COMMAND.</summary>
+    /// <summary>The command runs immediately inside MULTI instead of being queued. COMMAND doesn't report this flag.</summary>
     NoQueue = 1 << 13,
 
-    /// <summary>May be called by a client of RESP2 that has subscribed to something. Not among the words of COMMAND.</summary>
+    /// <summary>The command is allowed on a RESP2 connection in subscriber mode. COMMAND doesn't report this flag.</summary>
     WhileSubscribed = 1 << 14,
 }
 
-/// <summary>Tests flags without <see cref="Enum.HasFlag"/>, which boxes until it is optimized: megabytes in a server's warm-up.</summary>
+/// <summary>
+/// Tests flags without calling <see cref="Enum.HasFlag"/>, which boxes its operands in unoptimized code and allocates megabytes during
+/// server warm-up.
+/// </summary>
 internal static class CommandFlagsExtensions
 {
     public static bool Has(this CommandFlags flags, CommandFlags flag) => (flags & flag) == flag;

@@ -1,8 +1,8 @@
 namespace RaftNode.Commands;
 
-/// <summary>A chapter of the documentation of commands.</summary>
-/// <param name="Name">The name of the group in COMMAND DOCS.</param>
-/// <param name="Categories">Of its commands, where their rows do not say otherwise.</param>
+/// <summary>A group of related commands in the documentation, such as the string or hash commands.</summary>
+/// <param name="Name">The group name reported by COMMAND DOCS.</param>
+/// <param name="Categories">The default ACL categories for commands in the group.</param>
 internal sealed record CommandGroup(string Name, AclCategories Categories)
 {
     public static CommandGroup Bitmap { get; } = new("bitmap", AclCategories.Bitmap);
@@ -37,6 +37,6 @@ internal sealed record CommandGroup(string Name, AclCategories Categories)
 
     public static CommandGroup Transactions { get; } = new("transactions", AclCategories.Transaction);
 
-    /// <summary>The rows of some families as rows of this group, where they do not say otherwise.</summary>
+    /// <summary>Combines lists of command definitions, and assigns this group to each definition that doesn't specify its own.</summary>
     public IEnumerable<Command> Of(params IEnumerable<Command>[] families) => families.SelectMany(rows => rows).Select(row => row.In(this));
 }

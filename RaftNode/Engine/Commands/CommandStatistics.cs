@@ -1,25 +1,27 @@
 namespace RaftNode.Commands;
 
-/// <summary>The statistics of a command, as INFO commandstats reports them. Only the thread that executes commands writes them.</summary>
+/// <summary>The per-command statistics reported by INFO commandstats. Only the command execution thread updates them.</summary>
 internal sealed class CommandStatistics
 {
     public long Calls { get; set; }
 
-    /// <summary>The time that all calls took together.</summary>
+    /// <summary>The total execution time of all calls, in nanoseconds.</summary>
     public long Nanoseconds { get; private set; }
 
-    /// <summary>Refused before it ran: wrong arity, no password, no memory.</summary>
+    /// <summary>
+    /// The number of calls rejected before execution, for example because of wrong arity, missing authentication, or the memory limit.
+    /// </summary>
     public long Rejected { get; set; }
 
-    /// <summary>Answered with an error.</summary>
+    /// <summary>The number of calls that were executed and replied with an error.</summary>
     public long Failed { get; set; }
 
-    /// <summary>The histogram of the times of the calls; null when there are none, or tracking is off.</summary>
+    /// <summary>The latency histogram, or null if no latency has been recorded.</summary>
     public LatencyHistogram? Latencies { get; private set; }
 
-    /// <summary>Adds the time of a call.</summary>
-    /// <param name="nanoseconds">The time that the call took.</param>
-    /// <param name="tracks">Whether the time goes into the histogram (<c>latency-tracking</c>).</param>
+    /// <summary>Records the duration of a call.</summary>
+    /// <param name="nanoseconds">The duration of the call.</param>
+    /// <param name="tracks">Whether to also add the duration to the histogram (the <c>latency-tracking</c> setting).</param>
     public void Add(long nanoseconds, bool tracks)
     {
         Nanoseconds += nanoseconds;

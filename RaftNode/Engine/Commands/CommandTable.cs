@@ -4,10 +4,10 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands;
 
-/// <summary>All commands by their names. Only the thread that executes commands looks them up.</summary>
+/// <summary>Maps command names to command definitions. Lookups must run on the command execution thread.</summary>
 internal sealed class CommandTable
 {
-    /// <summary>Longer than any name, so that a huge one is not even looked up.</summary>
+    /// <summary>An upper bound on the length of a command name. Longer names are treated as unknown without a lookup.</summary>
     private const int MaxNameBytes = 32;
 
     private readonly FrozenDictionary<string, Command> _commands;
@@ -15,10 +15,12 @@ internal sealed class CommandTable
     private readonly Dictionary<ulong, Command> _byShortName;
     private readonly CommandTable? _whole;
 
-    /// <summary>The last short name that was looked up. The requests of a pipeline mostly have the same.</summary>
+    /// <summary>Caches the most recent short-name lookup, because pipelined requests usually repeat the same command.</summary>
     private (ulong Name, Command? Command) _last;
 
-    /// <summary>Makes the table. A row with a name such as <c>client|tracking</c> joins the subcommands of its container.</summary>
+    /// <summary>
+    /// Creates the command table. A definition with a name such as <c>client|tracking</c> is added as a subcommand of its parent command.
+    /// </summary>
     public CommandTable(IEnumerable<Command> commands)
     {
         _commands = commands.GroupBy(command => command.Name.Split('|')[0], StringComparer.Ordinal)
@@ -31,29 +33,31 @@ internal sealed class CommandTable
     private CommandTable(CommandTable whole, IReadOnlySet<string> removed)
         : this(whole.All.Where(command => !removed.Contains(command.Name))) => _whole = whole;
 
-    /// <summary>The table with commands that logs have too, though clients do not any more.</summary>
+    /// <summary>The full command table, including commands that are hidden from clients but can still appear in a replayed log.</summary>
     public CommandTable Whole => _whole ?? this;
 
-    /// <summary>The table that clients see without some commands.</summary>
+    /// <summary>Returns a client-facing command table that excludes the given commands.</summary>
     public CommandTable Without(IReadOnlySet<string> removed) => removed.Count == 0 ? this : new CommandTable(this, removed);
 
     public IReadOnlyCollection<Command> All => _commands.Values;
 
-    /// <summary>The command of a request, or the one of its container that the second string names; null when there is none.</summary>
+    /// <summary>Finds the command or subcommand for a request. Returns null if it is unknown.</summary>
     public Command? Find(in RespRequest request)
     {
         var command = Find(request[0]);
         return command is { Subcommands.Count: > 0 } && request.Count > 1 ? command.FindSubcommand(request[1]) : command;
     }
 
-    /// <summary>The command of a name such as <c>get</c> or <c>config|set</c>, in any case, or null.</summary>
+    /// <summary>
+    /// Finds a command by its full name, such as <c>get</c> or <c>config|set</c>, ignoring case. Returns null if it is unknown.
+    /// </summary>
     public Command? FindByFullName(ReadOnlySpan<byte> name)
     {
         var bar = name.IndexOf((byte)'|');
         return bar < 0 ? Find(name) : Find(name[..bar])?.FindSubcommand(name[(bar + 1)..]);
     }
 
-    /// <summary>The command of a name in any case, or null.</summary>
+    /// <summary>Finds a top-level command by name, ignoring case. Returns null if it is unknown.</summary>
     public Command? Find(ReadOnlySpan<byte> name) => name.Length >= sizeof(ulong) ? FindLong(name) : FindShort(Pack(name));
 
     private static Command Merge(IGrouping<string, Command> rows)
@@ -65,7 +69,9 @@ internal sealed class CommandTable
             : container with { Subcommands = [.. container.Subcommands.Concat(added).OrderBy(row => row.Name, StringComparer.Ordinal)] };
     }
 
-    /// <summary>A short name's length and its bytes in lower case, as one number: that is cheaper to look up than text.</summary>
+    /// <summary>
+    /// Packs the length and lowercase bytes of a short command name into one integer, which is faster to look up than a string.
+    /// </summary>
     private static ulong Pack(ReadOnlySpan<byte> name)
     {
         var packed = (ulong)name.Length;

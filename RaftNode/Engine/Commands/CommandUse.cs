@@ -3,9 +3,9 @@ namespace RaftNode.Commands;
 /// <summary>Classifies commands by their flags.</summary>
 internal static class CommandUse
 {
-    /// <summary>The flags of commands that read or change data, or have effects beyond this server as PUBLISH has.</summary>
+    /// <summary>The flags of commands that read data, modify data, or may be replicated (like PUBLISH).</summary>
     public const CommandFlags OfData = CommandFlags.ReadOnly | CommandFlags.Write | CommandFlags.MayReplicate;
 
-    /// <summary>Whether they change data, here or at a listener.</summary>
+    /// <summary>Returns whether the flags describe a write command or a command that may be replicated, such as PUBLISH.</summary>
     public static bool MayChangeData(CommandFlags flags) => (flags & (CommandFlags.Write | CommandFlags.MayReplicate)) != CommandFlags.None;
 }

@@ -2,15 +2,15 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands;
 
-/// <summary>Writes a propagated request string by string. It writes nothing while effects have no follower.</summary>
+/// <summary>Writes a propagated command one argument at a time. Does nothing if no effect consumer is registered.</summary>
 internal sealed class EffectWriter(Effects effects)
 {
     private RespWriter? _request;
 
-    /// <summary>Whether effects have a follower.</summary>
+    /// <summary>Whether any effect consumer is registered.</summary>
     public bool IsOn { get; set; }
 
-    /// <summary>Begins a request of so many strings, the name of the command included.</summary>
+    /// <summary>Starts a new command with the given number of arguments, including the command name.</summary>
     public void Begin(int database, int count)
     {
         _request = IsOn ? effects.Begin(database) : null;
@@ -25,7 +25,7 @@ internal sealed class EffectWriter(Effects effects)
         }
     }
 
-    /// <summary>Writes all strings of a request.</summary>
+    /// <summary>Writes all arguments of a request.</summary>
     public void WriteStrings(in RespRequest request)
     {
         if (_request is null || effects.TryName(request))

@@ -3,7 +3,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands;
 
-/// <summary>Requests that belong together, each with the database that it is for: all of them take effect or none.</summary>
+/// <summary>A batch of propagated commands that must be applied atomically. Each command is stored with its database number.</summary>
 internal sealed class Effects
 {
     private readonly RespWriter _bytes = new(RespVersion.Resp2);
@@ -11,7 +11,9 @@ internal sealed class Effects
 
     public int Count => _requests.Count;
 
-    /// <summary>One of the requests, in RESP, but for its <see cref="NamedOf"/>.</summary>
+    /// <summary>
+    /// Gets the RESP encoding of the command at the given index, excluding any arguments that were sent ahead (see <see cref="NamedOf"/>).
+    /// </summary>
     public ReadOnlySpan<byte> this[int index]
     {
         get
@@ -21,21 +23,27 @@ internal sealed class Effects
         }
     }
 
-    /// <summary>Whether they are more than a buffer holds, 2 GB, and not whole here.</summary>
+    /// <summary>Whether the batch exceeded the 2 GB buffer limit and is therefore incomplete.</summary>
     public bool IsOverflowed => _bytes.IsOverflowed;
 
-    /// <summary>The client's trace that the effects belong to, if any. The follower that passes it on clears it.</summary>
+    /// <summary>
+    /// The client's trace context for these effects, if any. The consumer that forwards the trace context clears this property.
+    /// </summary>
     public ActivityContext? Trace { get; set; }
 
-    /// <summary>Whether clients of other servers wait for them, as subscribers do for a message.</summary>
+    /// <summary>
+    /// Whether clients on other servers are waiting for these effects, for example subscribers waiting for a published message.
+    /// </summary>
     public bool AreAwaited { get; set; }
 
-    /// <summary>The strings of the current request that were sent to the followers before it ran; null for none.</summary>
+    /// <summary>The arguments of the current request that were sent to the followers before execution, or null if there are none.</summary>
     public ISentAhead? SentAhead { get; set; }
 
     public int DatabaseOf(int index) => _requests[index].Database;
 
-    /// <summary>Returns the name of a request's command: the third line of <c>*3 $3 SET ...</c>.</summary>
+    /// <summary>
+    /// Returns the name of the command at the given index. The name is the third line of the RESP encoding (<c>*3 $3 SET ...</c>).
+    /// </summary>
     public ReadOnlySpan<byte> NameOf(int index)
     {
         var strings = AfterLine(this[index]);
@@ -45,26 +53,35 @@ internal sealed class Effects
         static ReadOnlySpan<byte> AfterLine(ReadOnlySpan<byte> bytes) => bytes[(bytes.IndexOf((byte)'\n') + 1)..];
     }
 
-    /// <summary>Whether a request is a message to subscribers, which changes no data.</summary>
+    /// <summary>Returns whether the command at the given index publishes a pub/sub message rather than modifying data.</summary>
     public bool IsMessage(int index) => _requests[index].IsMessage;
 
     public void MarkLastAsMessage() => _requests[^1] = _requests[^1] with { IsMessage = true };
 
-    /// <summary>The part of what was sent ahead that belongs to a request, and after how many of its bytes.</summary>
+    /// <summary>
+    /// Returns the range of previously sent data that a command refers to, and the byte offset in the command where that data belongs.
+    /// </summary>
     public (SentPart Part, int At) NamedOf(int index) => (_requests[index].Named, _requests[index].NamedAt);
 
-    /// <summary>Begins one, all of which is to be written next.</summary>
+    /// <summary>
+    /// Starts a new command in the batch and returns the writer for it. The caller must write the entire command before starting another.
+    /// </summary>
     public RespWriter Begin(int database)
     {
         _requests.Add(new Effect(database, _bytes.WrittenCount));
         return _bytes;
     }
 
-    /// <summary>Names the strings of a request in place of writing them, where they were sent ahead.</summary>
-    /// <returns>Whether the strings were sent ahead and are named.</returns>
+    /// <summary>
+    /// Stores a reference to the request's arguments instead of a copy, if the arguments were already sent to the followers.
+    /// </summary>
+    /// <returns>True if a reference was stored, or false if the caller must write the arguments.</returns>
     public bool TryName(in RespRequest request) => SentAhead is { } sent && sent.TryFind(request, out var part) && Name(part);
 
-    /// <summary>The same of one string. A request names one part of what was sent, so a second long string is written.</summary>
+    /// <summary>
+    /// Stores a reference to a single argument instead of a copy, if the argument was already sent to the followers. A command can hold
+    /// only one reference, so this method returns false for any later argument.
+    /// </summary>
     public bool TryName(ReadOnlySpan<byte> text) =>
         SentAhead is { } sent && _requests[^1].Named.Length == 0 && sent.TryFind(text, out var part) && Name(part);
 

@@ -2,10 +2,12 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Commands;
 
-/// <summary>The number of times that each error was answered, by its first word.</summary>
+/// <summary>Counts error replies by error code, which is the first word of the error.</summary>
 internal sealed class ErrorCounts
 {
-    /// <summary>More words than there are errors: no request may fill memory with its own.</summary>
+    /// <summary>
+    /// The maximum number of distinct error codes to track. The limit prevents clients from exhausting memory with custom error codes.
+    /// </summary>
     private const int MaxCodes = 128;
 
     private readonly Dictionary<byte[], long> _counts = new(BytesComparer.Instance);
@@ -14,7 +16,7 @@ internal sealed class ErrorCounts
 
     public long Total { get; private set; }
 
-    /// <summary>Counts an error of which the text is given.</summary>
+    /// <summary>Counts an error reply, given its full text.</summary>
     public void Add(ReadOnlySpan<byte> error)
     {
         Total++;

@@ -3,10 +3,10 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands;
 
-/// <summary>The errors that several commands answer, letter by letter those of Redis, since clients look for their words.</summary>
+/// <summary>Error replies shared by multiple commands. The text matches Redis exactly, because clients depend on it.</summary>
 internal static class Errors
 {
-    /// <summary>The word before the text of most errors.</summary>
+    /// <summary>The generic error prefix that most errors start with.</summary>
     private const string Code = "ERR ";
 
     public static ReadOnlySpan<byte> WrongType => "WRONGTYPE Operation against a key holding the wrong kind of value"u8;
@@ -52,7 +52,7 @@ internal static class Errors
 
     public const string NotInTransaction = "ERR Command not allowed inside a transaction";
 
-    /// <summary>The text of an error, after the code that says nothing.</summary>
+    /// <summary>Returns the error message without the generic <c>ERR</c> prefix.</summary>
     public static string WithoutCode(string error) => error.StartsWith(Code, StringComparison.Ordinal) ? error[Code.Length..] : error;
 
     public static string WrongArity(string command) => $"ERR wrong number of arguments for '{command}' command";
@@ -64,7 +64,10 @@ internal static class Errors
         $"ERR unknown subcommand or wrong number of arguments for '{Repeated(given, MaxRepeatedBytes)}'. "
         + $"Try {command.Name.Split('|')[0].ToUpperInvariant()} HELP.";
 
-    /// <summary>The most bytes that an error repeats of an unknown command's name, and of its arguments, as in Redis.</summary>
+    /// <summary>
+    /// The maximum number of bytes of the command name, and of the arguments, that an "unknown command" error quotes. Redis uses the same
+    /// limit.
+    /// </summary>
     private const int MaxRepeatedBytes = 128;
 
     public static string UnknownCommand(in RespRequest request, CommandTable table)
@@ -91,7 +94,8 @@ internal static class Errors
     }
 
     /// <summary>
-    /// Returns the part of a request that an error repeats, up to a byte that is 0. Each character of the text stands for one byte.
+    /// Decodes a request argument so that it can be quoted in an error, stopping at the first NUL byte. Latin-1 is used so that each byte
+    /// maps to one character.
     /// </summary>
     public static string Repeated(ReadOnlySpan<byte> bytes, int most = int.MaxValue)
     {
@@ -100,6 +104,6 @@ internal static class Errors
         return Encoding.Latin1.GetString(text[..Math.Min(text.Length, most)]);
     }
 
-    /// <summary>The bytes of an error that repeats something of a request as the client has sent it.</summary>
+    /// <summary>Encodes an error as Latin-1, so that quoted request arguments keep their original bytes.</summary>
     public static byte[] BytesOf(string error) => Encoding.Latin1.GetBytes(error);
 }

@@ -2,21 +2,24 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands;
 
-/// <summary>The client connection that a command is executed for, as far as commands know it.</summary>
+/// <summary>The view of a client connection that is available to command handlers.</summary>
 internal interface IClient
 {
-    /// <summary>The id of the connection in CLIENT LIST; never used twice.</summary>
+    /// <summary>The connection ID shown in CLIENT LIST. IDs are never reused.</summary>
     long Id { get; }
 
-    /// <summary>The protocol that HELLO chose.</summary>
+    /// <summary>The RESP version negotiated with HELLO.</summary>
     RespVersion Version { get; set; }
 
-    /// <summary>The database that SELECT chose.</summary>
+    /// <summary>The number of the database chosen with SELECT.</summary>
     int Database { get; set; }
 
     /// <summary>Whether CLIENT NO-TOUCH is on. Change it with <see cref="CommandContext.SetNoTouch"/>.</summary>
     bool IsNoTouch { get; set; }
 
-    /// <summary>Whether a request may read keys that it does not name, as SORT does for BY and GET.</summary>
+    /// <summary>
+    /// Returns whether the client has permission to read any key. This is required for the BY and GET patterns of SORT, which read keys
+    /// that aren't named in the request.
+    /// </summary>
     bool MayReadAllKeys(Command command, in RespRequest request);
 }

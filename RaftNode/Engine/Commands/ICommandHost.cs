@@ -4,28 +4,32 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands;
 
-/// <summary>The host of the commands: the server's reactions to what they do to keys.</summary>
+/// <summary>The server callbacks that command handlers use to report key changes, block clients, and send large replies.</summary>
 internal interface ICommandHost
 {
-    /// <summary>A key was changed or removed: transactions that watch it are not to run.</summary>
+    /// <summary>Called when a key is modified or deleted. Transactions that watch the key are aborted.</summary>
     void KeyChanged(Keyspace keyspace, ReadOnlySpan<byte> key, IClient changer);
 
-    /// <summary>Reports an event of a key to the subscribers of keyspace notifications.</summary>
+    /// <summary>Publishes a keyspace notification for a key.</summary>
     void Notify(KeyEvents kind, ReadOnlySpan<byte> name, Keyspace keyspace, ReadOnlySpan<byte> key);
 
-    /// <summary>Everything in a database is about to go, or to become what another one has.</summary>
+    /// <summary>Called before a database is flushed or swapped with another database.</summary>
     void DatabaseChanges(Keyspace keyspace, Keyspace? becomes);
 
-    /// <summary>All databases were emptied on purpose.</summary>
-    /// <param name="changes">For how many changes the command counts.</param>
+    /// <summary>Called after a command flushes all databases.</summary>
+    /// <param name="changes">The number of changes that the command made.</param>
     void DataCleared(long changes);
 
-    /// <summary>A client gets no reply now, and waits until a key of its request may serve it, or the time is over.</summary>
+    /// <summary>Blocks the client until one of the request's keys is ready or the timeout expires.</summary>
     void Block(IClient client, Keyspace keyspace, BlockedRequest request);
 
-    /// <summary>Answers a long string piece by piece, and says whether it does: else the command writes the reply.</summary>
+    /// <summary>
+    /// Tries to stream a large string value to the client in chunks. Returns false if the command must write the reply itself.
+    /// </summary>
     bool TryAnswerInPieces(IClient client, RespWriter reply, Entry entry);
 
-    /// <summary>Closes a client whose output exceeds its limit. Returns whether the client still gets the reply.</summary>
+    /// <summary>
+    /// Disconnects the client if it has exceeded its output buffer limit. Returns true if the client will still receive the reply.
+    /// </summary>
     bool TryContinueReply(IClient client, RespWriter reply);
 }

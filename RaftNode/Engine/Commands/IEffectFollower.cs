@@ -1,10 +1,13 @@
 namespace RaftNode.Commands;
 
-/// <summary>Receives all changes. Executing them in order on the data from its start reproduces the current data.</summary>
+/// <summary>
+/// Receives every change to the dataset as a stream of commands. Replaying the commands in order, starting from the dataset at the time of
+/// registration, reproduces the current dataset.
+/// </summary>
 internal interface IEffectFollower
 {
     /// <summary>
-    /// Takes what a command has changed, or all commands of a transaction, or a key that expired. It is gone with the call.
+    /// Consumes the effects of one command, transaction, or key expiration. The effects are valid only for the duration of the call.
     /// </summary>
     void Take(Effects effects);
 }

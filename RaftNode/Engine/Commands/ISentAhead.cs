@@ -3,21 +3,28 @@ using RedisLib.Resp;
 namespace RaftNode.Commands;
 
 /// <summary>
-/// The strings of a long request that followers received before it runs. Its effects refer to them instead of repeating them.
+/// Provides the arguments of a large request that were sent to the followers before the request was executed. The propagated commands refer
+/// to these arguments instead of copying them.
 /// </summary>
 internal interface ISentAhead
 {
-    /// <summary>Finds all strings of a request, if they were sent and are longer than their name.</summary>
+    /// <summary>
+    /// Finds the range that contains all arguments of a request. Returns false if they weren't sent, or if a reference wouldn't be shorter
+    /// than the data.
+    /// </summary>
     bool TryFind(in RespRequest request, out SentPart part);
 
-    /// <summary>Finds a single string, if it was sent and is longer than its name.</summary>
+    /// <summary>
+    /// Finds the range that contains a single argument. Returns false if it wasn't sent, or if a reference wouldn't be shorter than the
+    /// data.
+    /// </summary>
     bool TryFind(ReadOnlySpan<byte> text, out SentPart part);
 
-    /// <summary>Returns a part itself, for a follower of effects that was sent nothing ahead.</summary>
+    /// <summary>Returns the bytes in a range, for effect consumers that didn't receive the data in advance.</summary>
     ReadOnlySpan<byte> BytesOf(SentPart part);
 }
 
-/// <summary>A part of what was sent: strings in RESP, one after the other.</summary>
-/// <param name="Start">The position of the first byte.</param>
-/// <param name="Length">The length in bytes; 0 for none.</param>
+/// <summary>A range of previously sent data that contains consecutive RESP bulk strings.</summary>
+/// <param name="Start">The offset of the first byte.</param>
+/// <param name="Length">The length in bytes, or 0 for an empty range.</param>
 internal readonly record struct SentPart(int Start, int Length);

@@ -1,14 +1,14 @@
 namespace RaftNode.Commands;
 
-/// <summary>Elements that follow each other in a list or a sorted set.</summary>
-/// <param name="Start">The index of the first one.</param>
-/// <param name="Count">The number of elements; when it is 0, the start says nothing.</param>
+/// <summary>A contiguous range of elements in a list or sorted set.</summary>
+/// <param name="Start">The index of the first element.</param>
+/// <param name="Count">The number of elements. If this is 0, the start index is meaningless.</param>
 internal readonly record struct IndexRange(long Start, long Count)
 {
-    /// <summary>The elements from one index to another, both included, each from the end when negative.</summary>
-    /// <param name="first">The one.</param>
-    /// <param name="last">The other.</param>
-    /// <param name="count">The number of elements in all.</param>
+    /// <summary>Creates a range from inclusive start and end indexes. Negative indexes count from the end of the collection.</summary>
+    /// <param name="first">The start index.</param>
+    /// <param name="last">The end index.</param>
+    /// <param name="count">The total number of elements in the collection.</param>
     public static IndexRange Of(long first, long last, long count)
     {
         var start = Math.Max(0, first < 0 ? first + count : first);

@@ -5,47 +5,51 @@ using RedisLib.Resp;
 namespace RaftNode.Commands;
 
 /// <summary>
-/// Keys that stand together in a request: where they begin and how many they are. https://redis.io/docs/latest/develop/reference/key-specs/
+/// Describes where a range of keys starts in a request and how many keys it contains. See
+/// https://redis.io/docs/latest/develop/reference/key-specs/
 /// </summary>
 internal sealed record KeyRange
 {
     /// <summary>
-    /// The position of the first key, or of the number of keys; from the end when negative; 0 when a <see cref="Keyword"/> says it.
+    /// The argument index of the first key or of the key count. A negative index counts from the end. The value is 0 if the range is
+    /// located by <see cref="Keyword"/>.
     /// </summary>
     public int Start { get; init; }
 
-    /// <summary>The word that they follow, or null.</summary>
+    /// <summary>The keyword that precedes the keys, or null if there is none.</summary>
     public string? Keyword { get; init; }
 
-    /// <summary>The position where the search for the keyword begins; backwards from the end when negative.</summary>
+    /// <summary>The argument index at which to start searching for the keyword. A negative index searches backward from the end.</summary>
     public int SearchFrom { get; init; }
 
-    /// <summary>The distance from the first key to the last one; from the end of the request when negative.</summary>
+    /// <summary>The index of the last key, relative to the first key. A negative value counts from the end of the request.</summary>
     public int Last { get; init; }
 
-    /// <summary>The distance between two keys.</summary>
+    /// <summary>The number of arguments to advance from one key to the next.</summary>
     public int Step { get; init; } = 1;
 
-    /// <summary>When above 1, the number of remaining arguments divided by this is the number of keys.</summary>
+    /// <summary>
+    /// If greater than 1, only this fraction of the remaining arguments are keys. For example, 2 means that the first half are keys.
+    /// </summary>
     public int Limit { get; init; }
 
-    /// <summary>Whether the first argument of the range is the number of the keys, which follow it.</summary>
+    /// <summary>Whether the range starts with a <c>numkeys</c> argument that gives the number of keys that follow.</summary>
     public bool IsCounted { get; init; }
 
-    /// <summary>Whether only the command itself can say where they are.</summary>
+    /// <summary>Whether the key positions can be determined only by parsing the command.</summary>
     public bool IsUnknown { get; init; }
 
     public KeyUse Use { get; init; }
 
-    /// <summary>The note about a special case of the range, or null.</summary>
+    /// <summary>A note about non-obvious behavior of this key range, or null.</summary>
     public string? Note { get; init; }
 
-    /// <summary>Whether it is between two positions that are known beforehand.</summary>
+    /// <summary>Whether the key positions are fixed, meaning that they don't depend on argument values.</summary>
     public bool IsFixed => Keyword is null && !IsCounted && !IsUnknown;
 
     public static KeyRange At(int start, int last = 0, int step = 1) => new() { Start = start, Last = last, Step = step };
 
-    /// <summary>Returns the range of the keys after the argument at a position, which says how many they are.</summary>
+    /// <summary>Creates a key range that starts with a <c>numkeys</c> argument at the given index.</summary>
     public static KeyRange CountedAt(int start) => new() { Start = start, IsCounted = true };
 
     public static KeyRange After(string keyword, int searchFrom, int last = 0) =>
@@ -53,8 +57,8 @@ internal sealed record KeyRange
 
     public static KeyRange Unknown(string note, KeyUse use) => new() { IsUnknown = true, Note = note, Use = use };
 
-    /// <summary>Adds the positions of the keys of a request.</summary>
-    /// <returns>Whether the request has as many arguments as it says.</returns>
+    /// <summary>Adds the positions of this range's keys in a request to a list.</summary>
+    /// <returns>False if the key count is invalid or the request has too few arguments.</returns>
     public bool TryFind(in RespRequest request, List<KeyPosition> found)
     {
         var first = Keyword is null ? (Start < 0 ? request.Count + Start : Start) : PositionAfterKeyword(request);
@@ -110,5 +114,5 @@ internal sealed record KeyRange
     }
 }
 
-/// <summary>The position of a key in a request, and its use by the command.</summary>
+/// <summary>The argument index of a key in a request, and how the command uses the key.</summary>
 internal readonly record struct KeyPosition(int Position, KeyUse Use);

@@ -2,48 +2,48 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands;
 
-/// <summary>The positions of the keys in a request, and what is done to them.</summary>
+/// <summary>Describes which arguments of a command are keys and how the command uses them.</summary>
 internal sealed record KeySpecification(params IReadOnlyList<KeyRange> Ranges)
 {
     public static KeySpecification None { get; } = new();
 
-    /// <summary>One key, which is the first argument.</summary>
+    /// <summary>The first argument is the only key.</summary>
     public static KeySpecification One { get; } = new(KeyRange.At(1));
 
-    /// <summary>All that follows.</summary>
+    /// <summary>All arguments are keys.</summary>
     public static KeySpecification All { get; } = new(KeyRange.At(1, last: -1));
 
-    /// <summary>All that follows but the last, which is a timeout.</summary>
+    /// <summary>All arguments are keys except the last, which is a timeout.</summary>
     public static KeySpecification AllButLast { get; } = new(KeyRange.At(1, last: -2));
 
-    /// <summary>Keys and values by turns.</summary>
+    /// <summary>The arguments are alternating keys and values.</summary>
     public static KeySpecification Pairs { get; } = new(KeyRange.At(1, last: -1, step: 2));
 
-    /// <summary>The keys after the first argument, which says how many they are.</summary>
+    /// <summary>The first argument is the number of keys, and the keys follow it.</summary>
     public static KeySpecification Counted { get; } = CountedAt(1);
 
-    /// <summary>Two keys that different things are done to.</summary>
+    /// <summary>The first two arguments are keys, each with its own access flags.</summary>
     public static KeySpecification Two { get; } = new(KeyRange.At(1), KeyRange.At(2));
 
-    /// <summary>One key, and all keys that follow.</summary>
+    /// <summary>All arguments are keys, and the first key has its own access flags.</summary>
     public static KeySpecification OneAndAll { get; } = new(KeyRange.At(1), KeyRange.At(2, last: -1));
 
-    /// <summary>One key, then the number of the other keys, then those.</summary>
+    /// <summary>The arguments are one key, followed by <c>numkeys</c> and that many additional keys.</summary>
     public static KeySpecification OneAndCounted { get; } = new(KeyRange.At(1), KeyRange.CountedAt(2));
 
-    /// <summary>The subcommand's name, and one key.</summary>
+    /// <summary>The only key is the second argument, which follows the subcommand name.</summary>
     public static KeySpecification Second { get; } = new(KeyRange.At(2));
 
-    /// <summary>Finds the keys of a request where their positions depend on more than a range can tell; null for most commands.</summary>
+    /// <summary>A custom function that finds the keys when key ranges can't describe them. Null for most commands.</summary>
     public KeyFinder? Finder { get; init; }
 
-    /// <summary>Whether a request has any keys.</summary>
+    /// <summary>Whether the command takes any keys.</summary>
     public bool HasKeys => Finder is not null || Ranges.Any(range => !range.Use.HasFlag(KeyUse.NotKey));
 
-    /// <summary>Whether a client has to ask with COMMAND GETKEYS where the keys of a request are.</summary>
+    /// <summary>Whether the key positions depend on the arguments, so that clients must use COMMAND GETKEYS to find them.</summary>
     public bool AreMovable => Ranges.Any(range => !range.IsFixed || range.Use.HasFlag(KeyUse.Incomplete));
 
-    /// <summary>The first key of those whose positions are known beforehand, the last one and the step, as COMMAND answers them.</summary>
+    /// <summary>The legacy first key, last key, and step values that COMMAND reports. They cover only keys at fixed positions.</summary>
     public (int First, int Last, int Step) Legacy
     {
         get
@@ -56,7 +56,7 @@ internal sealed record KeySpecification(params IReadOnlyList<KeyRange> Ranges)
             var (first, last) = (0, 0);
             foreach (var range in Ranges.Where(range => range.IsFixed && range.Step == 1))
             {
-                // Ranges that leave a gap are not one range.
+                // Merge only adjacent ranges, because the legacy format can't represent gaps.
                 if (first == 0 || range.Start == last + 1)
                 {
                     first = first == 0 ? range.Start : first;
@@ -68,10 +68,12 @@ internal sealed record KeySpecification(params IReadOnlyList<KeyRange> Ranges)
         }
     }
 
-    /// <summary>Returns the specification of the keys after the argument at a position, which says how many they are.</summary>
+    /// <summary>Creates a specification for keys that follow a <c>numkeys</c> argument at the given index.</summary>
     public static KeySpecification CountedAt(int position) => new(KeyRange.CountedAt(position));
 
-    /// <summary>The same keys, with the use of each range in order.</summary>
+    /// <summary>
+    /// Returns a copy with the given access flags assigned to the ranges in order. The last value applies to any remaining ranges.
+    /// </summary>
     public KeySpecification For(params ReadOnlySpan<KeyUse> uses)
     {
         var ranges = new KeyRange[Ranges.Count];
@@ -83,14 +85,14 @@ internal sealed record KeySpecification(params IReadOnlyList<KeyRange> Ranges)
         return this with { Ranges = ranges };
     }
 
-    /// <summary>The same keys, with a default for ranges that have no use yet.</summary>
+    /// <summary>Returns a copy in which ranges without explicit access flags use the given default.</summary>
     public KeySpecification WithUsual(KeyUse use) => this with
     {
         Ranges = [.. Ranges.Select(range => range.Use == KeyUse.Usual ? range with { Use = use } : range)],
     };
 
-    /// <summary>Adds the positions of the keys of a request that has as many arguments as its command takes.</summary>
-    /// <returns>Whether it has as many as it says itself.</returns>
+    /// <summary>Adds the positions of a request's keys to a list. The request must already have passed the arity check.</summary>
+    /// <returns>False if the key count is invalid or the request has too few arguments.</returns>
     public bool TryFind(in RespRequest request, List<KeyPosition> found)
     {
         if (Finder is not null)
@@ -110,5 +112,5 @@ internal sealed record KeySpecification(params IReadOnlyList<KeyRange> Ranges)
     }
 }
 
-/// <summary>Finds the keys of a request, as <see cref="KeySpecification.TryFind"/> does.</summary>
+/// <summary>A command-specific implementation of <see cref="KeySpecification.TryFind"/> that finds the keys of a request.</summary>
 internal delegate bool KeyFinder(in RespRequest request, List<KeyPosition> found);

@@ -1,44 +1,45 @@
 namespace RaftNode.Commands;
 
 /// <summary>
-/// The use that a command makes of a key, in the words of COMMAND. https://redis.io/docs/latest/develop/reference/key-specs/#flags
+/// The key specification flags, which describe how a command uses a key. See
+/// https://redis.io/docs/latest/develop/reference/key-specs/#flags
 /// </summary>
 [Flags]
 internal enum KeyUse
 {
-    /// <summary>The use that the flags of the command suggest: it reads and gives the value away, or it changes the value.</summary>
+    /// <summary>Use the default flags: read-write and update for write commands, or read-only and access for other commands.</summary>
     Usual = 0,
 
-    /// <summary>Reads the value or something about it.</summary>
+    /// <summary>The command reads the value or its metadata.</summary>
     ReadOnly = 1 << 0,
 
-    /// <summary>Changes the value depending on its content.</summary>
+    /// <summary>The command reads and modifies the value.</summary>
     ReadWrite = 1 << 1,
 
-    /// <summary>Replaces the value without reading it.</summary>
+    /// <summary>The command overwrites the value without reading it.</summary>
     Overwrite = 1 << 2,
 
-    /// <summary>Removes the key, whatever it holds.</summary>
+    /// <summary>The command deletes the key regardless of its value.</summary>
     Remove = 1 << 3,
 
-    /// <summary>Gives data of the value away: to the client or to another key.</summary>
+    /// <summary>The command returns data from the value to the client or copies it to another key.</summary>
     Access = 1 << 4,
 
-    /// <summary>Changes data of the value.</summary>
+    /// <summary>The command updates existing data in the value.</summary>
     Update = 1 << 5,
 
-    /// <summary>Adds data and changes none.</summary>
+    /// <summary>The command adds data to the value without changing existing data.</summary>
     Insert = 1 << 6,
 
-    /// <summary>Takes data away.</summary>
+    /// <summary>The command deletes data from the value.</summary>
     Delete = 1 << 7,
 
-    /// <summary>The channel of a shard, which is routed like a key.</summary>
+    /// <summary>The argument is not a key. It is a shard channel, which is routed like a key.</summary>
     NotKey = 1 << 8,
 
-    /// <summary>Some keys may be missed.</summary>
+    /// <summary>The specification may not cover all keys in the request.</summary>
     Incomplete = 1 << 9,
 
-    /// <summary>Depends on the arguments.</summary>
+    /// <summary>The access flags depend on the other arguments.</summary>
     VariableFlags = 1 << 10,
 }

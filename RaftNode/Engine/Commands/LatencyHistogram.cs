@@ -2,10 +2,10 @@ using System.Numerics;
 
 namespace RaftNode.Commands;
 
-/// <summary>
-/// The times that the calls of a command took, counted in ranges that are 1 % wide or less: an HDR histogram of two digits.
-/// </summary>
-/// <remarks>Values are nanoseconds up to a second. Those below 256 have a count each; each doubling above has 128.</remarks>
+/// <summary>An HDR histogram of command latencies with two significant digits, so each bucket is at most 1% wide.</summary>
+/// <remarks>
+/// Values are in nanoseconds, up to one second. Each value below 256 has its own bucket. Each higher power-of-two range has 128 buckets.
+/// </remarks>
 internal sealed class LatencyHistogram
 {
     private const int HalfRangeBits = 7;
@@ -13,7 +13,7 @@ internal sealed class LatencyHistogram
     private const long MostNanoseconds = 1_000_000_000;
     private const int RangeCount = 24;
 
-    /// <summary>The first step of <see cref="Doublings"/>, about a microsecond.</summary>
+    /// <summary>The first bucket boundary used by <see cref="Doublings"/>, in nanoseconds (about one microsecond).</summary>
     private const long FirstLevel = 1024;
 
     private readonly long[] _counts = new long[RangeCount * HalfRange];
@@ -30,7 +30,7 @@ internal sealed class LatencyHistogram
         SumNanoseconds += nanoseconds;
     }
 
-    /// <summary>The value at a percentile, in nanoseconds.</summary>
+    /// <summary>Returns the latency at the given percentile, in nanoseconds.</summary>
     public long Percentile(double percent)
     {
         var wanted = Math.Max(1, (long)((Math.Min(percent, 100) / 100 * Count) + 0.5));
@@ -47,7 +47,9 @@ internal sealed class LatencyHistogram
         return 0;
     }
 
-    /// <summary>Counts the values that are not above so many nanoseconds, as far as the ranges tell.</summary>
+    /// <summary>
+    /// Returns the number of recorded values that are less than or equal to the given duration, to the precision of the buckets.
+    /// </summary>
     public long CountUpTo(long nanoseconds)
     {
         var count = 0L;
@@ -59,7 +61,9 @@ internal sealed class LatencyHistogram
         return count;
     }
 
-    /// <summary>The same for several, each more than the one before, in one go.</summary>
+    /// <summary>
+    /// Returns the cumulative count for each of the given upper bounds in a single pass. The bounds must be in ascending order.
+    /// </summary>
     public long[] CountsUpTo(ReadOnlySpan<long> nanoseconds)
     {
         var counts = new long[nanoseconds.Length];
@@ -77,7 +81,10 @@ internal sealed class LatencyHistogram
         return counts;
     }
 
-    /// <summary>Counts the values that are not above a microsecond, two, four and so on; steps that add none are left out.</summary>
+    /// <summary>
+    /// Returns cumulative counts at power-of-two boundaries (about 1, 2, 4, ... microseconds). Boundaries at which the count doesn't
+    /// increase are skipped.
+    /// </summary>
     public IEnumerable<(long Nanoseconds, long Count)> Doublings()
     {
         var seen = 0L;
@@ -98,7 +105,7 @@ internal sealed class LatencyHistogram
         return (doubling << HalfRangeBits) + (int)(value >> doubling);
     }
 
-    /// <summary>The highest value that is counted with the others of an index.</summary>
+    /// <summary>Returns the highest value that falls into the bucket at the given index.</summary>
     private static long HighestOf(int index)
     {
         var doubling = Math.Max(0, (index >> HalfRangeBits) - 1);

@@ -2,7 +2,9 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands;
 
-/// <summary>A reply that is built from plain values, so that the code shows its shape. It allocates, so it is for rare commands.</summary>
+/// <summary>
+/// Builds a nested reply declaratively from plain values. This type allocates, so use it only for infrequently called commands.
+/// </summary>
 internal readonly record struct NestedReply(RespValue Value)
 {
     public static implicit operator NestedReply(long number) => new(RespValue.Integer(number));

@@ -4,9 +4,12 @@ using RedisLib.Resp;
 namespace RaftNode.Commands;
 
 /// <summary>
-/// Collects the changes of commands as equivalent requests, and passes them on when a command or transaction ends. A command is propagated
-/// unchanged unless it depends on chance, the clock or other data. In that case it supplies a replacement.
+/// Collects the changes made by a command or transaction as a list of commands, and passes the list to the effect consumers on completion.
 /// </summary>
+/// <remarks>
+/// By default, a command is propagated verbatim. A command that depends on randomness, the clock, or other data supplies a deterministic
+/// replacement.
+/// </remarks>
 internal sealed class Propagation
 {
     private readonly List<IEffectFollower> _followers = [];
@@ -17,16 +20,19 @@ internal sealed class Propagation
 
     public Propagation() => _writer = new EffectWriter(_effects);
 
-    /// <summary>Whether a command runs, or a transaction: all that happens now belongs to it.</summary>
+    /// <summary>Whether a command or transaction is in progress. Any changes made in the meantime are propagated with it.</summary>
     public bool IsOpen { get; private set; }
 
-    /// <summary>Whether <see cref="Complete"/> is put off, so that several commands count as one transaction.</summary>
+    /// <summary>Whether <see cref="Complete"/> defers propagation, so that several commands are propagated as one transaction.</summary>
     public bool IsGathering { get; set; }
 
-    /// <summary>Whether a follower passes published messages on to replicas.</summary>
+    /// <summary>Whether an effect consumer forwards pub/sub messages to replicas.</summary>
     public bool CarriesMessages { get; set; }
 
-    /// <summary>Called before all data is loaded anew, which no effect tells.</summary>
+    /// <summary>
+    /// A callback that is invoked before the entire dataset is reloaded. A reload produces no effects, so consumers can't otherwise detect
+    /// it.
+    /// </summary>
     public Action? DataReplaced { get; set; }
 
     /// <inheritdoc cref="Effects.Trace"/>
@@ -36,13 +42,13 @@ internal sealed class Propagation
         set => _effects.Trace = value;
     }
 
-    /// <summary>The strings of the next command or transaction that were sent to the followers before it runs.</summary>
+    /// <summary>The arguments of the next command or transaction that were sent to the followers before execution.</summary>
     public ISentAhead SentAhead
     {
         set => _effects.SentAhead = value;
     }
 
-    /// <summary>Adds a follower for all effects from now on.</summary>
+    /// <summary>Registers a consumer that receives all subsequent effects.</summary>
     public void Follow(IEffectFollower follower)
     {
         _followers.Add(follower);
@@ -55,7 +61,7 @@ internal sealed class Propagation
         _writer.IsOn = _followers.Count > 0;
     }
 
-    /// <summary>A command begins, whose request will do unless it says otherwise.</summary>
+    /// <summary>Starts tracking a command. The command is propagated verbatim unless its handler supplies a replacement.</summary>
     public void Begin(int database)
     {
         _database = database;
@@ -63,11 +69,15 @@ internal sealed class Propagation
         _isVerbatim = true;
     }
 
-    /// <summary>The request of this command is not propagated, only what <see cref="Add"/> adds.</summary>
+    /// <summary>
+    /// Suppresses verbatim propagation of the current command. Only commands added explicitly, such as with <see cref="Add"/>, are
+    /// propagated.
+    /// </summary>
     public void Replace() => _isVerbatim = false;
 
     /// <summary>
-    /// Adds a request of so many strings, which are to be written next. It is for what was done already, and replaces the command's own.
+    /// Starts a command to propagate instead of the current command. The caller must already have applied the change, and must write
+    /// <paramref name="count"/> arguments to the returned writer.
     /// </summary>
     public EffectWriter Add(int count)
     {
@@ -75,17 +85,19 @@ internal sealed class Propagation
         return Insert(count);
     }
 
-    /// <summary>Like <see cref="Add"/>, but the command's own request is still propagated after this one.</summary>
+    /// <summary>
+    /// Starts a command to propagate before the current command. Unlike <see cref="Add"/>, this doesn't suppress the current command.
+    /// </summary>
     public EffectWriter Insert(int count)
     {
         _writer.Begin(_database, count);
         return _writer;
     }
 
-    /// <summary>Notes that clients of other servers wait for what this command has added.</summary>
+    /// <summary>Marks the pending effects as urgent because clients on other servers are waiting for them.</summary>
     public void Hasten() => _effects.AreAwaited = true;
 
-    /// <summary>Adds a request that publishes a message.</summary>
+    /// <summary>Propagates a request that publishes a pub/sub message.</summary>
     public void AddMessage(in RespRequest request)
     {
         Add(request.Count).WriteStrings(request);
@@ -96,14 +108,16 @@ internal sealed class Propagation
         }
     }
 
-    /// <summary>Adds the removal of a key.</summary>
+    /// <summary>Propagates a DEL of the key instead of the current command.</summary>
     public void AddDelete(ReadOnlySpan<byte> key)
     {
         Replace();
         WriteDelete(_database, key);
     }
 
-    /// <summary>The command has changed something.</summary>
+    /// <summary>
+    /// Propagates the request verbatim unless its handler supplied a replacement. Called after a command has modified data.
+    /// </summary>
     public void End(in RespRequest request)
     {
         if (!_isVerbatim || !_writer.IsOn)
@@ -122,7 +136,7 @@ internal sealed class Propagation
         CompleteUnasked();
     }
 
-    /// <summary>Propagates the removal of a field of a hash whose time was over, as <see cref="Removed"/> does for a key.</summary>
+    /// <summary>Propagates the removal of an expired hash field as an HDEL.</summary>
     public void FieldExpired(int database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> field)
     {
         _writer.Begin(database, 3);
@@ -132,7 +146,7 @@ internal sealed class Propagation
         CompleteUnasked();
     }
 
-    /// <summary>A command is done, or a transaction with all its commands: nothing that follows belongs to it.</summary>
+    /// <summary>Completes the current command or transaction and passes its effects to the consumers.</summary>
     public void Complete()
     {
         IsOpen = false;

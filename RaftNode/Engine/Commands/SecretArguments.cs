@@ -4,14 +4,19 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands;
 
-/// <summary>Finds the arguments that MONITOR and SLOWLOG must not show.</summary>
+/// <summary>Finds the arguments that MONITOR and SLOWLOG must redact.</summary>
 internal static class SecretArguments
 {
-    /// <summary>The position of the command in <c>RAFT.ONCE session sequence acknowledged command ...</c>.</summary>
+    /// <summary>The argument index of the wrapped command in <c>RAFT.ONCE session sequence acknowledged command ...</c>.</summary>
     private const int Inner = 4;
 
-    /// <summary>Returns the positions that a command has marked, or all arguments of ACL rules and wrapped secrets.</summary>
-    /// <remarks>Such a command cannot mark its own secrets: it does not run when it is forwarded, refused or repeated.</remarks>
+    /// <summary>
+    /// Returns the indexes of the arguments to redact. For ACL rules, MIGRATE, and commands wrapped in RAFT.ONCE, the indexes are derived
+    /// from the request. For other commands, the indexes marked by the handler are returned.
+    /// </summary>
+    /// <remarks>
+    /// A handler can't mark secrets when it doesn't run, which happens if the request is forwarded, rejected, or deduplicated.
+    /// </remarks>
     public static IReadOnlyList<int> Of(in RespRequest request, IReadOnlyList<int> marked) =>
         request.Count > Inner && Ascii.EqualsIgnoreCase(request[0], "RAFT.ONCE"u8) && MayCarryPassword(request[Inner])
             ? [.. Enumerable.Range(Inner + 1, request.Count - Inner - 1)]
@@ -19,12 +24,18 @@ internal static class SecretArguments
             : request.Count > MigrateRequest.FirstOption && Ascii.EqualsIgnoreCase(request[0], "MIGRATE"u8) ? OfMigrate(request)
             : marked;
 
-    /// <summary>All options of an invalid request are hidden, because a misspelled AUTH may be followed by a password.</summary>
+    /// <summary>
+    /// Returns the indexes of the MIGRATE arguments to redact. If the request is invalid, all options are redacted, because a password may
+    /// follow a misspelled AUTH.
+    /// </summary>
     private static int[] OfMigrate(in RespRequest request) => new MigrateRequest(request) is { Error: null } migrate
         ? [.. migrate.Secrets]
         : [.. Enumerable.Range(MigrateRequest.FirstOption, request.Count - MigrateRequest.FirstOption)];
 
-    /// <summary>The request of ACL DRYRUN may be one with a password.</summary>
+    /// <summary>
+    /// Returns whether the request is ACL SETUSER or ACL DRYRUN. DRYRUN is included because the command being tested may contain a
+    /// password.
+    /// </summary>
     private static bool HasRules(in RespRequest request) => request.Count > 2 && Ascii.EqualsIgnoreCase(request[0], "ACL"u8)
         && (Ascii.EqualsIgnoreCase(request[1], "SETUSER"u8) || Ascii.EqualsIgnoreCase(request[1], "DRYRUN"u8));
 

@@ -2,20 +2,23 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Commands;
 
-/// <summary>The end of commands that store what they have found under a key, such as SUNIONSTORE.</summary>
+/// <summary>Implements the final step shared by commands that store their result in a destination key, such as SUNIONSTORE.</summary>
 internal static class StoredResult
 {
-    /// <summary>Puts a value where its key is, or would be.</summary>
+    /// <summary>Stores a value at the given keyspace location, replacing any existing value.</summary>
     public delegate void Placing(in KeyPlace place, ReadOnlySpan<byte> key);
 
-    /// <summary>Stores the result, or removes the key if it is empty. Raises the matching event and answers the size.</summary>
-    /// <param name="context">The command.</param>
-    /// <param name="key">The key under which the result is stored.</param>
-    /// <param name="count">The number of elements that were found.</param>
+    /// <summary>
+    /// Stores the result, or deletes the destination key if the result is empty. Then raises the keyspace event and replies with the
+    /// element count.
+    /// </summary>
+    /// <param name="context">The command context.</param>
+    /// <param name="key">The destination key.</param>
+    /// <param name="count">The number of elements in the result.</param>
     /// <param name="kind">The class of the event.</param>
     /// <param name="name">The name of the event.</param>
-    /// <param name="changes">The number of changes that it counts for to store them.</param>
-    /// <param name="store">Stores the elements.</param>
+    /// <param name="changes">The amount to add to the change count if the result is stored.</param>
+    /// <param name="store">A callback that stores the elements.</param>
     public static void Answer(
         CommandContext context, ReadOnlySpan<byte> key, int count, KeyEvents kind, ReadOnlySpan<byte> name, int changes, Placing store)
     {

@@ -2,32 +2,34 @@ using System.Buffers.Binary;
 
 namespace RaftNode.Commands.Bitmaps;
 
-/// <summary>Ways to store a number that a field has no room for.</summary>
+/// <summary>Specifies how BITFIELD handles a value that doesn't fit in the field.</summary>
 internal enum BitOverflow
 {
-    /// <summary>The highest bits are lost.</summary>
+    /// <summary>Wraps around by discarding the high-order bits.</summary>
     Wrap,
 
-    /// <summary>The field gets the nearest number that it has room for.</summary>
+    /// <summary>Clamps the value to the field's minimum or maximum.</summary>
     Saturate,
 
-    /// <summary>The field stays as it is.</summary>
+    /// <summary>Leaves the field unchanged.</summary>
     Fail,
 }
 
-/// <summary>Some bits of a string that are a number, the highest one first.</summary>
-/// <param name="Offset">The position of the first one.</param>
-/// <param name="Bits">The number of bits: up to 64, or 63 without a sign.</param>
-/// <param name="IsSigned">Whether the number may be negative.</param>
+/// <summary>An integer field within a string, stored most significant bit first.</summary>
+/// <param name="Offset">The bit offset of the field.</param>
+/// <param name="Bits">The width in bits: at most 64 for a signed field, or 63 for an unsigned field.</param>
+/// <param name="IsSigned">Whether the field is signed.</param>
 internal readonly record struct BitField(long Offset, int Bits, bool IsSigned)
 {
     private const int BitsInByte = 8;
 
-    /// <summary>A field of 64 bits is in nine bytes at most, which are read as one number of this size.</summary>
+    /// <summary>
+    /// The size of the window used to read a field as one 128-bit integer. An unaligned 64-bit field spans up to nine bytes.
+    /// </summary>
     private const int WindowBytes = 16;
     private const int WindowBits = WindowBytes * BitsInByte;
 
-    /// <summary>The least length of a string that has room for the whole field, in bytes.</summary>
+    /// <summary>The minimum string length, in bytes, that contains the entire field.</summary>
     public int EndBytes => (int)((Offset + Bits - 1) / BitsInByte) + 1;
 
     private int FirstByte => (int)(Offset / BitsInByte);
@@ -38,10 +40,10 @@ internal readonly record struct BitField(long Offset, int Bits, bool IsSigned)
 
     private Int128 Most => (Int128.One << (IsSigned ? Bits - 1 : Bits)) - 1;
 
-    /// <summary>The number in a string, which goes on with zeros.</summary>
+    /// <summary>Reads the field from a string. Bits past the end of the string are treated as zero.</summary>
     public long Read(ReadOnlySpan<byte> text) => Truncate((long)(ulong)(WindowOf(text) >> (WindowBits - BitsBefore - Bits)));
 
-    /// <summary>Sets the number in a string that has all bits of the field.</summary>
+    /// <summary>Writes the field. The string must be long enough to contain the entire field.</summary>
     public void Write(Span<byte> text, long number)
     {
         var shift = WindowBits - BitsBefore - Bits;
@@ -51,7 +53,9 @@ internal readonly record struct BitField(long Offset, int Bits, bool IsSigned)
         window[..(EndBytes - FirstByte)].CopyTo(text[FirstByte..]);
     }
 
-    /// <summary>A number as the field can have it, or null where it has no room for it and that is a failure.</summary>
+    /// <summary>
+    /// Applies the overflow mode to fit a value into the field. Returns null if the value overflows and the mode is FAIL.
+    /// </summary>
     public long? Fit(Int128 number, BitOverflow overflow)
     {
         if (number >= Least && number <= Most)
@@ -67,7 +71,7 @@ internal readonly record struct BitField(long Offset, int Bits, bool IsSigned)
         };
     }
 
-    /// <summary>The lowest bits of a number, with the sign that they have.</summary>
+    /// <summary>Truncates a value to the field width, and sign-extends the result if the field is signed.</summary>
     private long Truncate(long number)
     {
         var shift = (sizeof(long) * BitsInByte) - Bits;

@@ -2,7 +2,7 @@ using RaftNode.Store.Numbers;
 
 namespace RaftNode.Commands.Bitmaps;
 
-/// <summary>Operations on a field.</summary>
+/// <summary>The operations that BITFIELD can perform on a field.</summary>
 internal enum BitFieldAction
 {
     Get,
@@ -10,24 +10,26 @@ internal enum BitFieldAction
     Add,
 }
 
-/// <summary>Reads the operations of BITFIELD one after the other. https://redis.io/docs/latest/commands/bitfield/</summary>
-/// <param name="context">The request.</param>
+/// <summary>Parses and enumerates the operations in a BITFIELD request. See https://redis.io/docs/latest/commands/bitfield/</summary>
+/// <param name="context">The command context.</param>
 internal ref struct BitFieldOperations(CommandContext context)
 {
     private int _next = 2;
 
-    /// <summary>The operation on the field.</summary>
+    /// <summary>The operation to perform on the current field.</summary>
     public BitFieldAction Action { get; private set; }
 
     public BitField Field { get; private set; }
 
-    /// <summary>The number that is set, or added.</summary>
+    /// <summary>The value for SET, or the increment for INCRBY.</summary>
     public long Operand { get; private set; }
 
-    /// <summary>The latest OVERFLOW, which counts for all operations behind it.</summary>
+    /// <summary>The mode set by the most recent OVERFLOW option. It applies to all subsequent operations.</summary>
     public BitOverflow Overflow { get; private set; }
 
-    /// <summary>Reads the next operation. Returns false at the end, or after answering the error of an invalid one.</summary>
+    /// <summary>
+    /// Parses the next operation. Returns false at the end of the request, or after replying with an error for an invalid operation.
+    /// </summary>
     public bool MoveNext()
     {
         while (Has(1) && context.Is(_next, "OVERFLOW"u8))
@@ -86,7 +88,7 @@ internal ref struct BitFieldOperations(CommandContext context)
         return overflow is not null;
     }
 
-    /// <summary>Reads <c>i16 100</c> or <c>u8 #3</c>.</summary>
+    /// <summary>Parses a field's type and offset, such as <c>i16 100</c> or <c>u8 #3</c>.</summary>
     private bool TryReadField(int index)
     {
         var type = context[index];

@@ -2,16 +2,18 @@ using RaftNode.Store.Numbers;
 
 namespace RaftNode.Commands.Bitmaps;
 
-/// <summary>Reads the position of a bit.</summary>
+/// <summary>Parses bit offset arguments.</summary>
 internal static class BitOffset
 {
     private const int BitsInByte = 8;
 
-    /// <summary>Reads an argument that is the position of a bit that a string may have, or answers the error.</summary>
-    /// <param name="context">The request.</param>
-    /// <param name="index">Which argument.</param>
-    /// <param name="offset">The position.</param>
-    /// <param name="fieldBits">The number of bits in a field where <c>#3</c> is the fourth field; 0 where that is no position.</param>
+    /// <summary>
+    /// Parses a bit offset and checks it against the maximum string length. Replies with an error if the offset is invalid.
+    /// </summary>
+    /// <param name="context">The command context.</param>
+    /// <param name="index">The index of the argument.</param>
+    /// <param name="offset">The parsed bit offset.</param>
+    /// <param name="fieldBits">The field width to multiply by for offsets of the form <c>#3</c>, or 0 to disallow that form.</param>
     public static bool TryRead(CommandContext context, int index, out long offset, int fieldBits = 0)
     {
         var text = context[index];

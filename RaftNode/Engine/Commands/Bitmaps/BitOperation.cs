@@ -3,46 +3,44 @@ using RaftNode.Store.Numbers;
 
 namespace RaftNode.Commands.Bitmaps;
 
-/// <summary>Operations of BITOP on several strings. Those that are shorter than the longest one go on with zeros.</summary>
+/// <summary>The bitwise operations that BITOP supports. Shorter strings are zero-padded to the length of the longest string.</summary>
 internal enum BitOperation
 {
-    /// <summary>The bits that all have.</summary>
+    /// <summary>Sets the bits that are set in all sources.</summary>
     And,
 
-    /// <summary>The bits that any has.</summary>
+    /// <summary>Sets the bits that are set in any source.</summary>
     Or,
 
-    /// <summary>The bits that an odd number of them has.</summary>
+    /// <summary>Sets the bits that are set in an odd number of sources.</summary>
     Xor,
 
-    /// <summary>The bits that the only one has not.</summary>
+    /// <summary>Inverts the bits of a single source.</summary>
     Not,
 
-    /// <summary>The bits that the first one has and no other.</summary>
+    /// <summary>Sets the bits that are set in the first source and in no other source.</summary>
     Diff,
 
-    /// <summary>The bits that others have and not the first one.</summary>
+    /// <summary>Sets the bits that are clear in the first source and set in at least one other source.</summary>
     Diff1,
 
-    /// <summary>The bits that the first one has and any other too.</summary>
+    /// <summary>Sets the bits that are set in the first source and in at least one other source.</summary>
     AndOr,
 
-    /// <summary>The bits that just one of them has.</summary>
+    /// <summary>Sets the bits that are set in exactly one source.</summary>
     One,
 }
 
 /// <summary>Executes a <see cref="BitOperation"/>.</summary>
 internal static class BitCombination
 {
-    /// <summary>
-    /// The part of each string that is combined before the next part, in bytes: so small that it stays in the processor's first cache.
-    /// </summary>
+    /// <summary>The number of bytes processed at a time. A chunk of this size fits in the CPU's L1 cache.</summary>
     private const int PartBytes = 4096;
 
-    /// <summary>Combines strings.</summary>
+    /// <summary>Applies a bitwise operation to the source strings.</summary>
     /// <param name="operation">The bitwise operation.</param>
-    /// <param name="sources">The entries of the source strings; an entry that is none counts as an empty string.</param>
-    /// <param name="target">Room for the result, which is as long as the longest string.</param>
+    /// <param name="sources">The entries of the source strings. A missing entry is treated as an empty string.</param>
+    /// <param name="target">The buffer for the result. Its length must equal the length of the longest source.</param>
     public static void Execute(this BitOperation operation, ReadOnlySpan<Entry> sources, Span<byte> target)
     {
         for (var start = 0; start < target.Length; start += PartBytes)
@@ -123,7 +121,7 @@ internal static class BitCombination
         BitPairs.Combine<TPair>(part, PartOf(source, start, part.Length, scratch));
     }
 
-    /// <summary>The part of a string that belongs to a part of the result: less where it ends before.</summary>
+    /// <summary>Returns a chunk of a source string. The chunk is shorter than requested if the string ends first.</summary>
     private static ReadOnlySpan<byte> PartOf(Entry source, int start, int length, Span<byte> scratch)
     {
         var text = source.IsNone ? [] : StringValues.TextOf(source, scratch);

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace RaftNode.Commands.Bitmaps;
 
-/// <summary>Makes one bit of two: of many pairs at once, or of those of two bytes.</summary>
+/// <summary>A binary bitwise operator with vectorized and scalar implementations.</summary>
 internal interface IBitPair
 {
     static abstract Vector<byte> Of(Vector<byte> one, Vector<byte> other);
@@ -14,7 +14,10 @@ internal interface IBitPair
 /// <summary>Combines two strings bit by bit.</summary>
 internal static class BitPairs
 {
-    /// <summary>Puts what two strings make into the first one. The second one may be shorter, and goes on with zeros.</summary>
+    /// <summary>
+    /// Applies the operator to two strings and stores the result in the first. If the second string is shorter, it is treated as
+    /// zero-padded.
+    /// </summary>
     public static void Combine<TPair>(Span<byte> target, ReadOnlySpan<byte> other)
         where TPair : IBitPair
     {
@@ -30,7 +33,7 @@ internal static class BitPairs
             target[i] = (byte)TPair.Of(target[i], other[i]);
         }
 
-        // One and zero make one in all but this.
+        // The zero padding leaves the remaining bytes unchanged for every operator except AND, which clears them.
         if (TPair.Of(1, 0) == 0)
         {
             target[other.Length..].Clear();
@@ -62,7 +65,7 @@ internal readonly struct XorBits : IBitPair
     public static int Of(int one, int other) => one ^ other;
 }
 
-/// <summary>The first one without the other.</summary>
+/// <summary>Bitwise AND NOT, which clears the bits of the first operand that are set in the second.</summary>
 internal readonly struct AndNotBits : IBitPair
 {
     public static Vector<byte> Of(Vector<byte> one, Vector<byte> other) => Vector.AndNot(one, other);

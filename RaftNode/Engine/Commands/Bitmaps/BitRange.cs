@@ -1,22 +1,22 @@
 namespace RaftNode.Commands.Bitmaps;
 
-/// <summary>Bits of a string that follow each other.</summary>
-/// <param name="First">The position of the first one.</param>
-/// <param name="Last">The position of the last one; before the first where there is none.</param>
+/// <summary>A contiguous range of bits in a string.</summary>
+/// <param name="First">The offset of the first bit.</param>
+/// <param name="Last">The offset of the last bit. It is less than the first offset if the range is empty.</param>
 internal readonly record struct BitRange(long First, long Last)
 {
     private const int BitsInByte = 8;
 
     public bool IsEmpty => First > Last;
 
-    /// <summary>All bits of a string of so many bytes.</summary>
+    /// <summary>Returns the range that covers an entire string of the given length in bytes.</summary>
     public static BitRange All(int length) => new(0, ((long)length * BitsInByte) - 1);
 
-    /// <summary>From one index to another, both included and each from the end when negative, in a string of so many bytes.</summary>
-    /// <param name="start">The one.</param>
-    /// <param name="end">The other.</param>
+    /// <summary>Creates a bit range from inclusive start and end indexes. Negative indexes count from the end of the string.</summary>
+    /// <param name="start">The start index.</param>
+    /// <param name="end">The end index.</param>
     /// <param name="length">The length of the string, in bytes.</param>
-    /// <param name="isInBits">Whether the indexes are those of bits and not of bytes.</param>
+    /// <param name="isInBits">True if the indexes are in bits, or false if they are in bytes.</param>
     public static BitRange Of(long start, long end, int length, bool isInBits)
     {
         var total = isInBits ? (long)length * BitsInByte : length;

@@ -6,7 +6,10 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands.Bitmaps;
 
-/// <summary>Numbers of any length in strings. https://redis.io/docs/latest/commands/bitfield/</summary>
+/// <summary>
+/// Implements BITFIELD and BITFIELD_RO, which access integer fields of arbitrary width in a string. See
+/// https://redis.io/docs/latest/commands/bitfield/
+/// </summary>
 internal static class BitfieldCommands
 {
     private const KeyUse Writes = KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update;
@@ -30,7 +33,9 @@ internal static class BitfieldCommands
         },
     ];
 
-    /// <summary>A request that only gets numbers changes nothing.</summary>
+    /// <summary>
+    /// Finds the key of a BITFIELD request. The key is reported as read-only if the request contains no write operations.
+    /// </summary>
     private static bool FindKey(in RespRequest request, List<KeyPosition> found)
     {
         var next = 2;
@@ -48,7 +53,7 @@ internal static class BitfieldCommands
 
     private static void Execute(CommandContext context, bool mayWrite)
     {
-        // Nothing is done before all operations are known to be some.
+        // Validate all operations before executing any of them.
         var (count, writtenBytes) = (0, 0);
         for (var operations = new BitFieldOperations(context); operations.MoveNext(); count++)
         {
@@ -106,15 +111,15 @@ internal static class BitfieldCommands
             changes += TryChange(context, operations, text) ? 1 : 0;
         }
 
-        // A string that got longer has changed, whatever its fields do.
+        // Growing the string counts as a change even if no field value changed.
         if (changes > 0 || isLonger)
         {
             context.Changed(context[1], KeyEvents.String, "setbit"u8, Math.Max(changes, 1));
         }
     }
 
-    /// <summary>Does one operation and answers it: the old number of SET, the new one of INCRBY.</summary>
-    /// <returns>Whether the number is another one now.</returns>
+    /// <summary>Executes one BITFIELD operation and writes its reply: the old value for SET, or the new value for INCRBY.</summary>
+    /// <returns>True if the field's value changed.</returns>
     private static bool TryChange(CommandContext context, BitFieldOperations operation, Span<byte> text)
     {
         var field = operation.Field;
@@ -126,7 +131,7 @@ internal static class BitfieldCommands
         }
 
         var isSet = operation.Action == BitFieldAction.Set;
-        // A value for an unsigned field is read as unsigned.
+        // When setting an unsigned field, reinterpret the operand as unsigned.
         var wanted = !isSet ? (Int128)old + operation.Operand : field.IsSigned ? operation.Operand : (ulong)operation.Operand;
         if (field.Fit(wanted, operation.Overflow) is not { } number)
         {

@@ -4,7 +4,7 @@ using RaftNode.Store.Numbers;
 
 namespace RaftNode.Commands.Bitmaps;
 
-/// <summary>Single bits of strings, and ranges of them. https://redis.io/docs/latest/commands/?group=bitmap</summary>
+/// <summary>Implements SETBIT, GETBIT, BITCOUNT, and BITPOS. See https://redis.io/docs/latest/commands/?group=bitmap</summary>
 internal static class BitmapCommands
 {
     private const int HighestBit = 0x80;
@@ -90,7 +90,7 @@ internal static class BitmapCommands
             return;
         }
 
-        // Redis reads the rest of the request only where there is something to count.
+        // Like Redis, don't validate the remaining arguments if the key doesn't exist.
         if (entry.IsNone)
         {
             context.Reply.WriteInteger(0);
@@ -157,13 +157,13 @@ internal static class BitmapCommands
             return;
         }
 
-        // Zeros follow a string, where no end of the search was named.
+        // If the request has no end index, the string is treated as zero-padded on the right.
         var found = Bits.IndexOf(text, bit == 1, range);
         var goesOn = bit == 0 && context.Count < 5 && !range.IsEmpty;
         context.Reply.WriteInteger(found < 0 && goesOn ? range.Last + 1 : found);
     }
 
-    /// <summary>Reads the range of BITPOS, or answers the error.</summary>
+    /// <summary>Parses the range arguments of BITPOS, or replies with an error.</summary>
     private static bool TryReadRange(CommandContext context, int length, out BitRange range)
     {
         range = BitRange.All(length);
@@ -190,7 +190,7 @@ internal static class BitmapCommands
         return true;
     }
 
-    /// <summary>Reads what the indexes are those of, bytes where nothing is said, or answers the error.</summary>
+    /// <summary>Parses the optional BYTE or BIT argument, or replies with an error. The default is BYTE.</summary>
     private static bool TryReadUnit(CommandContext context, int index, out bool isInBits)
     {
         isInBits = context.Count > index && context.Is(index, "BIT"u8);

@@ -2,10 +2,12 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Commands.Bitmaps;
 
-/// <summary>Combines strings bit by bit, and stores the result. https://redis.io/docs/latest/commands/bitop/</summary>
+/// <summary>
+/// Implements BITOP, which performs a bitwise operation on strings and stores the result. See https://redis.io/docs/latest/commands/bitop/
+/// </summary>
 internal static class BitopCommand
 {
-    /// <summary>The entries of more strings than this are not on the stack.</summary>
+    /// <summary>The maximum number of source entries to allocate on the stack.</summary>
     private const int MaxSourcesOnStack = 16;
 
     private const int FirstSource = 3;
@@ -37,7 +39,7 @@ internal static class BitopCommand
         var key = context[2];
         if (length > 0)
         {
-            // The target may be one of the sources.
+            // Build the result in a new entry, because the destination key may also be a source.
             var result = Entry.Create(key, DataType.String, DataEncoding.Raw, length);
             operation.Execute(sources, result.Bytes);
             context.Database.SetMade(context.Database.Locate(key), result);
@@ -51,7 +53,7 @@ internal static class BitopCommand
         context.Reply.WriteInteger(length);
     }
 
-    /// <summary>Finds the strings and the length of the longest one, or answers the error.</summary>
+    /// <summary>Looks up the source strings and computes their maximum length. Replies with an error if a key has the wrong type.</summary>
     private static bool TryFindSources(CommandContext context, Span<Entry> sources, out int length)
     {
         length = 0;

@@ -4,15 +4,18 @@ using System.Runtime.Intrinsics;
 
 namespace RaftNode.Commands.Bitmaps;
 
-/// <summary>Counts and finds bits in a string, whose first bit is the highest one of its first byte.</summary>
+/// <summary>Counts and searches for bits in a string. Bit 0 is the most significant bit of the first byte.</summary>
 internal static class Bits
 {
     private const int BitsInByte = 8;
 
-    /// <summary>The sum of a byte of each of so many vectors is below 256, as none has more than eight bits.</summary>
+    /// <summary>
+    /// The maximum number of vectors whose per-byte bit counts can be summed without overflowing a byte. Each vector adds at most 8 per
+    /// byte.
+    /// </summary>
     private const int VectorsInSum = byte.MaxValue / BitsInByte;
 
-    /// <summary>Counts the bits of a range that are set.</summary>
+    /// <summary>Counts the set bits in a range.</summary>
     public static long Count(ReadOnlySpan<byte> text, BitRange range)
     {
         if (range.IsEmpty)
@@ -26,7 +29,7 @@ internal static class Bits
         return Count(text[first..(last + 1)]) - BitOperations.PopCount((uint)before) - BitOperations.PopCount((uint)after);
     }
 
-    /// <summary>The first bit of a range that is set, or is not; -1 where there is none.</summary>
+    /// <summary>Returns the offset of the first bit in the range that has the given value, or -1 if there is none.</summary>
     public static long IndexOf(ReadOnlySpan<byte> text, bool isSet, BitRange range)
     {
         if (range.IsEmpty)
@@ -34,7 +37,7 @@ internal static class Bits
             return -1;
         }
 
-        // A byte without any such bit, and the first one as if the bits before the range were others.
+        // Skip the bytes that contain no matching bit. Mask the first byte so that bits before the start of the range can't match.
         var other = isSet ? byte.MinValue : byte.MaxValue;
         var (at, end) = ((int)(range.First / BitsInByte), (int)(range.Last / BitsInByte) + 1);
         var head = isSet ? text[at] & FromBit(range.First) : text[at] | (byte)~FromBit(range.First);
@@ -54,7 +57,7 @@ internal static class Bits
         return found <= range.Last ? found : -1;
     }
 
-    /// <summary>The bits of a byte from a given bit on. The bit is given by its position in the string.</summary>
+    /// <summary>Returns a byte mask that selects the bit at the given string offset and all following bits in the same byte.</summary>
     private static byte FromBit(long position) => (byte)(byte.MaxValue >> (int)(position % BitsInByte));
 
     private static long Count(ReadOnlySpan<byte> text)
@@ -81,7 +84,7 @@ internal static class Bits
         return count;
     }
 
-    /// <summary>Counts the bits of each byte that are set: of two neighbours first, then of four, then of eight.</summary>
+    /// <summary>Computes the population count of each byte by summing groups of two, four, and then eight bits.</summary>
     private static Vector256<byte> CountInBytes(Vector256<ulong> bits)
     {
         var pairs = Vector256.Create(0x5555555555555555UL);

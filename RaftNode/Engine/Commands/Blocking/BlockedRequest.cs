@@ -3,18 +3,21 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands.Blocking;
 
-/// <summary>A request that found nothing. It is kept, and executed again when one of its keys may serve it.</summary>
-/// <param name="Command">The row of the table.</param>
-/// <param name="Request">In memory of its own.</param>
-/// <param name="Type">The type of value that a key has to hold to serve the request.</param>
-/// <param name="FirstKey">The position of the first key in the request.</param>
-/// <param name="KeyCount">The number of keys; 0 when the request waits for time alone.</param>
-/// <param name="Deadline">The end of the wait, in milliseconds of Unix time, or <see cref="BlockingTimeout.Never"/>.</param>
+/// <summary>The request of a blocked client. The request is retried when one of its keys becomes ready.</summary>
+/// <param name="Command">The command definition.</param>
+/// <param name="Request">A copy of the request that owns its memory.</param>
+/// <param name="Type">The type of value that the request is waiting for.</param>
+/// <param name="FirstKey">The index of the first key in the request.</param>
+/// <param name="KeyCount">The number of keys, or 0 if the request isn't waiting on any key.</param>
+/// <param name="Deadline">The deadline in Unix milliseconds, or <see cref="BlockingTimeout.Never"/>.</param>
 internal sealed record BlockedRequest(Command Command, RespRequest Request, DataType Type, int FirstKey, int KeyCount, long Deadline)
 {
-    /// <summary>The consumer group of XREADGROUP, else null. A consumer is also served, with an error, when its stream is gone.</summary>
+    /// <summary>
+    /// The consumer group for XREADGROUP, or null for other commands. A blocked consumer is unblocked with an error if its stream is
+    /// deleted.
+    /// </summary>
     public string? ConsumerGroup { get; init; }
 
-    /// <summary>Answers a client that has waited long enough.</summary>
+    /// <summary>Writes the reply when the timeout expires.</summary>
     public Action<RespWriter> AnswerTimeout { get; init; } = static reply => reply.WriteNullArray();
 }

@@ -2,13 +2,15 @@ using RaftNode.Store.Numbers;
 
 namespace RaftNode.Commands.Blocking;
 
-/// <summary>The time that a client is ready to wait.</summary>
+/// <summary>Parses the timeout argument of a blocking command and converts it to a deadline.</summary>
 internal static class BlockingTimeout
 {
-    /// <summary>The deadline of a client that waits without a timeout.</summary>
+    /// <summary>The deadline value that means the client blocks indefinitely.</summary>
     public const long Never = 0;
 
-    /// <summary>Reads seconds, with a fraction if need be, or answers the error; up to a millisecond counts as one.</summary>
+    /// <summary>
+    /// Parses a timeout in fractional seconds, rounding up to whole milliseconds. Replies with an error if the timeout is invalid.
+    /// </summary>
     public static bool TryReadSeconds(CommandContext context, int index, out long deadline)
     {
         deadline = Never;
@@ -22,7 +24,7 @@ internal static class BlockingTimeout
         return TryReadDeadline(context, milliseconds > long.MaxValue || milliseconds < 0 ? -1 : (long)milliseconds, out deadline);
     }
 
-    /// <summary>Reads whole milliseconds, or answers the error.</summary>
+    /// <summary>Parses a timeout in whole milliseconds, or replies with an error.</summary>
     public static bool TryReadMilliseconds(CommandContext context, int index, out long deadline)
     {
         deadline = Never;

@@ -1,13 +1,13 @@
 namespace RaftNode.Commands.Blocking;
 
-/// <summary>The arguments of LMPOP, ZMPOP and their blocking forms: <c>numkeys key [key ...] LEFT|RIGHT [COUNT count]</c>.</summary>
-/// <param name="FirstKey">The position of the first key in the request.</param>
+/// <summary>The arguments of LMPOP, ZMPOP, and their blocking variants: <c>numkeys key [key ...] LEFT|RIGHT [COUNT count]</c>.</summary>
+/// <param name="FirstKey">The index of the first key in the request.</param>
 /// <param name="KeyCount">The number of keys.</param>
-/// <param name="IsFirst">Whether the first of the two words was given, LEFT or MIN.</param>
-/// <param name="Count">The most elements that are wanted.</param>
+/// <param name="IsFirst">True for LEFT or MIN, or false for RIGHT or MAX.</param>
+/// <param name="Count">The maximum number of elements to pop.</param>
 internal readonly record struct ManyPop(int FirstKey, int KeyCount, bool IsFirst, long Count)
 {
-    /// <summary>Reads it from where the number of keys stands, or answers the error.</summary>
+    /// <summary>Parses the arguments starting at <c>numkeys</c>, or replies with an error.</summary>
     public static bool TryRead(
         CommandContext context, int start, ReadOnlySpan<byte> firstWord, ReadOnlySpan<byte> secondWord, out ManyPop pop)
     {

@@ -3,13 +3,16 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Commands.Elements;
 
-/// <summary>The commands that hashes, sets and sorted sets have in common, each under names of its own.</summary>
+/// <summary>Generic command implementations shared by hashes, sets, and sorted sets.</summary>
 internal static class ElementCommands
 {
-    /// <summary>The number of members after which a count with a limit checks whether it is complete already.</summary>
+    /// <summary>The number of members to process between checks of the LIMIT option when computing a cardinality.</summary>
     public const int MembersAtOnce = 64;
 
-    /// <summary>Finds a value. Answers the error, and false, when the key holds another type; null when there is no key.</summary>
+    /// <summary>
+    /// Looks up a collection. The value is null if the key doesn't exist. If the key holds a different type, replies with an error and
+    /// returns false.
+    /// </summary>
     public static bool TryFind<TValue>(CommandContext context, ReadOnlySpan<byte> key, out TValue? value, bool isRead = false)
         where TValue : struct, IElementValue<TValue>
     {
@@ -18,7 +21,7 @@ internal static class ElementCommands
         return isRight;
     }
 
-    /// <summary>HLEN, SCARD and ZCARD.</summary>
+    /// <summary>Implements HLEN, SCARD, and ZCARD.</summary>
     public static void Count<TValue>(CommandContext context)
         where TValue : struct, IElementValue<TValue>
     {
@@ -28,7 +31,7 @@ internal static class ElementCommands
         }
     }
 
-    /// <summary>HDEL, SREM and ZREM.</summary>
+    /// <summary>Implements HDEL, SREM, and ZREM.</summary>
     public static void Remove<TValue>(CommandContext context, KeyEvents kind, ReadOnlySpan<byte> eventName)
         where TValue : struct, IElementValue<TValue>
     {
@@ -55,7 +58,7 @@ internal static class ElementCommands
         context.Reply.WriteInteger(removed);
     }
 
-    /// <summary>HSCAN, SSCAN and ZSCAN. A key that is not there is scanned whatever the words after the cursor are.</summary>
+    /// <summary>Implements HSCAN, SSCAN, and ZSCAN. If the key doesn't exist, the options after the cursor aren't validated.</summary>
     public static void Scan<TValue>(CommandContext context)
         where TValue : struct, IElementValue<TValue>
     {

@@ -3,13 +3,15 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands.Elements;
 
-/// <summary>Writes the value of an element.</summary>
+/// <summary>Writes an element's value (a hash value or a sorted set score) to the reply.</summary>
 internal delegate void ValueWriter(RespWriter reply, ReadOnlySpan<byte> value);
 
-/// <summary>HRANDFIELD and ZRANDMEMBER. https://redis.io/docs/latest/commands/hrandfield/</summary>
+/// <summary>Implements HRANDFIELD and ZRANDMEMBER. See https://redis.io/docs/latest/commands/hrandfield/</summary>
 internal static class ElementPicks
 {
-    /// <summary>Answers one element, or as many as are wanted, with their values when the word for it is there.</summary>
+    /// <summary>
+    /// Replies with one or more random elements. Values are included if the request has the given keyword (WITHVALUES or WITHSCORES).
+    /// </summary>
     public static void Answer<TValue>(CommandContext context, ReadOnlySpan<byte> word, ValueWriter write)
         where TValue : struct, IElementValue<TValue>
     {

@@ -1,26 +1,31 @@
 namespace RaftNode.Commands.Geo;
 
-/// <summary>A part of the map, which is halved in both directions so many times. https://en.wikipedia.org/wiki/Geohash</summary>
-/// <param name="Bits">Which half each time: east or west, north or south, by turns, the last one lowest.</param>
-/// <param name="Steps">The number of halvings, up to <see cref="MaxSteps"/>.</param>
+/// <summary>
+/// A geohash cell: the area that results from repeatedly halving the longitude and latitude ranges. See
+/// https://en.wikipedia.org/wiki/Geohash
+/// </summary>
+/// <param name="Bits">The interleaved longitude and latitude bits. The last step is in the least significant bits.</param>
+/// <param name="Steps">The precision, as a number of subdivision steps up to <see cref="MaxSteps"/>.</param>
 internal readonly record struct GeoCell(ulong Bits, int Steps)
 {
-    /// <summary>The score of a member has two bits for each step, and no more than a double holds exactly.</summary>
+    /// <summary>
+    /// The maximum geohash precision. Each step uses two bits, and a 52-bit geohash can be stored exactly in a double score.
+    /// </summary>
     public const int MaxSteps = 26;
 
     private const ulong LatitudeBits = 0x5555_5555_5555_5555;
 
-    /// <summary>The least score of a member in it.</summary>
+    /// <summary>The inclusive lower bound of the scores in this cell.</summary>
     public ulong FirstScore => Bits << (2 * (MaxSteps - Steps));
 
-    /// <summary>The least score of a member behind it.</summary>
+    /// <summary>The exclusive upper bound of the scores in this cell.</summary>
     public ulong EndScore => (Bits + 1) << (2 * (MaxSteps - Steps));
 
-    /// <summary>The cell that a place is in.</summary>
-    /// <param name="point">The place.</param>
-    /// <param name="steps">The number of halvings, which says how small the cell is.</param>
+    /// <summary>Returns the cell that contains a point.</summary>
+    /// <param name="point">The point.</param>
+    /// <param name="steps">The precision. More steps produce a smaller cell.</param>
     /// <param name="maxLatitude">
-    /// The latitude at which the map ends in the north and south: for Redis's own scores not at the poles.
+    /// The latitude limit of the projection. The default is the Mercator limit that Redis uses for scores.
     /// </param>
     public static GeoCell Of(GeoPoint point, int steps, double maxLatitude = GeoPoint.MaxLatitude)
     {
@@ -30,10 +35,10 @@ internal readonly record struct GeoCell(ulong Bits, int Steps)
         return new GeoCell(Spread((uint)latitude) | (Spread((uint)longitude) << 1), steps);
     }
 
-    /// <summary>The smallest cell, that of a score.</summary>
+    /// <summary>Returns the full-precision cell that a sorted set score encodes.</summary>
     public static GeoCell Of(double score) => new((ulong)(long)score, MaxSteps);
 
-    /// <summary>The place in its middle.</summary>
+    /// <summary>Returns the center point of the cell.</summary>
     public GeoPoint Center()
     {
         var (west, south, east, north) = Borders();
@@ -42,7 +47,7 @@ internal readonly record struct GeoCell(ulong Bits, int Steps)
             Math.Clamp((south + north) / 2, -GeoPoint.MaxLatitude, GeoPoint.MaxLatitude));
     }
 
-    /// <summary>The cell's borders, in degrees.</summary>
+    /// <summary>Returns the bounds of the cell, in degrees.</summary>
     public (double West, double South, double East, double North) Borders()
     {
         var (latitude, longitude) = (Gather(Bits), Gather(Bits >> 1));
@@ -51,7 +56,9 @@ internal readonly record struct GeoCell(ulong Bits, int Steps)
             Border(longitude + 1, GeoPoint.MaxLongitude), Border(latitude + 1, GeoPoint.MaxLatitude));
     }
 
-    /// <summary>The cell of the same size so many further east and north; the map goes on at its other end.</summary>
+    /// <summary>
+    /// Returns the same-sized cell that is the given number of cells to the east and north, wrapping around at the edges of the map.
+    /// </summary>
     public GeoCell Move(int east, int north)
     {
         var mask = (1U << Steps) - 1;
@@ -62,7 +69,7 @@ internal readonly record struct GeoCell(ulong Bits, int Steps)
 
     private double Border(uint index, double max) => -max + (index * 1.0 / (1UL << Steps) * (max - -max));
 
-    /// <summary>Puts a zero before each bit.</summary>
+    /// <summary>Spreads the bits of a value into the even bit positions of the result.</summary>
     private static ulong Spread(uint value)
     {
         ulong bits = value;
@@ -73,7 +80,7 @@ internal readonly record struct GeoCell(ulong Bits, int Steps)
         return (bits | (bits << 1)) & LatitudeBits;
     }
 
-    /// <summary>Takes every second bit, from the lowest one on.</summary>
+    /// <summary>Extracts the bits at even positions and packs them together. This is the inverse of <see cref="Spread"/>.</summary>
     private static uint Gather(ulong bits)
     {
         bits &= LatitudeBits;

@@ -4,18 +4,23 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Commands.Geo;
 
-/// <summary>Places of members, which a sorted set has as scores. https://redis.io/docs/latest/commands/?group=geo</summary>
+/// <summary>
+/// Implements GEOADD, GEODIST, GEOHASH, and GEOPOS. Coordinates are stored as geohash scores in a sorted set. See
+/// https://redis.io/docs/latest/commands/?group=geo
+/// </summary>
 internal static class GeoCommands
 {
-    /// <summary>Ten characters have 50 of the 52 bits of a place. Redis adds one more, which is always the first of the alphabet.</summary>
+    /// <summary>
+    /// The number of geohash characters that carry data (50 of the 52 bits). Redis appends an eleventh character, which is always <c>0</c>.
+    /// </summary>
     private const int HashCharacters = 10;
     private const int BitsInCharacter = 5;
     private const double PoleLatitude = 90;
 
-    /// <summary>The scores of more members than this are not on the stack.</summary>
+    /// <summary>The maximum number of scores to allocate on the stack.</summary>
     private const int MaxScoresOnStack = 16;
 
-    /// <summary>A longitude, a latitude and a member.</summary>
+    /// <summary>The number of GEOADD arguments per member: longitude, latitude, and name.</summary>
     private const int WordsOfMember = 3;
 
     private static ReadOnlySpan<byte> HashAlphabet => "0123456789bcdefghjkmnpqrstuvwxyz"u8;
@@ -78,7 +83,7 @@ internal static class GeoCommands
         }
     }
 
-    /// <summary>Propagates the scores, as Redis does.</summary>
+    /// <summary>Propagates GEOADD as a ZADD with the computed scores, as Redis does.</summary>
     private static void Propagate(CommandContext context, in AddOptions options, ReadOnlySpan<double> scores)
     {
         if (context.Changes == 0)
@@ -169,7 +174,7 @@ internal static class GeoCommands
         }
     }
 
-    /// <summary>Writes the geohash that others use, whose map goes up to the poles.</summary>
+    /// <summary>Writes a standard geohash string. Unlike the stored score, a standard geohash uses the latitude range -90 to 90.</summary>
     private static void WriteHash(GeoPoint point, Span<byte> text)
     {
         var bits = GeoCell.Of(point, GeoCell.MaxSteps, PoleLatitude).Bits;

@@ -3,17 +3,17 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Commands.Geo;
 
-/// <summary>A member that was found.</summary>
+/// <summary>A member found by a geospatial search.</summary>
 /// <param name="Member">The member's name.</param>
 /// <param name="Score">The member's score, which encodes its position.</param>
 /// <param name="Point">The member's position.</param>
-/// <param name="Distance">The distance from the center, in metres.</param>
+/// <param name="Distance">The distance from the center of the search area, in meters.</param>
 internal readonly record struct GeoMatch(byte[] Member, double Score, GeoPoint Point, double Distance)
 {
-    /// <summary>A shape is covered by the cell of its center and the eight around it.</summary>
+    /// <summary>The maximum number of cells to search: the center cell and its eight neighbors.</summary>
     private const int MaxCells = 9;
 
-    /// <summary>Finds the members in a shape, in the order that is asked for.</summary>
+    /// <summary>Finds the members inside the search area and returns them in the requested order.</summary>
     public static ReadOnlySpan<GeoMatch> Find(ZsetValue zset, GeoSearchOptions options)
     {
         Span<GeoCell> cells = stackalloc GeoCell[MaxCells];
@@ -52,7 +52,7 @@ internal readonly record struct GeoMatch(byte[] Member, double Score, GeoPoint P
         }
     }
 
-    /// <summary>Sorts by distance; those at the same one stay in their order.</summary>
+    /// <summary>Sorts the matches by distance. The sort is stable.</summary>
     private static void Sort(GeoMatch[] matches, bool isAscending)
     {
         var order = new (double Distance, int Index)[matches.Length];

@@ -6,7 +6,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands.Geo;
 
-/// <summary>Commands that find members near a place. https://redis.io/docs/latest/commands/?group=geo</summary>
+/// <summary>Implements GEOSEARCH, GEORADIUS, and their variants. See https://redis.io/docs/latest/commands/?group=geo</summary>
 internal static class GeoSearchCommands
 {
     private const CommandFlags Write = CommandFlags.Write | CommandFlags.DenyOutOfMemory;
@@ -75,7 +75,10 @@ internal static class GeoSearchCommands
             Finder = (in request, found) => FindKeys(request, position, found),
         }.For(Reads, Replaces);
 
-    /// <summary>Finds every destination. The ranges find only the first, but the last one is written.</summary>
+    /// <summary>
+    /// Finds the source key and every STORE or STOREDIST key. The key ranges alone would match only the first occurrence of each option,
+    /// but the command writes to the last one.
+    /// </summary>
     private static bool FindKeys(in RespRequest request, int firstOption, List<KeyPosition> found)
     {
         found.Add(new KeyPosition(1, Reads));
@@ -169,7 +172,8 @@ internal static class GeoSearchCommands
         options.StoresDistances ? match.Distance / options.Metres : match.Score;
 
     /// <summary>
-    /// Propagates the result: another machine may have another last digit of a sine, and then another member at the border.
+    /// Propagates the search result instead of the command. Trigonometric functions can round differently on another machine, which could
+    /// change whether a member at the boundary matches.
     /// </summary>
     private static void Propagate(CommandContext context, GeoSearchOptions options, ReadOnlySpan<GeoMatch> matches)
     {

@@ -1,14 +1,14 @@
 namespace RaftNode.Commands.Geo;
 
-/// <summary>The ways in which a command says what it searches for.</summary>
+/// <summary>Specifies the syntax that a geospatial search command uses to define the search area.</summary>
 internal enum GeoSearchForm
 {
-    /// <summary>GEORADIUS: a place and a radius come first.</summary>
+    /// <summary>The GEORADIUS syntax, which starts with coordinates and a radius.</summary>
     Point,
 
-    /// <summary>GEORADIUSBYMEMBER: a member and a radius come first.</summary>
+    /// <summary>The GEORADIUSBYMEMBER syntax, which starts with a member and a radius.</summary>
     Member,
 
-    /// <summary>GEOSEARCH: a keyword introduces the center and the shape.</summary>
+    /// <summary>The GEOSEARCH syntax, which uses keywords to specify the center and the shape.</summary>
     Words,
 }

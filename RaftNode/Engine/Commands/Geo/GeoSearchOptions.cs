@@ -2,7 +2,7 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Commands.Geo;
 
-/// <summary>The options of GEOSEARCH, GEORADIUS and their like. https://redis.io/docs/latest/commands/geosearch/</summary>
+/// <summary>The parsed options of GEOSEARCH, GEORADIUS, and their variants. See https://redis.io/docs/latest/commands/geosearch/</summary>
 internal sealed class GeoSearchOptions
 {
     private readonly CommandContext _context;
@@ -14,11 +14,11 @@ internal sealed class GeoSearchOptions
     private bool _isMember;
     private bool _hasSize;
 
-    /// <summary>Begins to read.</summary>
-    /// <param name="context">The request.</param>
-    /// <param name="form">The way in which the options are written.</param>
-    /// <param name="mayStore">Whether the command may store what is found.</param>
-    /// <param name="zset">The sorted set that is searched, or null.</param>
+    /// <summary>Initializes the option parser.</summary>
+    /// <param name="context">The command context.</param>
+    /// <param name="form">The syntax that the command uses.</param>
+    /// <param name="mayStore">Whether the command can store its result.</param>
+    /// <param name="zset">The sorted set to search, or null if the key doesn't exist.</param>
     private GeoSearchOptions(CommandContext context, GeoSearchForm form, bool mayStore, ZsetValue? zset)
     {
         (_context, _form, _mayStore, _zset) = (context, form, mayStore, zset);
@@ -28,13 +28,13 @@ internal sealed class GeoSearchOptions
     /// <summary>The area to search.</summary>
     public GeoShape Shape { get; private set; }
 
-    /// <summary>The unit of distances, in metres.</summary>
+    /// <summary>The length of the requested distance unit, in meters.</summary>
     public double Metres { get; private set; }
 
-    /// <summary>The argument that is the key where the result is stored; 0 for none.</summary>
+    /// <summary>The argument index of the destination key, or 0 if the result isn't stored.</summary>
     public int Target { get; private set; }
 
-    /// <summary>Whether distances are stored, and not the places.</summary>
+    /// <summary>Whether to store distances instead of geohashes as the scores (STOREDIST).</summary>
     public bool StoresDistances { get; private set; }
 
     public bool WithDistance { get; private set; }
@@ -43,16 +43,16 @@ internal sealed class GeoSearchOptions
 
     public bool WithPoint { get; private set; }
 
-    /// <summary>The number of members that are wanted; 0 for all.</summary>
+    /// <summary>The maximum number of members to return, or 0 for no limit.</summary>
     public long Limit { get; private set; }
 
-    /// <summary>Whether any will do, and not only the nearest.</summary>
+    /// <summary>Whether the search stops as soon as it has enough matches, even if they aren't the nearest (ANY).</summary>
     public bool TakesAny { get; private set; }
 
-    /// <summary>Whether the nearest come first, or the furthest; null for no order.</summary>
+    /// <summary>True to sort from nearest to farthest, false for the reverse order, or null if no order was specified.</summary>
     public bool? IsAscending { get; private set; }
 
-    /// <summary>Reads all, or answers the error.</summary>
+    /// <summary>Parses and validates all search arguments, or replies with an error.</summary>
     public static bool TryRead(CommandContext context, GeoSearchForm form, bool mayStore, ZsetValue? zset, out GeoSearchOptions options)
     {
         options = new GeoSearchOptions(context, form, mayStore, zset);
@@ -77,7 +77,7 @@ internal sealed class GeoSearchOptions
         return options.AreComplete();
     }
 
-    /// <summary>Reads the positional arguments.</summary>
+    /// <summary>Parses the positional arguments.</summary>
     private bool TryReadFixed()
     {
         switch (_form)
@@ -147,7 +147,7 @@ internal sealed class GeoSearchOptions
         return limit > 0;
     }
 
-    /// <summary>Reads the words of GEORADIUS alone.</summary>
+    /// <summary>Parses the STORE and STOREDIST options of GEORADIUS.</summary>
     private bool TryReadTarget()
     {
         StoresDistances = Is("STOREDIST"u8, arguments: 1);
@@ -161,7 +161,7 @@ internal sealed class GeoSearchOptions
         return true;
     }
 
-    /// <summary>Reads the words of GEOSEARCH alone.</summary>
+    /// <summary>Parses an option that is specific to GEOSEARCH.</summary>
     private bool TryReadSearchWord()
     {
         if (_mayStore && Is("STOREDIST"u8))
@@ -252,7 +252,9 @@ internal sealed class GeoSearchOptions
         return isRead;
     }
 
-    /// <summary>Whether all is said that has to be, and nothing that does not go together; else the error is answered.</summary>
+    /// <summary>
+    /// Checks that the required options are present and that no options conflict. Replies with an error if the check fails.
+    /// </summary>
     private bool AreComplete()
     {
         var isSearch = _form == GeoSearchForm.Words;

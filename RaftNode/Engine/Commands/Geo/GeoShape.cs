@@ -1,16 +1,16 @@
 namespace RaftNode.Commands.Geo;
 
-/// <summary>A circle or a box around a place, in which members are looked for.</summary>
-/// <param name="Center">The place.</param>
-/// <param name="Width">From west to east, in metres; the radius of a circle.</param>
-/// <param name="Height">From south to north, in metres; the radius of a circle.</param>
+/// <summary>The circular or rectangular area of a geospatial search.</summary>
+/// <param name="Center">The center of the area.</param>
+/// <param name="Width">The width of the box or the radius of the circle, in meters.</param>
+/// <param name="Height">The height of the box or the radius of the circle, in meters.</param>
 /// <param name="IsBox">Whether the shape is a box.</param>
 internal readonly record struct GeoShape(GeoPoint Center, double Width, double Height, bool IsBox)
 {
-    /// <summary>Half the way around the earth on the map, in metres.</summary>
+    /// <summary>Half the circumference of the Earth in the Mercator projection, in meters.</summary>
     private const double MapRadius = 20037726.37;
 
-    /// <summary>Beyond these latitudes, in degrees, cells are so narrow that larger ones are needed.</summary>
+    /// <summary>The latitude, in degrees, above which the search uses larger cells, because cells get narrower toward the poles.</summary>
     private const double NarrowLatitude = 66;
     private const double NarrowestLatitude = 80;
 
@@ -18,7 +18,7 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
 
     private double HalfHeight => IsBox ? Height / 2 : Height;
 
-    /// <summary>Whether a place is in it, and how far that is from the center, in metres.</summary>
+    /// <summary>Returns whether a point is inside the shape. If it is, also returns its distance from the center, in meters.</summary>
     public bool Contains(GeoPoint point, out double distance)
     {
         distance = 0;
@@ -34,7 +34,7 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
     }
 
     /// <summary>
-    /// The cells that cover it, in the order in which Redis looks into them: the one of the center and those of its neighbours that matter.
+    /// Computes the cells that cover the shape: the center cell and the neighbors that are needed, in the order that Redis searches them.
     /// </summary>
     /// <returns>The number of cells.</returns>
     public int Cover(Span<GeoCell> cells)
@@ -46,7 +46,7 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
             center = GeoCell.Of(Center, center.Steps - 1);
         }
 
-        // NaN, as from an infinite circle, excludes nothing.
+        // The comparisons are negated so that NaN bounds, such as those of an infinite radius, don't exclude any neighbor.
         var borders = center.Borders();
         var areSmall = center.Steps > 1;
         var (needsWest, needsSouth) = (!areSmall || !(borders.West < west), !areSmall || !(borders.South < south));
@@ -64,7 +64,10 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
         return count;
     }
 
-    /// <summary>Adds a neighbour, unless it is the one that was added last: on a map of few cells one is on both sides.</summary>
+    /// <summary>
+    /// Adds a neighboring cell unless it equals the previously added neighbor. At low precision, opposite neighbors can wrap around to the
+    /// same cell.
+    /// </summary>
     private static void Add(Span<GeoCell> cells, ref int count, GeoCell cell, bool isNeeded)
     {
         if (isNeeded && (count == 1 || cells[count - 1] != cell))
@@ -73,12 +76,12 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
         }
     }
 
-    /// <summary>Whether the neighbours of a cell go as far as the shape.</summary>
+    /// <summary>Returns whether a cell and its neighbors fully cover the given bounds.</summary>
     private static bool Reaches(GeoCell center, double west, double south, double east, double north) =>
         !(center.Move(0, 1).Borders().North < north) && !(center.Move(0, -1).Borders().South > south)
         && !(center.Move(1, 0).Borders().East < east) && !(center.Move(-1, 0).Borders().West > west);
 
-    /// <summary>Estimates the number of halvings after which nine cells still cover the shape.</summary>
+    /// <summary>Estimates the highest geohash precision at which nine cells still cover the shape.</summary>
     private int Steps()
     {
         var range = IsBox ? Math.Sqrt((HalfWidth * HalfWidth) + (HalfHeight * HalfHeight)) : Width;
@@ -87,7 +90,7 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
             return GeoCell.MaxSteps;
         }
 
-        // Two are taken off, so that most shapes fit without a second try.
+        // Start at -1 instead of 1. Using two fewer steps makes the cells large enough to cover most shapes on the first attempt.
         var steps = -1;
         for (; range < MapRadius; range *= 2)
         {
@@ -99,7 +102,7 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
         return Math.Clamp(steps, 1, GeoCell.MaxSteps);
     }
 
-    /// <summary>The shape's borders in degrees, measured where the shape is widest.</summary>
+    /// <summary>Returns the bounding box of the shape in degrees, using the latitude at which the shape spans the most longitude.</summary>
     private (double West, double South, double East, double North) Borders()
     {
         var height = GeoPoint.ToDegrees(HalfHeight / GeoPoint.EarthRadius);

@@ -2,10 +2,10 @@ using RaftNode.Store.Numbers;
 
 namespace RaftNode.Commands.Geo;
 
-/// <summary>Reads places, distances and their units.</summary>
+/// <summary>Parses coordinates, distances, and distance units.</summary>
 internal static class GeoUnits
 {
-    /// <summary>Reads a unit as its length in metres, or answers the error.</summary>
+    /// <summary>Parses a distance unit and returns its length in meters, or replies with an error.</summary>
     public static bool TryReadUnit(CommandContext context, int index, out double metres)
     {
         metres = context.Is(index, "m"u8) ? 1
@@ -21,7 +21,7 @@ internal static class GeoUnits
         return metres > 0;
     }
 
-    /// <summary>Reads a longitude and the latitude after it, or answers the error.</summary>
+    /// <summary>Parses a longitude and latitude pair, or replies with an error.</summary>
     public static bool TryReadPoint(CommandContext context, int index, out GeoPoint point)
     {
         point = default;

@@ -3,28 +3,30 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands.Geo;
 
-/// <summary>Writes places and distances.</summary>
+/// <summary>Writes coordinates and distances to a reply.</summary>
 internal static class GeoWriter
 {
-    /// <summary>Room for three digits, the point and those after it, with a sign.</summary>
+    /// <summary>
+    /// The buffer size for a formatted coordinate, including the sign, three integer digits, the decimal point, and the fraction.
+    /// </summary>
     private const int MaxCoordinateBytes = 32;
 
-    /// <summary>Room for the distance between any two places, in the smallest unit.</summary>
+    /// <summary>The buffer size for a formatted distance. It fits the largest possible distance in the smallest unit.</summary>
     private const int MaxDistanceBytes = 32;
 
     private const int DistanceScale = 10_000;
 
-    /// <summary>A distance with four digits after the point.</summary>
+    /// <summary>Writes a distance with four decimal places.</summary>
     public static void WriteDistance(this RespWriter reply, double distance)
     {
-        // It is rounded as a whole number, as Redis does: the digits of the exact number may end otherwise.
+        // Scale and round to an integer first, as Redis does. Formatting the double directly could produce a different last digit.
         var scaled = (decimal)(long)Math.Round(distance * DistanceScale, MidpointRounding.ToEven);
         Span<byte> text = stackalloc byte[MaxDistanceBytes];
         (scaled / DistanceScale).TryFormat(text, out var length, "F4", CultureInfo.InvariantCulture);
         reply.WriteBulkString(text[..length]);
     }
 
-    /// <summary>A longitude and a latitude.</summary>
+    /// <summary>Writes a point as an array of longitude and latitude.</summary>
     public static void WritePoint(this RespWriter reply, GeoPoint point)
     {
         reply.WriteArrayHeader(2);
@@ -32,7 +34,7 @@ internal static class GeoWriter
         reply.WriteCoordinate(point.Latitude);
     }
 
-    /// <summary>Up to seventeen digits after the point, without zeros at the end.</summary>
+    /// <summary>Writes a coordinate with up to 17 decimal places and no trailing zeros.</summary>
     private static void WriteCoordinate(this RespWriter reply, double degrees)
     {
         Span<byte> text = stackalloc byte[MaxCoordinateBytes];

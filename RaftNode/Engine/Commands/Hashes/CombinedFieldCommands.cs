@@ -106,7 +106,8 @@ internal static class CombinedFieldCommands
 
         var fields = Enumerable.Range(0, (options.End - options.First) / 2).Select(i => options.First + (2 * i)).ToList();
 
-        // Redis and Valkey log a request only if its conditions held. An expired field may still be present during replay.
+        // Skip the conditions during replay. Redis and Valkey log a request only if its conditions were met, and an expired field may still
+        // be present during replay.
         var isMet = context.State.IsReplaying
             || ((options.KeyMustExist is not { } keyMustExist || keyMustExist == found.HasValue)
                 && (options.FieldsMustExist is not { } mustExist
@@ -134,7 +135,7 @@ internal static class CombinedFieldCommands
         context.Changed(context[1], KeyEvents.Hash, "hset"u8, fields.Count);
         if (options.KeepsExpiry)
         {
-            // The propagated HSET clears the expiration times.
+            // The propagated HSET clears the fields' expiration times, so propagate those times again.
             foreach (var group in fields.GroupBy(i => hash.EndOf(context[i])).Where(group => group.Key != 0))
             {
                 FieldChanges.PropagateExpiry(context, group.Key, [.. group]);

@@ -1,9 +1,7 @@
 namespace RaftNode.Commands.Hashes;
 
-/// <summary>
-/// Propagates changes of hash fields and raises their keyspace events. Only HDEL, HPEXPIREAT and HPERSIST are propagated, which earlier
-/// releases and Redis 7.4 can apply. Fields are given by their positions in the request.
-/// </summary>
+/// <summary>Propagates changes to hash fields and raises their keyspace events. Fields are identified by their argument indexes.</summary>
+/// <remarks>Changes are propagated as HDEL, HPEXPIREAT, or HPERSIST, so that earlier releases and Redis 7.4 can apply them.</remarks>
 internal static class FieldChanges
 {
     public static void PropagateExpiry(CommandContext context, long endsAt, List<int> fields)
@@ -36,7 +34,7 @@ internal static class FieldChanges
         }
     }
 
-    /// <summary>Reports removed fields, and deletes the key if no fields remain.</summary>
+    /// <summary>Propagates the removal of fields, raises the keyspace event, and deletes the key if no fields remain.</summary>
     public static void Removed(CommandContext context, List<int> fields, int remaining)
     {
         if (fields.Count > 0)

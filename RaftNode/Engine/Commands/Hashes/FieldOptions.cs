@@ -5,52 +5,56 @@ using RaftNode.Store.Numbers;
 
 namespace RaftNode.Commands.Hashes;
 
-/// <summary>The commands that <see cref="FieldOptions"/> parses.</summary>
+/// <summary>The commands whose options <see cref="FieldOptions"/> can parse.</summary>
 internal enum FieldCommand
 {
     /// <summary>HEXPIRE and its variants.</summary>
     Expire,
 
-    /// <summary>HGETEX.</summary>
+    /// <summary>The HGETEX command.</summary>
     Get,
 
-    /// <summary>HSETEX.</summary>
+    /// <summary>The HSETEX command.</summary>
     Set,
 }
 
-/// <summary>The <c>FIELDS numfields ...</c> list of a hash command and the options around it, which can come in any order.</summary>
+/// <summary>
+/// The parsed <c>FIELDS numfields ...</c> list and options of a hash field command. The list and the options can appear in any order.
+/// </summary>
 internal struct FieldOptions
 {
-    /// <summary>The latest expiration time that Redis accepts, in milliseconds of Unix time.</summary>
+    /// <summary>The latest field expiration time that Redis accepts, in Unix milliseconds.</summary>
     private const long LastTime = (1L << 46) - 1;
 
     private ExpiryConditions _conditions;
 
-    /// <summary>The position of the first field.</summary>
+    /// <summary>The argument index of the first field.</summary>
     public int First { get; private set; }
 
-    /// <summary>The position after the last field or value.</summary>
+    /// <summary>The argument index just past the last field or value.</summary>
     public int End { get; private set; }
 
-    /// <summary>The expiration time in milliseconds of Unix time, or null if the request has none.</summary>
+    /// <summary>The expiration time in Unix milliseconds, or null if the request doesn't specify one.</summary>
     public long? EndsAt { get; private set; }
 
-    /// <summary>Whether HSETEX has KEEPTTL.</summary>
+    /// <summary>Whether the KEEPTTL option of HSETEX was specified.</summary>
     public bool KeepsExpiry { get; private set; }
 
-    /// <summary>Whether HGETEX has PERSIST.</summary>
+    /// <summary>Whether the PERSIST option of HGETEX was specified.</summary>
     public bool Persists { get; private set; }
 
-    /// <summary>True for HSETEX XX, false for NX, and null for neither.</summary>
+    /// <summary>True if HSETEX was called with XX, false if it was called with NX, or null if neither was specified.</summary>
     public bool? KeyMustExist { get; private set; }
 
-    /// <summary>True for HSETEX FXX, false for FNX, and null for neither.</summary>
+    /// <summary>True if HSETEX was called with FXX, false if it was called with FNX, or null if neither was specified.</summary>
     public bool? FieldsMustExist { get; private set; }
 
     /// <summary>The NX, XX, GT or LT option of HEXPIRE.</summary>
     public readonly ExpiryConditions Conditions => _conditions;
 
-    /// <summary>Parses the arguments after the key, or after the time of HEXPIRE. Replies with an error if they're invalid.</summary>
+    /// <summary>
+    /// Parses the arguments that follow the key (for HEXPIRE, those that follow the time). Replies with an error if they're invalid.
+    /// </summary>
     public static bool TryRead(CommandContext context, FieldCommand command, out FieldOptions options)
     {
         options = default;
@@ -69,7 +73,7 @@ internal struct FieldOptions
         return !context.HasFailed;
     }
 
-    /// <summary>Converts a time argument to milliseconds of Unix time, or replies with an error.</summary>
+    /// <summary>Parses a time argument and converts it to Unix milliseconds, or replies with an error.</summary>
     public static bool TryReadTime(CommandContext context, int index, ExpiryUnit unit, out long endsAt)
     {
         if (!context.TryReadInteger(index, out endsAt))
@@ -79,7 +83,7 @@ internal struct FieldOptions
 
         if (context.State.IsReplaying && unit == ExpiryUnit.AtMilliseconds)
         {
-            // Valkey accepts and logs later times than Redis does.
+            // Clamp instead of failing, because a Valkey log can contain later expiration times than Redis accepts.
             endsAt = Math.Clamp(endsAt, 1, LoadedTimes.LastTime);
             return true;
         }
@@ -98,7 +102,7 @@ internal struct FieldOptions
             return false;
         }
 
-        // The store uses 0 for a field that doesn't expire.
+        // Use a minimum of 1, because 0 means that the field doesn't expire.
         endsAt = Math.Max(1, start + (endsAt * scale));
         return true;
     }
@@ -106,7 +110,7 @@ internal struct FieldOptions
     private static void FailUnknown(CommandContext context, int at) =>
         context.Fail($"ERR unknown argument: {Errors.Repeated(context[at])}");
 
-    /// <summary>Reads the field list. Like the other Read methods, returns the position of the next option.</summary>
+    /// <summary>Parses the field list and returns the index of the next option.</summary>
     private int ReadFields(CommandContext context, FieldCommand command, int at)
     {
         var (first, step) = (at + 2, command == FieldCommand.Set ? 2 : 1);
@@ -146,7 +150,7 @@ internal struct FieldOptions
         }
         else if (!before.AreNone && before != _conditions && !context.State.IsReplaying)
         {
-            // Valkey accepts and logs combinations such as XX GT.
+            // Combinations such as XX GT are allowed only during replay, because Valkey accepts and logs them.
             context.Fail("ERR Multiple condition flags specified"u8);
         }
 

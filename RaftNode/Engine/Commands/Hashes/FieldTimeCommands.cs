@@ -5,14 +5,14 @@ using RaftNode.Store.Values;
 namespace RaftNode.Commands.Hashes;
 
 /// <summary>
-/// The commands for the times at which fields of a hash end by themselves. https://redis.io/docs/latest/commands/hexpire/
+/// Implements the hash field expiration commands, such as HEXPIRE, HTTL, and HPERSIST. See https://redis.io/docs/latest/commands/hexpire/
 /// </summary>
 internal static class FieldTimeCommands
 {
-    /// <summary>The position of the first field in <c>command key FIELDS numfields field...</c>.</summary>
+    /// <summary>The argument index of the first field in <c>command key FIELDS numfields field...</c>.</summary>
     public const int FirstField = 4;
 
-    // The replies for a field.
+    // The per-field result codes that these commands return.
     private const int NoField = -2;
     private const int NoTime = -1;
     private const int ConditionNotMet = 0;

@@ -6,7 +6,7 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Commands.Hashes;
 
-/// <summary>The commands of hashes. https://redis.io/docs/latest/commands/?group=hash</summary>
+/// <summary>Implements the basic hash commands. See https://redis.io/docs/latest/commands/?group=hash</summary>
 internal static class HashCommands
 {
     private const CommandFlags Read = CommandFlags.ReadOnly | CommandFlags.Fast;
@@ -103,7 +103,9 @@ internal static class HashCommands
         },
     ];
 
-    /// <summary>Finds a hash that is going to change, or makes one.</summary>
+    /// <summary>
+    /// Looks up the hash for a write, creating it if the key doesn't exist. Replies with an error if the key holds a different type.
+    /// </summary>
     public static bool TryFindOrCreate(CommandContext context, out HashValue hash)
     {
         var isRight = context.TryFind(context[1], DataType.Hash, out var entry);
@@ -321,7 +323,7 @@ internal static class HashCommands
         request.WriteBulkString(text);
         if (hash?.EndOf(context[2]) is > 0 and var endsAt)
         {
-            // To others the field is set, which forgets its end.
+            // The propagated HSET clears the field's expiration time, so propagate that time again.
             FieldChanges.PropagateExpiry(context, endsAt, [2]);
         }
     }

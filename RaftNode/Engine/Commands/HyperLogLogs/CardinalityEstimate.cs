@@ -2,14 +2,16 @@ using System.Runtime.InteropServices;
 
 namespace RaftNode.Commands.HyperLogLogs;
 
-/// <summary>Estimates the number of different elements from the registers. Otmar Ertl, https://arxiv.org/abs/1702.01284</summary>
+/// <summary>
+/// Estimates cardinality from HyperLogLog registers by using Otmar Ertl's algorithm. See https://arxiv.org/abs/1702.01284
+/// </summary>
 internal static class CardinalityEstimate
 {
-    /// <summary>1 / (2 ln 2).</summary>
+    /// <summary>The bias correction constant, 1 / (2 ln 2).</summary>
     private const double Alpha = 0.721347520444481703680;
 
     /// <summary>Estimates the number of distinct elements.</summary>
-    /// <param name="registers">A byte for each register.</param>
+    /// <param name="registers">The unpacked registers, one byte each.</param>
     public static long Of(ReadOnlySpan<byte> registers)
     {
         Span<int> histogram = stackalloc int[DenseRegisters.EndValue];
@@ -25,10 +27,11 @@ internal static class CardinalityEstimate
         return (long)Math.Round(Alpha * count * count / sum, MidpointRounding.AwayFromZero);
     }
 
-    /// <summary>Counts how many registers have each value.</summary>
+    /// <summary>Builds a histogram of the register values.</summary>
     private static void Count(ReadOnlySpan<byte> registers, Span<int> histogram)
     {
-        // Neighbours are counted apart, since most have the same value: each would have to wait for the one before it.
+        // Use a separate histogram for each byte lane. Adjacent registers often have the same value, and incrementing one shared counter
+        // would create a data dependency that stalls the CPU.
         Span<int> counts = stackalloc int[sizeof(ulong) * DenseRegisters.EndValue];
         counts.Clear();
         var zeros = 0;

@@ -2,26 +2,28 @@ using System.Buffers.Binary;
 
 namespace RaftNode.Commands.HyperLogLogs;
 
-/// <summary>The registers of a large HyperLogLog: six bits for each, the lowest ones of a byte first.</summary>
+/// <summary>
+/// Reads and writes the dense HyperLogLog encoding, which packs 6-bit registers starting at the least significant bit of each byte.
+/// </summary>
 internal static class DenseRegisters
 {
     public const int Count = 1 << ElementHash.RegisterBits;
 
-    /// <summary>The length of all registers, in bytes.</summary>
+    /// <summary>The total size of the packed registers, in bytes.</summary>
     public const int Bytes = Count * RegisterBits / 8;
 
-    /// <summary>A register has less than this.</summary>
+    /// <summary>The exclusive upper bound of a register value.</summary>
     public const int EndValue = 1 << RegisterBits;
 
     private const int RegisterBits = 6;
 
     /// <summary>
-    /// The number of registers that are read together: they fill whole bytes, and a number of 64 bits when each has a byte.
+    /// The number of registers unpacked at a time. Eight registers occupy exactly six bytes when packed, and one 64-bit word when unpacked.
     /// </summary>
     private const int GroupCount = 8;
     private const int GroupBytes = GroupCount * RegisterBits / 8;
 
-    /// <summary>Raises a register to a value, and answers whether it was lower.</summary>
+    /// <summary>Sets a register to the given value if its current value is lower. Returns true if the register changed.</summary>
     public static bool Raise(Span<byte> registers, int index, int value)
     {
         var (at, shift) = (index * RegisterBits / 8, index * RegisterBits % 8);
@@ -47,7 +49,7 @@ internal static class DenseRegisters
         return true;
     }
 
-    /// <summary>Gives each register a byte of its own.</summary>
+    /// <summary>Unpacks the 6-bit registers into one byte each.</summary>
     public static void Unpack(ReadOnlySpan<byte> registers, Span<byte> target)
     {
         for (var i = 0; i < Count / GroupCount; i++)
@@ -58,14 +60,14 @@ internal static class DenseRegisters
 
     private static ulong GroupOf(ReadOnlySpan<byte> registers, int index)
     {
-        // The last group has no bytes behind it to read along.
+        // For the last group, an 8-byte read would run past the end of the buffer. Read the final 8 bytes and shift instead.
         var at = index * GroupBytes;
         return at + sizeof(ulong) <= registers.Length
             ? BinaryPrimitives.ReadUInt64LittleEndian(registers[at..])
             : BinaryPrimitives.ReadUInt64LittleEndian(registers[^sizeof(ulong)..]) >> ((sizeof(ulong) - GroupBytes) * 8);
     }
 
-    /// <summary>Spreads 48 bits: those of four registers each first, then of two, then of one.</summary>
+    /// <summary>Expands eight packed 6-bit registers into eight bytes by repeatedly splitting the 48 bits in half.</summary>
     private static ulong Unpack(ulong group)
     {
         group = (group & 0x0000_0000_00ff_ffff) | ((group & 0x0000_ffff_ff00_0000) << 8);

@@ -3,18 +3,18 @@ using System.Numerics;
 
 namespace RaftNode.Commands.HyperLogLogs;
 
-/// <summary>The trace of an element in a HyperLogLog: it names a register, and the least that this has from then on.</summary>
-/// <param name="Register">The register's number.</param>
-/// <param name="Value">Which bit of the rest of the hash is the first one that is set, from 1.</param>
+/// <summary>The result of hashing an element for a HyperLogLog: a register index and a candidate value for that register.</summary>
+/// <param name="Register">The register index.</param>
+/// <param name="Value">The 1-based position of the lowest set bit in the remaining hash bits.</param>
 internal readonly record struct ElementHash(int Register, int Value)
 {
-    /// <summary>The number of bits of a hash that name one of 16,384 registers.</summary>
+    /// <summary>The number of hash bits used to select one of the 16,384 registers.</summary>
     public const int RegisterBits = 14;
 
-    /// <summary>The others, where the first one that is set is looked for.</summary>
+    /// <summary>The number of remaining hash bits, which determine the register value.</summary>
     public const int ValueBits = 64 - RegisterBits;
 
-    /// <summary>The seed that Redis has, by which HyperLogLogs of different servers can be merged.</summary>
+    /// <summary>The hash seed. It matches the seed in Redis so that HyperLogLogs from different servers can be merged.</summary>
     private const ulong Seed = 0xadc83b19;
 
     private const ulong Multiplier = 0xc6a4a7935bd1e995;
@@ -27,7 +27,7 @@ internal readonly record struct ElementHash(int Register, int Value)
         return new ElementHash((int)hash & ((1 << RegisterBits) - 1), BitOperations.TrailingZeroCount(rest) + 1);
     }
 
-    /// <summary>MurmurHash64A. https://github.com/aappleby/smhasher/blob/master/src/MurmurHash2.cpp</summary>
+    /// <summary>Computes the MurmurHash64A hash. See https://github.com/aappleby/smhasher/blob/master/src/MurmurHash2.cpp</summary>
     private static ulong Murmur(ReadOnlySpan<byte> bytes)
     {
         var hash = Seed ^ ((ulong)bytes.Length * Multiplier);

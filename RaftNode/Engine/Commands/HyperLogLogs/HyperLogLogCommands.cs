@@ -2,7 +2,7 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Commands.HyperLogLogs;
 
-/// <summary>The commands that estimate the number of different elements. https://redis.io/docs/latest/commands/?group=hyperloglog</summary>
+/// <summary>Implements PFADD, PFCOUNT, and PFMERGE. See https://redis.io/docs/latest/commands/?group=hyperloglog</summary>
 internal static class HyperLogLogCommands
 {
     private const CommandFlags Write = CommandFlags.Write | CommandFlags.DenyOutOfMemory;
@@ -32,7 +32,7 @@ internal static class HyperLogLogCommands
 
     private static ReadOnlySpan<byte> Damaged => "INVALIDOBJ Corrupted HLL object detected"u8;
 
-    /// <summary>Whether an entry is missing or a HyperLogLog; else the error is answered.</summary>
+    /// <summary>Returns true if the entry doesn't exist or holds a HyperLogLog. Otherwise, replies with a WRONGTYPE error.</summary>
     public static bool IsHyperLogLog(CommandContext context, Entry entry)
     {
         if (!context.IsOf(DataType.String, entry))
@@ -87,7 +87,9 @@ internal static class HyperLogLogCommands
         }
     }
 
-    /// <summary>Propagates the string as it was left, since a failing command cannot be replayed.</summary>
+    /// <summary>
+    /// Replies with a corruption error. Any partial update is propagated as a SET, because a command that failed can't be replayed.
+    /// </summary>
     private static void TellDamaged(CommandContext context, ReadOnlySpan<byte> text, int changes)
     {
         if (changes > 0)
@@ -136,7 +138,10 @@ internal static class HyperLogLogCommands
         context.Reply.WriteInteger(count);
     }
 
-    /// <summary>Caches the count in the string and propagates that, so that all copies stay equal byte for byte.</summary>
+    /// <summary>
+    /// Caches the cardinality in the HyperLogLog header and propagates the PFCOUNT, so that all copies of the value stay byte-for-byte
+    /// identical.
+    /// </summary>
     private static void Remember(CommandContext context, Entry entry, long count)
     {
         var value = new HyperLogLogValue(context, entry);
@@ -186,7 +191,7 @@ internal static class HyperLogLogCommands
         context.Reply.WriteOk();
     }
 
-    /// <summary>Raises registers to the highest ones of all keys of the request, or answers the error.</summary>
+    /// <summary>Merges the HyperLogLogs of all keys in the request into the given registers, or replies with an error.</summary>
     private static bool TryRaiseAll(CommandContext context, Span<byte> registers, out bool isAnyDense)
     {
         isAnyDense = false;

@@ -2,10 +2,13 @@ using System.Text;
 
 namespace RaftNode.Commands.HyperLogLogs;
 
-/// <summary>PFDEBUG, which looks into HyperLogLogs, and PFSELFTEST.</summary>
+/// <summary>Implements the HyperLogLog diagnostic commands PFDEBUG and PFSELFTEST.</summary>
 internal static class HyperLogLogDebugging
 {
-    /// <summary>PFDEBUG DECODE shows so many runs. A whole one has 16,384 at most; a damaged one as many as a string has bytes.</summary>
+    /// <summary>
+    /// The maximum number of runs that PFDEBUG DECODE prints. A valid HyperLogLog has at most 16,384 runs, but a corrupt value can have one
+    /// run per byte.
+    /// </summary>
     private const int MaxShownRuns = 1_000_000;
 
     public static IEnumerable<Command> Rows { get; } =
@@ -97,7 +100,10 @@ internal static class HyperLogLogDebugging
         }
     }
 
-    /// <summary>Answers <c>Z:100 v:1,2 z:30</c>: runs of zeros, and of two registers with the value 1.</summary>
+    /// <summary>
+    /// Replies with a text representation of the sparse runs, such as <c>Z:100 v:1,2 z:30</c>. <c>Z</c> and <c>z</c> are runs of zeros, and
+    /// <c>v:1,2</c> is a run of two registers with the value 1.
+    /// </summary>
     private static void AnswerRuns(CommandContext context, ReadOnlySpan<byte> text)
     {
         if (HyperLogLogText.IsDense(text))

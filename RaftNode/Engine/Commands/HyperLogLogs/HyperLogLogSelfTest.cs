@@ -3,17 +3,18 @@ using System.Buffers.Binary;
 namespace RaftNode.Commands.HyperLogLogs;
 
 /// <summary>
-/// The test of PFSELFTEST: whether registers keep their values, and whether counts are about right, the same for sparse and dense ones.
+/// Implements PFSELFTEST. The test verifies that registers retain their values, that estimates are within the expected error, and that the
+/// sparse and dense encodings agree.
 /// </summary>
 internal static class HyperLogLogSelfTest
 {
     private const int RegisterRounds = 100;
     private const int Elements = 10_000_000;
 
-    /// <summary>An estimate that is further off than so many standard errors is no matter of chance.</summary>
+    /// <summary>The maximum allowed estimation error, as a multiple of the standard error.</summary>
     private const int MaxErrors = 6;
 
-    /// <summary>Returns the first failure, or null.</summary>
+    /// <summary>Runs the self-test. Returns a description of the first failure, or null if the test passes.</summary>
     public static string? Run(Random random, int sparseMaxBytes) => TestRegisters(random) ?? TestEstimates(random, sparseMaxBytes);
 
     private static string? TestRegisters(Random random)
@@ -87,7 +88,7 @@ internal static class HyperLogLogSelfTest
             return "dense/sparse disagree";
         }
 
-        // Among ten elements two may well fall on one register.
+        // With 10 elements, allow an error of 1, because two elements can hash to the same register.
         var standardError = 1.04 / Math.Sqrt(DenseRegisters.Count);
         var most = count == 10 ? 1 : Math.Ceiling(standardError * MaxErrors * count);
         return Math.Abs(estimate - count) > most ? $"Too big error. card:{count} abserr:{Math.Abs(estimate - count)}" : null;

@@ -3,10 +3,11 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Commands.HyperLogLogs;
 
-/// <summary>The string that a HyperLogLog is, byte by byte as Redis has it.</summary>
+/// <summary>Reads and writes the string representation of a HyperLogLog, which is binary-compatible with Redis.</summary>
 /// <remarks>
-/// <c>HYLL, encoding (1), spare (3), cached count (8), registers</c>. The registers are <see cref="DenseRegisters"/> or
-/// <see cref="SparseRegisters"/>. The highest bit of the count says that it is out of date.
+/// The layout is <c>HYLL, encoding (1), unused (3), cached count (8), registers</c>, with sizes in bytes. The registers use the
+/// <see cref="DenseRegisters"/> or <see cref="SparseRegisters"/> encoding. The most significant bit of the cached count is set when the
+/// count is stale.
 /// </remarks>
 internal static class HyperLogLogText
 {
@@ -14,7 +15,7 @@ internal static class HyperLogLogText
 
     public const int DenseBytes = HeaderBytes + DenseRegisters.Bytes;
 
-    /// <summary>A new one has a header and one run of two bytes.</summary>
+    /// <summary>The size of an empty HyperLogLog: the header plus a single two-byte zero run.</summary>
     public const int EmptyBytes = HeaderBytes + 2;
 
     private const int EncodingOffset = 4;
@@ -25,21 +26,21 @@ internal static class HyperLogLogText
 
     private static ReadOnlySpan<byte> Magic => "HYLL"u8;
 
-    /// <summary>Whether an entry holds a HyperLogLog, as far as its header tells.</summary>
+    /// <summary>Returns whether a string entry has a valid HyperLogLog header. The registers aren't validated.</summary>
     public static bool IsOne(Entry entry) =>
         entry.Encoding != DataEncoding.Integer && entry.Bytes is { Length: >= HeaderBytes } text && text.StartsWith(Magic)
         && (text[EncodingOffset] == Sparse || (text[EncodingOffset] == Dense && text.Length == DenseBytes));
 
     public static bool IsDense(ReadOnlySpan<byte> text) => text[EncodingOffset] == Dense;
 
-    /// <summary>Writes a sparse one without elements into <see cref="EmptyBytes"/>.</summary>
+    /// <summary>Writes an empty sparse HyperLogLog to a buffer of <see cref="EmptyBytes"/> bytes.</summary>
     public static void WriteEmpty(Span<byte> text)
     {
         WriteHeader(text, Sparse);
         SparseRegisters.WriteEmpty(text[HeaderBytes..]);
     }
 
-    /// <summary>The count of the last time, unless elements have come since.</summary>
+    /// <summary>Gets the cached cardinality. Returns false if the cached value is stale.</summary>
     public static bool TryGetCount(ReadOnlySpan<byte> text, out long count)
     {
         count = BinaryPrimitives.ReadInt64LittleEndian(text[CountOffset..]);
@@ -48,12 +49,14 @@ internal static class HyperLogLogText
 
     public static void SetCount(Span<byte> text, long count) => BinaryPrimitives.WriteInt64LittleEndian(text[CountOffset..], count);
 
-    /// <summary>Says that the count is out of date.</summary>
+    /// <summary>Marks the cached cardinality as stale.</summary>
     public static void ForgetCount(Span<byte> text) => text[HeaderBytes - 1] |= OutOfDate;
 
-    /// <summary>Raises registers to what those of a HyperLogLog have, and answers false where that one is damaged.</summary>
-    /// <param name="text">The HyperLogLog.</param>
-    /// <param name="registers">A byte for each register.</param>
+    /// <summary>
+    /// Merges a HyperLogLog into a set of registers by taking the maximum of each register. Returns false if the HyperLogLog is corrupt.
+    /// </summary>
+    /// <param name="text">The encoded HyperLogLog.</param>
+    /// <param name="registers">The unpacked registers to update, one byte each.</param>
     public static bool TryRaise(ReadOnlySpan<byte> text, Span<byte> registers)
     {
         if (!IsDense(text))
@@ -67,10 +70,10 @@ internal static class HyperLogLogText
         return true;
     }
 
-    /// <summary>Makes a sparse one dense.</summary>
-    /// <param name="text">Room for <see cref="DenseBytes"/> at least, which begins with the sparse one.</param>
-    /// <param name="length">The length of the sparse one.</param>
-    /// <returns>Whether it was a whole one; else nothing has changed.</returns>
+    /// <summary>Converts a sparse HyperLogLog to the dense encoding in place.</summary>
+    /// <param name="text">A buffer of at least <see cref="DenseBytes"/> bytes that starts with the sparse value.</param>
+    /// <param name="length">The length of the sparse value, in bytes.</param>
+    /// <returns>False if the sparse value is corrupt, in which case the buffer is unchanged.</returns>
     public static bool TryMakeDense(Span<byte> text, int length)
     {
         Span<byte> registers = stackalloc byte[DenseRegisters.Count];

@@ -3,16 +3,19 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Commands.HyperLogLogs;
 
-/// <summary>The HyperLogLog of a key, which changes where it is.</summary>
+/// <summary>Modifies the HyperLogLog stored at a key in place.</summary>
 internal ref struct HyperLogLogValue
 {
-    /// <summary>A sparse one of up to this many bytes leaves room for so many more, as it grows by few at a time.</summary>
+    /// <summary>
+    /// The maximum spare capacity, in bytes, to reserve when a sparse value grows. Spare capacity avoids frequent reallocation, because the
+    /// value grows only a few bytes at a time.
+    /// </summary>
     private const int MaxSpareBytes = 1024;
 
     private readonly CommandContext _context;
     private Entry _entry;
 
-    /// <summary>Takes the string of an entry, which <see cref="HyperLogLogText.IsOne"/>.</summary>
+    /// <summary>Wraps an entry that has already been validated with <see cref="HyperLogLogText.IsOne"/>.</summary>
     public HyperLogLogValue(CommandContext context, Entry entry)
     {
         _context = context;
@@ -22,7 +25,7 @@ internal ref struct HyperLogLogValue
 
     public readonly Span<byte> Text => _entry.Bytes;
 
-    /// <summary>Makes one without elements where there is none.</summary>
+    /// <summary>Creates an empty HyperLogLog at a key that doesn't exist.</summary>
     public static HyperLogLogValue Create(CommandContext context, in KeyPlace place)
     {
         Span<byte> text = stackalloc byte[HyperLogLogText.EmptyBytes];
@@ -30,7 +33,7 @@ internal ref struct HyperLogLogValue
         return new HyperLogLogValue(context, context.Database.SetString(place, context[1], text));
     }
 
-    /// <summary>Raises a register to a value, if it is lower.</summary>
+    /// <summary>Sets a register to the given value if its current value is lower.</summary>
     public RegisterChange Raise(int register, int value)
     {
         var change = HyperLogLogText.IsDense(Text) ? RegisterChange.NeedsDense : RaiseSparse(register, value);
@@ -44,7 +47,9 @@ internal ref struct HyperLogLogValue
             : RegisterChange.None;
     }
 
-    /// <summary>Makes it dense where it is not. Answers false, and changes nothing, where it is damaged.</summary>
+    /// <summary>
+    /// Converts the value to the dense encoding if it is sparse. If the value is corrupt, returns false and leaves the value unchanged.
+    /// </summary>
     public bool TryMakeDense()
     {
         if (HyperLogLogText.IsDense(Text))
@@ -52,7 +57,7 @@ internal ref struct HyperLogLogValue
             return true;
         }
 
-        // Runs of single registers are longer than dense ones.
+        // A sparse value with many single-register runs can be longer than the dense encoding, so don't shrink it before converting.
         var length = _entry.ValueLength;
         Resize(Math.Max(length, HyperLogLogText.DenseBytes));
         var isDense = HyperLogLogText.TryMakeDense(Text, length);

@@ -3,10 +3,10 @@ using System.Runtime.InteropServices;
 
 namespace RaftNode.Commands.HyperLogLogs;
 
-/// <summary>Registers with a byte for each, as HyperLogLogs are merged and counted.</summary>
+/// <summary>Operates on unpacked HyperLogLog registers (one byte each), which are used for merging and counting.</summary>
 internal static class RegisterBytes
 {
-    /// <summary>Raises each register to the value of its counterpart.</summary>
+    /// <summary>Sets each register to the maximum of its own value and the corresponding register in <paramref name="others"/>.</summary>
     public static void Raise(Span<byte> registers, ReadOnlySpan<byte> others)
     {
         var vectors = MemoryMarshal.Cast<byte, Vector<byte>>(registers);

@@ -1,19 +1,22 @@
 namespace RaftNode.Commands.HyperLogLogs;
 
-/// <summary>The registers of a small HyperLogLog: runs of equal ones.</summary>
+/// <summary>Reads and writes the sparse HyperLogLog encoding, which run-length encodes the registers.</summary>
 /// <remarks>
 /// <code>
-/// 00cccccc            1 to 64 registers that are 0
-/// 01cccccc cccccccc   1 to 16,384 registers that are 0
-/// 1vvvvvcc            1 to 4 registers of a value from 1 to 32
+/// 00cccccc            1 to 64 zero registers
+/// 01cccccc cccccccc   1 to 16,384 zero registers
+/// 1vvvvvcc            1 to 4 registers with a value from 1 to 32
 /// </code>
 /// </remarks>
 internal static class SparseRegisters
 {
-    /// <summary>More than this has no place in a run.</summary>
+    /// <summary>The largest register value that the sparse encoding can represent.</summary>
     public const int MaxValue = 32;
 
-    /// <summary>A run of zeros that is split in the midst becomes one with a value between two others: so many bytes more.</summary>
+    /// <summary>
+    /// The maximum number of bytes that one update can add. The worst case splits a zero run into two zero runs with a value run between
+    /// them.
+    /// </summary>
     public const int MaxGrowth = 3;
 
     private const int MaxValuesInRun = 4;
@@ -21,18 +24,18 @@ internal static class SparseRegisters
     private const int LongZeros = 0x40;
     private const int Values = 0x80;
 
-    /// <summary>After a change so many runs are looked at for two that can be one, as Redis does.</summary>
+    /// <summary>The number of runs to scan after an update when merging adjacent runs. Redis uses the same number.</summary>
     private const int MergedRuns = 5;
 
-    /// <summary>The number of registers in a run of one byte; 0 for the first byte of a run with two.</summary>
+    /// <summary>Maps the first byte of a run to the number of registers in the run. The entry is 0 for two-byte runs.</summary>
     private static readonly byte[] CountsByByte =
         [.. Enumerable.Range(0, 256).Select(code => (byte)(code >= Values ? (code & 3) + 1 : code < LongZeros ? code + 1 : 0))];
 
-    /// <summary>Writes a run of all registers, which are 0, and answers how many bytes it takes.</summary>
+    /// <summary>Writes one zero run covering all registers and returns the number of bytes written.</summary>
     public static int WriteEmpty(Span<byte> target) => WriteZeros(target, DenseRegisters.Count);
 
-    /// <summary>The run that begins at a place.</summary>
-    /// <returns>The value of its registers, how many there are, and how many bytes it takes.</returns>
+    /// <summary>Decodes the run at the given byte offset.</summary>
+    /// <returns>The register value, the number of registers, and the encoded length in bytes.</returns>
     public static (int Value, int Count, int Bytes) RunAt(ReadOnlySpan<byte> runs, int at)
     {
         int code = runs[at];
@@ -41,9 +44,12 @@ internal static class SparseRegisters
             : (0, (((code & 63) << 8) | (at + 1 < runs.Length ? runs[at + 1] : 0)) + 1, 2);
     }
 
-    /// <summary>Gives each register a byte of its own. Answers false when they are not as many as there have to be.</summary>
-    /// <param name="runs">The runs.</param>
-    /// <param name="target">The registers, each in a byte of its own; a register that is higher already stays as it is.</param>
+    /// <summary>
+    /// Merges sparse runs into unpacked registers by taking the maximum of each register. Returns false if the runs don't cover exactly
+    /// 16,384 registers.
+    /// </summary>
+    /// <param name="runs">The encoded runs.</param>
+    /// <param name="target">The unpacked registers to update, one byte each.</param>
     public static bool TryRaise(ReadOnlySpan<byte> runs, Span<byte> target)
     {
         var first = 0;
@@ -70,12 +76,12 @@ internal static class SparseRegisters
         return first == DenseRegisters.Count;
     }
 
-    /// <summary>Raises a register to a value, if it is lower.</summary>
-    /// <param name="buffer">The runs, and room for <see cref="MaxGrowth"/> more bytes.</param>
-    /// <param name="length">The length of the runs.</param>
-    /// <param name="index">Which register.</param>
-    /// <param name="value">The value.</param>
-    /// <param name="most">The greatest length that the runs may reach.</param>
+    /// <summary>Sets a register to the given value if its current value is lower.</summary>
+    /// <param name="buffer">The encoded runs, followed by space for <see cref="MaxGrowth"/> more bytes.</param>
+    /// <param name="length">The length of the encoded runs, in bytes.</param>
+    /// <param name="index">The register index.</param>
+    /// <param name="value">The new value.</param>
+    /// <param name="most">The maximum length of the encoded runs, in bytes.</param>
     public static RegisterChange Raise(Span<byte> buffer, ref int length, int index, int value, int most)
     {
         if (value > MaxValue)
@@ -113,7 +119,7 @@ internal static class SparseRegisters
 
     private static bool TryFind(ReadOnlySpan<byte> runs, int index, out int at, out int previous, out int first)
     {
-        // PFADD spends its time here. The loop does not branch on the kind of run, since the processor cannot predict it.
+        // This is the hot loop of PFADD. It uses a lookup table because a branch on the run type would often be mispredicted.
         var counts = CountsByByte;
         (at, previous, first) = (0, 0, 0);
         while (at < runs.Length)
@@ -125,7 +131,7 @@ internal static class SparseRegisters
                 (_, count, bytes) = RunAt(runs, at);
                 if (at + bytes > runs.Length)
                 {
-                    // The last run lacks its second byte, so its number of registers is unknown.
+                    // The last run is missing its second byte, so the value is corrupt.
                     return false;
                 }
             }
@@ -143,7 +149,7 @@ internal static class SparseRegisters
         return false;
     }
 
-    /// <summary>Makes one run of two neighbours with the same value, from a place on.</summary>
+    /// <summary>Merges adjacent runs that have the same nonzero value, starting at the given byte offset.</summary>
     private static void Merge(Span<byte> buffer, ref int length, int at)
     {
         for (var i = 0; i < MergedRuns && at < length; i++)
@@ -191,17 +197,17 @@ internal static class SparseRegisters
     }
 }
 
-/// <summary>Results of raising a register.</summary>
+/// <summary>The result of updating a HyperLogLog register.</summary>
 internal enum RegisterChange
 {
-    /// <summary>The register was as high already.</summary>
+    /// <summary>The register is unchanged because it already held an equal or higher value.</summary>
     None,
 
     Raised,
 
-    /// <summary>Nothing has changed: first the registers have to become dense.</summary>
+    /// <summary>The register is unchanged because the value must first be converted to the dense encoding.</summary>
     NeedsDense,
 
-    /// <summary>There is no such register, so the string is damaged.</summary>
+    /// <summary>The register couldn't be updated because the HyperLogLog is corrupt.</summary>
     Corrupt,
 }

@@ -3,8 +3,10 @@ using RaftNode.Commands.Keys;
 
 namespace RaftNode.Commands.Introspection;
 
-/// <summary>The COMMAND command, which answers from the table of commands. https://redis.io/docs/latest/commands/command/</summary>
-/// <param name="table">The table, which comes to be after the rows that are in it.</param>
+/// <summary>Implements COMMAND and its subcommands. See https://redis.io/docs/latest/commands/command/</summary>
+/// <param name="table">
+/// Returns the command table. This is a callback because the table is built after the definitions that it contains.
+/// </param>
 internal sealed class CommandCommands(Func<CommandTable> table)
 {
     private const CommandFlags Flags = CommandFlags.Loading | CommandFlags.Stale;
@@ -155,7 +157,7 @@ internal sealed class CommandCommands(Func<CommandTable> table)
         }
         else if (context.Is(3, "PATTERN"u8))
         {
-            // Names are in lower case, and a pattern means them in any.
+            // Command names are lowercase, so lowercase the pattern to match case-insensitively.
             var pattern = Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(context[4]).ToLowerInvariant());
             takes = command => Glob.Matches(pattern, Encoding.ASCII.GetBytes(command.Name));
         }

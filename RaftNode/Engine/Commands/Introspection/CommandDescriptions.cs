@@ -3,7 +3,9 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands.Introspection;
 
-/// <summary>A command as COMMAND answers it. https://redis.io/docs/latest/commands/command/</summary>
+/// <summary>
+/// Writes a command's details in the reply format of COMMAND and COMMAND INFO. See https://redis.io/docs/latest/commands/command/
+/// </summary>
 internal static class CommandDescriptions
 {
     public static void Write(RespWriter reply, Command command)
@@ -36,7 +38,7 @@ internal static class CommandDescriptions
         }
     }
 
-    /// <summary>Words as simple strings.</summary>
+    /// <summary>Writes a list of flag names as a set of simple strings.</summary>
     public static void WriteWords(RespWriter reply, IReadOnlyList<string> words)
     {
         reply.WriteSetHeader(words.Count);

@@ -3,7 +3,8 @@ using RedisLib.Resp;
 namespace RaftNode.Commands.Introspection;
 
 /// <summary>
-/// A command as COMMAND DOCS answers it: what redis-cli shows while one types. https://redis.io/docs/latest/commands/command-docs/
+/// Writes a command's documentation in the reply format of COMMAND DOCS, which redis-cli uses for its inline hints. See
+/// https://redis.io/docs/latest/commands/command-docs/
 /// </summary>
 internal static class CommandDocumentation
 {

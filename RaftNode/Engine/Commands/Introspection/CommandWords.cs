@@ -1,6 +1,6 @@
 namespace RaftNode.Commands.Introspection;
 
-/// <summary>The words in which COMMAND and ACL rules describe commands.</summary>
+/// <summary>Maps command flags, key flags, ACL categories, and argument types to the names used by COMMAND and ACL rules.</summary>
 internal static class CommandWords
 {
     private static readonly (CommandFlags Flag, string Word)[] Flags =
@@ -54,11 +54,11 @@ internal static class CommandWords
 
     public static IReadOnlyList<string> Of(KeyUse use) => [.. Uses.Where(known => use.HasFlag(known.Use)).Select(known => known.Word)];
 
-    /// <summary>The words with their <c>@</c>.</summary>
+    /// <summary>Returns the names of the given ACL categories, each with an <c>@</c> prefix.</summary>
     public static IReadOnlyList<string> Of(AclCategories categories) =>
         [.. Categories.Where(known => categories.HasFlag(known.Category)).Select(known => "@" + known.Word)];
 
-    /// <summary>The category of a word without <c>@</c>, or null.</summary>
+    /// <summary>Finds an ACL category by its name, without the <c>@</c> prefix. Returns null if the name is unknown.</summary>
     public static AclCategories? CategoryOf(string word) =>
         Array.Find(Categories, known => known.Word.Equals(word, StringComparison.OrdinalIgnoreCase)) is { Word: not null } found
             ? found.Category

@@ -4,7 +4,9 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Commands.Keys;
 
-/// <summary>DUMP and RESTORE: a value in the format of RDB files. https://redis.io/docs/latest/commands/dump/</summary>
+/// <summary>
+/// Implements DUMP and RESTORE, which serialize and deserialize a value in RDB format. See https://redis.io/docs/latest/commands/dump/
+/// </summary>
 internal sealed class DumpCommands(RdbSettings settings)
 {
     private const int FirstOption = 4;
@@ -31,7 +33,7 @@ internal sealed class DumpCommands(RdbSettings settings)
         },
     ];
 
-    // The value is read aside first, so that a bad payload leaves the old value in place.
+    // The error for a value that is too large to serialize.
     private static ReadOnlySpan<byte> TooLong => "ERR The value is longer than a payload of DUMP can be"u8;
 
     private void Dump(CommandContext context)
@@ -107,7 +109,8 @@ internal sealed class DumpCommands(RdbSettings settings)
                 return;
             }
 
-            // Logs and replicas get the oldest format. Redis and Valkey store field expiration differently, so it follows as commands.
+            // Propagate the payload in the oldest RDB format that can hold the value. Hash field expiration times are propagated as
+            // separate commands, because Redis and Valkey serialize them differently.
             var isConverted = DumpPayload.IsForeign(context[3]) && (!context.State.IsReplaying || context.Propagation.CarriesMessages);
             version = version == RdbFormat.VersionWithTimes ? RdbFormat.Version : version;
             ownPayload = isConverted ? DumpPayload.Create(entry, context.State.Objects, settings, version) : null;
@@ -132,7 +135,8 @@ internal sealed class DumpCommands(RdbSettings settings)
         }
         else
         {
-            // A lookup would remove its expired elements, and propagate that before the value itself.
+            // Use the entry that the move returns. Looking up the key again would remove its expired elements and propagate that removal
+            // before the RESTORE.
             Finish(context, aside.MoveTo(context.Database, aside.Locate(context[1]), context[1]), options, expiresAt, ownPayload);
         }
 

@@ -2,16 +2,18 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Commands.Keys;
 
-/// <summary>The commands for the expiry of keys. https://redis.io/docs/latest/commands/expire/</summary>
+/// <summary>
+/// Implements the key expiration commands, such as EXPIRE, TTL, and PERSIST. See https://redis.io/docs/latest/commands/expire/
+/// </summary>
 internal static class ExpiryCommands
 {
     private const CommandFlags Write = CommandFlags.Write | CommandFlags.Fast;
     private const CommandFlags Read = CommandFlags.ReadOnly | CommandFlags.Fast;
 
-    /// <summary>The reply of TTL and its like for a key that does not exist.</summary>
+    /// <summary>The value that TTL and related commands return if the key doesn't exist.</summary>
     private const int NoKey = -2;
 
-    /// <summary>The reply of TTL and its like for a key that does not expire.</summary>
+    /// <summary>The value that TTL and related commands return if the key has no expiration time.</summary>
     private const int NoExpiry = -1;
 
     public static IEnumerable<Command> Rows { get; } =
@@ -121,7 +123,7 @@ internal static class ExpiryCommands
         context.Reply.WriteInteger(1);
     }
 
-    /// <summary>Propagates the absolute time, and the conditions as they were given.</summary>
+    /// <summary>Propagates the command as a PEXPIREAT with an absolute time and the original NX, XX, GT, or LT options.</summary>
     private static void Propagate(CommandContext context, long expiresAt)
     {
         var request = context.Propagation.Add(context.Count);

@@ -2,24 +2,24 @@ using System.Text;
 
 namespace RaftNode.Commands.Keys;
 
-/// <summary>The words NX, XX, GT and LT of EXPIRE and HEXPIRE: which times may be changed.</summary>
+/// <summary>The NX, XX, GT, and LT options of EXPIRE and HEXPIRE, which control whether an expiration time is updated.</summary>
 internal record struct ExpiryConditions
 {
-    /// <summary>NX: where there is none.</summary>
+    /// <summary>Whether to set the expiration time only if none is set (NX).</summary>
     public bool IfNone { get; private set; }
 
-    /// <summary>XX: where there is one.</summary>
+    /// <summary>Whether to set the expiration time only if one is already set (XX).</summary>
     public bool IfSome { get; private set; }
 
-    /// <summary>GT: to a later one.</summary>
+    /// <summary>Whether to set the expiration time only if it is later than the current expiration time (GT).</summary>
     public bool IfLater { get; private set; }
 
-    /// <summary>LT: to an earlier one.</summary>
+    /// <summary>Whether to set the expiration time only if it is earlier than the current expiration time (LT).</summary>
     public bool IfEarlier { get; private set; }
 
     public readonly bool AreNone => !(IfNone || IfSome || IfLater || IfEarlier);
 
-    /// <summary>Adds the condition of a word; answers false where it is no such word.</summary>
+    /// <summary>Parses an NX, XX, GT, or LT option and adds it to the conditions. Returns false for any other argument.</summary>
     public bool TryAdd(ReadOnlySpan<byte> word)
     {
         var (none, some) = (Ascii.EqualsIgnoreCase(word, "NX"u8), Ascii.EqualsIgnoreCase(word, "XX"u8));
@@ -28,9 +28,11 @@ internal record struct ExpiryConditions
         return none || some || later || earlier;
     }
 
-    /// <summary>Whether a time may be set. No expiry counts as later than any time.</summary>
-    /// <param name="current">The time that there is, or 0.</param>
-    /// <param name="wanted">The time that is wanted.</param>
+    /// <summary>
+    /// Returns whether the conditions allow the new expiration time. For GT and LT, having no expiration time counts as an infinite TTL.
+    /// </summary>
+    /// <param name="current">The current expiration time, or 0 if there is none.</param>
+    /// <param name="wanted">The new expiration time.</param>
     public readonly bool Allow(long current, long wanted) =>
         (!IfNone || current == 0)
         && (!IfSome || current != 0)

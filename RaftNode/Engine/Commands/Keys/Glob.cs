@@ -1,11 +1,14 @@
 namespace RaftNode.Commands.Keys;
 
-/// <summary>Patterns of KEYS, SCAN and PSUBSCRIBE: <c>*</c>, <c>?</c>, <c>[a-c]</c>, <c>[^a]</c> and <c>\</c> before any of them.</summary>
+/// <summary>
+/// Matches the glob-style patterns used by KEYS, SCAN, and PSUBSCRIBE. Supports <c>*</c>, <c>?</c>, <c>[a-c]</c>, <c>[^a]</c>, and
+/// backslash escapes.
+/// </summary>
 internal static class Glob
 {
     public static bool Matches(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> text)
     {
-        // Where the last star stands, and how much of the text it has taken: only the last one ever has to take more.
+        // Track the most recent '*' and the text position where its match ends. On a mismatch, only that '*' needs to backtrack.
         var star = -1;
         var taken = 0;
         var p = 0;
@@ -35,7 +38,7 @@ internal static class Glob
         return pattern[p..].IndexOfAnyExcept((byte)'*') < 0;
     }
 
-    /// <summary>Whether the pattern's next element takes a character; if so it is passed.</summary>
+    /// <summary>Matches one character against the next pattern element, and advances past the element if it matches.</summary>
     private static bool MatchesOne(ReadOnlySpan<byte> pattern, ref int position, byte character)
     {
         switch (pattern[position])
@@ -92,7 +95,7 @@ internal static class Glob
             return false;
         }
 
-        // A class that nothing closes ends with the pattern.
+        // An unterminated character class extends to the end of the pattern.
         position = Math.Min(p + 1, pattern.Length);
         return true;
     }

@@ -5,7 +5,9 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Commands.Keys;
 
-/// <summary>The commands of keys of any type. https://redis.io/docs/latest/commands/?group=generic</summary>
+/// <summary>
+/// Implements the generic key commands, which work on values of any type. See https://redis.io/docs/latest/commands/?group=generic
+/// </summary>
 internal static class KeyCommands
 {
     private const CommandFlags Read = CommandFlags.ReadOnly | CommandFlags.Fast;
@@ -133,7 +135,7 @@ internal static class KeyCommands
 
     private static void Exists(CommandContext context) => Count(context, static (database, key) => database.Peek(key));
 
-    /// <summary>TOUCH records the access even if CLIENT NO-TOUCH is on.</summary>
+    /// <summary>Implements TOUCH, which updates the access time even if CLIENT NO-TOUCH is on.</summary>
     private static void Touch(CommandContext context)
     {
         context.State.Uses.IsPaused = false;
@@ -160,7 +162,7 @@ internal static class KeyCommands
 
     private static void Flush(CommandContext context, IReadOnlyList<Keyspace> databases)
     {
-        // Memory is given back in the background either way.
+        // SYNC and ASYNC are accepted but have no effect, because memory is freed in the background in both cases.
         if (context.Count > 2 || (context.Count == 2 && !context.Is(1, "SYNC"u8) && !context.Is(1, "ASYNC"u8)))
         {
             context.Fail(Errors.Syntax);

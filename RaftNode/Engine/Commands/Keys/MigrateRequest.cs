@@ -3,7 +3,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands.Keys;
 
-/// <summary>The options of MIGRATE. https://redis.io/docs/latest/commands/migrate/</summary>
+/// <summary>The parsed options of a MIGRATE request. See https://redis.io/docs/latest/commands/migrate/</summary>
 internal sealed class MigrateRequest
 {
     public const int FirstOption = 6;
@@ -11,7 +11,7 @@ internal sealed class MigrateRequest
     private const int SingleKey = 3;
     private const KeyUse Use = KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete;
 
-    /// <summary>Parses the options of a request that has the arity of MIGRATE.</summary>
+    /// <summary>Parses the options of a MIGRATE request. The request must already have passed the arity check.</summary>
     public MigrateRequest(in RespRequest request)
     {
         Keys = [SingleKey];
@@ -55,13 +55,15 @@ internal sealed class MigrateRequest
     /// <summary>The error to reply with, or null if the options are valid.</summary>
     public string? Error { get; }
 
-    /// <summary>The positions of the keys.</summary>
+    /// <summary>The argument indexes of the keys to migrate.</summary>
     public int[] Keys { get; }
 
-    /// <summary>The positions of the arguments for the target's AUTH command. Empty if the request has none.</summary>
+    /// <summary>
+    /// The argument indexes of the credentials to send to the target server with AUTH. Empty if the request has no credentials.
+    /// </summary>
     public int[] Credentials { get; } = [];
 
-    /// <summary>The positions of all credentials, including those that a later AUTH option overrides.</summary>
+    /// <summary>The argument indexes of all credentials, including credentials that a later AUTH option overrides.</summary>
     public List<int> Secrets { get; } = [];
 
     public bool Copies { get; }

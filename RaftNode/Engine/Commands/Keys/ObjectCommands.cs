@@ -2,10 +2,16 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Commands.Keys;
 
-/// <summary>OBJECT: how a value is held. https://redis.io/docs/latest/commands/object-encoding/</summary>
+/// <summary>
+/// Implements the OBJECT subcommands, which report a value's internal encoding and access statistics. See
+/// https://redis.io/docs/latest/commands/object-encoding/
+/// </summary>
 internal static class ObjectCommands
 {
-    /// <summary>Redis holds the numbers below this once for all keys, and says so by a count of references that is no count.</summary>
+    /// <summary>
+    /// The exclusive upper bound of the integers that Redis stores as shared objects. Redis reports a reference count of
+    /// <see cref="int.MaxValue"/> for these values.
+    /// </summary>
     private const int SharedNumbers = 10_000;
 
     private static readonly string[] Help =
@@ -37,11 +43,12 @@ internal static class ObjectCommands
         },
     ];
 
-    /// <summary>Returns the seconds since the last use of a value.</summary>
+    /// <summary>Returns the number of seconds since the key was last accessed.</summary>
     public static long IdleSecondsOf(Entry entry, CommandContext context) => KeyUses.IdleSecondsOf(entry.Access, context.Now);
 
     /// <summary>
-    /// Returns the number of references to a value that Redis would report. Where Redis keeps how each value is used, it shares none.
+    /// Returns the reference count that Redis would report for a value. Redis doesn't share integer objects under an LRU or LFU eviction
+    /// policy.
     /// </summary>
     public static int ReferencesOf(Entry entry, EvictionSettings eviction) =>
         entry.Encoding == DataEncoding.Integer

@@ -4,24 +4,24 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Commands.Keys;
 
-/// <summary>The words of SCAN, HSCAN, SSCAN and ZSCAN.</summary>
+/// <summary>The parsed options of SCAN, HSCAN, SSCAN, and ZSCAN.</summary>
 internal readonly struct ScanOptions
 {
     private const int UsualCount = 10;
 
-    /// <summary>The approximate number of wanted results.</summary>
+    /// <summary>The COUNT option, which is a hint for the number of elements to return.</summary>
     public long Count { get; private init; }
 
-    /// <summary>Whether the request has NOVALUES or NOSCORES.</summary>
+    /// <summary>Whether NOVALUES or NOSCORES was specified.</summary>
     public bool OmitsValues { get; private init; }
 
-    /// <summary>The pattern that names have to match, or null for all names.</summary>
+    /// <summary>The MATCH pattern, or null to match all names.</summary>
     private byte[]? Pattern { get; init; }
 
-    /// <summary>The type that is wanted, as it was written, or null.</summary>
+    /// <summary>The type name given with the TYPE option, or null to match all types.</summary>
     private byte[]? Type { get; init; }
 
-    /// <summary>Reads the cursor, or answers the error.</summary>
+    /// <summary>Parses the cursor argument, or replies with an error.</summary>
     public static bool TryReadCursor(CommandContext context, int index, out ulong cursor)
     {
         if (TryReadCursor(context[index], out cursor))
@@ -33,7 +33,7 @@ internal readonly struct ScanOptions
         return false;
     }
 
-    /// <summary>Reads the words after the cursor, or answers the error.</summary>
+    /// <summary>Parses the options that follow the cursor, or replies with an error.</summary>
     public static bool TryRead(CommandContext context, int first, bool hasType, out ScanOptions options)
     {
         options = default;
@@ -75,7 +75,7 @@ internal readonly struct ScanOptions
         return true;
     }
 
-    /// <summary>Answers the next cursor and what was found.</summary>
+    /// <summary>Writes a scan reply that contains the next cursor and the matching elements.</summary>
     public static void Answer(CommandContext context, ulong cursor, IReadOnlyList<byte[]> elements)
     {
         context.Reply.WriteArrayHeader(2);
@@ -102,7 +102,7 @@ internal readonly struct ScanOptions
     }
 
     /// <summary>
-    /// Reads a cursor as strtoul of the C library does, which takes nothing for 0 and counts down from 2^64 after a minus.
+    /// Parses a cursor the way C's <c>strtoul</c> does: an empty string is 0, and a negative number wraps around modulo 2^64.
     /// </summary>
     private static bool TryReadCursor(ReadOnlySpan<byte> text, out ulong cursor)
     {
@@ -118,10 +118,10 @@ internal readonly struct ScanOptions
         return isWhole;
     }
 
-    /// <summary>Whether a field or member is to be answered.</summary>
+    /// <summary>Returns whether a name matches the MATCH pattern.</summary>
     public bool Takes(ReadOnlySpan<byte> name) => Pattern is null || Glob.Matches(Pattern, name);
 
-    /// <summary>Whether a key is to be answered.</summary>
+    /// <summary>Returns whether a key is unexpired and matches the MATCH and TYPE filters.</summary>
     public bool Takes(Keyspace database, Entry entry) =>
         !database.HasExpired(entry)
         && Takes(entry.Key)

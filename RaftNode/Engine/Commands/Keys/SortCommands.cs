@@ -7,7 +7,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands.Keys;
 
-/// <summary>https://redis.io/docs/latest/commands/sort/</summary>
+/// <summary>Implements SORT and SORT_RO. See https://redis.io/docs/latest/commands/sort/</summary>
 internal static class SortCommands
 {
     private const KeyUse Reading = KeyUse.ReadOnly | KeyUse.Access;
@@ -56,7 +56,9 @@ internal static class SortCommands
         return true;
     }
 
-    /// <summary>The last STORE is the one that counts.</summary>
+    /// <summary>
+    /// Finds the source key and the destination key of a SORT request. If STORE appears more than once, the last occurrence is used.
+    /// </summary>
     private static bool FindKeys(in RespRequest request, List<KeyPosition> found)
     {
         FindFirstKey(request, found);
@@ -102,7 +104,8 @@ internal static class SortCommands
 
         if (!entry.IsNone && entry.Type == DataType.SortedSet && context.Command.IsWrite)
         {
-            // Redis does so to sort, and OBJECT ENCODING tells. A command that only reads leaves all as it is: a snapshot relies on that.
+            // Redis converts a sorted set to a skiplist before sorting, and OBJECT ENCODING exposes the conversion. SORT_RO skips this
+            // step, because snapshots rely on read-only commands not modifying values.
             ZsetValue.Of(entry, context.State.Objects).BecomeLarge();
         }
 
@@ -110,7 +113,8 @@ internal static class SortCommands
         var isSet = !entry.IsNone && entry.Type == DataType.Set;
         if (isSet && !options.Sorts && (options.StoreIndex > 0 || context.IsInTransaction))
         {
-            // A set has no order of its own, and what is stored is to be the same everywhere, as is what a script gets.
+            // Sets are unordered, so force a lexicographic sort when the result must be deterministic: with STORE, or in a transaction or
+            // script.
             options.SortByBytes();
         }
 
@@ -143,7 +147,8 @@ internal static class SortCommands
     }
 
     /// <summary>
-    /// Brings elements into the order that is asked for; those that are equal stay as they stand. False when one is no number.
+    /// Sorts the elements in the requested order by using a stable sort. Returns false if a numeric sort encounters a value that isn't a
+    /// number.
     /// </summary>
     private static bool TryOrder(CommandContext context, SortOptions options, List<byte[]> elements, out List<byte[]> ordered)
     {
@@ -177,13 +182,13 @@ internal static class SortCommands
                 : Compare(left.Element, right.Element) is var order && order != 0 ? sign * order : left.Index.CompareTo(right.Index);
     }
 
-    /// <summary>Compares two strings by bytes; a missing one comes first.</summary>
+    /// <summary>Compares two strings bytewise. Null sorts first.</summary>
     private static int Compare(byte[]? left, byte[]? right) =>
         left is null || right is null
             ? (left is null ? 0 : 1) - (right is null ? 0 : 1)
             : Math.Sign(left.AsSpan().SequenceCompareTo(right));
 
-    /// <summary>Reads a number as the C library does: blanks may stand before it, and nothing is 0.</summary>
+    /// <summary>Parses a number the way C's <c>strtod</c> does: leading whitespace is allowed, and an empty string is 0.</summary>
     private static bool TryReadScore(ReadOnlySpan<byte> text, out double score)
     {
         score = 0;
@@ -236,6 +241,6 @@ internal static class SortCommands
             }
         });
 
-    /// <summary>An element and what it is compared by.</summary>
+    /// <summary>An element to sort, together with its sort key and original index.</summary>
     private readonly record struct Item(byte[] Element, byte[]? Weight, double Score, int Index);
 }

@@ -1,30 +1,34 @@
 namespace RaftNode.Commands.Keys;
 
-/// <summary>The words of SORT: <c>[BY pattern] [LIMIT offset count] [GET pattern ...] [ASC|DESC] [ALPHA] [STORE destination]</c>.</summary>
+/// <summary>
+/// The parsed options of SORT: <c>[BY pattern] [LIMIT offset count] [GET pattern ...] [ASC|DESC] [ALPHA] [STORE destination]</c>.
+/// </summary>
 internal sealed class SortOptions
 {
     private readonly List<SortPattern> _gets = [];
     private long _first;
     private long _count = -1;
 
-    /// <summary>The pattern of the values that are compared instead of the elements, or null.</summary>
+    /// <summary>The BY pattern used to look up sort keys, or null to sort by the elements themselves.</summary>
     public SortPattern? By { get; private set; }
 
-    /// <summary>The patterns of the values that are answered instead of the elements, if any.</summary>
+    /// <summary>
+    /// The GET patterns used to look up the values to return. If the list is empty, the elements themselves are returned.
+    /// </summary>
     public IReadOnlyList<SortPattern> Gets => _gets;
 
     public bool IsDescending { get; private set; }
 
-    /// <summary>Whether bytes are compared, and not numbers.</summary>
+    /// <summary>Whether to sort lexicographically instead of numerically (ALPHA).</summary>
     public bool IsAlphabetic { get; private set; }
 
-    /// <summary>Whether the elements are brought into another order at all.</summary>
+    /// <summary>Whether the elements need to be sorted. A BY pattern without an asterisk disables sorting.</summary>
     public bool Sorts => By is not { IsConstant: true };
 
-    /// <summary>The position of the argument that names the list for the result; 0 for none.</summary>
+    /// <summary>The argument index of the STORE destination key, or 0 if the result isn't stored.</summary>
     public int StoreIndex { get; private set; }
 
-    /// <summary>Reads the options, or answers the error.</summary>
+    /// <summary>Parses the options, or replies with an error.</summary>
     public static bool TryRead(CommandContext context, bool mayStore, out SortOptions options)
     {
         options = new SortOptions();
@@ -67,14 +71,14 @@ internal sealed class SortOptions
         return true;
     }
 
-    /// <summary>Compares the elements themselves, as bytes.</summary>
+    /// <summary>Overrides the options to sort the elements lexicographically, ignoring any BY pattern.</summary>
     public void SortByBytes()
     {
         By = null;
         IsAlphabetic = true;
     }
 
-    /// <summary>Returns the range that LIMIT leaves of so many elements.</summary>
+    /// <summary>Returns the range that the LIMIT option selects from a result of the given length.</summary>
     public Range RangeOf(int length)
     {
         var start = (int)Math.Clamp(_first, 0, length);

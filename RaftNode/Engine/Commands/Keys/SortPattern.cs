@@ -5,8 +5,8 @@ using RaftNode.Store.Values;
 namespace RaftNode.Commands.Keys;
 
 /// <summary>
-/// A pattern of BY or GET of SORT, which names a value for an element: <c>weight_*</c>, <c>object_*->name</c> for a field of a hash,
-/// <c>#</c> for the element.
+/// A BY or GET pattern of SORT, which maps each element to a value. <c>weight_*</c> refers to a string key, <c>object_*->name</c> refers to
+/// a hash field, and <c>#</c> refers to the element itself.
 /// </summary>
 internal sealed class SortPattern
 {
@@ -23,7 +23,7 @@ internal sealed class SortPattern
         _keyEnd = arrow >= 0 && fieldStart < pattern.Length ? fieldStart - 2 : pattern.Length;
     }
 
-    /// <summary>Whether it names the same for every element: then there is nothing to sort by.</summary>
+    /// <summary>Whether the pattern contains no asterisk to replace with the element.</summary>
     public bool IsConstant => _star < 0;
 
     private bool IsElement => _pattern is [(byte)'#'];
@@ -32,7 +32,9 @@ internal sealed class SortPattern
 
     private ReadOnlySpan<byte> Field => _pattern.AsSpan(_keyEnd + 2);
 
-    /// <summary>Returns the value that the pattern names for an element, or null when it does not exist or has another type.</summary>
+    /// <summary>
+    /// Looks up the value that the pattern refers to for an element. Returns null if the value doesn't exist or has the wrong type.
+    /// </summary>
     public byte[]? Find(CommandContext context, byte[] element)
     {
         if (IsElement || IsConstant)

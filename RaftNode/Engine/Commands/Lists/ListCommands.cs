@@ -4,7 +4,9 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Commands.Lists;
 
-/// <summary>The commands of lists that neither pop nor move. https://redis.io/docs/latest/commands/?group=list</summary>
+/// <summary>
+/// Implements the list commands, except for the pop and move commands. See https://redis.io/docs/latest/commands/?group=list
+/// </summary>
 internal static class ListCommands
 {
     private const CommandFlags Write = CommandFlags.Write | CommandFlags.DenyOutOfMemory;
@@ -81,7 +83,10 @@ internal static class ListCommands
         },
     ];
 
-    /// <summary>The list at a key; null when there is none. Answers the error, and false, when the key holds another type.</summary>
+    /// <summary>
+    /// Looks up a list. The list is null if the key doesn't exist. If the key holds a different type, replies with an error and returns
+    /// false.
+    /// </summary>
     public static bool TryFind(CommandContext context, ReadOnlySpan<byte> key, out ListValue? list)
     {
         var isRight = context.TryFind(key, DataType.List, out var entry);
@@ -89,7 +94,7 @@ internal static class ListCommands
         return isRight;
     }
 
-    /// <summary>Answers so many elements, from a position towards the other end.</summary>
+    /// <summary>Replies with the given number of list elements, starting at a position and moving away from the specified end.</summary>
     public static void AnswerElements(CommandContext context, ListValue list, ListPosition start, long count, ListEnd from = ListEnd.Left)
     {
         Span<byte> scratch = stackalloc byte[PackedElement.ScratchBytes];
@@ -109,7 +114,7 @@ internal static class ListCommands
         }
     }
 
-    /// <summary>The name of the event of a push at an end.</summary>
+    /// <summary>Returns the keyspace event name for a push to the given end of a list.</summary>
     public static ReadOnlySpan<byte> PushEvent(ListEnd end) => end == ListEnd.Left ? "lpush"u8 : "rpush"u8;
 
     private static void Push(CommandContext context, ListEnd end, bool onlyIfThere = false)

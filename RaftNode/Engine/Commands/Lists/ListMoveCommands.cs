@@ -5,7 +5,9 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Commands.Lists;
 
-/// <summary>The commands that take an element off a list and add it to another one, or to the same.</summary>
+/// <summary>
+/// Implements LMOVE, RPOPLPUSH, and their blocking variants, which pop an element from one list and push it onto a destination list.
+/// </summary>
 internal static class ListMoveCommands
 {
     private const CommandFlags Write = CommandFlags.Write | CommandFlags.DenyOutOfMemory;
@@ -64,7 +66,9 @@ internal static class ListMoveCommands
         return false;
     }
 
-    /// <summary>Moves an element, or waits for one where a timeout is given.</summary>
+    /// <summary>
+    /// Moves an element between lists. If the source doesn't exist and the command has a timeout argument, blocks the client instead.
+    /// </summary>
     private static void Move(CommandContext context, ListEnd from, ListEnd to, int timeout = 0)
     {
         var deadline = BlockingTimeout.Never;
@@ -117,7 +121,7 @@ internal static class ListMoveCommands
         return value;
     }
 
-    /// <summary>Propagates a blocking command to the log as its form that does not block.</summary>
+    /// <summary>Propagates BLMOVE or BRPOPLPUSH as the equivalent non-blocking command.</summary>
     private static void PropagateWithoutTimeout(CommandContext context, int timeout)
     {
         if (timeout == 0)

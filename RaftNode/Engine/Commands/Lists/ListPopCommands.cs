@@ -5,7 +5,9 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Commands.Lists;
 
-/// <summary>The commands that take elements off a list. https://redis.io/docs/latest/commands/?group=list</summary>
+/// <summary>
+/// Implements the list pop commands, such as LPOP, BLPOP, and LMPOP. See https://redis.io/docs/latest/commands/?group=list
+/// </summary>
 internal static class ListPopCommands
 {
     private const CommandFlags BlockingWrite = CommandFlags.Write | CommandFlags.NoScript | CommandFlags.Blocking;
@@ -53,7 +55,7 @@ internal static class ListPopCommands
         },
     ];
 
-    /// <summary>Notes that elements were taken off an end, and removes the key when they were the last.</summary>
+    /// <summary>Raises the keyspace event for a pop, and deletes the key if the list is now empty.</summary>
     public static void Popped(CommandContext context, ReadOnlySpan<byte> key, ListValue list, ListEnd end, long count)
     {
         context.Changed(key, KeyEvents.List, end == ListEnd.Left ? "lpop"u8 : "rpop"u8, count);
@@ -100,7 +102,7 @@ internal static class ListPopCommands
         }
     }
 
-    /// <summary>BLPOP and BRPOP.</summary>
+    /// <summary>Implements BLPOP and BRPOP.</summary>
     private static void PopFirst(CommandContext context, ListEnd end)
     {
         const int FirstKey = 1;
@@ -125,7 +127,7 @@ internal static class ListPopCommands
         request.WriteBulkString(context[index]);
     }
 
-    /// <summary>LMPOP and BLMPOP.</summary>
+    /// <summary>Implements LMPOP and BLMPOP.</summary>
     private static void PopMany(CommandContext context, int start)
     {
         var isBlocking = start == 2;
@@ -169,7 +171,9 @@ internal static class ListPopCommands
         Popped(context, key, list, end, count: 1);
     }
 
-    /// <summary>Answers up to a given number of elements from one end, and returns their count.</summary>
+    /// <summary>
+    /// Pops up to the given number of elements from one end of a list and writes them to the reply. Returns the number of elements popped.
+    /// </summary>
     private static long AnswerMany(CommandContext context, ReadOnlySpan<byte> key, ListValue list, ListEnd end, long wanted)
     {
         var count = Math.Min(wanted, list.Count);

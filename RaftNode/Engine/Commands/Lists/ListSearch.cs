@@ -3,10 +3,10 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Commands.Lists;
 
-/// <summary>Elements that are equal to a value: LPOS, LREM, and the one that LINSERT inserts at.</summary>
+/// <summary>Searches a list for elements equal to a value. Used by LPOS, LREM, and LINSERT.</summary>
 internal static class ListSearch
 {
-    /// <summary>The first, from the left.</summary>
+    /// <summary>Returns the position of the first matching element, searching from the head of the list.</summary>
     public static ListPosition Find(ListValue list, ReadOnlySpan<byte> value)
     {
         var isNumber = IntegerText.TryParse(value, out var number);
@@ -19,7 +19,10 @@ internal static class ListSearch
         return cursor.Position;
     }
 
-    /// <summary>Removes so many, from the right when negative, all when 0; answers how many there were.</summary>
+    /// <summary>
+    /// Removes up to the given number of matching elements and returns the number removed. A negative count searches from the tail, and 0
+    /// removes all matches.
+    /// </summary>
     public static long Remove(ListValue list, ReadOnlySpan<byte> value, long wanted)
     {
         var isNumber = IntegerText.TryParse(value, out var number);
@@ -55,7 +58,7 @@ internal static class ListSearch
         return removed;
     }
 
-    /// <summary>LPOS. https://redis.io/docs/latest/commands/lpos/</summary>
+    /// <summary>Implements LPOS. See https://redis.io/docs/latest/commands/lpos/</summary>
     public static void Answer(CommandContext context)
     {
         if (!TryReadOptions(context, out var rank, out var count, out var most)
@@ -87,7 +90,7 @@ internal static class ListSearch
     {
         var isNumber = IntegerText.TryParse(value, out var number);
         var isBackwards = rank < 0;
-        // The least number of all has no positive counterpart: its first match counts, as it does in Redis.
+        // Negating long.MinValue overflows, so that rank returns the first match found, as it does in Redis.
         var toSkip = Math.Max(1, Math.Max(rank, -rank)) - 1;
         var indexes = new List<long>();
         var cursor = list.CursorAt(list.Seek(isBackwards ? ListEnd.Right : ListEnd.Left));
@@ -121,8 +124,8 @@ internal static class ListSearch
     }
 
     /// <summary>
-    /// Reads which match is wanted first, how many (null for one that is not answered as an array; 0 for all), and how many elements to
-    /// look at.
+    /// Parses the RANK, COUNT, and MAXLEN options of LPOS, or replies with an error. The count is null if COUNT is omitted, and 0 means all
+    /// matches.
     /// </summary>
     private static bool TryReadOptions(CommandContext context, out long rank, out long? count, out long most)
     {

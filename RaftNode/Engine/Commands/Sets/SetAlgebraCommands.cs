@@ -4,7 +4,7 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Commands.Sets;
 
-/// <summary>Intersections, unions and differences. https://redis.io/docs/latest/commands/?group=set</summary>
+/// <summary>Implements set intersection, union, and difference. See https://redis.io/docs/latest/commands/?group=set</summary>
 internal static class SetAlgebraCommands
 {
     private const CommandFlags Write = CommandFlags.Write | CommandFlags.DenyOutOfMemory;
@@ -75,10 +75,13 @@ internal static class SetAlgebraCommands
         });
     }
 
-    /// <summary>The smallest first: it has no fewer than an intersection, and the next smallest most often says no first.</summary>
+    /// <summary>
+    /// Orders the sets by size, smallest first. An intersection iterates over the smallest set, and testing the smaller sets first rejects
+    /// nonmembers sooner.
+    /// </summary>
     private static SetValue[] BySize(IReadOnlyList<SetValue?> sets) => [.. sets.Select(set => set!.Value).OrderBy(set => set.Count)];
 
-    /// <summary>Whether a member of the first set is in the others too.</summary>
+    /// <summary>Returns whether a member of the first set is also in all the other sets.</summary>
     private static bool AllHave(SetValue[] sets, ReadOnlySpan<byte> member)
     {
         for (var i = 1; i < sets.Length; i++)
@@ -143,7 +146,7 @@ internal static class SetAlgebraCommands
             return;
         }
 
-        // All is read before the target goes, which may be one of the sources.
+        // Compute the full result before overwriting the destination, because the destination may also be a source.
         var members = MembersOf(sets, algebra);
         StoredResult.Answer(context, context[1], members.Count, KeyEvents.Set, name, changes: 1, (in place, key) =>
         {
@@ -201,7 +204,7 @@ internal static class SetAlgebraCommands
         }
     }
 
-    /// <summary>Counts the members that all sets have, as far as a limit.</summary>
+    /// <summary>Counts the members of the intersection, stopping at the given limit.</summary>
     private static long CountIntersection(IReadOnlyList<SetValue?> sets, long limit)
     {
         if (sets.Any(set => set is null))

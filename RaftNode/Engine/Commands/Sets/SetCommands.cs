@@ -3,7 +3,7 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Commands.Sets;
 
-/// <summary>The commands of one set. https://redis.io/docs/latest/commands/?group=set</summary>
+/// <summary>Implements the basic set commands, such as SADD, SREM, and SPOP. See https://redis.io/docs/latest/commands/?group=set</summary>
 internal static class SetCommands
 {
     private const CommandFlags Read = CommandFlags.ReadOnly | CommandFlags.Fast;
@@ -274,7 +274,7 @@ internal static class SetCommands
         context.RemoveIfEmpty(set.Count);
     }
 
-    /// <summary>Propagates the chosen members, since a replay would pick others.</summary>
+    /// <summary>Propagates SPOP as an SREM or DEL, because replaying SPOP would select different random members.</summary>
     private static void Propagate(CommandContext context, SetValue set, List<byte[]> popped)
     {
         if (context.Count == 3 && popped.Count == set.Count)

@@ -4,12 +4,12 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Commands.SortedSets;
 
-/// <summary>ZADD and ZINCRBY. https://redis.io/docs/latest/commands/zadd/</summary>
+/// <summary>Implements ZADD and ZINCRBY. See https://redis.io/docs/latest/commands/zadd/</summary>
 internal static class AddCommands
 {
     private const CommandFlags Write = CommandFlags.Write | CommandFlags.DenyOutOfMemory | CommandFlags.Fast;
 
-    /// <summary>The scores of more members than this are not on the stack.</summary>
+    /// <summary>The maximum number of scores to allocate on the stack.</summary>
     private const int MaxScoresOnStack = 16;
 
     public static IEnumerable<Command> Rows { get; } =
@@ -36,7 +36,7 @@ internal static class AddCommands
             return;
         }
 
-        // Nothing is added before all scores are known to be numbers.
+        // Parse all scores first, so that an invalid score doesn't leave the command partially applied.
         var count = (context.Count - options.First) / 2;
         var scores = count <= MaxScoresOnStack ? stackalloc double[MaxScoresOnStack] : new double[count];
         for (var i = 0; i < count; i++)
@@ -54,12 +54,12 @@ internal static class AddCommands
         }
     }
 
-    /// <summary>Adds members, or gives them other scores, and answers how many.</summary>
-    /// <param name="context">The request.</param>
-    /// <param name="options">The options of the request.</param>
-    /// <param name="found">The sorted set, or null where there is none.</param>
-    /// <param name="scores">The scores.</param>
-    /// <param name="wordsOfMember">The number of words that the request has for each member, which is the last of them.</param>
+    /// <summary>Adds members or updates their scores, and writes the reply.</summary>
+    /// <param name="context">The command context.</param>
+    /// <param name="options">The parsed options.</param>
+    /// <param name="found">The sorted set, or null if the key doesn't exist.</param>
+    /// <param name="scores">The score for each member.</param>
+    /// <param name="wordsOfMember">The number of arguments per member. The member name is the last of these arguments.</param>
     public static void Add(
         CommandContext context, in AddOptions options, ZsetValue? found, ReadOnlySpan<double> scores, int wordsOfMember = 2)
     {
@@ -84,7 +84,9 @@ internal static class AddCommands
         Answer(context, options, changes);
     }
 
-    /// <summary>Sets one score, if the words say so. Answers the error, and false, when it would be no number.</summary>
+    /// <summary>
+    /// Sets one member's score if the options allow it. If the resulting score is NaN, replies with an error and returns false.
+    /// </summary>
     private static bool TrySet(
         CommandContext context, in AddOptions options, ZsetValue zset, ReadOnlySpan<byte> member, double score, ref AddedScores changes)
     {
@@ -94,7 +96,7 @@ internal static class AddCommands
             return true;
         }
 
-        // Adding 0 would take the minus from -0.
+        // For a new member, use the increment as is. Adding it to 0 would turn -0 into 0.
         score = options.IsIncrement && place.IsFound ? score + place.Score : score;
         if (double.IsNaN(score))
         {
@@ -138,16 +140,16 @@ internal static class AddCommands
         }
     }
 
-    /// <summary>The results of a request so far.</summary>
+    /// <summary>Accumulates the results of a ZADD request.</summary>
     private struct AddedScores
     {
-        /// <summary>The number of members that are new.</summary>
+        /// <summary>The number of members that were added.</summary>
         public int Added;
 
-        /// <summary>The number of members that have another score.</summary>
+        /// <summary>The number of existing members whose score changed.</summary>
         public int Changed;
 
-        /// <summary>The score that was set last, or is there already.</summary>
+        /// <summary>The resulting score of the last member that met the conditions, or null if no member did.</summary>
         public double? Last;
     }
 }

@@ -2,37 +2,40 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Commands.SortedSets;
 
-/// <summary>The words of ZADD: which scores are set, and what is answered. https://redis.io/docs/latest/commands/zadd/</summary>
+/// <summary>
+/// The parsed options of ZADD, which control which scores are set and what the reply contains. See
+/// https://redis.io/docs/latest/commands/zadd/
+/// </summary>
 internal readonly struct AddOptions
 {
-    /// <summary><c>INCR</c>: the score is added to the current one.</summary>
+    /// <summary>Whether to add the value to the current score instead of replacing the score (INCR).</summary>
     public bool IsIncrement { get; private init; }
 
-    /// <summary><c>CH</c>: members whose score has changed are counted as well.</summary>
+    /// <summary>Whether the reply counts updated members in addition to added members (CH).</summary>
     public bool CountsChanged { get; private init; }
 
-    /// <summary><c>XX</c></summary>
+    /// <summary>Whether to update only existing members (XX).</summary>
     public bool OnlyExisting { get; private init; }
 
-    /// <summary>Whether only new members may get a score, and only others.</summary>
+    /// <summary>Whether the mutually exclusive NX and XX options were both specified.</summary>
     public bool IsContradiction => OnlyNew && OnlyExisting;
 
-    /// <summary>The position in the request at which scores and members begin.</summary>
+    /// <summary>The argument index at which the scores and members begin.</summary>
     public int First { get; private init; }
 
-    /// <summary><c>NX</c></summary>
+    /// <summary>Whether to add only new members (NX).</summary>
     private bool OnlyNew { get; init; }
 
-    /// <summary><c>GT</c></summary>
+    /// <summary>Whether to update a member only if the new score is greater (GT).</summary>
     private bool OnlyGreater { get; init; }
 
-    /// <summary><c>LT</c></summary>
+    /// <summary>Whether to update a member only if the new score is lower (LT).</summary>
     private bool OnlyLess { get; init; }
 
-    /// <summary>Reads the words, or answers the error.</summary>
-    /// <param name="context">The request.</param>
+    /// <summary>Parses and validates the options, or replies with an error.</summary>
+    /// <param name="context">The command context.</param>
     /// <param name="increments">Whether the command is ZINCRBY.</param>
-    /// <param name="options">The words.</param>
+    /// <param name="options">The parsed options.</param>
     public static bool TryRead(CommandContext context, bool increments, out AddOptions options)
     {
         options = Read(context, increments);
@@ -57,7 +60,7 @@ internal readonly struct AddOptions
         return !context.HasFailed;
     }
 
-    /// <summary>Reads those words that GEOADD knows too.</summary>
+    /// <summary>Parses the options that GEOADD supports: NX, XX, and CH.</summary>
     public static AddOptions ReadGeo(CommandContext context)
     {
         var options = new AddOptions { First = 2 };
@@ -70,10 +73,10 @@ internal readonly struct AddOptions
         return options;
     }
 
-    /// <summary>Whether a member that was looked for may get a score at all.</summary>
+    /// <summary>Returns whether the NX and XX options allow a member to be added or updated.</summary>
     public bool Takes(in ZsetPlace place) => place.IsFound ? !OnlyNew : !OnlyExisting;
 
-    /// <summary>Whether a member may get a score in the place of another one.</summary>
+    /// <summary>Returns whether the GT and LT options allow the old score to be replaced with the new score.</summary>
     public bool Takes(double old, double score) => !(OnlyGreater && score <= old) && !(OnlyLess && score >= old);
 
     private static AddOptions Read(CommandContext context, bool increments)
@@ -87,7 +90,7 @@ internal readonly struct AddOptions
         return options;
     }
 
-    /// <summary>With the next word, or null when that is no option.</summary>
+    /// <summary>Returns a copy with the next argument applied as an option, or null if that argument isn't an option.</summary>
     private AddOptions? With(CommandContext context) =>
         context.Is(First, "NX"u8) ? this with { OnlyNew = true }
         : context.Is(First, "XX"u8) ? this with { OnlyExisting = true }

@@ -1,12 +1,12 @@
 namespace RaftNode.Commands.SortedSets;
 
-/// <summary>The function that combines the scores of a member that several sorted sets have.</summary>
+/// <summary>Specifies how to combine the scores of a member that appears in multiple sorted sets.</summary>
 internal enum Aggregate
 {
     Sum,
     Min,
     Max,
 
-    /// <summary>Ignores the scores and adds up the weights of the sets that have the member.</summary>
+    /// <summary>Ignores the scores and sums the weights of the sets that contain the member.</summary>
     Count,
 }

@@ -4,7 +4,8 @@ using RaftNode.Store.Values;
 namespace RaftNode.Commands.SortedSets;
 
 /// <summary>
-/// Intersections, unions and differences of sorted sets and sets. https://redis.io/docs/latest/commands/?group=sorted-set
+/// Implements ZINTER, ZUNION, ZDIFF, and their variants, which accept both sorted sets and sets as input. See
+/// https://redis.io/docs/latest/commands/?group=sorted-set
 /// </summary>
 internal static class AlgebraCommands
 {
@@ -84,12 +85,13 @@ internal static class AlgebraCommands
             return;
         }
 
-        // All is read before the target goes, which may be one of the sources.
+        // Compute the full result before overwriting the destination, because the destination may also be a source.
         var result = new RankedSet();
         algebra(request, result);
         if (request.Aggregate == Aggregate.Count)
         {
-            // A Redis 7 replica would silently skip a request with this option.
+            // Propagate the result instead of the command, because a Redis 7 replica would silently skip a command that uses AGGREGATE
+            // COUNT.
             StoredMembers.Propagate(context, result);
         }
 
@@ -163,11 +165,12 @@ internal static class AlgebraCommands
     }
 
     /// <summary>
-    /// The smallest first: it has no fewer than an intersection, and sums are added up in this order, which their last digits depend on.
+    /// Orders the sources by size, smallest first, so that an intersection iterates over the smallest source. Scores are also summed in
+    /// this order, which affects floating-point rounding.
     /// </summary>
     private static ScoredSource[] BySize(AlgebraRequest request) => [.. request.Sources.OrderBy(source => source.Count)];
 
-    /// <summary>The scores of a member of the first source in all of them as one, if all have it.</summary>
+    /// <summary>Aggregates a member's scores across all sources. Returns false if any source doesn't contain the member.</summary>
     private static bool TryCombine(
         ScoredSource[] sources, Aggregate aggregate, ReadOnlySpan<byte> member, double score, out double combined)
     {
@@ -195,6 +198,6 @@ internal static class AlgebraCommands
         _ => other > score ? other : score,
     };
 
-    /// <summary>Infinity times 0, and infinity less infinity, are 0 here.</summary>
+    /// <summary>Converts NaN to 0. NaN results from multiplying infinity by 0 or from adding opposite infinities.</summary>
     private static double NumberOr0(double number) => double.IsNaN(number) ? 0 : number;
 }

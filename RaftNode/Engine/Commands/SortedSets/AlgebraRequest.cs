@@ -3,27 +3,29 @@ using RaftNode.Store.Numbers;
 
 namespace RaftNode.Commands.SortedSets;
 
-/// <summary>The arguments of ZUNION and its like: <c>numkeys key [key ...]</c>, and options that not all of them have.</summary>
+/// <summary>
+/// The parsed arguments of ZUNION, ZINTER, ZDIFF, and their variants: <c>numkeys key [key ...]</c>, followed by command-specific options.
+/// </summary>
 internal sealed class AlgebraRequest
 {
     private AlgebraRequest(ScoredSource[] sources) => Sources = sources;
 
-    /// <summary>The sets to combine, in the order of the request.</summary>
+    /// <summary>The input sets, in request order.</summary>
     public ScoredSource[] Sources { get; }
 
-    /// <summary><c>AGGREGATE</c></summary>
+    /// <summary>The function that combines scores (the AGGREGATE option).</summary>
     public Aggregate Aggregate { get; private set; }
 
-    /// <summary><c>WITHSCORES</c></summary>
+    /// <summary>Whether to include scores in the reply (WITHSCORES).</summary>
     public bool WithScores { get; private set; }
 
-    /// <summary><c>LIMIT</c>: how many are counted at most; all when 0.</summary>
+    /// <summary>The maximum number of members to count (the LIMIT option), or 0 for no limit.</summary>
     public long Limit { get; private set; }
 
-    /// <summary>Reads a request and finds its sets, or answers the error.</summary>
-    /// <param name="context">The request.</param>
-    /// <param name="start">The position of the number of keys in the request.</param>
-    /// <param name="words">The words that the command has.</param>
+    /// <summary>Parses the request and looks up its input sets. On failure, replies with an error and returns null.</summary>
+    /// <param name="context">The command context.</param>
+    /// <param name="start">The index of the <c>numkeys</c> argument.</param>
+    /// <param name="words">The options that the command supports.</param>
     public static AlgebraRequest? Read(CommandContext context, int start, AlgebraWords words)
     {
         if (!context.TryReadInteger(start, out var keys))
@@ -77,7 +79,9 @@ internal sealed class AlgebraRequest
         return true;
     }
 
-    /// <summary>Reads a word with what belongs to it, and answers how many strings that is; 0 when the command has no such word.</summary>
+    /// <summary>
+    /// Parses one option and its values. Returns the number of arguments consumed, or 0 if the option is invalid for the command.
+    /// </summary>
     private int ReadWord(CommandContext context, int at, AlgebraWords words)
     {
         var left = context.Count - at - 1;

@@ -1,6 +1,6 @@
 namespace RaftNode.Commands.SortedSets;
 
-/// <summary>The words that a command of intersections, unions and differences has.</summary>
+/// <summary>The options that a sorted set union, intersection, or difference command can support.</summary>
 [Flags]
 internal enum AlgebraWords
 {

@@ -3,13 +3,13 @@ using RaftNode.Store.Values;
 namespace RaftNode.Commands.SortedSets;
 
 /// <summary>
-/// The first or the last border of a range of members: <c>[a</c>, <c>(a</c> to leave that member out, <c>-</c> and <c>+</c> for all.
+/// One bound of a lexicographic range: <c>[a</c> (inclusive), <c>(a</c> (exclusive), or <c>-</c> or <c>+</c> (unbounded).
 /// </summary>
 internal readonly ref struct MemberBorder
 {
     private ReadOnlySpan<byte> Member { get; init; }
 
-    /// <summary><c>(</c>, <c>[</c>, <c>-</c> or <c>+</c></summary>
+    /// <summary>The first character of the bound: <c>(</c>, <c>[</c>, <c>-</c>, or <c>+</c>.</summary>
     private byte Mark { get; init; }
 
     public static bool TryParse(ReadOnlySpan<byte> text, out MemberBorder border)
@@ -18,10 +18,10 @@ internal readonly ref struct MemberBorder
         return border.Mark is (byte)'(' or (byte)'[' || (border.Mark is (byte)'-' or (byte)'+' && border.Member.IsEmpty);
     }
 
-    /// <summary>Counts the members before a range that begins here.</summary>
+    /// <summary>Returns the rank at which a range starts when this is its lower bound.</summary>
     public int CountBefore(ZsetValue zset) => Count(zset, orEqual: Mark == '(');
 
-    /// <summary>Counts the members up to the end of a range that ends here.</summary>
+    /// <summary>Returns the exclusive rank at which a range ends when this is its upper bound.</summary>
     public int CountUpTo(ZsetValue zset) => Count(zset, orEqual: Mark == '[');
 
     private int Count(ZsetValue zset, bool orEqual) => (char)Mark switch

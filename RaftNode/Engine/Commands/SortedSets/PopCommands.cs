@@ -7,7 +7,8 @@ using RedisLib.Resp;
 namespace RaftNode.Commands.SortedSets;
 
 /// <summary>
-/// The commands that take the members with the lowest or highest scores. https://redis.io/docs/latest/commands/?group=sorted-set
+/// Implements the commands that pop the members with the lowest or highest scores from a sorted set. See
+/// https://redis.io/docs/latest/commands/?group=sorted-set
 /// </summary>
 internal static class PopCommands
 {
@@ -60,7 +61,7 @@ internal static class PopCommands
         },
     ];
 
-    /// <summary>ZPOPMIN and ZPOPMAX.</summary>
+    /// <summary>Implements ZPOPMIN and ZPOPMAX.</summary>
     private static void Pop(CommandContext context, bool isHighest)
     {
         if (context.Count > 3)
@@ -82,14 +83,14 @@ internal static class PopCommands
             return;
         }
 
-        // One that was not counted is not in an array of its own.
+        // The reply uses nested member-score pairs only in RESP3, and only if the request specifies a count.
         var count = (int)Math.Min(wanted, zset.Count);
         var arePairs = context.Count == 3 && context.Client.Version == RespVersion.Resp3;
         context.Reply.WriteArrayHeader(arePairs ? count : 2 * count);
         Take(context, context[1], zset, isHighest, count, arePairs);
     }
 
-    /// <summary>BZPOPMIN and BZPOPMAX.</summary>
+    /// <summary>Implements BZPOPMIN and BZPOPMAX.</summary>
     private static void PopFirst(CommandContext context, bool isHighest)
     {
         const int FirstKey = 1;
@@ -114,7 +115,7 @@ internal static class PopCommands
         request.WriteBulkString(context[index]);
     }
 
-    /// <summary>ZMPOP and BZMPOP.</summary>
+    /// <summary>Implements ZMPOP and BZMPOP.</summary>
     private static void PopMany(CommandContext context, int start)
     {
         var isBlocking = start == 2;
@@ -153,7 +154,7 @@ internal static class PopCommands
         request.WriteBulkInteger(count);
     }
 
-    /// <summary>Answers so many members with their scores, beginning at an end, and removes them.</summary>
+    /// <summary>Pops the given number of lowest- or highest-scoring members and writes them to the reply with their scores.</summary>
     private static void Take(CommandContext context, ReadOnlySpan<byte> key, ZsetValue zset, bool isHighest, int count, bool arePairs)
     {
         var range = new RankRange(isHighest ? zset.Count - count : 0, count);

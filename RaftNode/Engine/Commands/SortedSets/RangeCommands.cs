@@ -4,7 +4,10 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Commands.SortedSets;
 
-/// <summary>Ranges of sorted sets, by places, scores and members. https://redis.io/docs/latest/commands/?group=sorted-set</summary>
+/// <summary>
+/// Implements the sorted set commands that operate on a range by rank, by score, or lexicographically. See
+/// https://redis.io/docs/latest/commands/?group=sorted-set
+/// </summary>
 internal static class RangeCommands
 {
     private const CommandFlags Read = CommandFlags.ReadOnly;
@@ -151,7 +154,7 @@ internal static class RangeCommands
         StoredMembers.Answer(context, members, "zrangestore"u8);
     }
 
-    /// <summary>Reads a request and finds the members that it wants, or answers the error.</summary>
+    /// <summary>Parses a range request and resolves it to a range of ranks, or replies with an error.</summary>
     private static bool TryFind(
         CommandContext context, int key, RangeOptions known, bool stores, out RangeOptions options, out ZsetValue? found,
         out RankRange range)
@@ -163,7 +166,7 @@ internal static class RangeCommands
             return false;
         }
 
-        // Scores and members are given from the highest down when they are answered so.
+        // For a reversed score or lexicographic range, the maximum comes before the minimum in the request.
         var kind = options.Kind ?? RangeKind.Rank;
         var isReverse = options.IsReverse == true;
         var isSwapped = isReverse && kind != RangeKind.Rank;

@@ -1,14 +1,14 @@
 namespace RaftNode.Commands.SortedSets;
 
-/// <summary>The ways to give a range of a sorted set.</summary>
+/// <summary>Specifies how the bounds of a sorted set range are interpreted.</summary>
 internal enum RangeKind
 {
-    /// <summary>Places in the order, from the end when negative.</summary>
+    /// <summary>The bounds are ranks. Negative ranks count from the end.</summary>
     Rank,
 
-    /// <summary>Scores.</summary>
+    /// <summary>The bounds are scores.</summary>
     Score,
 
-    /// <summary>Members, where all scores are equal.</summary>
+    /// <summary>The bounds are member names, compared lexicographically. All members are assumed to have the same score.</summary>
     Member,
 }

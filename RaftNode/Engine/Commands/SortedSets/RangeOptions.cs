@@ -1,26 +1,26 @@
 namespace RaftNode.Commands.SortedSets;
 
-/// <summary>The words of ZRANGE and its like. https://redis.io/docs/latest/commands/zrange/</summary>
-/// <param name="Kind"><c>BYSCORE</c>, <c>BYLEX</c> or none; null where the words are to say.</param>
-/// <param name="IsReverse"><c>REV</c>: from the last member to the first; null where the words are to say.</param>
+/// <summary>The parsed options of ZRANGE and related commands. See https://redis.io/docs/latest/commands/zrange/</summary>
+/// <param name="Kind">The range type, or null if it can still be set with <c>BYSCORE</c> or <c>BYLEX</c>.</param>
+/// <param name="IsReverse">Whether the order is reversed, or null if it can still be set with <c>REV</c>.</param>
 internal readonly record struct RangeOptions(RangeKind? Kind, bool? IsReverse)
 {
     private const long NoLimit = -1;
 
-    /// <summary><c>WITHSCORES</c></summary>
+    /// <summary>Whether to include scores in the reply (WITHSCORES).</summary>
     public bool WithScores { get; private init; }
 
-    /// <summary><c>LIMIT</c>: how many are left out.</summary>
+    /// <summary>The number of members to skip (the offset of the LIMIT option).</summary>
     public long Skipped { get; private init; }
 
-    /// <summary><c>LIMIT</c>: how many are taken at most; all when negative.</summary>
+    /// <summary>The maximum number of members to return (the count of the LIMIT option). A negative value means no limit.</summary>
     public long Limit { get; private init; } = NoLimit;
 
-    /// <summary>Reads the words that the command does not know already, or answers the error.</summary>
-    /// <param name="context">The request.</param>
-    /// <param name="first">The position of the first word in the request.</param>
-    /// <param name="stores">Whether the members are stored, always with their scores.</param>
-    /// <param name="options">All words.</param>
+    /// <summary>Parses the options that the command name doesn't already determine, or replies with an error.</summary>
+    /// <param name="context">The command context.</param>
+    /// <param name="first">The argument index of the first option.</param>
+    /// <param name="stores">Whether the command stores its result, in which case WITHSCORES isn't allowed.</param>
+    /// <param name="options">The combined options.</param>
     public bool TryRead(CommandContext context, int first, bool stores, out RangeOptions options)
     {
         options = this;

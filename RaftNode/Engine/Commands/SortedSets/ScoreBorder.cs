@@ -3,9 +3,9 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Commands.SortedSets;
 
-/// <summary>The first or the last border of a range of scores: <c>1.5</c>, or <c>(1.5</c> to leave that score out.</summary>
+/// <summary>One bound of a score range: <c>1.5</c> (inclusive) or <c>(1.5</c> (exclusive).</summary>
 /// <param name="Score">The score.</param>
-/// <param name="IsOpen">Whether the score itself is left out.</param>
+/// <param name="IsOpen">Whether the bound is exclusive.</param>
 internal readonly record struct ScoreBorder(double Score, bool IsOpen)
 {
     public static bool TryParse(ReadOnlySpan<byte> text, out ScoreBorder border)
@@ -16,9 +16,9 @@ internal readonly record struct ScoreBorder(double Score, bool IsOpen)
         return isNumber;
     }
 
-    /// <summary>Counts the members before a range that begins here.</summary>
+    /// <summary>Returns the rank at which a range starts when this is its lower bound.</summary>
     public int CountBefore(ZsetValue zset) => zset.CountBelow(Score, orEqual: IsOpen);
 
-    /// <summary>Counts the members up to the end of a range that ends here.</summary>
+    /// <summary>Returns the exclusive rank at which a range ends when this is its upper bound.</summary>
     public int CountUpTo(ZsetValue zset) => zset.CountBelow(Score, orEqual: !IsOpen);
 }

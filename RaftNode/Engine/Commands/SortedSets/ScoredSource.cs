@@ -4,10 +4,13 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Commands.SortedSets;
 
-/// <summary>Takes a member, which is gone when its set changes, and its score.</summary>
+/// <summary>A callback that receives a member and its score. The member span is valid only until the set is modified.</summary>
 internal delegate void ScoreAction(ReadOnlySpan<byte> member, double score);
 
-/// <summary>A sorted set that is combined with others, a set whose members all have the score 1, or nothing.</summary>
+/// <summary>
+/// An input to a sorted set union, intersection, or difference. The input can be a sorted set, a set (with every score equal to 1), or a
+/// missing key.
+/// </summary>
 internal readonly struct ScoredSource
 {
     private const double ScoreInSet = 1;
@@ -22,12 +25,12 @@ internal readonly struct ScoredSource
         Weight = weight;
     }
 
-    /// <summary>The factor for all scores of the set when they are combined.</summary>
+    /// <summary>The weight by which this input's scores are multiplied.</summary>
     public double Weight { get; }
 
     public int Count => _zset?.Count ?? _set?.Count ?? 0;
 
-    /// <summary>Finds the sorted set or the set of a key. Answers the error, and returns false, when the key holds another type.</summary>
+    /// <summary>Looks up a sorted set or set. If the key holds any other type, replies with an error and returns false.</summary>
     public static bool TryFind(CommandContext context, ReadOnlySpan<byte> key, out ScoredSource source)
     {
         var entry = context.Database.Find(key);
@@ -62,12 +65,12 @@ internal readonly struct ScoredSource
         return place.IsFound;
     }
 
-    /// <summary>Visits some members; their scores are not given.</summary>
-    /// <returns>The cursor from which to go on, or 0 at the end.</returns>
+    /// <summary>Visits the next batch of members. The callback must not rely on receiving their scores.</summary>
+    /// <returns>The cursor for the next call, or 0 if the scan is complete.</returns>
     public ulong Scan(ulong cursor, long count, ElementAction action) =>
         _zset?.Scan(cursor, count, action) ?? _set?.Scan(cursor, count, action) ?? 0;
 
-    /// <summary>Visits all members, each once.</summary>
+    /// <summary>Invokes the callback once for each member.</summary>
     public void ForEach(ScoreAction action)
     {
         _set?.ForEach((member, _) => action(member, ScoreInSet));

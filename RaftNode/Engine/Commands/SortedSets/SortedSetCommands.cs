@@ -4,7 +4,9 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Commands.SortedSets;
 
-/// <summary>The commands of members of one sorted set. https://redis.io/docs/latest/commands/?group=sorted-set</summary>
+/// <summary>
+/// Implements the basic sorted set commands, such as ZSCORE, ZRANK, and ZREM. See https://redis.io/docs/latest/commands/?group=sorted-set
+/// </summary>
 internal static class SortedSetCommands
 {
     private const CommandFlags Read = CommandFlags.ReadOnly | CommandFlags.Fast;

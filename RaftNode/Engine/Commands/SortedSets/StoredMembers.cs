@@ -3,13 +3,17 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Commands.SortedSets;
 
-/// <summary>The end of ZRANGESTORE, ZUNIONSTORE and their like.</summary>
+/// <summary>Stores and propagates the result of ZRANGESTORE, ZUNIONSTORE, and similar commands.</summary>
 internal static class StoredMembers
 {
-    /// <summary>The maximum number of members in one propagated ZADD, which keeps it below a replica's request limits.</summary>
+    /// <summary>
+    /// The maximum number of members in one propagated ZADD. This keeps each command within a replica's request size limits.
+    /// </summary>
     private const int MembersInRequest = 1024;
 
-    /// <summary>Propagates the result as DEL and ZADD instead of the request. Call this before <see cref="Answer"/>.</summary>
+    /// <summary>
+    /// Propagates the result as DEL and ZADD commands instead of the original request. Call this before <see cref="Answer"/>.
+    /// </summary>
     public static void Propagate(CommandContext context, RankedSet members)
     {
         if (!context.Database.Inspect(context[1]).IsNone)
@@ -33,7 +37,10 @@ internal static class StoredMembers
         }
     }
 
-    /// <summary>Stores members under the first key, which goes when there are none, and answers how many. They are taken over.</summary>
+    /// <summary>
+    /// Stores the members at the destination key, or deletes that key if there are no members, and replies with the member count. This
+    /// method takes ownership of <paramref name="members"/>.
+    /// </summary>
     public static void Answer(CommandContext context, RankedSet members, ReadOnlySpan<byte> eventName)
     {
         var count = members.Count;

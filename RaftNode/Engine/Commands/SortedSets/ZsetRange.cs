@@ -2,7 +2,7 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Commands.SortedSets;
 
-/// <summary>A range of a sorted set as a request gives it. Its borders look into the request.</summary>
+/// <summary>A sorted set range parsed from a request. Lexicographic bounds point into the request buffer.</summary>
 internal readonly ref struct ZsetRange
 {
     private RangeKind Kind { get; init; }
@@ -19,12 +19,12 @@ internal readonly ref struct ZsetRange
 
     private MemberBorder Last { get; init; }
 
-    /// <summary>Reads a range, or answers the error.</summary>
-    /// <param name="context">The request.</param>
-    /// <param name="kind">The way in which the range is given.</param>
-    /// <param name="from">Which argument is where it begins: the lowest score, the first member.</param>
-    /// <param name="to">Which argument is where it ends.</param>
-    /// <param name="range">The range.</param>
+    /// <summary>Parses a range, or replies with an error.</summary>
+    /// <param name="context">The command context.</param>
+    /// <param name="kind">The type of range.</param>
+    /// <param name="from">The argument index of the lower bound.</param>
+    /// <param name="to">The argument index of the upper bound.</param>
+    /// <param name="range">The parsed range.</param>
     public static bool TryRead(CommandContext context, RangeKind kind, int from, int to, out ZsetRange range)
     {
         range = default;
@@ -59,9 +59,9 @@ internal readonly ref struct ZsetRange
         }
     }
 
-    /// <summary>Finds the places of the members that are in the range.</summary>
+    /// <summary>Returns the ranks of the members that fall within the range.</summary>
     /// <param name="zset">The sorted set.</param>
-    /// <param name="isReverse">Whether places are counted from the last member.</param>
+    /// <param name="isReverse">Whether rank bounds count from the highest-scoring member.</param>
     public RankRange In(ZsetValue zset, bool isReverse = false) => Kind switch
     {
         RangeKind.Score => RankRange.Between(Lowest.CountBefore(zset), Highest.CountUpTo(zset)),

@@ -3,12 +3,12 @@ using RaftNode.Store.Streams;
 
 namespace RaftNode.Commands.Streams;
 
-/// <summary>Removes pending entries for one command, and propagates that as one XACK for each group.</summary>
+/// <summary>Collects the pending entries that a command removes, and propagates the removals as one XACK per consumer group.</summary>
 internal sealed class Acknowledgments(StreamValue stream)
 {
     private readonly List<(StreamGroup Group, List<StreamId> Ids)> _removed = [];
 
-    /// <summary>Removes an ID from one group. Returns false if it wasn't pending.</summary>
+    /// <summary>Removes an ID from a group's pending entries list. Returns false if the ID wasn't pending.</summary>
     public bool TryRemove(StreamGroup group, StreamId id)
     {
         if (!group.Acknowledge(id))
@@ -29,7 +29,9 @@ internal sealed class Acknowledgments(StreamValue stream)
         return true;
     }
 
-    /// <summary>Applies a policy to an entry that is about to be deleted. Returns false if the entry must stay.</summary>
+    /// <summary>
+    /// Applies a KEEPREF, DELREF, or ACKED policy to an entry that is about to be deleted. Returns false if the entry must be kept.
+    /// </summary>
     public bool TryApply(ReferencePolicy policy, StreamId id)
     {
         for (var i = 0; policy == ReferencePolicy.Delete && i < stream.Groups.All.Count; i++)

@@ -3,16 +3,19 @@ using RaftNode.Store.Streams;
 
 namespace RaftNode.Commands.Streams;
 
-/// <summary>XCLAIM and XAUTOCLAIM: a consumer takes over what others were given. https://redis.io/docs/latest/commands/xclaim/</summary>
+/// <summary>
+/// Implements XCLAIM and XAUTOCLAIM, which transfer ownership of pending entries to a consumer. See
+/// https://redis.io/docs/latest/commands/xclaim/
+/// </summary>
 internal static class ClaimCommands
 {
-    /// <summary>The most entries that XAUTOCLAIM answers when the client names no count.</summary>
+    /// <summary>The default value of the COUNT option of XAUTOCLAIM.</summary>
     private const long UsualCount = 100;
 
-    /// <summary>XAUTOCLAIM scans this many entries for each one that it may answer.</summary>
+    /// <summary>The multiplier applied to COUNT to limit how many pending entries XAUTOCLAIM scans.</summary>
     private const int LooksByEntry = 10;
 
-    /// <summary>Redis's bound, which follows from the memory of the ids.</summary>
+    /// <summary>The maximum value of the COUNT option. Redis derives this limit from the size of a stream ID.</summary>
     private const long MostCount = long.MaxValue / StreamId.ByteCount;
 
     public static IEnumerable<Command> Rows { get; } =

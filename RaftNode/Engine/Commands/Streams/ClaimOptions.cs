@@ -3,37 +3,37 @@ using RaftNode.Store.Streams;
 namespace RaftNode.Commands.Streams;
 
 /// <summary>
-/// The words of XCLAIM behind the consumer: <c>min-idle-time id... [IDLE ms | TIME unix-time] [RETRYCOUNT count] [FORCE] [JUSTID] [LASTID
-/// id]</c>.
+/// The parsed XCLAIM arguments that follow the consumer name: <c>min-idle-time id... [IDLE ms | TIME unix-time] [RETRYCOUNT count] [FORCE]
+/// [JUSTID] [LASTID id]</c>.
 /// </summary>
 internal struct ClaimOptions
 {
     private const int IdleIndex = 4;
 
-    /// <summary>The position of the first id in the request.</summary>
+    /// <summary>The argument index of the first ID.</summary>
     public const int FirstId = 5;
 
-    /// <summary>The least time since an entry's last delivery, in milliseconds.</summary>
+    /// <summary>The minimum time, in milliseconds, that an entry must have been idle to be claimed.</summary>
     public long LeastIdle { get; private set; }
 
     public int IdCount { get; private set; }
 
-    /// <summary>The time at which the entries count as given away, in milliseconds of Unix time.</summary>
+    /// <summary>The delivery time to record for the claimed entries, in Unix milliseconds.</summary>
     public long DeliveredAt { get; private set; }
 
-    /// <summary>The number of times that the entries count as given away; null for once more.</summary>
+    /// <summary>The delivery count to set on the claimed entries (RETRYCOUNT), or null to update the count normally.</summary>
     public long? Deliveries { get; private set; }
 
-    /// <summary>Whether entries that are not pending are claimed too.</summary>
+    /// <summary>Whether to also claim entries that aren't pending (FORCE).</summary>
     public bool TakesNew { get; private set; }
 
-    /// <summary>Whether the ids alone are answered, which is no delivery.</summary>
+    /// <summary>Whether to return only the IDs, without incrementing the delivery count (JUSTID).</summary>
     public bool AnswersIds { get; private set; }
 
-    /// <summary>The entry that the group was given last, if that is a later one.</summary>
+    /// <summary>The LASTID option. It replaces the group's last delivered ID only if it is greater than that ID.</summary>
     public StreamId LastId { get; private set; }
 
-    /// <summary>Reads the options, or answers the error.</summary>
+    /// <summary>Parses the arguments, or replies with an error.</summary>
     public static bool TryRead(CommandContext context, out ClaimOptions options)
     {
         options = default;
@@ -105,7 +105,10 @@ internal struct ClaimOptions
         return false;
     }
 
-    /// <summary>A time in the future counts as now, since clients may use their own clocks. A time from a log stays unchanged.</summary>
+    /// <summary>
+    /// Replaces a negative or future delivery time with the current time, because a client's clock may differ from the server's. Future
+    /// times are kept during log replay.
+    /// </summary>
     private static long TimeOf(CommandContext context, long time) =>
         time >= 0 && (time <= context.Now || context.State.IsReplaying) ? time : context.Now;
 }

@@ -2,7 +2,9 @@ using RaftNode.Store.Streams;
 
 namespace RaftNode.Commands.Streams;
 
-/// <summary>XDELEX and XACKDEL. Both propagate XACK and XDEL. https://redis.io/docs/latest/commands/xackdel/</summary>
+/// <summary>
+/// Implements XDELEX and XACKDEL. Both commands are propagated as XACK and XDEL. See https://redis.io/docs/latest/commands/xackdel/
+/// </summary>
 internal static class DeleteCommands
 {
     private const int NotFound = -1;
@@ -90,7 +92,9 @@ internal static class DeleteCommands
         }
     }
 
-    /// <summary>Parses the policy and finds the IDs, which may come in either order, or replies with an error.</summary>
+    /// <summary>
+    /// Parses the reference policy and locates the IDS list, which can appear in either order. Replies with an error if they're invalid.
+    /// </summary>
     private static bool TryReadOptions(CommandContext context, int index, out ReferencePolicy policy, out int first, out int count)
     {
         (policy, first, count) = (ReferencePolicy.Keep, 0, 0);

@@ -2,7 +2,7 @@ using RaftNode.Store.Streams;
 
 namespace RaftNode.Commands.Streams;
 
-/// <summary>XGROUP: groups of consumers. https://redis.io/docs/latest/commands/xgroup/</summary>
+/// <summary>Implements the XGROUP subcommands, which manage consumer groups. See https://redis.io/docs/latest/commands/xgroup/</summary>
 internal static class GroupCommands
 {
     private static readonly string[] Help =
@@ -117,7 +117,9 @@ internal static class GroupCommands
         context.Reply.WriteOk();
     }
 
-    /// <summary>The last id of a stream does not depend on the time of execution.</summary>
+    /// <summary>
+    /// Propagates XGROUP CREATE with <c>$</c> replaced by the actual ID, so that the result doesn't depend on when the command is replayed.
+    /// </summary>
     private static void Propagate(CommandContext context, StreamId last, bool creates, long? read)
     {
         var request = context.Propagation.Add(creates ? 8 : 7);
@@ -176,7 +178,7 @@ internal static class GroupCommands
 
         Changed(context, "xgroup-destroy"u8);
 
-        // The blocked consumers of the group are released.
+        // Wake the clients that are blocked on the destroyed group.
         context.Came(context[2]);
         context.Reply.WriteInteger(1);
     }
@@ -215,7 +217,10 @@ internal static class GroupCommands
         context.Reply.WriteInteger(pending);
     }
 
-    /// <summary>Counts a change of a group. The entries are unchanged, so it breaks no WATCH.</summary>
+    /// <summary>
+    /// Records a change to a consumer group and raises its keyspace event. The stream's entries are unchanged, so this doesn't invalidate a
+    /// WATCH.
+    /// </summary>
     private static void Changed(CommandContext context, ReadOnlySpan<byte> name)
     {
         context.CountChanges(1);

@@ -4,10 +4,14 @@ using RaftNode.Store.Streams;
 
 namespace RaftNode.Commands.Streams;
 
-/// <summary>XREADGROUP: undelivered entries, or a consumer's pending ones. https://redis.io/docs/latest/commands/xreadgroup/</summary>
+/// <summary>
+/// Implements XREADGROUP, which reads new entries or a consumer's pending entries. See https://redis.io/docs/latest/commands/xreadgroup/
+/// </summary>
 internal static class GroupReadCommands
 {
-    /// <summary>The id <c>></c>, which stands for the undelivered entries.</summary>
+    /// <summary>
+    /// The sentinel value for the special ID <c>&gt;</c>, which requests entries that haven't been delivered to the group.
+    /// </summary>
     private static readonly StreamId New = StreamId.Last;
 
     public static IEnumerable<Command> Rows { get; } =
@@ -41,7 +45,7 @@ internal static class GroupReadCommands
 
         for (var i = 0; i < options.KeyCount; i++)
         {
-            // Each stream counts as read once more, as in Redis.
+            // Count a second keyspace hit for each stream, as Redis does.
             var key = context[options.FirstKey + i];
             context.Database.CountRead(key, isFound: true);
             if (options.MinIdle is not null && IsAsked(context, key))
@@ -67,7 +71,7 @@ internal static class GroupReadCommands
         }
     }
 
-    /// <summary>Answers what streams have for the consumer.</summary>
+    /// <summary>Replies with the entries available to the consumer from each stream.</summary>
     private static void AnswerAll(CommandContext context, ReadOptions options, ReadOnlySpan<StreamId> ids, int ready)
     {
         var reply = context.Reply;
@@ -82,7 +86,8 @@ internal static class GroupReadCommands
 
         if (answered < ready && !reply.IsOverflowed)
         {
-            // A stream that is named twice has given all that is new the first time.
+            // If a stream is listed twice, the first read may have consumed all its new entries. Rewrite the header with the actual stream
+            // count.
             var streams = reply.Written[first..].ToArray();
             reply.DropLast(reply.WrittenCount - start);
             ReadCommands.BeginStreams(reply, answered);
@@ -90,7 +95,10 @@ internal static class GroupReadCommands
         }
     }
 
-    /// <summary>Reads the ids, looks whether the groups are there, and counts the streams that have something for the consumer.</summary>
+    /// <summary>
+    /// Parses the IDs, checks that the groups exist, and counts the streams that have data for the consumer. Replies with an error on
+    /// failure.
+    /// </summary>
     private static bool TryReadIds(CommandContext context, ReadOptions options, Span<StreamId> ids, out int ready)
     {
         ready = 0;
@@ -132,7 +140,8 @@ internal static class GroupReadCommands
     }
 
     /// <summary>
-    /// A client that has waited is served from the key that became ready, or gets an error if its stream or group is gone.
+    /// Looks up the stream and consumer group, or replies with an error. A previously blocked client gets a specific error if its stream or
+    /// group was deleted.
     /// </summary>
     private static bool TryFindGroup(
         CommandContext context, ReadOptions options, ReadOnlySpan<byte> key, out StreamValue stream, out StreamGroup group)
@@ -165,12 +174,14 @@ internal static class GroupReadCommands
     private static bool IsAsked(CommandContext context, ReadOnlySpan<byte> key) =>
         context.ReadyKey is not { } ready || key.SequenceEqual(ready);
 
-    /// <summary>Whether there is an answer now: about what the consumer has already there always is.</summary>
+    /// <summary>
+    /// Returns whether the stream can be read without blocking. A request for the consumer's pending entries never blocks.
+    /// </summary>
     private static bool HasFor(CommandContext context, ReadOptions options, StreamValue stream, StreamGroup group, StreamId id) =>
         id != New || stream.LastPresentId() > group.LastId
         || (options.MinIdle is { } idle && stream.Claimable(group, idle, context.Now).Any());
 
-    /// <summary>Answers what a stream has for the consumer, if it has something.</summary>
+    /// <summary>Writes one stream's entries to the reply. Returns false if the stream has nothing for the consumer.</summary>
     private static bool TryAnswer(CommandContext context, ReadOptions options, ReadOnlySpan<byte> key, StreamId id)
     {
         if (!IsAsked(context, key))
@@ -200,7 +211,7 @@ internal static class GroupReadCommands
         return true;
     }
 
-    /// <summary>Replies with the entries that CLAIM takes, followed by undelivered entries.</summary>
+    /// <summary>Replies with any entries claimed through the CLAIM option, followed by new entries.</summary>
     private static void AnswerNew(
         CommandContext context, ReadOptions options, ReadOnlySpan<byte> key, StreamValue stream, StreamGroup group, StreamConsumer consumer)
     {
@@ -241,7 +252,10 @@ internal static class GroupReadCommands
         }
     }
 
-    /// <summary>Notes that a consumer has an entry, which another one may have had if the group was set back.</summary>
+    /// <summary>
+    /// Adds a newly delivered entry to the consumer's pending entries. If the group's last delivered ID was moved back, the entry may be
+    /// reassigned from another consumer.
+    /// </summary>
     private static void Give(CommandContext context, StreamGroup group, StreamConsumer consumer, StreamId id)
     {
         var entry = group.Pending.Find(id);
@@ -253,7 +267,9 @@ internal static class GroupReadCommands
         group.Give(entry, consumer, context.Now, deliveries: 1);
     }
 
-    /// <summary>Answers entries that the consumer was given and has not acknowledged; of those that are gone the ids alone.</summary>
+    /// <summary>
+    /// Replies with the consumer's pending entries. For entries that were deleted from the stream, only the ID is returned.
+    /// </summary>
     private static void AnswerPending(
         CommandContext context, long most, ReadOnlySpan<byte> key, StreamValue stream, StreamGroup group, StreamConsumer consumer,
         StreamId last)

@@ -2,17 +2,17 @@ using RaftNode.Store.Streams;
 
 namespace RaftNode.Commands.Streams;
 
-/// <summary>Finds a group and a consumer for commands of groups, and propagates pending entries.</summary>
+/// <summary>Helpers for consumer group commands that look up groups and consumers and propagate changes to pending entries.</summary>
 internal static class GroupReplies
 {
-    /// <summary>Finds a stream and a group of it, or answers the error.</summary>
-    /// <param name="context">The command.</param>
-    /// <param name="key">The key.</param>
+    /// <summary>Looks up a stream and one of its consumer groups, or replies with an error.</summary>
+    /// <param name="context">The command context.</param>
+    /// <param name="key">The key of the stream.</param>
     /// <param name="name">The name of the group.</param>
-    /// <param name="stream">The stream.</param>
-    /// <param name="group">The group.</param>
-    /// <param name="errorEnd">The text at the end of the error.</param>
-    /// <param name="isRead">Whether a command that changes data counts as one that reads the key.</param>
+    /// <param name="stream">The stream that was found.</param>
+    /// <param name="group">The group that was found.</param>
+    /// <param name="errorEnd">Text to append to the NOGROUP error.</param>
+    /// <param name="isRead">True to count the lookup as a keyspace hit or miss even in a write command.</param>
     public static bool TryFind(
         CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> name, out StreamValue stream, out StreamGroup group,
         string errorEnd = "", bool isRead = false)
@@ -33,7 +33,7 @@ internal static class GroupReplies
         return true;
     }
 
-    /// <summary>Finds or creates the consumer of a name, and marks it as seen now.</summary>
+    /// <summary>Gets or creates the consumer with the given name, and updates its last-seen time.</summary>
     public static StreamConsumer ConsumerOf(CommandContext context, ReadOnlySpan<byte> key, StreamGroup group, ReadOnlySpan<byte> name)
     {
         if (group.Consumers.Find(name) is { } consumer)
@@ -53,7 +53,7 @@ internal static class GroupReplies
         return group.TryAddConsumer(name, context.Now)!;
     }
 
-    /// <summary>Propagates how far a group has read.</summary>
+    /// <summary>Propagates a group's last delivered ID and entries-read counter as an XGROUP SETID.</summary>
     public static void PropagatePosition(CommandContext context, ReadOnlySpan<byte> key, StreamGroup group)
     {
         var request = context.Propagation.Add(7);
@@ -64,11 +64,14 @@ internal static class GroupReplies
         request.WriteStreamId(group.LastId);
         request.WriteBulkString("ENTRIESREAD"u8);
 
-        // Any other negative number would be refused, and a member stops when it refuses an entry of the log.
+        // Clamp the counter to -1. XGROUP SETID rejects lower values, and a node stops if it fails to apply a log entry.
         request.WriteBulkInteger(Math.Max(group.EntriesRead ?? StreamGroup.UnknownCount, StreamGroup.UnknownCount));
     }
 
-    /// <summary>Propagates the owner and delivery time of pending entries. Entries with the same delivery count share a request.</summary>
+    /// <summary>
+    /// Propagates the owner, delivery time, and delivery count of pending entries as XCLAIM commands. Consecutive entries with the same
+    /// time and count share one command.
+    /// </summary>
     public static void PropagateClaims(
         CommandContext context, ReadOnlySpan<byte> key, StreamGroup group, StreamConsumer consumer, ReadOnlySpan<StreamId> ids)
     {
@@ -89,7 +92,7 @@ internal static class GroupReplies
         }
     }
 
-    /// <summary>Propagates that entries are not pending any more.</summary>
+    /// <summary>Propagates the removal of pending entries as an XACK.</summary>
     public static void PropagateRemoval(CommandContext context, ReadOnlySpan<byte> key, StreamGroup group, ReadOnlySpan<StreamId> ids)
     {
         if (!ids.IsEmpty)

@@ -6,14 +6,17 @@ using RaftNode.Store.Streams;
 
 namespace RaftNode.Commands.Streams;
 
-/// <summary>Changes the idempotent producers of the command's stream, and propagates each change.</summary>
+/// <summary>Updates the idempotent producer state of a stream, and propagates each change.</summary>
 /// <remarks>
-/// XADD IDMP is propagated as a plain XADD and an XIDMPRECORD. A follower never decides whether an entry is a duplicate, so its clock
-/// can't make it drop or add one.
+/// XADD IDMP is propagated as a plain XADD and an XIDMPRECORD. Followers don't perform duplicate detection, so a follower's clock can't
+/// cause it to drop or add an entry.
 /// </remarks>
 internal static class Idempotency
 {
-    /// <summary>Computes the ID for IDMPAUTO as Redis does, so that it stays valid after a migration. Field order is ignored.</summary>
+    /// <summary>
+    /// Computes the idempotent ID for IDMPAUTO from an entry's fields, ignoring their order. The algorithm matches Redis, so IDs remain
+    /// valid after a migration.
+    /// </summary>
     public static byte[] IdOf(in RequestFields fields)
     {
         var hasher = new XxHash128();
@@ -37,7 +40,7 @@ internal static class Idempotency
         return id;
     }
 
-    /// <summary>Sets a stream's limits, which discards its idempotent IDs.</summary>
+    /// <summary>Sets a stream's deduplication limits and discards its recorded idempotent IDs.</summary>
     public static void Configure(CommandContext context, StreamValue stream, ProducerLimits limits)
     {
         (stream.Producers ??= new StreamProducers(limits)).Reset(limits);
@@ -50,7 +53,7 @@ internal static class Idempotency
     {
         if (stream.Producers is null)
         {
-            // Followers may have other defaults.
+            // Propagate the limits explicitly, because followers may be configured with different defaults.
             Configure(context, stream, context.Settings.Producers);
         }
 
@@ -64,10 +67,10 @@ internal static class Idempotency
         request.WriteStreamId(id);
     }
 
-    /// <summary>Counts a duplicate, and propagates it as an XCFGSET that changes nothing.</summary>
+    /// <summary>Increments the stream's duplicate counter, and propagates the increment as a no-op XCFGSET.</summary>
     /// <remarks>
-    /// RaftNode counts such an XCFGSET in a log as a duplicate, and Redis ignores it. Propagating the XADD instead would add an entry on a
-    /// Redis replica where the ID has just expired.
+    /// When RaftNode replays a no-op XCFGSET, it counts a duplicate. Redis ignores the command. Propagating the XADD instead would add an
+    /// entry on a Redis replica on which the idempotent ID has just expired.
     /// </remarks>
     public static void CountDuplicate(CommandContext context, StreamProducers producers)
     {

@@ -3,11 +3,12 @@ using RaftNode.Store.Streams;
 namespace RaftNode.Commands.Streams;
 
 /// <summary>
-/// XINFO: what is to be said of a stream, its groups and their consumers. https://redis.io/docs/latest/commands/xinfo-stream/
+/// Implements the XINFO subcommands, which describe a stream, its consumer groups, and their consumers. See
+/// https://redis.io/docs/latest/commands/xinfo-stream/
 /// </summary>
 internal static class InfoCommands
 {
-    /// <summary>The most entries that FULL answers of each part when the client names no count.</summary>
+    /// <summary>The default number of stream entries and pending entries that XINFO STREAM FULL returns in each list.</summary>
     private const long UsualCount = 10;
 
     private static readonly string[] Help =
@@ -172,7 +173,7 @@ internal static class InfoCommands
         }
     }
 
-    /// <summary>Answers pending entries, with the names of their consumers where they are those of a whole group.</summary>
+    /// <summary>Writes a pending entries list. For a group's list, each entry also includes the name of its consumer.</summary>
     private static void AnswerPending(CommandContext context, PendingEntries pending, long most, StreamGroup? group)
     {
         Write(context, "pel-count"u8, pending.Count);
@@ -199,7 +200,7 @@ internal static class InfoCommands
         }
     }
 
-    /// <summary>Answers how far a group has read.</summary>
+    /// <summary>Writes a group's last delivered ID, entries-read counter, and lag.</summary>
     private static void WritePosition(CommandContext context, StreamValue stream, StreamGroup group)
     {
         Write(context, "last-delivered-id"u8, group.LastId);
@@ -207,7 +208,9 @@ internal static class InfoCommands
         Write(context, "lag"u8, stream.LagOf(group));
     }
 
-    /// <summary>Reads <c>[FULL [COUNT count]]</c>, or answers the error; null without FULL, and 0 for all.</summary>
+    /// <summary>
+    /// Parses <c>[FULL [COUNT count]]</c>, or replies with an error. The count is null if FULL is omitted, and 0 means no limit.
+    /// </summary>
     private static bool TryReadOptions(CommandContext context, out long? count)
     {
         count = null;

@@ -2,7 +2,7 @@ using RaftNode.Store.Streams;
 
 namespace RaftNode.Commands.Streams;
 
-/// <summary>XACK and XPENDING: the delivered entries that are not acknowledged.</summary>
+/// <summary>Implements XACK and XPENDING, which operate on entries that have been delivered but not yet acknowledged.</summary>
 internal static class PendingCommands
 {
     public static IEnumerable<Command> Rows { get; } =
@@ -35,7 +35,7 @@ internal static class PendingCommands
             return;
         }
 
-        // None is acknowledged unless all are ids.
+        // Validate all IDs before acknowledging any of them.
         for (var i = 3; i < context.Count; i++)
         {
             if (!StreamIds.TryRead(context, i, out _))

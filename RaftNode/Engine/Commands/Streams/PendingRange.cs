@@ -2,7 +2,7 @@ using RaftNode.Store.Streams;
 
 namespace RaftNode.Commands.Streams;
 
-/// <summary>Which pending entries XPENDING is to answer: <c>[IDLE milliseconds] start end count [consumer]</c>.</summary>
+/// <summary>The filter arguments of XPENDING: <c>[IDLE milliseconds] start end count [consumer]</c>.</summary>
 internal readonly struct PendingRange
 {
     private const int FirstWord = 3;
@@ -11,16 +11,16 @@ internal readonly struct PendingRange
 
     public StreamId Last { get; private init; }
 
-    /// <summary>The most entries that are wanted.</summary>
+    /// <summary>The maximum number of entries to return.</summary>
     public long Count { get; private init; }
 
-    /// <summary>The least time since the last delivery, in milliseconds.</summary>
+    /// <summary>The minimum idle time of the entries to return, in milliseconds.</summary>
     public long LeastIdle { get; private init; }
 
-    /// <summary>The position of the name of the entries' consumer in the request; 0 for the entries of all consumers.</summary>
+    /// <summary>The argument index of the consumer name, or 0 to include the entries of all consumers.</summary>
     public int ConsumerIndex { get; private init; }
 
-    /// <summary>Reads the range, or answers the error.</summary>
+    /// <summary>Parses the filter arguments, or replies with an error.</summary>
     public static bool TryRead(CommandContext context, out PendingRange range)
     {
         range = default;

@@ -2,7 +2,9 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Commands.Streams;
 
-/// <summary>XCFGSET and XIDMPRECORD, which manage a stream's idempotent producers. https://redis.io/docs/latest/commands/xcfgset/</summary>
+/// <summary>
+/// Implements XCFGSET and XIDMPRECORD, which manage a stream's idempotent producers. See https://redis.io/docs/latest/commands/xcfgset/
+/// </summary>
 internal static class ProducerCommands
 {
     private static readonly KeySpecification Key = KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Update);
@@ -86,7 +88,10 @@ internal static class ProducerCommands
         }
     }
 
-    /// <summary>In a log, the entry may have been deleted, and the record may replace an expired one.</summary>
+    /// <summary>
+    /// Implements XIDMPRECORD. The existence and conflict checks are skipped during log replay, because the entry may have been deleted and
+    /// the record may replace an expired record.
+    /// </summary>
     private static void Record(CommandContext context)
     {
         if (!StreamIds.TryRead(context, 4, out var id))

@@ -4,10 +4,13 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands.Streams;
 
-/// <summary>XREAD: what has come to streams since. https://redis.io/docs/latest/commands/xread/</summary>
+/// <summary>
+/// Implements XREAD, which returns the entries that follow given IDs in one or more streams. See
+/// https://redis.io/docs/latest/commands/xread/
+/// </summary>
 internal static class ReadCommands
 {
-    /// <summary>The ids of so many streams are held without an array.</summary>
+    /// <summary>The maximum number of stream IDs to allocate on the stack.</summary>
     public const int StreamsOnStack = 8;
 
     private static readonly KeySpecification Keys = KeysAfter(searchFrom: 1);
@@ -22,19 +25,21 @@ internal static class ReadCommands
         },
     ];
 
-    /// <summary>Half of what follows the word STREAMS.</summary>
+    /// <summary>
+    /// Creates the key specification for XREAD and XREADGROUP. The keys are the first half of the arguments that follow STREAMS.
+    /// </summary>
     public static KeySpecification KeysAfter(int searchFrom)
     {
         var range = KeyRange.After("STREAMS", searchFrom, last: -1) with { Limit = 2, Use = KeyUse.ReadOnly | KeyUse.Access };
 
-        // A group or a consumer may be called STREAMS too.
+        // Parse the options to find the STREAMS keyword, because a group or consumer can also be named "STREAMS".
         return new(range)
         {
             Finder = (in request, found) => (range with { SearchFrom = ReadOptions.PositionOfStreams(request) }).TryFind(request, found),
         };
     }
 
-    /// <summary>Answers how many streams follow.</summary>
+    /// <summary>Writes the reply header for the given number of streams: a map in RESP3, or an array in RESP2.</summary>
     public static void BeginStreams(RespWriter reply, int count)
     {
         if (reply.Version == RespVersion.Resp3)
@@ -47,7 +52,7 @@ internal static class ReadCommands
         }
     }
 
-    /// <summary>Answers the key of a stream, whose entries follow.</summary>
+    /// <summary>Starts one stream's section of the reply by writing its key. The caller then writes the entries.</summary>
     public static void BeginStream(RespWriter reply, ReadOnlySpan<byte> key)
     {
         if (reply.Version != RespVersion.Resp3)
@@ -75,7 +80,7 @@ internal static class ReadCommands
         var ready = 0;
         for (var i = 0; i < options.KeyCount; i++)
         {
-            // It counts as read once more, as in Redis.
+            // Count a second keyspace lookup for each stream, as Redis does.
             context.Database.Peek(context[options.FirstKey + i]);
             ready += Find(context, context[options.FirstKey + i], ids[i]) is null ? 0 : 1;
         }
@@ -99,7 +104,8 @@ internal static class ReadCommands
     }
 
     /// <summary>
-    /// The stream of a key where it has entries after an id; a client that has waited gets those of the key that became ready.
+    /// Returns the stream if it has entries after the given ID, or null otherwise. When a blocked request is retried, only the key that
+    /// became ready is considered.
     /// </summary>
     private static StreamValue? Find(CommandContext context, ReadOnlySpan<byte> key, StreamId last)
     {
@@ -112,7 +118,10 @@ internal static class ReadCommands
         return !entry.IsNone && StreamReplies.Of(context, entry) is var stream && stream.LastPresentId() > last ? stream : null;
     }
 
-    /// <summary>Reads the ids, of which <c>$</c> is the last of the stream and <c>+</c> is the one before its last entry.</summary>
+    /// <summary>
+    /// Parses the IDs, or replies with an error. <c>$</c> resolves to the stream's last ID, and <c>+</c> resolves to the ID just before its
+    /// last entry.
+    /// </summary>
     private static bool TryReadIds(CommandContext context, ReadOptions options, Span<StreamId> ids)
     {
         for (var i = 0; i < ids.Length; i++)
@@ -145,7 +154,10 @@ internal static class ReadCommands
         return true;
     }
 
-    /// <summary>Makes the client wait, if it wants to, for what comes after the ids of now.</summary>
+    /// <summary>
+    /// Blocks the client if BLOCK was specified, or replies with null otherwise. The saved request uses the resolved IDs, so that <c>$</c>
+    /// isn't evaluated again on retry.
+    /// </summary>
     private static void Wait(CommandContext context, ReadOptions options, ReadOnlySpan<StreamId> ids)
     {
         if (options.Deadline is not { } deadline)

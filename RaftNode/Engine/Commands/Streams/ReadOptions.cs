@@ -4,33 +4,36 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands.Streams;
 
-/// <summary>The words of XREAD and XREADGROUP.</summary>
+/// <summary>The parsed options of XREAD and XREADGROUP.</summary>
 internal struct ReadOptions
 {
-    /// <summary>The most entries of each stream for a client that has waited and has named no count: its ids may be of long ago.</summary>
+    /// <summary>
+    /// The default per-stream entry limit for a client that was blocked and didn't specify COUNT. The limit bounds the reply size, because
+    /// the client's IDs may be far behind by then.
+    /// </summary>
     private const int UsualCountAfterWaiting = 1000;
 
-    /// <summary>The most entries of each stream that are wanted; 0 for all.</summary>
+    /// <summary>The maximum number of entries to return per stream, or 0 for no limit.</summary>
     public long Count { get; private set; }
 
-    /// <summary>Until when the client waits; null when it does not.</summary>
+    /// <summary>The deadline derived from the BLOCK option, or null if the request doesn't block.</summary>
     public long? Deadline { get; private set; }
 
-    /// <summary>The position of the name of the group, before that of the consumer; 0 for none.</summary>
+    /// <summary>The argument index of the group name, or 0 if there is none. The consumer name is the next argument.</summary>
     public int GroupIndex { get; private set; }
 
-    /// <summary>Whether entries count as acknowledged when they are given away.</summary>
+    /// <summary>Whether entries are treated as acknowledged as soon as they are delivered (NOACK).</summary>
     public bool NeedsNoAcknowledgement { get; private set; }
 
-    /// <summary>The idle time in milliseconds from which pending entries are claimed, or null without CLAIM.</summary>
+    /// <summary>The minimum idle time, in milliseconds, of the pending entries to claim. Null if CLAIM wasn't specified.</summary>
     public long? MinIdle { get; private set; }
 
-    /// <summary>The position of the first key; as many ids follow the keys.</summary>
+    /// <summary>The argument index of the first key. The keys are followed by the same number of IDs.</summary>
     public int FirstKey { get; private set; }
 
     public int KeyCount { get; private set; }
 
-    /// <summary>Reads the options, or answers the error.</summary>
+    /// <summary>Parses the options, or replies with an error.</summary>
     public static bool TryRead(CommandContext context, bool isOfGroup, out ReadOptions options)
     {
         options = default;
@@ -62,7 +65,7 @@ internal struct ReadOptions
         return true;
     }
 
-    /// <summary>Whether a request of XREAD or XREADGROUP has the word BLOCK among its options.</summary>
+    /// <summary>Returns whether an XREAD or XREADGROUP request has the BLOCK option.</summary>
     public static bool HasBlock(in RespRequest request)
     {
         for (var i = 1; i < request.Count && !Ascii.EqualsIgnoreCase(request[i], "STREAMS"u8); i++)
@@ -78,7 +81,9 @@ internal struct ReadOptions
         return false;
     }
 
-    /// <summary>Returns the position of the option STREAMS, or one beyond the request.</summary>
+    /// <summary>
+    /// Returns the argument index of the STREAMS keyword, or an index past the end of the request if the keyword is missing.
+    /// </summary>
     public static int PositionOfStreams(in RespRequest request)
     {
         var position = 1;

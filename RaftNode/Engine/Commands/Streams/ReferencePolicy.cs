@@ -1,15 +1,15 @@
 namespace RaftNode.Commands.Streams;
 
-/// <summary>Specifies how the deletion of an entry treats the consumer groups that reference it.</summary>
+/// <summary>Specifies how consumer group references are handled when a stream entry is deleted.</summary>
 internal enum ReferencePolicy
 {
-    /// <summary>KEEPREF: the ID stays pending.</summary>
+    /// <summary>Keeps the ID in the pending entries lists of consumer groups (KEEPREF).</summary>
     Keep,
 
-    /// <summary>DELREF: the ID is removed from the pending entries of all groups.</summary>
+    /// <summary>Removes the ID from the pending entries lists of all consumer groups (DELREF).</summary>
     Delete,
 
-    /// <summary>ACKED: the entry stays until all groups have read and acknowledged it.</summary>
+    /// <summary>Deletes the entry only if all consumer groups have read and acknowledged it (ACKED).</summary>
     Acknowledged,
 }
 
@@ -18,7 +18,7 @@ internal static class ReferencePolicies
 {
     public const string Syntax = "[KEEPREF | DELREF | ACKED]";
 
-    /// <summary>Returns the policy that an argument names, or null.</summary>
+    /// <summary>Parses a KEEPREF, DELREF, or ACKED argument. Returns null for any other argument.</summary>
     public static ReferencePolicy? Parse(CommandContext context, int index) =>
         context.Is(index, "KEEPREF"u8) ? ReferencePolicy.Keep
         : context.Is(index, "DELREF"u8) ? ReferencePolicy.Delete

@@ -1,6 +1,9 @@
 namespace RaftNode.Commands.Streams;
 
-/// <summary>XNACK, which releases pending entries for other consumers to claim. https://redis.io/docs/latest/commands/xnack/</summary>
+/// <summary>
+/// Implements XNACK, which releases pending entries so that other consumers can claim them. See
+/// https://redis.io/docs/latest/commands/xnack/
+/// </summary>
 internal static class ReleaseCommand
 {
     private const int ModeIndex = 3;

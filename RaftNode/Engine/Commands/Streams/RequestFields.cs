@@ -3,7 +3,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands.Streams;
 
-/// <summary>The fields and values of a request, from one of its strings on.</summary>
+/// <summary>Exposes the request arguments that start at a given index as the field-value pairs of a stream entry.</summary>
 internal readonly struct RequestFields(RespRequest request, int first) : IFieldSource
 {
     public int FieldCount => (request.Count - first) / 2;

@@ -3,7 +3,9 @@ using RaftNode.Store.Streams;
 
 namespace RaftNode.Commands.Streams;
 
-/// <summary>The commands of the entries of streams. https://redis.io/docs/latest/commands/?group=stream</summary>
+/// <summary>
+/// Implements the commands that add, read, and delete stream entries. See https://redis.io/docs/latest/commands/?group=stream
+/// </summary>
 internal static class StreamCommands
 {
     private const string TrimArguments = "(MAXLEN | MINID) [= | ~] threshold [LIMIT count:integer]";
@@ -104,7 +106,8 @@ internal static class StreamCommands
     {
         var known = stream?.Producers?.Find(context[options.ProducerIndex], message);
 
-        // Redis logs duplicates too. Its log has a new ID only for an entry that it added.
+        // Redis also logs duplicate XADD commands. During replay, a command is a duplicate unless it has an explicit ID greater than the
+        // stream's last ID.
         var isDuplicate = context.State.IsReplaying
             ? options.Id is null || options.Id <= stream?.LastId
             : known is { } id && stream!.Producers!.IsLive(id, context.Now);
@@ -122,7 +125,9 @@ internal static class StreamCommands
         return true;
     }
 
-    /// <summary>The id of a new entry, as given or as what follows the last one, or answers the error.</summary>
+    /// <summary>
+    /// Validates or generates the ID of a new entry. Replies with an error if the ID wouldn't be greater than the stream's last ID.
+    /// </summary>
     private static bool TryChooseId(CommandContext context, TrimOptions options, StreamId last, out StreamId id)
     {
         if (last == StreamId.Last)
@@ -147,7 +152,8 @@ internal static class StreamCommands
             return true;
         }
 
-        // A time that the last entry has too gets the next number; after the highest one there is none.
+        // For an ID of the form "ms-*" with the same timestamp as the last ID, use the next sequence number. If the sequence numbers are
+        // exhausted, the check below fails.
         id = options.HasSequence || given.Milliseconds != last.Milliseconds || last.Sequence == ulong.MaxValue
             ? given
             : last with { Sequence = last.Sequence + 1 };
@@ -178,7 +184,8 @@ internal static class StreamCommands
         context.Reply.WriteStreamId(id);
         context.Changed(context[1], KeyEvents.Stream, "xadd"u8);
 
-        // The entry's timestamp keeps followers in step with the leader. The clock guards against an explicit ID in the future.
+        // Expire idempotent IDs by the entry's timestamp so that followers and the leader stay consistent. Cap the timestamp at the current
+        // time in case an explicit ID is in the future.
         stream.Producers?.Expire((long)Math.Min(id.Milliseconds, (ulong)context.Now));
         if (options.IsExtended)
         {
@@ -201,13 +208,16 @@ internal static class StreamCommands
         }
     }
 
-    /// <summary>Returns the number of entries removed. With extended options, the trim is propagated separately.</summary>
+    /// <summary>
+    /// Trims the stream and returns the number of entries removed. If the request uses options newer than Redis 7.0, the trim is propagated
+    /// as a separate command.
+    /// </summary>
     private static long Trim(CommandContext context, StreamValue? stream, TrimOptions options) =>
         stream is null || options.Trim is not { } trim ? 0
         : options.IsExtended ? Trimming.Trim(context, stream, trim, options.Policy ?? ReferencePolicy.Keep)
         : stream.Trim(trim);
 
-    /// <summary>Propagates the id that was chosen, and how much was trimmed.</summary>
+    /// <summary>Propagates XADD with the actual entry ID and an exact trim threshold.</summary>
     private static void Propagate(CommandContext context, StreamValue stream, StreamId id, int firstField, StreamTrim? trim)
     {
         var request = context.Propagation.Add(3 + (trim is null ? 0 : 3) + context.Count - firstField);
@@ -221,7 +231,7 @@ internal static class StreamCommands
         }
     }
 
-    /// <summary>Writes the exact equivalent of a completed trim.</summary>
+    /// <summary>Writes exact trim arguments that reproduce the result of a completed trim, which may have been approximate.</summary>
     private static void WriteTrim(EffectWriter request, StreamValue stream, StreamTrim? done)
     {
         if (done is not { } trim)
@@ -297,7 +307,7 @@ internal static class StreamCommands
         }
     }
 
-    /// <summary>Reads <c>[COUNT count]</c>, or answers the error; a negative count is 0.</summary>
+    /// <summary>Parses <c>[COUNT count]</c>, or replies with an error. A negative count is treated as 0.</summary>
     private static bool TryReadCount(CommandContext context, out long? count)
     {
         count = null;
@@ -327,7 +337,7 @@ internal static class StreamCommands
             return;
         }
 
-        // None is removed unless all are ids.
+        // Validate all IDs before deleting any entries.
         for (var i = 2; i < context.Count && stream is not null; i++)
         {
             if (!StreamIds.TryRead(context, i, out _))

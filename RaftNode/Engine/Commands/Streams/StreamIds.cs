@@ -3,15 +3,15 @@ using RaftNode.Store.Streams;
 
 namespace RaftNode.Commands.Streams;
 
-/// <summary>Reads ids as clients write them, or answers the error.</summary>
+/// <summary>Parses and writes stream IDs.</summary>
 internal static class StreamIds
 {
-    /// <summary>Redis looks at no more than this of an id.</summary>
+    /// <summary>The maximum length of a stream ID argument, in bytes. Redis uses the same limit.</summary>
     private const int MaxTextBytes = 127;
 
     public static ReadOnlySpan<byte> Invalid => "ERR Invalid stream ID specified as stream command argument"u8;
 
-    /// <summary>Reads an id; one that is a time alone means the first of that time.</summary>
+    /// <summary>Parses a stream ID, or replies with an error. If the sequence number is omitted, it defaults to 0.</summary>
     public static bool TryRead(CommandContext context, int index, out StreamId id)
     {
         if (TryParse(context[index], 0, out id))
@@ -23,7 +23,7 @@ internal static class StreamIds
         return false;
     }
 
-    /// <summary>Parses consecutive IDs, or replies with an error.</summary>
+    /// <summary>Parses consecutive ID arguments, or replies with an error.</summary>
     public static bool TryReadAll(CommandContext context, int first, int count, out StreamId[] ids)
     {
         ids = new StreamId[count];
@@ -38,7 +38,9 @@ internal static class StreamIds
         return true;
     }
 
-    /// <summary>Parses <c>numids</c> and checks that so many arguments follow it, or replies with one of the errors.</summary>
+    /// <summary>
+    /// Parses <c>numids</c> and checks that at least that many arguments follow. On failure, replies with one of the given errors.
+    /// </summary>
     public static bool TryReadCount(
         CommandContext context, int index, ReadOnlySpan<byte> notPositive, ReadOnlySpan<byte> tooMany, out int count)
     {
@@ -58,7 +60,10 @@ internal static class StreamIds
         return true;
     }
 
-    /// <summary>Reads the first id of a range: <c>-</c>, an id, or one after <c>(</c> that is not in the range itself.</summary>
+    /// <summary>
+    /// Parses the start of an ID range, or replies with an error. Accepts <c>-</c> for the minimum ID and a <c>(</c> prefix for an
+    /// exclusive bound.
+    /// </summary>
     public static bool TryReadFirst(CommandContext context, int index, out StreamId id)
     {
         if (!TryReadBorder(context, index, 0, out id, out var isOpen))
@@ -75,7 +80,10 @@ internal static class StreamIds
         return true;
     }
 
-    /// <summary>Reads the last id of a range as <see cref="TryReadFirst"/> reads the first: <c>+</c> is the last of all.</summary>
+    /// <summary>
+    /// Parses the end of an ID range, or replies with an error. Accepts <c>+</c> for the maximum ID and a <c>(</c> prefix for an exclusive
+    /// bound.
+    /// </summary>
     public static bool TryReadLast(CommandContext context, int index, out StreamId id)
     {
         if (!TryReadBorder(context, index, ulong.MaxValue, out id, out var isOpen))
@@ -92,7 +100,7 @@ internal static class StreamIds
         return true;
     }
 
-    /// <summary>Reads an id, or <c>-</c> and <c>+</c> for the first and the last there can be.</summary>
+    /// <summary>Parses a stream ID, also accepting <c>-</c> and <c>+</c> for the minimum and maximum possible IDs.</summary>
     public static bool TryParseBorder(ReadOnlySpan<byte> text, ulong missingSequence, out StreamId id)
     {
         if (text is [(byte)'-'] or [(byte)'+'])
@@ -104,7 +112,7 @@ internal static class StreamIds
         return TryParse(text, missingSequence, out id);
     }
 
-    /// <summary>Reads <c>1526919030474-55</c>, or the time alone.</summary>
+    /// <summary>Parses a stream ID such as <c>1526919030474-55</c>. The sequence number is optional.</summary>
     public static bool TryParse(ReadOnlySpan<byte> text, ulong missingSequence, out StreamId id)
     {
         id = default;
@@ -125,18 +133,18 @@ internal static class StreamIds
         return true;
     }
 
-    /// <summary>An id that was read before, and found to be one.</summary>
+    /// <summary>Parses a stream ID that has already been validated.</summary>
     public static StreamId Known(ReadOnlySpan<byte> text) =>
         TryParse(text, 0, out var id) ? id : throw new ArgumentException("It is no id: this is a defect of the server.", nameof(text));
 
-    /// <summary>Answers an id.</summary>
+    /// <summary>Writes a stream ID to a reply as a bulk string.</summary>
     public static void WriteStreamId(this RedisLib.Resp.RespWriter reply, StreamId id)
     {
         Span<byte> text = stackalloc byte[StreamId.MaxTextBytes];
         reply.WriteBulkString(id.Text(text));
     }
 
-    /// <summary>Propagates an id.</summary>
+    /// <summary>Writes a stream ID as an argument of a propagated command.</summary>
     public static void WriteStreamId(this EffectWriter request, StreamId id)
     {
         Span<byte> text = stackalloc byte[StreamId.MaxTextBytes];

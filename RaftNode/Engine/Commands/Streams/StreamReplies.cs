@@ -5,13 +5,16 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands.Streams;
 
-/// <summary>Finds a stream for commands of streams, and answers entries.</summary>
+/// <summary>Helpers for stream commands that look up streams and write entries to a reply.</summary>
 internal static class StreamReplies
 {
-    /// <summary>The number of entries between two checks that the reply is still of use.</summary>
+    /// <summary>The number of entries to write between checks of the client's output buffer limit.</summary>
     private const int EntriesBetweenLooks = 1024;
 
-    /// <summary>Finds a stream. Answers the error, and false, when the key holds another type; null when it is not there.</summary>
+    /// <summary>
+    /// Looks up a stream. The stream is null if the key doesn't exist. If the key holds a different type, replies with an error and returns
+    /// false.
+    /// </summary>
     public static bool TryFind(CommandContext context, ReadOnlySpan<byte> key, out StreamValue? stream, bool isRead = false)
     {
         var isRight = context.TryFind(key, DataType.Stream, out var entry, isRead);
@@ -33,7 +36,7 @@ internal static class StreamReplies
 
     public static StreamValue Of(CommandContext context, Entry entry) => (StreamValue)context.State.Objects[entry.ObjectNumber];
 
-    /// <summary>Makes a stream under a key that is not there.</summary>
+    /// <summary>Creates an empty stream at a key that doesn't exist.</summary>
     public static StreamValue Create(CommandContext context, ReadOnlySpan<byte> key)
     {
         var stream = new StreamValue();
@@ -41,10 +44,10 @@ internal static class StreamReplies
         return stream;
     }
 
-    /// <summary>Answers entries from the beginning of a walk on.</summary>
-    /// <param name="context">The command.</param>
-    /// <param name="cursor">The walk, before its first entry.</param>
-    /// <param name="most">The most entries that are wanted; 0 for all.</param>
+    /// <summary>Replies with an array of the entries that a cursor iterates over.</summary>
+    /// <param name="context">The command context.</param>
+    /// <param name="cursor">A cursor positioned before the first entry.</param>
+    /// <param name="most">The maximum number of entries, or 0 for no limit.</param>
     public static void AnswerEntries(CommandContext context, StreamCursor cursor, long most)
     {
         var count = cursor.MoveNext() ? cursor.CountUpTo(LimitOf(most)) : 0;
@@ -61,7 +64,7 @@ internal static class StreamReplies
         }
     }
 
-    /// <summary>Answers the entry of an id, or null where it is not there.</summary>
+    /// <summary>Writes the cursor's next entry, or null if there is none.</summary>
     public static void AnswerEntry(RespWriter reply, StreamCursor cursor)
     {
         if (cursor.MoveNext())
@@ -74,13 +77,13 @@ internal static class StreamReplies
         }
     }
 
-    /// <summary>A number of entries as clients give it, where 0 is for all.</summary>
+    /// <summary>Converts a COUNT argument to an entry limit. A count of 0 means no limit.</summary>
     public static int LimitOf(long most) => most is > 0 and < int.MaxValue ? (int)most : int.MaxValue;
 
-    /// <summary>Writes the entry that a walk has come to: its id, and its fields and values by turns.</summary>
-    /// <param name="reply">The reply.</param>
+    /// <summary>Writes the cursor's current entry as its ID followed by an array of fields and values.</summary>
+    /// <param name="reply">The reply writer.</param>
     /// <param name="cursor">The cursor, positioned on the entry.</param>
-    /// <param name="claim">The idle time and the previous delivery count, which XREADGROUP CLAIM appends.</param>
+    /// <param name="claim">The idle time and previous delivery count, which XREADGROUP CLAIM appends to each entry.</param>
     public static void WriteEntry(RespWriter reply, ref StreamCursor cursor, (long Idle, long Deliveries)? claim = null)
     {
         Span<byte> scratch = stackalloc byte[PackedElement.ScratchBytes];

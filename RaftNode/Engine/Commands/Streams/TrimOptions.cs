@@ -3,47 +3,51 @@ using RaftNode.Store.Streams;
 namespace RaftNode.Commands.Streams;
 
 /// <summary>
-/// The options of XADD and XTRIM:
-/// <c>[NOMKSTREAM] [policy] [IDMPAUTO producer | IDMP producer message] [MAXLEN | MINID [= | ~] threshold [LIMIT count]] [id]</c>.
+/// The parsed options of XADD and XTRIM: <c>[NOMKSTREAM] [policy] [IDMPAUTO producer | IDMP producer message] [MAXLEN | MINID [= | ~]
+/// threshold [LIMIT count]] [id]</c>.
 /// </summary>
 internal struct TrimOptions
 {
-    /// <summary>The limit of entries to trim where none is given and none follows from the length of nodes.</summary>
+    /// <summary>The default LIMIT for an approximate trim when <c>stream-node-max-entries</c> is unlimited.</summary>
     private const long UsualLimit = 10_000;
 
-    /// <summary>Trimming takes no longer than this many entries do, unless a client wants it.</summary>
+    /// <summary>The upper bound on the default LIMIT, which keeps an approximate trim from running too long.</summary>
     private const long MostLimit = 1_000_000;
 
-    /// <summary>The number of nodes that are removed at once, unless a client says otherwise.</summary>
+    /// <summary>The number of stream nodes that an approximate trim can remove if the request has no LIMIT.</summary>
     private const int NodesAtOnce = 100;
 
-    /// <summary>The entries to trim; null for none.</summary>
+    /// <summary>The trim to perform, or null if the request doesn't trim.</summary>
     public StreamTrim? Trim { get; private set; }
 
-    /// <summary>Whether a stream is made where there is none.</summary>
+    /// <summary>Whether to create the stream if it doesn't exist. False if NOMKSTREAM was specified.</summary>
     public bool MayCreate { get; private set; }
 
-    /// <summary>The position of the id, which stands before the fields.</summary>
+    /// <summary>The argument index of the entry ID, which precedes the fields.</summary>
     public int IdIndex { get; private set; }
 
-    /// <summary>The id that was given, or null; without <see cref="HasSequence"/> its time alone counts.</summary>
+    /// <summary>
+    /// The explicit entry ID, or null if the ID is generated. If <see cref="HasSequence"/> is false, only the timestamp part was specified.
+    /// </summary>
     public StreamId? Id { get; private set; }
 
     public bool HasSequence { get; private set; }
 
-    /// <summary>The policy for trimmed entries, or null if the request names none.</summary>
+    /// <summary>The reference policy for trimmed entries, or null if the request doesn't specify one.</summary>
     public ReferencePolicy? Policy { get; private set; }
 
-    /// <summary>The position of the producer ID, or 0 if the request has none.</summary>
+    /// <summary>The argument index of the producer ID, or 0 if the request has none.</summary>
     public int ProducerIndex { get; private set; }
 
-    /// <summary>Whether the idempotent ID is computed from the fields. Otherwise it follows the producer ID.</summary>
+    /// <summary>
+    /// Whether the idempotent ID is computed from the entry's fields (IDMPAUTO). Otherwise, it is the argument after the producer ID.
+    /// </summary>
     public bool ComputesMessageId { get; private set; }
 
-    /// <summary>Whether the request has an option that Redis 7.0 doesn't have.</summary>
+    /// <summary>Whether the request uses an option that Redis 7.0 doesn't support.</summary>
     public readonly bool IsExtended => Policy is not null || ProducerIndex > 0;
 
-    /// <summary>Reads the options, or answers the error.</summary>
+    /// <summary>Parses the options, or replies with an error.</summary>
     public static bool TryRead(CommandContext context, bool isAdd, out TrimOptions options)
     {
         options = new TrimOptions { MayCreate = true };
@@ -114,7 +118,7 @@ internal struct TrimOptions
         return options.TrySetLimit(context, isAdd, limit);
     }
 
-    /// <summary>Reads what follows MAXLEN or MINID, and goes to its end.</summary>
+    /// <summary>Parses a MAXLEN or MINID option and advances the index to its last argument, or replies with an error.</summary>
     private bool TryReadThreshold(CommandContext context, ref int index)
     {
         if (Trim is not null)
@@ -199,7 +203,7 @@ internal struct TrimOptions
 
         if (context.State.IsReplaying)
         {
-            // Redis writes to its logs how much was trimmed, and leaves the limit there.
+            // Ignore LIMIT during replay. Redis rewrites an approximate trim as an exact trim in its log but keeps the LIMIT argument.
             return true;
         }
 

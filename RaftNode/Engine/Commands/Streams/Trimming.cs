@@ -2,10 +2,10 @@ using RaftNode.Store.Streams;
 
 namespace RaftNode.Commands.Streams;
 
-/// <summary>Trims a stream under a <see cref="ReferencePolicy"/>, and propagates the exact result.</summary>
+/// <summary>Trims a stream according to a <see cref="ReferencePolicy"/>, and propagates the exact result.</summary>
 internal static class Trimming
 {
-    /// <summary>Trims the stream of the command's key, and returns the number of entries removed.</summary>
+    /// <summary>Trims the stream and returns the number of entries removed.</summary>
     public static long Trim(CommandContext context, StreamValue stream, in StreamTrim trim, ReferencePolicy policy)
     {
         context.Propagation.Replace();
@@ -37,7 +37,10 @@ internal static class Trimming
         return removed;
     }
 
-    /// <summary>Uses the XTRIM that every Redis version has, unless ACKED has skipped an entry.</summary>
+    /// <summary>
+    /// Propagates the trim as a plain XTRIM MAXLEN, which older Redis versions support. If the ACKED policy skipped an entry, the
+    /// propagated command includes ACKED instead.
+    /// </summary>
     private static void Propagate(CommandContext context, StreamValue stream, StreamId lastRemoved)
     {
         var hasSkipped = stream.Length > 0 && stream.FirstId < lastRemoved;

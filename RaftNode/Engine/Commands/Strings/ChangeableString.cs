@@ -3,14 +3,16 @@ using RaftNode.Store.Numbers;
 
 namespace RaftNode.Commands.Strings;
 
-/// <summary>Strings that change where they are, for which the rest of their bytes is not copied.</summary>
+/// <summary>Modifies string values in place.</summary>
 internal static class ChangeableString
 {
-    /// <summary>Makes the string of a place one of bytes, and at least so long; what is added is 0.</summary>
-    /// <param name="context">The command.</param>
-    /// <param name="place">The place of the first key of the request in the keyspace, or the place that it would have.</param>
-    /// <param name="least">The length that it needs.</param>
-    /// <param name="isLonger">Whether it is new, or got longer.</param>
+    /// <summary>
+    /// Ensures that a key holds a raw string of at least the given length, creating or zero-padding the string as needed.
+    /// </summary>
+    /// <param name="context">The command context.</param>
+    /// <param name="place">The keyspace location of the request's first key.</param>
+    /// <param name="least">The minimum length, in bytes.</param>
+    /// <param name="isLonger">Whether the string was created or extended.</param>
     public static Entry Lengthen(CommandContext context, in KeyPlace place, int least, out bool isLonger)
     {
         var isNew = place.Entry.IsNone;
@@ -22,11 +24,11 @@ internal static class ChangeableString
         return changed;
     }
 
-    /// <summary>Turns a string into raw bytes of a given length. Added bytes are uninitialized.</summary>
-    /// <param name="context">The command.</param>
-    /// <param name="entry">The string, however it is held.</param>
-    /// <param name="length">The new length.</param>
-    /// <param name="spare">The room that is left for more bytes when the string has to move.</param>
+    /// <summary>Converts a string to the raw encoding and resizes it. Any added bytes are uninitialized.</summary>
+    /// <param name="context">The command context.</param>
+    /// <param name="entry">The string entry, in any encoding.</param>
+    /// <param name="length">The new length, in bytes.</param>
+    /// <param name="spare">The extra capacity to reserve if the string must be reallocated.</param>
     public static Entry Resize(CommandContext context, Entry entry, int length, int spare)
     {
         if (entry.Encoding == DataEncoding.Integer)
@@ -45,7 +47,7 @@ internal static class ChangeableString
         return entry;
     }
 
-    /// <summary>Whether a string would be longer than any may be; the error is answered then.</summary>
+    /// <summary>Replies with an error and returns true if the length exceeds the maximum string length.</summary>
     public static bool IsTooLong(CommandContext context, long length)
     {
         if (length <= context.MaxStringBytes)

@@ -2,7 +2,10 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Commands.Strings;
 
-/// <summary>DIGEST, DELEX and DELIFEQ, which let a lock do without scripts. https://redis.io/docs/latest/commands/delex/</summary>
+/// <summary>
+/// Implements DIGEST, DELEX, and DELIFEQ, which support compare-and-delete operations such as releasing a lock without a script. See
+/// https://redis.io/docs/latest/commands/delex/
+/// </summary>
 internal static class ComparisonCommands
 {
     public static IEnumerable<Command> Rows { get; } =
@@ -82,7 +85,7 @@ internal static class ComparisonCommands
         context.Reply.WriteInteger(isMet ? 1 : 0);
     }
 
-    /// <summary>Looks whether an entry is to be removed, or answers the error.</summary>
+    /// <summary>Evaluates the DELEX condition to decide whether to delete the entry, or replies with an error.</summary>
     private static bool TryCompare(CommandContext context, Entry entry, out bool isMet)
     {
         isMet = !entry.IsNone;

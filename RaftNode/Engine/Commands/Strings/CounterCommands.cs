@@ -3,7 +3,10 @@ using RaftNode.Store.Numbers;
 
 namespace RaftNode.Commands.Strings;
 
-/// <summary>Strings that are numbers, and counted with. https://redis.io/docs/latest/commands/?group=string</summary>
+/// <summary>
+/// Implements INCR, DECR, and their variants, which treat a string value as a number. See
+/// https://redis.io/docs/latest/commands/?group=string
+/// </summary>
 internal static class CounterCommands
 {
     private const CommandFlags Write = CommandFlags.Write | CommandFlags.DenyOutOfMemory;

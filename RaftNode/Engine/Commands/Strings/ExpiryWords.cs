@@ -1,6 +1,6 @@
 namespace RaftNode.Commands.Strings;
 
-/// <summary>The ways to specify the expiry of a key.</summary>
+/// <summary>Specifies the unit of an expiration argument and whether it is relative or an absolute Unix time.</summary>
 internal enum ExpiryUnit
 {
     None,
@@ -10,10 +10,10 @@ internal enum ExpiryUnit
     AtMilliseconds,
 }
 
-/// <summary>The words before a time: <c>EX 10</c> and the like.</summary>
+/// <summary>Parses the EX, PX, EXAT, and PXAT expiration options.</summary>
 internal static class ExpiryWords
 {
-    /// <summary>The unit that an argument is the word for.</summary>
+    /// <summary>Returns the unit for an EX, PX, EXAT, or PXAT argument, or <see cref="ExpiryUnit.None"/> for any other argument.</summary>
     public static ExpiryUnit UnitOf(CommandContext context, int index) =>
         context.Is(index, "EX"u8) ? ExpiryUnit.Seconds
         : context.Is(index, "PX"u8) ? ExpiryUnit.Milliseconds
@@ -21,7 +21,9 @@ internal static class ExpiryWords
         : context.Is(index, "PXAT"u8) ? ExpiryUnit.AtMilliseconds
         : ExpiryUnit.None;
 
-    /// <summary>Turns a time of a unit into milliseconds of Unix time, 0 where there is none, or answers the error.</summary>
+    /// <summary>
+    /// Parses an expiration argument and converts it to Unix milliseconds, or replies with an error. The result is 0 if no unit is given.
+    /// </summary>
     public static bool TryReadTime(CommandContext context, int index, ExpiryUnit unit, out long expiresAt)
     {
         expiresAt = 0;

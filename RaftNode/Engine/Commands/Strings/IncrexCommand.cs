@@ -4,7 +4,10 @@ using RaftNode.Store.Numbers;
 
 namespace RaftNode.Commands.Strings;
 
-/// <summary>Counts up to a bound and for some time, as a rate limiter does. https://redis.io/docs/latest/commands/increx/</summary>
+/// <summary>
+/// Implements INCREX, which increments a counter with optional bounds and expiration, for example for rate limiting. See
+/// https://redis.io/docs/latest/commands/increx/
+/// </summary>
 internal static class IncrexCommand
 {
     public static IEnumerable<Command> Rows { get; } =
@@ -159,7 +162,7 @@ internal static class IncrexCommand
         return context.IsOf(DataType.String, place.Entry);
     }
 
-    /// <summary>Stores the number, sets the expiry and propagates the result.</summary>
+    /// <summary>Stores the new value, updates the expiration time, and propagates the result.</summary>
     private static void Store(CommandContext context, in KeyPlace place, ReadOnlySpan<byte> text, IncrexOptions options, long expiresAt)
     {
         var oldExpiry = place.Entry.IsNone ? 0 : place.Entry.ExpiresAt;
@@ -196,7 +199,7 @@ internal static class IncrexCommand
         }
     }
 
-    /// <summary>Answers the number, and what was added to it.</summary>
+    /// <summary>Replies with the resulting value and the increment that was actually applied.</summary>
     private static void Answer(CommandContext context, long number, long applied)
     {
         context.Reply.WriteArrayHeader(2);

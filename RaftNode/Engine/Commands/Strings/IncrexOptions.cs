@@ -1,25 +1,27 @@
 namespace RaftNode.Commands.Strings;
 
-/// <summary>The words of INCREX, each with the argument that follows it; 0 for a word that is not there.</summary>
+/// <summary>
+/// The parsed options of INCREX. An option that takes a value is stored as the argument index of that value, or 0 if the option is absent.
+/// </summary>
 internal readonly record struct IncrexOptions
 {
-    /// <summary><c>BYINT</c> or <c>BYFLOAT</c>.</summary>
+    /// <summary>The argument index of the BYINT or BYFLOAT value, or 0 if neither was specified.</summary>
     public int Increment { get; private init; }
 
     public bool IsFloat { get; private init; }
 
-    /// <summary><c>LBOUND</c></summary>
+    /// <summary>The argument index of the LBOUND value, or 0 if it wasn't specified.</summary>
     public int Lower { get; private init; }
 
-    /// <summary><c>UBOUND</c></summary>
+    /// <summary>The argument index of the UBOUND value, or 0 if it wasn't specified.</summary>
     public int Upper { get; private init; }
 
-    /// <summary><c>SATURATE</c>: what would be out of bounds becomes the bound, and is not refused.</summary>
+    /// <summary>Whether to clamp an out-of-bounds result instead of skipping the increment (SATURATE).</summary>
     public bool Saturates { get; private init; }
 
     public bool Persists { get; private init; }
 
-    /// <summary><c>ENX</c>: a key that ends already keeps its time.</summary>
+    /// <summary>Whether to set the expiration time only if the key doesn't already have one (ENX).</summary>
     public bool OnlyWithoutExpiry { get; private init; }
 
     public bool Expires => Unit != ExpiryUnit.None;
@@ -28,7 +30,7 @@ internal readonly record struct IncrexOptions
 
     private int Time { get; init; }
 
-    /// <summary>Reads the words, or answers the error.</summary>
+    /// <summary>Parses the options, or replies with an error.</summary>
     public static bool TryRead(CommandContext context, out IncrexOptions options)
     {
         options = default;
@@ -46,7 +48,7 @@ internal readonly record struct IncrexOptions
         return true;
     }
 
-    /// <summary>The time at which the key is to end, in milliseconds of Unix time, 0 for none; or the error is answered.</summary>
+    /// <summary>Computes the expiration time in Unix milliseconds (0 if none was specified), or replies with an error.</summary>
     public bool TryReadExpiry(CommandContext context, out long expiresAt)
     {
         expiresAt = 0;
@@ -59,7 +61,9 @@ internal readonly record struct IncrexOptions
         return ExpiryWords.TryReadTime(context, Time, Unit, out expiresAt);
     }
 
-    /// <summary>With the next word and what follows it, or null where that does not fit: no word comes twice.</summary>
+    /// <summary>
+    /// Returns a copy with the next option applied, or null if that option is unknown, repeated, or conflicts with an earlier option.
+    /// </summary>
     private IncrexOptions? With(CommandContext context, ref int index)
     {
         if (context.Is(index, "SATURATE"u8))

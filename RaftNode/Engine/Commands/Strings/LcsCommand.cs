@@ -3,13 +3,19 @@ using RaftNode.Store.Numbers;
 
 namespace RaftNode.Commands.Strings;
 
-/// <summary>https://redis.io/docs/latest/commands/lcs/</summary>
+/// <summary>
+/// Implements LCS, which finds the longest common subsequence of two strings. See https://redis.io/docs/latest/commands/lcs/
+/// </summary>
 internal static class LcsCommand
 {
     /// <summary>
-    /// The bytes that Redis's table takes for a pair of bytes. This server's table is smaller, but filling it blocks all clients. Strings
-    /// are therefore refused where Redis refuses them, with any options.
+    /// The size, in bytes, of a cell in the dynamic programming table that Redis uses. This value is used to enforce the same input size
+    /// limit as Redis.
     /// </summary>
+    /// <remarks>
+    /// This server needs less memory than Redis, but the computation still blocks all clients, so the limit applies regardless of the
+    /// options.
+    /// </remarks>
     private const int BytesOfCell = sizeof(int);
 
     public static IEnumerable<Command> Rows { get; } =

@@ -1,17 +1,16 @@
 namespace RaftNode.Commands.Strings;
 
-/// <summary>
-/// The longest sequence of bytes that two strings have in common when parts of either are left out. Where several are as long, it is the
-/// one that is found from the ends of the strings by leaving out of the second rather than of the first.
-/// </summary>
+/// <summary>Computes the longest common subsequence of two strings.</summary>
 /// <remarks>
-/// Lengths need two rows of the table. The way back through it needs one bit a cell, which says which string a byte is to be left out of.
+/// Computing the length requires only two rows of the dynamic programming table. Backtracking also requires one bit per cell, which records
+/// whether to skip a byte of the first or the second string. Backtracking starts at the ends of the strings and breaks ties by skipping a
+/// byte of the second string.
 /// </remarks>
 internal sealed class LongestCommonSubsequence
 {
     private const int WordBits = 64;
 
-    /// <summary>Finds the way back, if it is wanted.</summary>
+    /// <summary>Computes the length of the subsequence and, optionally, the matching ranges.</summary>
     public LongestCommonSubsequence(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second, bool findsMatches)
     {
         var leavesFirst = findsMatches ? new ulong[(((long)first.Length * second.Length) / WordBits) + 1] : null;
@@ -24,7 +23,7 @@ internal sealed class LongestCommonSubsequence
 
     public int Length { get; }
 
-    /// <summary>The runs of bytes that both have, from the last to the first.</summary>
+    /// <summary>The matching ranges, ordered from last to first.</summary>
     public IReadOnlyList<Match> Matches { get; private set; } = [];
 
     private static int Measure(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second, ulong[]? leavesFirst)
@@ -93,9 +92,9 @@ internal sealed class LongestCommonSubsequence
         Matches = matches;
     }
 
-    /// <summary>A run of bytes that both strings have.</summary>
-    /// <param name="First">The position of the run in the first string.</param>
-    /// <param name="Second">The position of the run in the second string.</param>
+    /// <summary>A contiguous run of bytes that appears in both strings.</summary>
+    /// <param name="First">The offset of the run in the first string.</param>
+    /// <param name="Second">The offset of the run in the second string.</param>
     /// <param name="Length">The length of the run, in bytes.</param>
     public readonly record struct Match(int First, int Second, int Length);
 }

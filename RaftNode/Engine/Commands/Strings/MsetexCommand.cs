@@ -2,7 +2,9 @@ using RaftNode.Store.Numbers;
 
 namespace RaftNode.Commands.Strings;
 
-/// <summary>Sets several keys that end at the same time. https://redis.io/docs/latest/commands/msetex/</summary>
+/// <summary>
+/// Implements MSETEX, which sets multiple keys with a shared expiration time. See https://redis.io/docs/latest/commands/msetex/
+/// </summary>
 internal static class MsetexCommand
 {
     private const int FirstKey = 2;
@@ -50,7 +52,9 @@ internal static class MsetexCommand
         context.Reply.WriteInteger(mayStore ? 1 : 0);
     }
 
-    /// <summary>Whether none of the keys is there, or all are, where that is a condition.</summary>
+    /// <summary>
+    /// Returns whether the condition is met: NX requires that none of the keys exist, and XX requires that all of them exist.
+    /// </summary>
     private static bool MayStore(CommandContext context, int end, SetOptions options)
     {
         for (var i = FirstKey; i < end && (options.IfAbsent || options.IfPresent); i += 2)
@@ -64,7 +68,7 @@ internal static class MsetexCommand
         return true;
     }
 
-    /// <summary>Sets one key. It is propagated as a SET, which each version of Redis knows.</summary>
+    /// <summary>Sets one key and propagates the change as a SET, so that Redis versions without MSETEX can apply it.</summary>
     private static void Store(CommandContext context, int index, bool keepsExpiry, long expiresAt)
     {
         var (key, value) = (index, index + 1);

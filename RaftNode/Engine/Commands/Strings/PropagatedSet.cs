@@ -1,9 +1,11 @@
 namespace RaftNode.Commands.Strings;
 
-/// <summary>The SET that is propagated in the place of a command whose result depends on more than its words.</summary>
+/// <summary>Builds the SET command that is propagated instead of a command whose result depends on the clock or on existing data.</summary>
 internal static class PropagatedSet
 {
-    /// <summary>Adds it: with a time at which the key ends, or 0 for none.</summary>
+    /// <summary>
+    /// Propagates a SET with an absolute expiration time. Pass 0 for <paramref name="expiresAt"/> to omit the expiration time.
+    /// </summary>
     public static void Add(CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool keepsExpiry, long expiresAt)
     {
         var request = context.Propagation.Add(3 + (expiresAt != 0 ? 2 : keepsExpiry ? 1 : 0));

@@ -1,9 +1,9 @@
 namespace RaftNode.Commands.Strings;
 
-/// <summary>The words that may follow SET key value, and GETEX key.</summary>
+/// <summary>The parsed options of SET, GETEX, and MSETEX.</summary>
 internal readonly record struct SetOptions
 {
-    /// <summary>The words that a command knows beside those of the time at which a key is to end.</summary>
+    /// <summary>The options that a command can support in addition to EX, PX, EXAT, and PXAT.</summary>
     [Flags]
     private enum Words
     {
@@ -18,7 +18,7 @@ internal readonly record struct SetOptions
 
     public bool IfPresent { get; private init; }
 
-    /// <summary>The condition that the old value has to meet.</summary>
+    /// <summary>The condition that the current value must meet.</summary>
     public ValueCondition Condition { get; private init; }
 
     public bool AnswersOld { get; private init; }
@@ -27,29 +27,29 @@ internal readonly record struct SetOptions
 
     public bool Persists { get; private init; }
 
-    /// <summary>Whether there is a time at which the key is to end.</summary>
+    /// <summary>Whether an expiration time was specified.</summary>
     public bool Expires => Unit != ExpiryUnit.None;
 
     private bool MayExpire => !Expires && !KeepsExpiry && !Persists;
 
     private ExpiryUnit Unit { get; init; }
 
-    /// <summary>Which argument the time is.</summary>
+    /// <summary>The argument index of the expiration time.</summary>
     private int ExpiryIndex { get; init; }
 
-    /// <summary>Reads the words of SET.</summary>
+    /// <summary>Parses the options of SET, or replies with an error.</summary>
     public static bool TryReadSet(CommandContext context, out SetOptions options) =>
         TryRead(context, first: 3, Words.KeepTtl | Words.Presence | Words.Get | Words.Comparison, out options);
 
-    /// <summary>Reads the words of GETEX.</summary>
+    /// <summary>Parses the options of GETEX, or replies with an error.</summary>
     public static bool TryReadGetEx(CommandContext context, out SetOptions options) =>
         TryRead(context, first: 2, Words.Persist, out options);
 
-    /// <summary>Reads the words of MSETEX, which follow its keys and values.</summary>
+    /// <summary>Parses the options that follow the key-value pairs of MSETEX, or replies with an error.</summary>
     public static bool TryReadSetMany(CommandContext context, int first, out SetOptions options) =>
         TryRead(context, first, Words.KeepTtl | Words.Presence, out options);
 
-    /// <summary>The time at which the key is to end, in milliseconds of Unix time, 0 for none; or the error is answered.</summary>
+    /// <summary>Computes the expiration time in Unix milliseconds (0 if none was specified), or replies with an error.</summary>
     public bool TryReadExpiry(CommandContext context, out long expiresAt) =>
         ExpiryWords.TryReadTime(context, ExpiryIndex, Unit, out expiresAt);
 
@@ -70,7 +70,9 @@ internal readonly record struct SetOptions
         return true;
     }
 
-    /// <summary>With the next word and what follows it, or null where that does not fit.</summary>
+    /// <summary>
+    /// Returns a copy with the next option applied, or null if that option is unknown or conflicts with an earlier option.
+    /// </summary>
     private SetOptions? With(CommandContext context, Words words, ref int index)
     {
         if (words.HasFlag(Words.Presence) && context.Is(index, "NX"u8) && !IfPresent && !Condition.IsThere)

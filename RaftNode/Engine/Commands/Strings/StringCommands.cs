@@ -4,7 +4,7 @@ using RedisLib.Resp;
 
 namespace RaftNode.Commands.Strings;
 
-/// <summary>The commands of strings. https://redis.io/docs/latest/commands/?group=string</summary>
+/// <summary>Implements GET, SET, and their variants. See https://redis.io/docs/latest/commands/?group=string</summary>
 internal static class StringCommands
 {
     private const CommandFlags Read = CommandFlags.ReadOnly | CommandFlags.Fast;
@@ -86,7 +86,10 @@ internal static class StringCommands
         },
     ];
 
-    /// <summary>With GET the old value is given away, and something of it with a condition.</summary>
+    /// <summary>
+    /// Finds the key of a SET request. With GET or a condition such as IFEQ, the key also needs read access, because the reply reveals
+    /// information about the old value.
+    /// </summary>
     private static bool FindKeyOfSet(in RespRequest request, List<KeyPosition> found)
     {
         var reads = false;
@@ -176,7 +179,10 @@ internal static class StringCommands
         }
     }
 
-    /// <summary>Propagates the new value alone: the condition was met, and the old value is the client's.</summary>
+    /// <summary>
+    /// Propagates SET without its GET and comparison options. The condition has already been checked, and only the client needs the old
+    /// value.
+    /// </summary>
     private static void PropagateWithoutOld(CommandContext context, ValueCondition condition)
     {
         var words = 0;

@@ -3,7 +3,7 @@ using RaftNode.Store.Numbers;
 
 namespace RaftNode.Commands.Strings;
 
-/// <summary>Parts of strings. https://redis.io/docs/latest/commands/?group=string</summary>
+/// <summary>Implements APPEND, GETRANGE, SETRANGE, STRLEN, and SUBSTR. See https://redis.io/docs/latest/commands/?group=string</summary>
 internal static class SubstringCommands
 {
     private const CommandFlags Write = CommandFlags.Write | CommandFlags.DenyOutOfMemory;

@@ -4,36 +4,40 @@ using RaftNode.Store.Numbers;
 
 namespace RaftNode.Commands.Strings;
 
-/// <summary>Comparisons of a string before it is replaced or removed.</summary>
+/// <summary>The comparisons that a conditional SET or DELEX can apply to the current value.</summary>
 internal enum ValueComparison
 {
     None,
 
-    /// <summary><c>IFEQ</c></summary>
+    /// <summary>The current value must equal the given value (IFEQ).</summary>
     Equal,
 
-    /// <summary><c>IFNE</c></summary>
+    /// <summary>The current value must differ from the given value (IFNE).</summary>
     NotEqual,
 
-    /// <summary><c>IFDEQ</c></summary>
+    /// <summary>The digest of the current value must equal the given digest (IFDEQ).</summary>
     DigestEqual,
 
-    /// <summary><c>IFDNE</c></summary>
+    /// <summary>The digest of the current value must differ from the given digest (IFDNE).</summary>
     DigestNotEqual,
 }
 
-/// <summary>A comparison with a value, or with the digest of one. https://redis.io/docs/latest/commands/delex/</summary>
-/// <param name="Comparison">The comparison that has to hold.</param>
-/// <param name="Index">The argument that is its word; the value follows.</param>
+/// <summary>
+/// A condition that compares a string value, or its digest, with a request argument. See https://redis.io/docs/latest/commands/delex/
+/// </summary>
+/// <param name="Comparison">The comparison to apply.</param>
+/// <param name="Index">The index of the argument that precedes the value to compare with.</param>
 internal readonly record struct ValueCondition(ValueComparison Comparison, int Index)
 {
-    /// <summary>A digest has 64 bits, four in a digit.</summary>
+    /// <summary>The number of hexadecimal digits in a 64-bit digest.</summary>
     public const int DigestDigits = 16;
 
-    /// <summary>Whether there is a condition.</summary>
+    /// <summary>Whether a condition was specified.</summary>
     public bool IsThere => Comparison != ValueComparison.None;
 
-    /// <summary>The comparison that an argument is the word for.</summary>
+    /// <summary>
+    /// Parses an IFEQ, IFNE, IFDEQ, or IFDNE argument. Returns <see cref="ValueComparison.None"/> for any other argument.
+    /// </summary>
     public static ValueComparison ComparisonOf(CommandContext context, int index) =>
         context.Is(index, "IFEQ"u8) ? ValueComparison.Equal
         : context.Is(index, "IFNE"u8) ? ValueComparison.NotEqual
@@ -41,14 +45,16 @@ internal readonly record struct ValueCondition(ValueComparison Comparison, int I
         : context.Is(index, "IFDNE"u8) ? ValueComparison.DigestNotEqual
         : ValueComparison.None;
 
-    /// <summary>Writes the digest of a string, XXH3, into <see cref="DigestDigits"/>. https://xxhash.com</summary>
+    /// <summary>Writes the XXH3 digest of a string value as <see cref="DigestDigits"/> hexadecimal digits. See https://xxhash.com</summary>
     public static void WriteDigest(Entry entry, Span<byte> target)
     {
         Span<byte> scratch = stackalloc byte[IntegerText.MaxBytes];
         XxHash3.HashToUInt64(StringValues.TextOf(entry, scratch)).TryFormat(target, out _, "x16");
     }
 
-    /// <summary>Looks whether it is met by an entry that is a string or none, or answers the error.</summary>
+    /// <summary>
+    /// Evaluates the condition against a string entry or a missing key. Replies with an error if the digest argument has the wrong length.
+    /// </summary>
     public bool TryEvaluate(CommandContext context, Entry entry, out bool isMet)
     {
         isMet = !IsThere || (entry.IsNone && Comparison is ValueComparison.NotEqual or ValueComparison.DigestNotEqual);
