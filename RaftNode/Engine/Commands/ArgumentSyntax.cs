@@ -34,7 +34,7 @@ internal sealed class ArgumentSyntax
         var arguments = syntax.Sequence();
         return syntax._at == syntax._words.Length
             ? arguments
-            : throw new FormatException($"'{syntax._words[syntax._at]}' does not fit in: {text}");
+            : throw new FormatException($"Unexpected '{syntax._words[syntax._at]}' in the argument syntax: {text}");
     }
 
     private List<CommandArgument> Sequence()
@@ -96,7 +96,7 @@ internal sealed class ArgumentSyntax
 
         if (_words[_at++] != end)
         {
-            throw new FormatException($"A '{end}' is missing.");
+            throw new FormatException($"The argument syntax is missing a closing '{end}'.");
         }
 
         return choices is [var only] ? only : new CommandArgument(NameOf(choices), ArgumentType.OneOf) { Parts = choices };
@@ -124,6 +124,6 @@ internal sealed class ArgumentSyntax
         "integer" => ArgumentType.Integer,
         "double" => ArgumentType.Double,
         "time" => ArgumentType.UnixTime,
-        _ => throw new FormatException($"'{name}' is no type of an argument."),
+        _ => throw new FormatException($"'{name}' is not a valid argument type."),
     };
 }

@@ -93,7 +93,7 @@ internal sealed class CommandContext(
             return true;
         }
 
-        Fail($"ERR a member of the group is unreachable or too old for this {Command.Name}: start and update all members first");
+        Fail($"ERR a Raft group member is unreachable or too old for this {Command.Name} request: start and update all members first");
         return false;
     }
 

@@ -80,7 +80,7 @@ internal static class Errors
         var name = Repeated(request[0], MaxRepeatedBytes);
         if (name.StartsWith("raft.", StringComparison.OrdinalIgnoreCase) && table.Whole.Find("raft.cluster"u8) is null)
         {
-            return $"ERR unknown command '{name}', since Raft is off: start the server with 'raft.enabled yes'";
+            return $"ERR unknown command '{name}' because Raft is disabled: start the server with 'raft.enabled yes'";
         }
 
         var arguments = new StringBuilder();

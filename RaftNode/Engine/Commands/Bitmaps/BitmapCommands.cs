@@ -14,12 +14,12 @@ internal static class BitmapCommands
     [
         new("bitcount", -2, CommandFlags.ReadOnly, KeySpecification.One, Count)
         {
-            Summary = "Count set bits in a string", Since = "2.6.0", Complexity = "O(N) of the range",
+            Summary = "Count set bits in a string", Since = "2.6.0", Complexity = "O(N) where N is the length of the range",
             Arguments = "key [start:integer end:integer [BYTE | BIT]]",
         },
         new("bitpos", -3, CommandFlags.ReadOnly, KeySpecification.One, FindFirst)
         {
-            Summary = "Find first bit set or clear in a string", Since = "2.8.7", Complexity = "O(N) of the range",
+            Summary = "Find first bit set or clear in a string", Since = "2.8.7", Complexity = "O(N) where N is the length of the range",
             Arguments = "key bit:integer [start:integer [end:integer [BYTE | BIT]]]",
         },
         new("getbit", 3, CommandFlags.ReadOnly | CommandFlags.Fast, KeySpecification.One, GetBit)
@@ -31,7 +31,7 @@ internal static class BitmapCommands
             KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Update), SetBit)
         {
             Summary = "Sets or clears the bit at offset in the string value stored at key", Since = "2.2.0",
-            Complexity = "O(1) beside the length of the value",
+            Complexity = "O(1), not counting the time to copy or grow the string",
             Arguments = "key offset:integer value:integer",
         },
     ];

@@ -19,7 +19,8 @@ internal static class BitopCommand
         new("bitop", -4, CommandFlags.Write | CommandFlags.DenyOutOfMemory,
             Keys.For(KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access), Combine)
         {
-            Summary = "Perform bitwise operations between strings", Since = "2.6.0", Complexity = "O(N) of all strings",
+            Summary = "Perform bitwise operations between strings", Since = "2.6.0",
+            Complexity = "O(N) where N is the total length of the source strings",
             Arguments = "(AND | OR | XOR | NOT | DIFF | DIFF1 | ANDOR | ONE) destkey:key key...",
         },
     ];

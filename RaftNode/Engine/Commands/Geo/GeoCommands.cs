@@ -32,7 +32,7 @@ internal static class GeoCommands
         {
             Summary = "Add one or more geospatial items in the geospatial index represented using a sorted set",
             Since = "3.2.0",
-            Complexity = "O(log(N)) of the sorted set for each member",
+            Complexity = "O(log(N)) per member, where N is the size of the sorted set",
             Arguments = "key [NX | XX] [CH] (longitude:double latitude:double member)...",
         },
         new("geodist", -4, CommandFlags.ReadOnly, KeySpecification.One, GetDistance)
@@ -43,13 +43,13 @@ internal static class GeoCommands
         new("geohash", -2, CommandFlags.ReadOnly, KeySpecification.One, GetHashes)
         {
             Summary = "Returns members of a geospatial index as standard geohash strings", Since = "3.2.0",
-            Complexity = "O(N) of the members",
+            Complexity = "O(N) where N is the number of specified members",
             Arguments = "key member...",
         },
         new("geopos", -2, CommandFlags.ReadOnly, KeySpecification.One, GetPoints)
         {
             Summary = "Returns longitude and latitude of members of a geospatial index", Since = "3.2.0",
-            Complexity = "O(N) of the members",
+            Complexity = "O(N) where N is the number of specified members",
             Arguments = "key member...",
         },
     ];

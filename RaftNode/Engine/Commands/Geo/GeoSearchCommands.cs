@@ -12,7 +12,7 @@ internal static class GeoSearchCommands
     private const CommandFlags Write = CommandFlags.Write | CommandFlags.DenyOutOfMemory;
     private const KeyUse Reads = KeyUse.ReadOnly | KeyUse.Access;
     private const KeyUse Replaces = KeyUse.Overwrite | KeyUse.Update;
-    private const string Complexity = "O(N+log(M)) of the members around and of all";
+    private const string Complexity = "O(N+log(M)) for N members near the search area and M members in total";
     private const string Unit = "(M | KM | FT | MI)";
     private const string Shape = $"(FROMMEMBER member | FROMLONLAT (longitude:double latitude:double)) ((BYRADIUS radius:double {Unit}) "
         + $"| (BYBOX width:double height:double {Unit}))";

@@ -11,7 +11,7 @@ internal static class CombinedFieldCommands
 {
     private const CommandFlags Write = CommandFlags.Write | CommandFlags.Fast;
     private const string Since = "8.0.0";
-    private const string Complexity = "O(N) of the fields";
+    private const string Complexity = "O(N) where N is the number of specified fields";
     private const string Expiry =
         "EX seconds:integer | PX milliseconds:integer | EXAT unix-time-seconds:time | PXAT unix-time-milliseconds:time";
 

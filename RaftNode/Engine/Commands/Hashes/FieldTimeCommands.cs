@@ -22,12 +22,12 @@ internal static class FieldTimeCommands
     private const CommandFlags Read = CommandFlags.ReadOnly | CommandFlags.Fast;
     private const CommandFlags Write = CommandFlags.Write | CommandFlags.DenyOutOfMemory | CommandFlags.Fast;
     private const string Since = "7.4.0";
-    private const string OfFields = "O(N) of the fields";
+    private const string OfFields = "O(N) where N is the number of specified fields";
     private const string ReadArguments = "key FIELDS (numfields:integer field...)";
     private const string WriteArguments = "[NX | XX | GT | LT] FIELDS (numfields:integer field...)";
 
     private const string DeniedOutOfMemory =
-        "is rejected at `maxmemory`, as in Redis 7.4, because the first expiration time converts a small hash to a larger encoding.";
+        "Rejected at `maxmemory`, as in Redis 7.4, because the first expiration time converts a small hash to a larger encoding.";
 
     private static ReadOnlySpan<byte> NoFields => "ERR Mandatory argument FIELDS is missing or not at the right position"u8;
 

@@ -17,7 +17,7 @@ internal static class HashCommands
         new("hdel", -3, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete),
             context => ElementCommands.Remove<HashValue>(context, KeyEvents.Hash, "hdel"u8))
         {
-            Summary = "Delete one or more hash fields", Since = "2.0.0", Complexity = "O(N) of the fields",
+            Summary = "Delete one or more hash fields", Since = "2.0.0", Complexity = "O(N) where N is the number of specified fields",
             Arguments = "key field...",
         },
         new("hexists", 3, Read, KeySpecification.One.For(KeyUse.ReadOnly), Exists)
@@ -32,7 +32,7 @@ internal static class HashCommands
         },
         new("hgetall", 2, CommandFlags.ReadOnly, KeySpecification.One, GetAll)
         {
-            Summary = "Get all the fields and values in a hash", Since = "2.0.0", Complexity = "O(N) of the hash",
+            Summary = "Get all the fields and values in a hash", Since = "2.0.0", Complexity = "O(N) where N is the size of the hash",
             Arguments = "key",
             Tips = ["nondeterministic_output_order"],
         },
@@ -48,7 +48,7 @@ internal static class HashCommands
         },
         new("hkeys", 2, CommandFlags.ReadOnly, KeySpecification.One, GetFields)
         {
-            Summary = "Get all the fields in a hash", Since = "2.0.0", Complexity = "O(N) of the hash",
+            Summary = "Get all the fields in a hash", Since = "2.0.0", Complexity = "O(N) where N is the size of the hash",
             Arguments = "key",
             Tips = ["nondeterministic_output_order"],
         },
@@ -59,30 +59,34 @@ internal static class HashCommands
         },
         new("hmget", -3, Read, KeySpecification.One, GetMany)
         {
-            Summary = "Get the values of all the given hash fields", Since = "2.0.0", Complexity = "O(N) of the fields",
+            Summary = "Get the values of all the given hash fields", Since = "2.0.0",
+            Complexity = "O(N) where N is the number of specified fields",
             Arguments = "key field...",
         },
         new("hmset", -4, Write, KeySpecification.One, Set)
         {
-            Summary = "Set multiple hash fields to multiple values", Since = "2.0.0", Complexity = "O(N) of the fields",
+            Summary = "Set multiple hash fields to multiple values", Since = "2.0.0",
+            Complexity = "O(N) where N is the number of specified fields",
             Arguments = "key (field value)...",
         },
         new("hrandfield", -2, CommandFlags.ReadOnly, KeySpecification.One, PickFields)
         {
-            Summary = "Get one or multiple random fields from a hash", Since = "6.2.0", Complexity = "O(N) of the fields answered",
+            Summary = "Get one or multiple random fields from a hash", Since = "6.2.0",
+            Complexity = "O(N) where N is the number of fields returned",
             Arguments = "key [count:integer [WITHVALUES]]",
             Tips = ["nondeterministic_output"],
         },
         new("hscan", -3, CommandFlags.ReadOnly, KeySpecification.One, ElementCommands.Scan<HashValue>)
         {
             Summary = "Incrementally iterate hash fields and associated values", Since = "2.8.0",
-            Complexity = "O(1) for every call, O(N) for all",
+            Complexity = "O(1) per call, O(N) for a full iteration",
             Arguments = "key cursor:integer [MATCH pattern:pattern] [COUNT count:integer] [NOVALUES]",
             Tips = ["nondeterministic_output"],
         },
         new("hset", -4, Write, KeySpecification.One, Set)
         {
-            Summary = "Set the string value of a hash field", Since = "2.0.0", Complexity = "O(N) of the fields",
+            Summary = "Set the string value of a hash field", Since = "2.0.0",
+            Complexity = "O(N) where N is the number of specified fields",
             Arguments = "key (field value)...",
         },
         new("hsetnx", 4, Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Insert), SetIfAbsent)
@@ -97,7 +101,7 @@ internal static class HashCommands
         },
         new("hvals", 2, CommandFlags.ReadOnly, KeySpecification.One, GetValues)
         {
-            Summary = "Get all the values in a hash", Since = "2.0.0", Complexity = "O(N) of the hash",
+            Summary = "Get all the values in a hash", Since = "2.0.0", Complexity = "O(N) where N is the size of the hash",
             Arguments = "key",
             Tips = ["nondeterministic_output_order"],
         },

@@ -19,13 +19,14 @@ internal static class HyperLogLogCommands
         {
             Summary = "Return the approximated cardinality of the set(s) observed by the HyperLogLog at key(s)",
             Since = "2.8.9",
-            Complexity = "O(1), O(N) of several keys",
+            Complexity = "O(1) for a single key, O(N) for N keys",
             Arguments = "key...",
         },
         new("pfmerge", -2, Write,
             KeySpecification.OneAndAll.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Insert, KeyUse.ReadOnly | KeyUse.Access), Merge)
         {
-            Summary = "Merge N different HyperLogLogs into a single one", Since = "2.8.9", Complexity = "O(N) of the keys",
+            Summary = "Merge N different HyperLogLogs into a single one", Since = "2.8.9",
+            Complexity = "O(N) where N is the number of specified keys",
             Arguments = "destkey:key sourcekey:key...",
         },
     ];

@@ -16,12 +16,14 @@ internal static class HyperLogLogDebugging
         new("pfdebug", 3, CommandFlags.Write | CommandFlags.DenyOutOfMemory | CommandFlags.Admin,
             KeySpecification.Second.For(KeyUse.ReadWrite | KeyUse.Access), Look)
         {
-            Summary = "Internal commands for debugging HyperLogLog values", Since = "2.8.9", Complexity = "O(N) of the registers",
+            Summary = "Internal commands for debugging HyperLogLog values", Since = "2.8.9",
+            Complexity = "O(N) where N is the number of registers",
             Arguments = "subcommand key",
         },
         new("pfselftest", 1, CommandFlags.Admin, KeySpecification.None, Test)
         {
-            Summary = "An internal command for testing HyperLogLog values", Since = "2.8.9", Complexity = "O(1), about a second",
+            Summary = "An internal command for testing HyperLogLog values", Since = "2.8.9",
+            Complexity = "O(1), but takes about one second",
         },
     ];
 

@@ -40,7 +40,7 @@ internal sealed class CommandCommands(Func<CommandTable> table)
     [
         new("command", -1, Flags, KeySpecification.None, context => AnswerInfo(context, table().All))
         {
-            Summary = "Get array of Redis command details", Since = "2.8.13", Complexity = "O(N) of all commands",
+            Summary = "Get array of Redis command details", Since = "2.8.13", Complexity = "O(N) where N is the total number of commands",
             Categories = AclCategories.Connection, Tips = ["nondeterministic_output_order"], Subcommands = Subcommands,
         },
     ];
@@ -53,17 +53,19 @@ internal sealed class CommandCommands(Func<CommandTable> table)
         },
         new("command|docs", -2, Flags, KeySpecification.None, AnswerDocumentation)
         {
-            Summary = "Get array of specific Redis command documentation", Since = "7.0.0", Complexity = "O(N) of the names",
+            Summary = "Get array of specific Redis command documentation", Since = "7.0.0",
+            Complexity = "O(N) where N is the number of commands requested",
             Arguments = "[command-name...]", Categories = AclCategories.Connection, Tips = ["nondeterministic_output_order"],
         },
         new("command|getkeys", -4, Flags, KeySpecification.None, context => AnswerKeys(context, withUses: false))
         {
-            Summary = "Extract keys given a full Redis command", Since = "2.8.13", Complexity = "O(N) of the arguments",
+            Summary = "Extract keys given a full Redis command", Since = "2.8.13", Complexity = "O(N) where N is the number of arguments",
             Categories = AclCategories.Connection,
         },
         new("command|getkeysandflags", -4, Flags, KeySpecification.None, context => AnswerKeys(context, withUses: true))
         {
-            Summary = "Extract keys and access flags given a full Redis command", Since = "7.0.0", Complexity = "O(N) of the arguments",
+            Summary = "Extract keys and access flags given a full Redis command", Since = "7.0.0",
+            Complexity = "O(N) where N is the number of arguments",
             Categories = AclCategories.Connection,
         },
         new("command|help", 2, Flags, KeySpecification.None, static context => context.Reply.WriteHelp(Help))
@@ -74,12 +76,12 @@ internal sealed class CommandCommands(Func<CommandTable> table)
         new("command|info", -2, Flags, KeySpecification.None, AnswerInfo)
         {
             Summary = "Get array of specific Redis command details, or all when no argument is given.", Since = "2.8.13",
-            Complexity = "O(N) of the names",
+            Complexity = "O(N) where N is the number of commands requested",
             Arguments = "[command-name...]", Categories = AclCategories.Connection, Tips = ["nondeterministic_output_order"],
         },
         new("command|list", -2, Flags, KeySpecification.None, AnswerList)
         {
-            Summary = "Get an array of Redis command names", Since = "7.0.0", Complexity = "O(N) of all commands",
+            Summary = "Get an array of Redis command names", Since = "7.0.0", Complexity = "O(N) where N is the total number of commands",
             Arguments = "[FILTERBY (MODULE module-name | ACLCAT category | PATTERN pattern:pattern)]",
             Categories = AclCategories.Connection, Tips = ["nondeterministic_output_order"],
         },

@@ -16,25 +16,25 @@ internal sealed class DumpCommands(RdbSettings settings)
         new("dump", 2, CommandFlags.ReadOnly, KeySpecification.One, Dump)
         {
             Summary = "Return a serialized version of the value stored at the specified key.", Since = "2.6.0",
-            Complexity = "O(1) to access the key and O(N) of the elements and their size",
+            Complexity = "O(N) where N is the serialized size of the value",
             Arguments = "key",
             Tips = ["nondeterministic_output"],
-            Difference = "a value of more than 2 GB before it is compressed is an error: a payload is made in one piece.",
+            Difference = "Returns an error if the value exceeds 2 GB before compression, because the payload is built in a single buffer.",
         },
         new("restore", -4, CommandFlags.Write | CommandFlags.DenyOutOfMemory, KeySpecification.One.For(KeyUse.Overwrite | KeyUse.Update),
             Restore)
         {
             Summary = "Create a key using the provided serialized value, previously obtained using DUMP.", Since = "2.6.0",
-            Complexity = "O(1) to create the key and O(N) of the elements and their size, O(N*log(N)) for sorted sets",
+            Complexity = "O(N) where N is the serialized size of the value, or O(N*log(N)) for a sorted set",
             Arguments = "key ttl:integer serialized-value [REPLACE] [ABSTTL] [IDLETIME seconds:integer] [FREQ frequency:integer]",
             Categories = AclCategories.Dangerous | AclCategories.Keyspace,
-            Difference = "a string of more than 1008 MB, which may be a listpack, is bad data: "
-                + "a key and a value of this length are one block of memory.",
+            Difference = "Rejects a payload that contains a string or listpack larger than 1008 MB, "
+                + "because a key and its value are stored in a single memory block.",
         },
     ];
 
     // The error for a value that is too large to serialize.
-    private static ReadOnlySpan<byte> TooLong => "ERR The value is longer than a payload of DUMP can be"u8;
+    private static ReadOnlySpan<byte> TooLong => "ERR value exceeds the maximum size of a DUMP payload"u8;
 
     private void Dump(CommandContext context)
     {

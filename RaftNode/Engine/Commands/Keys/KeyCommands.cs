@@ -13,14 +13,14 @@ internal static class KeyCommands
     private const CommandFlags Read = CommandFlags.ReadOnly | CommandFlags.Fast;
 
     private const string FlushComplexity =
-        "O(1), or O(N) of the keys where a snapshot has written them all and is not at its end; memory is given back in the background";
+        "O(1), or O(N) for N keys if a snapshot in progress has already written all of them. Memory is freed in the background.";
 
     public static IEnumerable<Command> Rows { get; } =
     [
         new("copy", -3, CommandFlags.Write | CommandFlags.DenyOutOfMemory,
             KeySpecification.Two.For(KeyUse.ReadOnly | KeyUse.Access, KeyUse.Overwrite | KeyUse.Update), Copy)
         {
-            Summary = "Copy a key", Since = "6.2.0", Complexity = "O(N) of the elements of a collection; O(1) for a string",
+            Summary = "Copy a key", Since = "6.2.0", Complexity = "O(N) for a collection of N elements, O(1) for a string",
             Arguments = "source:key destination:key [DB destination-db:integer] [REPLACE]",
         },
         new("dbsize", 1, Read, KeySpecification.None, context => context.Reply.WriteInteger(context.Database.Count))
@@ -31,13 +31,13 @@ internal static class KeyCommands
         },
         new("del", -2, CommandFlags.Write, KeySpecification.All.For(KeyUse.Remove | KeyUse.Delete), Delete)
         {
-            Summary = "Delete a key", Since = "1.0.0", Complexity = "O(N) of the keys",
+            Summary = "Delete a key", Since = "1.0.0", Complexity = "O(N) where N is the number of specified keys",
             Arguments = "key...",
             Tips = ["request_policy:multi_shard", "response_policy:agg_sum"],
         },
         new("exists", -2, Read, KeySpecification.All.For(KeyUse.ReadOnly), Exists)
         {
-            Summary = "Determine if a key exists", Since = "1.0.0", Complexity = "O(N) of the keys",
+            Summary = "Determine if a key exists", Since = "1.0.0", Complexity = "O(N) where N is the number of specified keys",
             Arguments = "key...",
             Tips = ["request_policy:multi_shard", "response_policy:agg_sum"],
         },
@@ -57,7 +57,8 @@ internal static class KeyCommands
         },
         new("keys", 2, CommandFlags.ReadOnly, KeySpecification.None, FindKeys)
         {
-            Summary = "Find all keys matching the given pattern", Since = "1.0.0", Complexity = "O(N) of the keys of the database",
+            Summary = "Find all keys matching the given pattern", Since = "1.0.0",
+            Complexity = "O(N) where N is the number of keys in the database",
             Arguments = "pattern:pattern",
             Categories = AclCategories.Dangerous | AclCategories.Keyspace,
             Tips = ["request_policy:all_shards", "nondeterministic_output_order"],
@@ -89,7 +90,7 @@ internal static class KeyCommands
         },
         new("scan", -2, CommandFlags.ReadOnly, KeySpecification.None, Scan)
         {
-            Summary = "Incrementally iterate the keys space", Since = "2.8.0", Complexity = "O(1) for every call, O(N) for all",
+            Summary = "Incrementally iterate the keys space", Since = "2.8.0", Complexity = "O(1) per call, O(N) for a full iteration",
             Arguments = "cursor:integer [MATCH pattern:pattern] [COUNT count:integer] [TYPE type]",
             Tips = ["nondeterministic_output", "request_policy:special"],
         },
@@ -101,7 +102,8 @@ internal static class KeyCommands
         },
         new("touch", -2, Read, KeySpecification.All.For(KeyUse.ReadOnly), Touch)
         {
-            Summary = "Alters the last access time of a key(s)", Since = "3.2.1", Complexity = "O(N) of the keys",
+            Summary = "Alters the last access time of a key(s)", Since = "3.2.1",
+            Complexity = "O(N) where N is the number of specified keys",
             Arguments = "key...",
             Tips = ["request_policy:multi_shard", "response_policy:agg_sum"],
         },
@@ -112,7 +114,8 @@ internal static class KeyCommands
         },
         new("unlink", -2, CommandFlags.Write | CommandFlags.Fast, KeySpecification.All.For(KeyUse.Remove | KeyUse.Delete), Delete)
         {
-            Summary = "Delete a key asynchronously in another thread", Since = "4.0.0", Complexity = "O(N) of the keys",
+            Summary = "Delete a key asynchronously in another thread", Since = "4.0.0",
+            Complexity = "O(N) where N is the number of specified keys",
             Arguments = "key...",
             Tips = ["request_policy:multi_shard", "response_policy:agg_sum"],
         },

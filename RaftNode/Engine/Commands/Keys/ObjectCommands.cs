@@ -37,7 +37,7 @@ internal static class ObjectCommands
     [
         new("object", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
-            Summary = "A container for object introspection commands", Since = "2.2.3", Complexity = "depends on the subcommand",
+            Summary = "A container for object introspection commands", Since = "2.2.3", Complexity = "Depends on subcommand.",
             Subcommands = Subcommands,
             Categories = AclCategories.None,
         },

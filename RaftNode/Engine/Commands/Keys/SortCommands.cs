@@ -15,13 +15,13 @@ internal static class SortCommands
 
     private static readonly KeySpecification ReadOnlyKeys = new(
         KeyRange.At(1) with { Use = Reading },
-        KeyRange.Unknown("The keys of BY and GET are made of what is sorted", Reading))
+        KeyRange.Unknown("The keys for BY and GET are derived from the elements being sorted", Reading))
     {
         Finder = FindFirstKey,
     };
 
     private static readonly KeySpecification Keys = new(
-        [.. ReadOnlyKeys.Ranges, KeyRange.Unknown("The key of STORE may stand anywhere", Replacing)])
+        [.. ReadOnlyKeys.Ranges, KeyRange.Unknown("The STORE option can appear anywhere in the arguments", Replacing)])
     {
         Finder = FindKeys,
     };
@@ -32,20 +32,20 @@ internal static class SortCommands
         {
             Summary = "Sort the elements in a list, set or sorted set",
             Since = "1.0.0",
-            Complexity = "O(N+M*log(M)) of the elements and of those answered",
+            Complexity = "O(N+M*log(M)) for N elements in the collection and M returned elements",
             Arguments = "key [BY pattern:pattern] [LIMIT (offset:integer count:integer)] [GET pattern:pattern]... [ASC | DESC] [ALPHA] "
                 + "[STORE destination:key]",
-            Difference = "STORE serves clients that wait for the list also where it replaces a value of another type; "
-                + "redis-server lets them go on waiting.",
+            Difference = "STORE wakes clients that are blocked on the destination key even if it replaces a value of another type. "
+                + "Redis leaves those clients blocked.",
             Categories = AclCategories.Dangerous | AclCategories.List | AclCategories.Set | AclCategories.SortedSet,
         },
         new("sort_ro", -2, CommandFlags.ReadOnly, ReadOnlyKeys, context => Sort(context, mayStore: false))
         {
             Summary = "Sort the elements in a list, set or sorted set. Read-only variant of SORT.",
             Since = "7.0.0",
-            Complexity = "O(N+M*log(M)) of the elements and of those answered",
+            Complexity = "O(N+M*log(M)) for N elements in the collection and M returned elements",
             Arguments = "key [BY pattern:pattern] [LIMIT (offset:integer count:integer)] [GET pattern:pattern]... [ASC | DESC] [ALPHA]",
-            Difference = "a small sorted set stays a listpack; redis-server makes a skiplist of it, as SORT does.",
+            Difference = "A small sorted set keeps its listpack encoding. Redis converts it to a skiplist, as SORT does.",
             Categories = AclCategories.Dangerous | AclCategories.List | AclCategories.Set | AclCategories.SortedSet,
         },
     ];

@@ -13,7 +13,7 @@ internal static class SetCommands
     [
         new("sadd", -3, Write | CommandFlags.DenyOutOfMemory, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Insert), Add)
         {
-            Summary = "Add one or more members to a set", Since = "1.0.0", Complexity = "O(N) of the members",
+            Summary = "Add one or more members to a set", Since = "1.0.0", Complexity = "O(N) where N is the number of specified members",
             Arguments = "key member...",
         },
         new("scard", 2, Read, KeySpecification.One.For(KeyUse.ReadOnly), ElementCommands.Count<SetValue>)
@@ -28,14 +28,14 @@ internal static class SetCommands
         },
         new("smembers", 2, CommandFlags.ReadOnly, KeySpecification.One, GetAll)
         {
-            Summary = "Get all the members in a set", Since = "1.0.0", Complexity = "O(N) of the set",
+            Summary = "Get all the members in a set", Since = "1.0.0", Complexity = "O(N) where N is the size of the set",
             Arguments = "key",
             Tips = ["nondeterministic_output_order"],
         },
         new("smismember", -3, Read, KeySpecification.One, ContainsMany)
         {
             Summary = "Returns the membership associated with the given elements for a set", Since = "6.2.0",
-            Complexity = "O(N) of the members",
+            Complexity = "O(N) where N is the number of specified members",
             Arguments = "key member...",
         },
         new("smove", 4, Write, KeySpecification.Two.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete, KeyUse.ReadWrite | KeyUse.Insert),
@@ -47,25 +47,27 @@ internal static class SetCommands
         new("spop", -2, Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Access | KeyUse.Delete), Pop)
         {
             Summary = "Remove and return one or multiple random members from a set", Since = "1.0.0",
-            Complexity = "O(N) of the members answered",
+            Complexity = "O(N) where N is the number of members returned",
             Arguments = "key [count:integer]",
             Tips = ["nondeterministic_output"],
         },
         new("srandmember", -2, CommandFlags.ReadOnly, KeySpecification.One, Pick)
         {
-            Summary = "Get one or multiple random members from a set", Since = "1.0.0", Complexity = "O(N) of the members answered",
+            Summary = "Get one or multiple random members from a set", Since = "1.0.0",
+            Complexity = "O(N) where N is the number of members returned",
             Arguments = "key [count:integer]",
             Tips = ["nondeterministic_output"],
         },
         new("srem", -3, Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete),
             context => ElementCommands.Remove<SetValue>(context, KeyEvents.Set, "srem"u8))
         {
-            Summary = "Remove one or more members from a set", Since = "1.0.0", Complexity = "O(N) of the members",
+            Summary = "Remove one or more members from a set", Since = "1.0.0",
+            Complexity = "O(N) where N is the number of specified members",
             Arguments = "key member...",
         },
         new("sscan", -3, CommandFlags.ReadOnly, KeySpecification.One, ElementCommands.Scan<SetValue>)
         {
-            Summary = "Incrementally iterate Set elements", Since = "2.8.0", Complexity = "O(1) for every call, O(N) for all",
+            Summary = "Incrementally iterate Set elements", Since = "2.8.0", Complexity = "O(1) per call, O(N) for a full iteration",
             Arguments = "key cursor:integer [MATCH pattern:pattern] [COUNT count:integer]",
             Tips = ["nondeterministic_output"],
         },

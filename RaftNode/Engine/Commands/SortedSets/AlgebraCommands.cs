@@ -11,9 +11,9 @@ internal static class AlgebraCommands
 {
     private const CommandFlags Write = CommandFlags.Write | CommandFlags.DenyOutOfMemory;
     private const AlgebraWords Combining = AlgebraWords.Weights | AlgebraWords.Aggregate;
-    private const string DifferenceComplexity = "O(N*log(N)) of all sorted sets";
-    private const string IntersectionComplexity = "O(N*M*log(N)) of the smallest sorted set and the number of sorted sets";
-    private const string UnionComplexity = "O(N*log(N)) of all sorted sets";
+    private const string DifferenceComplexity = "O(N*log(N)) where N is the total number of members in all inputs";
+    private const string IntersectionComplexity = "O(N*M*log(N)) for M inputs, where N is the size of the smallest input";
+    private const string UnionComplexity = "O(N*log(N)) where N is the total number of members in all inputs";
 
     private delegate void Algebra(AlgebraRequest request, RankedSet result);
 
@@ -40,7 +40,7 @@ internal static class AlgebraCommands
         {
             Summary = "Intersect multiple sorted sets and return the cardinality of the result",
             Since = "7.0.0",
-            Complexity = "O(N*M) of the smallest sorted set and the number of sorted sets",
+            Complexity = "O(N*M) where N is the size of the smallest input and M is the number of inputs",
             Arguments = "numkeys:integer key... [LIMIT limit:integer]",
         },
         new("zinterstore", -4, Write, KeySpecification.OneAndCounted.For(KeyUse.Overwrite | KeyUse.Update, KeyUse.ReadOnly | KeyUse.Access),

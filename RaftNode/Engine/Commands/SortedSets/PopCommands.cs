@@ -14,7 +14,7 @@ internal static class PopCommands
 {
     private const CommandFlags Write = CommandFlags.Write | CommandFlags.Fast;
     private const CommandFlags BlockingWrite = Write | CommandFlags.NoScript | CommandFlags.Blocking;
-    private const string Complexity = "O(log(N)*M) of the sorted set and of the members answered";
+    private const string Complexity = "O(log(N)*M) for N members in the sorted set and M members popped";
 
     public static IEnumerable<Command> Rows { get; } =
     [

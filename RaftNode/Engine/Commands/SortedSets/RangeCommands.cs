@@ -11,7 +11,7 @@ namespace RaftNode.Commands.SortedSets;
 internal static class RangeCommands
 {
     private const CommandFlags Read = CommandFlags.ReadOnly;
-    private const string Complexity = "O(log(N)+M) of the sorted set and of the members of the range";
+    private const string Complexity = "O(log(N)+M) for N members in the sorted set and M members in the range";
 
     private static RangeOptions ByWords => new(Kind: null, IsReverse: null);
 
@@ -20,14 +20,14 @@ internal static class RangeCommands
         new("zcount", 4, Read | CommandFlags.Fast, KeySpecification.One, context => Count(context, RangeKind.Score))
         {
             Summary = "Count the members in a sorted set with scores within the given values", Since = "2.0.0",
-            Complexity = "O(log(N)) of the sorted set",
+            Complexity = "O(log(N)) where N is the size of the sorted set",
             Arguments = "key min:double max:double",
         },
         new("zlexcount", 4, Read | CommandFlags.Fast, KeySpecification.One, context => Count(context, RangeKind.Member))
         {
             Summary = "Count the number of members in a sorted set between a given lexicographical range",
             Since = "2.8.9",
-            Complexity = "O(log(N)) of the sorted set",
+            Complexity = "O(log(N)) where N is the size of the sorted set",
             Arguments = "key min max",
         },
         new("zrange", -4, Read, KeySpecification.One, context => Answer(context, ByWords))

@@ -21,37 +21,39 @@ internal static class SortedSetCommands
         new("zmscore", -3, Read, KeySpecification.One, GetScores)
         {
             Summary = "Get the score associated with the given members in a sorted set", Since = "6.2.0",
-            Complexity = "O(N) of the members",
+            Complexity = "O(N) where N is the number of specified members",
             Arguments = "key member...",
         },
         new("zrandmember", -2, CommandFlags.ReadOnly, KeySpecification.One, PickMembers)
         {
-            Summary = "Get one or multiple random elements from a sorted set", Since = "6.2.0", Complexity = "O(N) of the members answered",
+            Summary = "Get one or multiple random elements from a sorted set", Since = "6.2.0",
+            Complexity = "O(N) where N is the number of members returned",
             Arguments = "key [count:integer [WITHSCORES]]",
             Tips = ["nondeterministic_output"],
         },
         new("zrank", -3, Read, KeySpecification.One, context => GetRank(context, isReverse: false))
         {
-            Summary = "Determine the index of a member in a sorted set", Since = "2.0.0", Complexity = "O(log(N)) of the sorted set",
+            Summary = "Determine the index of a member in a sorted set", Since = "2.0.0",
+            Complexity = "O(log(N)) where N is the size of the sorted set",
             Arguments = "key member [WITHSCORE]",
         },
         new("zrem", -3, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete), Remove)
         {
             Summary = "Remove one or more members from a sorted set", Since = "1.2.0",
-            Complexity = "O(log(N)) of the sorted set for each member",
+            Complexity = "O(log(N)) per member, where N is the size of the sorted set",
             Arguments = "key member...",
         },
         new("zrevrank", -3, Read, KeySpecification.One, context => GetRank(context, isReverse: true))
         {
             Summary = "Determine the index of a member in a sorted set, with scores ordered from high to low",
             Since = "2.0.0",
-            Complexity = "O(log(N)) of the sorted set",
+            Complexity = "O(log(N)) where N is the size of the sorted set",
             Arguments = "key member [WITHSCORE]",
         },
         new("zscan", -3, CommandFlags.ReadOnly, KeySpecification.One, ElementCommands.Scan<ZsetValue>)
         {
             Summary = "Incrementally iterate sorted sets elements and associated scores", Since = "2.8.0",
-            Complexity = "O(1) for every call, O(N) for all",
+            Complexity = "O(1) per call, O(N) for a full iteration",
             Arguments = "key cursor:integer [MATCH pattern:pattern] [COUNT count:integer] [NOSCORES]",
             Tips = ["nondeterministic_output"],
         },

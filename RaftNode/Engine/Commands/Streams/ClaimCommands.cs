@@ -22,15 +22,15 @@ internal static class ClaimCommands
     [
         new("xautoclaim", -6, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete), ClaimIdle)
         {
-            Summary = "Give a consumer what others were given long ago and have not acknowledged", Since = "6.2.0",
+            Summary = "Transfer ownership of idle pending entries to a consumer", Since = "6.2.0",
             Complexity = "O(1) if COUNT is small",
             Arguments = "key group consumer min-idle-time start [COUNT count:integer] [JUSTID]",
             Tips = ["nondeterministic_output"],
         },
         new("xclaim", -6, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Update), Claim)
         {
-            Summary = "Give a consumer entries that others were given and have not acknowledged", Since = "5.0.0",
-            Complexity = "O(log(N)) of what is pending",
+            Summary = "Transfer ownership of the specified pending entries to a consumer", Since = "5.0.0",
+            Complexity = "O(log(N)) where N is the number of pending entries",
             Arguments = "key group consumer min-idle-time id... [IDLE ms:integer] [TIME unix-time-milliseconds:time] "
                 + "[RETRYCOUNT count:integer] [FORCE] [JUSTID] [LASTID id]",
             Tips = ["nondeterministic_output"],

@@ -20,14 +20,14 @@ internal static class DeleteCommands
             static context => Delete(context, hasGroup: true))
         {
             Summary = "Acknowledge entries for a consumer group and delete them", Since = "8.2.0",
-            Complexity = "O(N*G*log(M)) of the IDs, the groups and the pending entries",
+            Complexity = "O(N*G*log(M)) for N IDs, G consumer groups, and M pending entries",
             Arguments = $"key group {Options}",
         },
         new("xdelex", -5, Flags, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete),
             static context => Delete(context, hasGroup: false))
         {
             Summary = "Delete entries, with control over the consumer groups that reference them", Since = "8.2.0",
-            Complexity = "O(N*G*log(M)) of the IDs, the groups and the pending entries",
+            Complexity = "O(N*G*log(M)) for N IDs, G consumer groups, and M pending entries",
             Arguments = $"key {Options}",
         },
     ];

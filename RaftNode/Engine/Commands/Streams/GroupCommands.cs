@@ -30,7 +30,7 @@ internal static class GroupCommands
     [
         new("xgroup", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
-            Summary = "A container for commands of groups of consumers", Since = "5.0.0", Complexity = "depends on the subcommand",
+            Summary = "A container for consumer group commands", Since = "5.0.0", Complexity = "Depends on subcommand.",
             Subcommands = Subcommands,
             Categories = AclCategories.None,
         },
@@ -45,24 +45,24 @@ internal static class GroupCommands
         new("xgroup|create", -5, CommandFlags.Write | CommandFlags.DenyOutOfMemory,
             KeySpecification.Second.For(KeyUse.ReadWrite | KeyUse.Insert), Create)
         {
-            Summary = "Create a group", Since = "5.0.0", Complexity = "O(1)",
+            Summary = "Create a consumer group", Since = "5.0.0", Complexity = "O(1)",
             Arguments = "key groupname (id | $) [MKSTREAM] [ENTRIESREAD entries_read:integer]",
         },
         new("xgroup|createconsumer", 5, CommandFlags.Write | CommandFlags.DenyOutOfMemory,
             KeySpecification.Second.For(KeyUse.ReadWrite | KeyUse.Insert), CreateConsumer)
         {
-            Summary = "Create a consumer of a group", Since = "6.2.0", Complexity = "O(1)",
+            Summary = "Create a consumer in a consumer group", Since = "6.2.0", Complexity = "O(1)",
             Arguments = "key groupname consumername",
         },
         new("xgroup|delconsumer", 5, CommandFlags.Write, KeySpecification.Second.For(KeyUse.ReadWrite | KeyUse.Delete), DeleteConsumer)
         {
-            Summary = "Remove a consumer of a group, and what is pending for it", Since = "5.0.0",
-            Complexity = "O(N*log(M)) of its pending entries and of all",
+            Summary = "Delete a consumer and its pending entries from a consumer group", Since = "5.0.0",
+            Complexity = "O(N*log(M)) where the consumer has N of the group's M pending entries",
             Arguments = "key groupname consumername",
         },
         new("xgroup|destroy", 4, CommandFlags.Write, KeySpecification.Second.For(KeyUse.ReadWrite | KeyUse.Delete), Destroy)
         {
-            Summary = "Remove a group", Since = "5.0.0", Complexity = "O(1)",
+            Summary = "Destroy a consumer group", Since = "5.0.0", Complexity = "O(1)",
             Arguments = "key groupname",
         },
         new("xgroup|help", 2, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None,
@@ -72,7 +72,7 @@ internal static class GroupCommands
         },
         new("xgroup|setid", -5, CommandFlags.Write, KeySpecification.Second.For(KeyUse.ReadWrite | KeyUse.Update), SetId)
         {
-            Summary = "Set which entry a group was given last", Since = "5.0.0", Complexity = "O(1)",
+            Summary = "Set the last delivered ID of a consumer group", Since = "5.0.0", Complexity = "O(1)",
             Arguments = "key groupname (id | $) [ENTRIESREAD entries_read:integer]",
         },
     ];

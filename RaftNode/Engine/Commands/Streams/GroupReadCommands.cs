@@ -18,9 +18,9 @@ internal static class GroupReadCommands
     [
         new("xreadgroup", -7, CommandFlags.Write | CommandFlags.Blocking, ReadCommands.KeysAfter(searchFrom: 4), Read)
         {
-            Summary = "Get entries of streams for a consumer of a group: new ones, or those that it has not acknowledged", Since = "5.0.0",
-            Complexity = "O(N*log(M)) of the entries answered and of those that are pending",
-            Difference = "entries that a consumer reads again are counted for others too; redis-server's replicas do not get to know.",
+            Summary = "Read new or pending entries from streams as a consumer in a consumer group", Since = "5.0.0",
+            Complexity = "O(N*log(M)) for N returned entries and M pending entries",
+            Difference = "When a consumer rereads its pending entries, the new delivery counts are replicated, unlike in Redis.",
             Arguments = "GROUP (group consumer) [COUNT count:integer] [BLOCK milliseconds:integer] [CLAIM min-idle-time:integer] "
                 + "[NOACK] STREAMS (key... id...)",
         },

@@ -28,7 +28,7 @@ internal static class InfoCommands
     [
         new("xinfo", -2, CommandFlags.None, KeySpecification.None, static _ => { })
         {
-            Summary = "A container for commands that tell of streams", Since = "5.0.0", Complexity = "depends on the subcommand",
+            Summary = "A container for stream introspection commands", Since = "5.0.0", Complexity = "Depends on subcommand.",
             Subcommands = Subcommands,
             Categories = AclCategories.None,
         },
@@ -38,13 +38,13 @@ internal static class InfoCommands
     [
         new("xinfo|consumers", 4, CommandFlags.ReadOnly, KeySpecification.Second, AnswerConsumers)
         {
-            Summary = "List the consumers of a group", Since = "5.0.0", Complexity = "O(N) of the consumers",
+            Summary = "List the consumers in a consumer group", Since = "5.0.0", Complexity = "O(N) where N is the number of consumers",
             Arguments = "key groupname",
             Tips = ["nondeterministic_output"],
         },
         new("xinfo|groups", 3, CommandFlags.ReadOnly, KeySpecification.Second, AnswerGroups)
         {
-            Summary = "List the groups of a stream", Since = "5.0.0", Complexity = "O(N) of the groups",
+            Summary = "List the consumer groups of a stream", Since = "5.0.0", Complexity = "O(N) where N is the number of consumer groups",
             Arguments = "key",
         },
         new("xinfo|help", 2, CommandFlags.Loading | CommandFlags.Stale, KeySpecification.None,
@@ -54,8 +54,9 @@ internal static class InfoCommands
         },
         new("xinfo|stream", -3, CommandFlags.ReadOnly, KeySpecification.Second, AnswerStream)
         {
-            Summary = "Tell of a stream", Since = "5.0.0", Complexity = "O(1), and O(N) of what is answered with FULL",
-            Difference = "there is no radix tree: its nodes are the listpacks, and one more",
+            Summary = "Get information about a stream", Since = "5.0.0",
+            Complexity = "O(1), or O(N) with FULL, where N is the size of the reply",
+            Difference = "Streams don't use a radix tree. `radix-tree-keys` is the listpack count, and `radix-tree-nodes` is one more.",
             Arguments = "key [FULL ([COUNT count:integer])]",
         },
     ];

@@ -9,14 +9,14 @@ internal static class PendingCommands
     [
         new("xack", -4, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Update), Acknowledge)
         {
-            Summary = "Acknowledge entries that consumers of a group were given", Since = "5.0.0",
-            Complexity = "O(N*log(M)) of the ids and of what is pending",
+            Summary = "Acknowledge pending entries of a consumer group", Since = "5.0.0",
+            Complexity = "O(N*log(M)) for N IDs and M pending entries",
             Arguments = "key group id...",
         },
         new("xpending", -3, CommandFlags.ReadOnly, KeySpecification.One, Answer)
         {
-            Summary = "Get what consumers of a group were given and have not acknowledged", Since = "5.0.0",
-            Complexity = "O(N) of the entries answered, or passed over with IDLE; O(N) of the consumers without a range",
+            Summary = "Get the pending entries of a consumer group", Since = "5.0.0",
+            Complexity = "O(N) where N is the number of entries scanned, or the number of consumers if no range is given",
             Arguments = "key group [[IDLE min-idle-time:integer] start end count:integer [consumer]]",
             Tips = ["nondeterministic_output"],
         },

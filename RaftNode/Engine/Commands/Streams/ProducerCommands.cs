@@ -13,14 +13,14 @@ internal static class ProducerCommands
     [
         new("xcfgset", -2, CommandFlags.Write | CommandFlags.Fast, Key, Configure)
         {
-            Summary = "Set how long a stream remembers idempotent IDs, and how many", Since = "8.6.0",
-            Complexity = "O(N*log(N)) of the IDs that a change discards",
+            Summary = "Set the retention time and maximum number of a stream's idempotent IDs", Since = "8.6.0",
+            Complexity = "O(N*log(N)) where N is the number of idempotent IDs discarded",
             Arguments = "key [IDMP-DURATION idmp-duration:integer] [IDMP-MAXSIZE idmp-maxsize:integer]",
         },
         new("xidmprecord", 5, CommandFlags.Write | CommandFlags.DenyOutOfMemory | CommandFlags.Fast, Key, Record)
         {
             Summary = "An internal command that records the idempotent ID of an entry", Since = "8.6.2",
-            Complexity = "O(log(N)) of the recorded IDs",
+            Complexity = "O(log(N)) where N is the number of recorded IDs",
             Arguments = "key pid iid stream-id",
         },
     ];

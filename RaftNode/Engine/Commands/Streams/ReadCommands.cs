@@ -19,8 +19,9 @@ internal static class ReadCommands
     [
         new("xread", -4, CommandFlags.ReadOnly | CommandFlags.Blocking, Keys, Read)
         {
-            Summary = "Get the entries of streams that come after given ids, or wait for them", Since = "5.0.0",
-            Complexity = "O(N) of the entries answered",
+            Summary = "Read entries after the given IDs from one or more streams, optionally blocking until entries are available",
+            Since = "5.0.0",
+            Complexity = "O(N) where N is the number of entries returned",
             Arguments = "[COUNT count:integer] [BLOCK milliseconds:integer] STREAMS (key... id...)",
         },
     ];

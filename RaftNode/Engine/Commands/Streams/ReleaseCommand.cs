@@ -13,7 +13,7 @@ internal static class ReleaseCommand
         new("xnack", -7, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Update), Release)
         {
             Summary = "Release pending entries without acknowledging them, so that any consumer can claim them", Since = "8.8.0",
-            Complexity = "O(N*log(M)) of the IDs and the pending entries",
+            Complexity = "O(N*log(M)) for N IDs and M pending entries",
             Arguments = "key group (SILENT | FAIL | FATAL) IDS (numids:integer id...) [RETRYCOUNT count:integer] [FORCE]",
         },
     ];

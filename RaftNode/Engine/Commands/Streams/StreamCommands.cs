@@ -15,14 +15,14 @@ internal static class StreamCommands
         new("xadd", -5, CommandFlags.Write | CommandFlags.DenyOutOfMemory | CommandFlags.Fast,
             KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Update), Add)
         {
-            Summary = "Append an entry to a stream", Since = "5.0.0", Complexity = "O(1), and O(N) of the entries that are trimmed",
+            Summary = "Append an entry to a stream", Since = "5.0.0", Complexity = "O(1), plus O(N) when trimming N entries",
             Arguments = $"key [NOMKSTREAM] {ReferencePolicies.Syntax} [IDMPAUTO pid | IDMP (pid iid)] [{TrimArguments}] "
                 + "(* | id) (field value)...",
             Tips = ["nondeterministic_output"],
         },
         new("xdel", -3, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete), Delete)
         {
-            Summary = "Remove entries from a stream", Since = "5.0.0", Complexity = "O(N) of the ids",
+            Summary = "Remove entries from a stream", Since = "5.0.0", Complexity = "O(N) where N is the number of specified IDs",
             Arguments = "key id...",
         },
         new("xlen", 2, CommandFlags.ReadOnly | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadOnly), Count)
@@ -32,24 +32,26 @@ internal static class StreamCommands
         },
         new("xrange", -4, CommandFlags.ReadOnly, KeySpecification.One, context => AnswerRange(context, isReverse: false))
         {
-            Summary = "Get the entries of a stream whose ids are in a range", Since = "5.0.0", Complexity = "O(N) of the entries answered",
+            Summary = "Get the stream entries in a range of IDs", Since = "5.0.0",
+            Complexity = "O(N) where N is the number of entries returned",
             Arguments = "key start end [COUNT count:integer]",
         },
         new("xrevrange", -4, CommandFlags.ReadOnly, KeySpecification.One, context => AnswerRange(context, isReverse: true))
         {
-            Summary = "Get the entries of a stream whose ids are in a range, the last one first", Since = "5.0.0",
-            Complexity = "O(N) of the entries answered",
+            Summary = "Get the stream entries in a range of IDs, in reverse order", Since = "5.0.0",
+            Complexity = "O(N) where N is the number of entries returned",
             Arguments = "key end start [COUNT count:integer]",
         },
         new("xsetid", -3, CommandFlags.Write | CommandFlags.DenyOutOfMemory | CommandFlags.Fast,
             KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Update), SetId)
         {
-            Summary = "Set what a stream knows of its former entries; it is for logs", Since = "5.0.0", Complexity = "O(1)",
+            Summary = "An internal command that sets a stream's last ID and related metadata", Since = "5.0.0", Complexity = "O(1)",
             Arguments = "key last-id [ENTRIESADDED entries_added:integer] [MAXDELETEDID max_deleted_entry_id]",
         },
         new("xtrim", -4, CommandFlags.Write, KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete), Trim)
         {
-            Summary = "Remove the first entries of a stream", Since = "5.0.0", Complexity = "O(N) of the entries removed",
+            Summary = "Trim a stream by removing its oldest entries", Since = "5.0.0",
+            Complexity = "O(N) where N is the number of entries removed",
             Arguments = $"key ({TrimArguments} {ReferencePolicies.Syntax})",
             Tips = ["nondeterministic_output"],
         },

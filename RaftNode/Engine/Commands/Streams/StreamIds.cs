@@ -135,7 +135,9 @@ internal static class StreamIds
 
     /// <summary>Parses a stream ID that has already been validated.</summary>
     public static StreamId Known(ReadOnlySpan<byte> text) =>
-        TryParse(text, 0, out var id) ? id : throw new ArgumentException("It is no id: this is a defect of the server.", nameof(text));
+        TryParse(text, 0, out var id)
+            ? id
+            : throw new ArgumentException("The stream ID is invalid and should have been rejected earlier.", nameof(text));
 
     /// <summary>Writes a stream ID to a reply as a bulk string.</summary>
     public static void WriteStreamId(this RedisLib.Resp.RespWriter reply, StreamId id)

@@ -13,18 +13,18 @@ internal static class ComparisonCommands
         new("delex", -2, CommandFlags.Write | CommandFlags.Fast,
             KeySpecification.One.For(KeyUse.ReadWrite | KeyUse.Delete | KeyUse.VariableFlags), Delete)
         {
-            Summary = "Remove a key if its value, or the digest of it, is or is not what is given", Since = "8.4.0",
-            Complexity = "O(N) of the value",
+            Summary = "Conditionally delete a key based on its value or the digest of its value", Since = "8.4.0",
+            Complexity = "O(N) where N is the length of the value",
             Arguments = "key [IFEQ ifeq-value | IFNE ifne-value | IFDEQ ifdeq-digest:integer | IFDNE ifdne-digest:integer]",
         },
         new("delifeq", 3, CommandFlags.Write | CommandFlags.Fast, KeySpecification.One.For(KeyUse.Remove | KeyUse.Delete), DeleteIfEqual)
         {
-            Summary = "Delete a key if it has the given value", Since = "9.0.0", Complexity = "O(N) of the value",
-            Arguments = "key value", Difference = "is a Valkey command.",
+            Summary = "Delete a key if it has the given value", Since = "9.0.0", Complexity = "O(N) where N is the length of the value",
+            Arguments = "key value", Difference = "This is a Valkey command.",
         },
         new("digest", 2, CommandFlags.ReadOnly | CommandFlags.Fast, KeySpecification.One, GetDigest)
         {
-            Summary = "Get the XXH3 hash of a string", Since = "8.4.0", Complexity = "O(N) of the value",
+            Summary = "Get the XXH3 hash of a string", Since = "8.4.0", Complexity = "O(N) where N is the length of the value",
             Arguments = "key",
         },
     ];

@@ -22,7 +22,7 @@ internal static class LcsCommand
     [
         new("lcs", -3, CommandFlags.ReadOnly, new KeySpecification(KeyRange.At(1, last: 1)), Answer)
         {
-            Summary = "Find longest common substring", Since = "7.0.0", Complexity = "O(N*M) of the lengths of the strings",
+            Summary = "Find longest common substring", Since = "7.0.0", Complexity = "O(N*M) where N and M are the lengths of the strings",
             Arguments = "key1:key key2:key [LEN] [IDX] [MINMATCHLEN len:integer] [WITHMATCHLEN]",
         },
     ];

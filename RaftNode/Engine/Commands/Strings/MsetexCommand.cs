@@ -16,7 +16,7 @@ internal static class MsetexCommand
         new("msetex", -4, CommandFlags.Write | CommandFlags.DenyOutOfMemory, Keys.For(KeyUse.Overwrite | KeyUse.Update), SetMany)
         {
             Summary = "Set multiple keys to multiple values, and optionally their expiration", Since = "8.4.0",
-            Complexity = "O(N) of the keys",
+            Complexity = "O(N) where N is the number of specified keys",
             Arguments = "numkeys:integer (key value)... [NX | XX] [EX seconds:integer | PX milliseconds:integer "
                 + "| EXAT unix-time-seconds:time | PXAT unix-time-milliseconds:time | KEEPTTL]",
             Tips = ["request_policy:multi_shard", "response_policy:all_succeeded"],

@@ -38,20 +38,20 @@ internal static class StringCommands
         },
         new("mget", -2, Read, KeySpecification.All, GetMany)
         {
-            Summary = "Get the values of all the given keys", Since = "1.0.0", Complexity = "O(N) of the keys",
+            Summary = "Get the values of all the given keys", Since = "1.0.0", Complexity = "O(N) where N is the number of specified keys",
             Arguments = "key...",
             Tips = ["request_policy:multi_shard"],
         },
         new("mset", -3, Write, KeySpecification.Pairs.For(KeyUse.Overwrite | KeyUse.Update), SetMany)
         {
-            Summary = "Set multiple keys to multiple values", Since = "1.0.1", Complexity = "O(N) of the keys",
+            Summary = "Set multiple keys to multiple values", Since = "1.0.1", Complexity = "O(N) where N is the number of specified keys",
             Arguments = "(key value)...",
             Tips = ["request_policy:multi_shard", "response_policy:all_succeeded"],
         },
         new("msetnx", -3, Write, KeySpecification.Pairs.For(KeyUse.Overwrite | KeyUse.Insert), SetManyIfAbsent)
         {
             Summary = "Set multiple keys to multiple values, only if none of the keys exist", Since = "1.0.1",
-            Complexity = "O(N) of the keys",
+            Complexity = "O(N) where N is the number of specified keys",
             Arguments = "(key value)...",
             Tips = ["request_policy:multi_shard", "response_policy:agg_min"],
         },

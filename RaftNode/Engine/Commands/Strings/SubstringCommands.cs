@@ -18,13 +18,14 @@ internal static class SubstringCommands
         },
         new("getrange", 4, CommandFlags.ReadOnly, KeySpecification.One, GetRange)
         {
-            Summary = "Get a substring of the string stored at a key", Since = "2.4.0", Complexity = "O(N) of the substring",
+            Summary = "Get a substring of the string stored at a key", Since = "2.4.0",
+            Complexity = "O(N) where N is the length of the substring",
             Arguments = "key start:integer end:integer",
         },
         new("setrange", 4, Write, KeySpecification.One, SetRange)
         {
             Summary = "Overwrite part of a string at key starting at the specified offset", Since = "2.2.0",
-            Complexity = "O(1) beside the length of the value",
+            Complexity = "O(1), not counting the time to copy or grow the string",
             Arguments = "key offset:integer value",
         },
         new("strlen", 2, CommandFlags.ReadOnly | CommandFlags.Fast, KeySpecification.One.For(KeyUse.ReadOnly), Length)
@@ -34,7 +35,8 @@ internal static class SubstringCommands
         },
         new("substr", 4, CommandFlags.ReadOnly, KeySpecification.One, GetRange)
         {
-            Summary = "Get a substring of the string stored at a key", Since = "1.0.0", Complexity = "O(N) of the substring",
+            Summary = "Get a substring of the string stored at a key", Since = "1.0.0",
+            Complexity = "O(N) where N is the length of the substring",
             Arguments = "key start:integer end:integer",
         },
     ];
