@@ -16,7 +16,7 @@ public sealed class OddRequestTests
 
     [Fact]
     public async Task A_Raft_command_names_the_setting_that_it_needs() => Assert.Equal(
-        "-ERR unknown command 'RAFT.CLUSTER', since Raft is off: start the server with 'raft.enabled yes'",
+        "-ERR unknown command 'RAFT.CLUSTER' because Raft is disabled: start the server with 'raft.enabled yes'",
         await AskAsync("RAFT.CLUSTER INIT"));
 
     [Fact]

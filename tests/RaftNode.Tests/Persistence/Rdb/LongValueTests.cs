@@ -42,7 +42,7 @@ public sealed class LongValueTests : IDisposable
         Assert.False(_runner.Run("DUMP key").IsError);
         _runner.RdbSettings.MaxPayloadBytes = ElementBytes;
 
-        Assert.Equal("ERR The value is longer than a payload of DUMP can be", _runner.Run("DUMP key").ToString()!.TrimStart('-'));
+        Assert.Equal("ERR value exceeds the maximum size of a DUMP payload", _runner.Run("DUMP key").ToString()!.TrimStart('-'));
         Assert.Equal(1, _runner.Run("EXISTS key").AsInt64());
     }
 
