@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace RedisLib.CertificateFiles;
 
-/// <summary>A certificate from a file, and the purposes for which the file trusts it as a CA.</summary>
+/// <summary>Represents a certificate loaded from a file, along with the purposes for which it is trusted as a CA.</summary>
 internal sealed record CertificateEntry(X509Certificate2 Certificate, bool TrustsServers = true, bool TrustsClients = true)
 {
     private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";

@@ -4,19 +4,22 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace RedisLib.CertificateFiles;
 
-/// <summary>Reads the certificates of a PEM, DER, PKCS #7 or PFX file.</summary>
+/// <summary>Reads certificates from PEM, DER, PKCS #7, and PFX files.</summary>
 internal static class CertificateReader
 {
-    /// <summary>The <c>HResult</c> with which .NET reports a wrong PFX password on every platform (ERROR_INVALID_PASSWORD).</summary>
+    /// <summary>The <c>HResult</c> that .NET uses on all platforms for an incorrect PFX password (ERROR_INVALID_PASSWORD).</summary>
     private const int InvalidPassword = unchecked((int)0x80070056);
 
     private static readonly Asn1Tag FirstField = new(TagClass.ContextSpecific, 0, isConstructed: true);
 
-    /// <summary>Returns the certificates of a file, at least one. PEM keeps its order; in other formats, the leaf comes first.</summary>
-    /// <param name="file">The file.</param>
-    /// <param name="password">The password for a PFX file, or null if the setting has none.</param>
-    /// <param name="skipsDamaged">Whether a damaged PEM block is ignored as long as the file has an intact certificate.</param>
-    /// <exception cref="TlsFileException">The file has no certificate, is damaged, or needs a different password.</exception>
+    /// <summary>
+    /// Returns the certificates in a file. PEM certificates are returned in file order, and for other formats the leaf certificate comes
+    /// first.
+    /// </summary>
+    /// <param name="file">The file to read.</param>
+    /// <param name="password">The password for a PFX file, or null if the setting doesn't take a password.</param>
+    /// <param name="skipsDamaged">Whether to ignore corrupt PEM blocks if the file also contains a valid certificate.</param>
+    /// <exception cref="TlsFileException">The file contains no certificates or is corrupt, or the password is incorrect.</exception>
     public static List<CertificateEntry> Read(TlsFile file, KeyPassword? password = null, bool skipsDamaged = false)
     {
         var entries = new List<CertificateEntry>();
@@ -44,11 +47,11 @@ internal static class CertificateReader
             : entries;
     }
 
-    /// <summary>Decrypts a PFX file. One of the returned certificates usually has its private key.</summary>
-    /// <exception cref="TlsFileException">The password is wrong, or the file is unusable.</exception>
+    /// <summary>Decrypts a PFX file and returns its certificates, one of which usually has a private key.</summary>
+    /// <exception cref="TlsFileException">The password is incorrect, or the file can't be loaded.</exception>
     public static List<X509Certificate2> ReadPfx(TlsFile file, PemBlock block, KeyPassword? password)
     {
-        // macOS can't keep a key only in memory.
+        // macOS doesn't support ephemeral (in-memory) keys.
         var storage = X509KeyStorageFlags.Exportable
             | (OperatingSystem.IsMacOS() ? X509KeyStorageFlags.DefaultKeySet : X509KeyStorageFlags.EphemeralKeySet);
         try
@@ -63,7 +66,7 @@ internal static class CertificateReader
         }
     }
 
-    /// <summary>Reads the certificates of a SignedData structure (RFC 2315, section 9.1).</summary>
+    /// <summary>Reads the certificates in a PKCS #7 SignedData structure (RFC 2315, section 9.1).</summary>
     private static List<X509Certificate2> ReadPkcs7(byte[] data)
     {
         var content = new AsnReader(data, AsnEncodingRules.BER).ReadSequence();
@@ -83,7 +86,7 @@ internal static class CertificateReader
         return certificates;
     }
 
-    /// <summary>Orders the certificates of an unordered container from the leaf to the root, and drops their private keys.</summary>
+    /// <summary>Sorts certificates into chain order, from leaf to root, and removes their private keys.</summary>
     private static IEnumerable<CertificateEntry> LeafFirst(List<X509Certificate2> certificates)
     {
         var leaf = certificates.Find(one => one.HasPrivateKey)

@@ -5,7 +5,9 @@ using System.Text;
 
 namespace RedisLib.CertificateFiles;
 
-/// <summary>Handles the two formats of encrypted keys: PKCS #8, which .NET decrypts, and OpenSSL's traditional format.</summary>
+/// <summary>
+/// Provides support for encrypted private keys in PKCS #8 format, which .NET decrypts, and in OpenSSL's traditional format.
+/// </summary>
 internal static class KeyEncryption
 {
     private const int SaltBytes = 8;
@@ -22,7 +24,7 @@ internal static class KeyEncryption
 
     public static bool IsEncrypted(PemBlock block) => block.Cipher.Length > 0 || block.Label == PemBlock.EncryptedKey;
 
-    /// <summary>Returns the name of an algorithm that prevents decryption with any password, or null.</summary>
+    /// <summary>Returns the name of the key's encryption algorithm if it is unsupported; otherwise, null.</summary>
     public static string? UnsupportedAlgorithm(PemBlock block)
     {
         if (block.Cipher.Split(',') is [var cipher, _])
@@ -50,8 +52,11 @@ internal static class KeyEncryption
         }
     }
 
-    /// <summary>Decrypts a traditional key. The cipher's key is a chain of MD5 hashes of the password and the start of the IV.</summary>
-    /// <exception cref="CryptographicException">The cipher is unsupported, or the password is wrong.</exception>
+    /// <summary>
+    /// Decrypts a private key in OpenSSL's traditional format. The encryption key is derived with MD5 from the password and the first eight
+    /// bytes of the IV.
+    /// </summary>
+    /// <exception cref="CryptographicException">The cipher is unsupported, or the password is incorrect.</exception>
     [SuppressMessage("Security", "CA5350", Justification = FixedByFormat)]
     [SuppressMessage("Security", "CA5351", Justification = FixedByFormat)]
     public static byte[] DecryptTraditional(PemBlock block, string password)

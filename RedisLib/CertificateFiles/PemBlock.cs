@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 
 namespace RedisLib.CertificateFiles;
 
-/// <summary>One block of a PEM file.</summary>
+/// <summary>Represents one block in a PEM file.</summary>
 /// <param name="Label">The label after <c>BEGIN</c>.</param>
 /// <param name="Data">The decoded content, or null if the block is truncated or isn't valid Base64.</param>
 /// <param name="Cipher">The <c>DEK-Info</c> header of a key in OpenSSL's traditional encrypted format, or an empty string.</param>
@@ -23,7 +23,7 @@ internal sealed partial record PemBlock(string Label, byte[]? Data, string Ciphe
         Timeout.Infinite)]
     private static partial Regex Block { get; }
 
-    /// <summary>Returns the blocks of a text in order, and ignores anything between them.</summary>
+    /// <summary>Parses the PEM blocks in the specified text, ignoring any content between them.</summary>
     public static List<PemBlock> Parse(string text) =>
     [
         .. Block.Matches(text).Select(match => match.Groups).Select(parts => new PemBlock(
@@ -32,7 +32,10 @@ internal sealed partial record PemBlock(string Label, byte[]? Data, string Ciphe
             parts["cipher"].Value)),
     ];
 
-    /// <summary>Identifies binary content by the types of its first two fields. Returns its PEM label, or null if it's unknown.</summary>
+    /// <summary>
+    /// Detects the format of DER data from its first two ASN.1 fields. Returns the corresponding PEM label, or null if the format is
+    /// unknown.
+    /// </summary>
     public static string? LabelOf(byte[] data)
     {
         try

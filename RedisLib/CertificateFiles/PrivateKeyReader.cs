@@ -9,8 +9,10 @@ internal static class PrivateKeyReader
     private const string RsaOid = "1.2.840.113549.1.1.1";
     private const string EllipticCurveOid = "1.2.840.10045.2.1";
 
-    /// <summary>Returns a copy of <paramref name="certificate"/> that has the matching key from <paramref name="keyFile"/>.</summary>
-    /// <exception cref="TlsFileException">The file has no matching key, or the password is wrong.</exception>
+    /// <summary>
+    /// Returns a copy of <paramref name="certificate"/> combined with the matching private key from <paramref name="keyFile"/>.
+    /// </summary>
+    /// <exception cref="TlsFileException">The file has no matching key, or the password is incorrect.</exception>
     public static X509Certificate2 Attach(X509Certificate2 certificate, TlsFile certificateFile, TlsFile keyFile, KeyPassword password)
     {
         var isRsa = certificate.GetKeyAlgorithm() switch
@@ -24,7 +26,7 @@ internal static class PrivateKeyReader
             block => block.Label == PemBlock.Pkcs12 || block.Label.EndsWith(PemBlock.PrivateKey, StringComparison.Ordinal));
         var hasKey = false;
 
-        // A key of the other type can't match, but finding one shows that the password and the format are right.
+        // Also try the other key type. Such a key can't match, but it lets the error report a mismatch instead of a bad password or format.
         foreach (var asRsa in (bool[])[isRsa, !isRsa])
         {
             foreach (var block in blocks)
@@ -56,7 +58,9 @@ internal static class PrivateKeyReader
         : asRsa ? owner.GetRSAPrivateKey()
         : owner.GetECDsaPrivateKey();
 
-    /// <summary>Returns null if the block has no key of this type, or can't be decrypted.</summary>
+    /// <summary>
+    /// Imports a private key from a PEM block. Returns null if the block doesn't contain a key of the requested type or can't be decrypted.
+    /// </summary>
     private static AsymmetricAlgorithm? Import(PemBlock block, KeyPassword password, bool asRsa)
     {
         AsymmetricAlgorithm key = asRsa ? RSA.Create() : ECDsa.Create();
@@ -64,7 +68,7 @@ internal static class PrivateKeyReader
         {
             var data = block.Cipher.Length > 0 ? KeyEncryption.DecryptTraditional(block, password.Value) : block.Data ?? [];
 
-            // The content decides the format, because some tools write the wrong label and OpenSSL accepts it.
+            // Detect the format from the content, because some tools write the wrong PEM label and OpenSSL accepts such files.
             var label = PemBlock.LabelOf(data) ?? block.Label;
             if (label == PemBlock.EncryptedKey)
             {

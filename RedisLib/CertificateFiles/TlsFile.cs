@@ -5,23 +5,27 @@ using System.Text.RegularExpressions;
 
 namespace RedisLib.CertificateFiles;
 
-/// <summary>The content of a certificate or key file. Binary formats are converted to PEM, so that the parsers see one format.</summary>
-/// <param name="Setting">The setting that names the file.</param>
-/// <param name="Path">The path, for error messages.</param>
-/// <param name="Text">The content as PEM.</param>
+/// <summary>
+/// Holds the contents of a certificate or key file. Binary formats are converted to PEM so that parsers need to handle only one format.
+/// </summary>
+/// <param name="Setting">The name of the setting that specifies the file.</param>
+/// <param name="Path">The file path, for error messages.</param>
+/// <param name="Text">The contents in PEM format.</param>
 internal sealed partial record TlsFile(string Setting, string Path, string Text)
 {
-    /// <summary>The maximum size of a file, about 20 times the public CA bundle.</summary>
+    /// <summary>The maximum file size in bytes, about 20 times the size of the public CA bundle.</summary>
     private const int MaxBytes = 4 << 20;
 
-    /// <summary>The length from which a Base64 value is treated as content rather than a path. The shortest keys are this long.</summary>
+    /// <summary>
+    /// The minimum length at which a Base64 value is assumed to be key material instead of a file path. The shortest keys are this long.
+    /// </summary>
     private const int MinEncodedLength = 160;
 
     private const string Begin = "-----BEGIN";
 
     public List<PemBlock> Blocks => PemBlock.Parse(Text);
 
-    /// <summary>A note for error messages that lists the PEM labels in the file, or an empty string if it has none.</summary>
+    /// <summary>Gets a suffix for error messages that lists the PEM labels in the file, or an empty string if there are none.</summary>
     public string Contents => Blocks is [_, ..] blocks
         ? $" (it contains: {string.Join(", ", blocks.Select(block => block.Label).Distinct(StringComparer.Ordinal))})"
         : "";
@@ -29,7 +33,7 @@ internal sealed partial record TlsFile(string Setting, string Path, string Text)
     [GeneratedRegex(@"^[ \t]*#.*?$", RegexOptions.Multiline, Timeout.Infinite)]
     private static partial Regex CommentLine { get; }
 
-    /// <summary>Reads a file.</summary>
+    /// <summary>Reads a certificate or key file and converts it to PEM.</summary>
     /// <exception cref="TlsFileException">The file can't be read.</exception>
     public static TlsFile Read(string setting, string path, string directory = "")
     {
@@ -43,7 +47,7 @@ internal sealed partial record TlsFile(string Setting, string Path, string Text)
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {
-            // The value may be a private key, which must not appear in the message.
+            // The configured path may actually be a private key, which must not appear in the error message.
             var isContent = path.Contains(Begin, StringComparison.Ordinal) || (path.Length >= MinEncodedLength && Base64.IsValid(path));
             throw new TlsFileException(setting, isContent
                 ? "takes the path of a file, not its content"
@@ -51,12 +55,12 @@ internal sealed partial record TlsFile(string Setting, string Path, string Text)
         }
     }
 
-    /// <summary>Wraps a setting whose value is the content of a file, as text or in Base64.</summary>
+    /// <summary>Creates an instance from a setting that contains the file contents directly, as PEM text or Base64.</summary>
     public static TlsFile FromValue(string setting, string value) => new(setting, "the value", ToPem(Encoding.UTF8.GetBytes(value)));
 
     public TlsFileException Problem(string predicate) => new(Setting, $"{Path} {predicate}");
 
-    /// <summary>Returns the path, never the content, which may be a key.</summary>
+    /// <summary>Returns the file path. The contents are omitted because they may include a private key.</summary>
     public override string ToString() => Path;
 
     private static string ReasonOf(Exception error, string path) => error switch

@@ -2,9 +2,11 @@ using System.Security.Cryptography;
 
 namespace RedisLib.CertificateFiles;
 
-/// <summary>A certificate or key file can't be used. The message names the cause in one line and contains no secret.</summary>
-/// <param name="setting">The setting that names the file.</param>
-/// <param name="problem">The cause, as a sentence that can follow the name of the setting.</param>
+/// <summary>
+/// The exception that is thrown when a certificate or key file can't be used. The message is a single line and contains no secrets.
+/// </summary>
+/// <param name="setting">The name of the setting that specifies the file.</param>
+/// <param name="problem">The error description, which is appended to the setting name.</param>
 internal sealed class TlsFileException(string setting, string problem) : CryptographicException($"{setting} {problem}")
 {
     public string Setting => setting;

@@ -1,20 +1,22 @@
 namespace RedisLib.Connections;
 
-/// <summary>The wait before the next attempt to connect.</summary>
+/// <summary>Calculates the exponential backoff delay between connection attempts.</summary>
 internal static class BackOff
 {
-    /// <summary>The first wait. Small, because a local server that restarts is back within tens of milliseconds.</summary>
+    /// <summary>The initial retry delay. It is short because a local server restarts within tens of milliseconds.</summary>
     public static readonly TimeSpan Shortest = TimeSpan.FromMilliseconds(25);
 
-    /// <summary>The longest wait. A promoted or restarted node is noticed within a second, and a dead one costs a SYN a second.</summary>
+    /// <summary>
+    /// The maximum retry delay. A restarted node is detected within a second, and an unreachable node gets about one attempt per second.
+    /// </summary>
     public static readonly TimeSpan Longest = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Doubles from <see cref="Shortest"/> to <see cref="Longest"/>, and takes off up to half at random so that clients do not come in
-    /// step.
+    /// Returns the delay before the next attempt. The delay doubles from <see cref="Shortest"/> up to <see cref="Longest"/>, and random
+    /// jitter reduces it by up to half so that clients don't all reconnect at the same time.
     /// </summary>
-    /// <param name="failures">Attempts failed in a row, at least 1.</param>
-    /// <param name="random">0 to 1.</param>
+    /// <param name="failures">The number of consecutive failed attempts, at least 1.</param>
+    /// <param name="random">A random number between 0 and 1.</param>
     public static TimeSpan Delay(int failures, double random)
     {
         var doublings = Math.Min(failures - 1, 16);

@@ -2,19 +2,23 @@ using Microsoft.Extensions.Logging;
 
 namespace RedisLib.Connections;
 
-/// <summary>The log of connections to nodes. Event ids 100 to 199.</summary>
+/// <summary>Defines the log messages for node connections (event IDs 100 to 199).</summary>
 internal static partial class ConnectionsLog
 {
-    /// <summary>The attempt from which on a failure is no passing matter: with the back-off, some two seconds after the first.</summary>
+    /// <summary>
+    /// The number of consecutive failed attempts after which a connection failure is no longer considered transient. With backoff, this is
+    /// about two seconds after the first attempt.
+    /// </summary>
     private const int LastingAttempt = 8;
 
-    /// <summary>
-    /// Returns the level at which a failed attempt to connect is logged. A server that is starting refuses a few attempts, which is nothing
-    /// to warn of; one that stays away is tried every second and logged ever more rarely; a refused password does not go away by itself.
-    /// </summary>
-    /// <param name="attempt">Attempts failed in a row, at least 1.</param>
-    /// <param name="isNews">Whether the last failure had another reason.</param>
-    /// <param name="isRefusal">Whether the server answered and refused the password.</param>
+    /// <summary>Returns the log level for a failed connection attempt.</summary>
+    /// <remarks>
+    /// The first few failures aren't warnings, because they are normal while a server starts. Persistent failures are logged as warnings at
+    /// exponentially increasing intervals. An authentication failure is a warning immediately, because retrying won't fix it.
+    /// </remarks>
+    /// <param name="attempt">The number of consecutive failed attempts, at least 1.</param>
+    /// <param name="isNews">Whether the reason differs from that of the previous failure.</param>
+    /// <param name="isRefusal">Whether the server rejected the credentials.</param>
     public static LogLevel LevelOf(int attempt, bool isNews, bool isRefusal) =>
         isNews && isRefusal ? LogLevel.Warning
         : attempt >= LastingAttempt && int.IsPow2(attempt) ? LogLevel.Warning

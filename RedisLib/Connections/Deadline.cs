@@ -1,11 +1,11 @@
 namespace RedisLib.Connections;
 
-/// <summary>A moment by which something is to be done, measured by a monotonic clock.</summary>
+/// <summary>Represents the point in time by which an operation must complete, measured with a monotonic clock.</summary>
 internal readonly struct Deadline(TimeProvider clock, TimeSpan timeout)
 {
     private readonly long _start = clock.GetTimestamp();
 
-    /// <summary>The time left; never negative.</summary>
+    /// <summary>Gets the time remaining until the deadline, or zero if it has passed.</summary>
     public TimeSpan Remaining
     {
         get
@@ -15,7 +15,7 @@ internal readonly struct Deadline(TimeProvider clock, TimeSpan timeout)
         }
     }
 
-    /// <summary>Returns the end of one of so many equal parts of the time left, from now on.</summary>
+    /// <summary>Returns a new deadline that starts now and allows the remaining time divided by <paramref name="parts"/>.</summary>
     public Deadline Share(int parts) => new(clock, Remaining / parts);
 
     public bool HasPassed => Remaining == TimeSpan.Zero;

@@ -5,10 +5,10 @@ using RedisLib.Resp;
 
 namespace RedisLib.Connections;
 
-/// <summary>Explains a failed attempt to connect, with advice.</summary>
+/// <summary>Builds error messages that explain why a connection attempt failed and how to fix it.</summary>
 internal static class FailureText
 {
-    /// <summary>Whether the server refused the credentials, which trying again does not change.</summary>
+    /// <summary>Returns whether the exception is an authentication or permission error, which retrying can't fix.</summary>
     public static bool IsRefusal(Exception? exception) => exception is RedisServerException { Code: "WRONGPASS" or "NOAUTH" or "NOPERM" };
 
     public static string Of(Exception exception, NodeConnectionOptions options) => exception switch

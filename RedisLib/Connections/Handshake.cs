@@ -4,13 +4,13 @@ using RedisLib.Telemetry;
 namespace RedisLib.Connections;
 
 /// <summary>
-/// Sets up a new connection before callers may use it: the protocol (HELLO, or RESP2 for a server that has none), the password, the
-/// client's name, and the set-up commands. Runs on the connection's own thread.
+/// Initializes a new connection before it is used: negotiates the protocol, authenticates, sets the client name, and runs the setup
+/// commands. The handshake runs on the connection's dedicated thread and falls back to RESP2 if the server doesn't support HELLO.
 /// </summary>
 internal sealed class Handshake(
     NodeConnectionOptions options, NodeSocket socket, Deadline deadline, CancellationToken cancellationToken)
 {
-    /// <summary>Replies to a handshake are short: HELLO's is some 200 bytes.</summary>
+    /// <summary>The size of the receive buffer, in bytes. Handshake replies are small: the HELLO reply is about 200 bytes.</summary>
     private const int ReceiveBytes = 4096;
 
     private readonly byte[] _received = new byte[ReceiveBytes];
@@ -26,20 +26,22 @@ internal sealed class Handshake(
 
     public bool HasSubscribed { get; private set; }
 
-    /// <summary>Whether the server goes on with the traces of requests.</summary>
+    /// <summary>Gets a value indicating whether the server accepts trace context for distributed tracing.</summary>
     public bool TakesTraces { get; private set; }
 
-    /// <summary>The optional set-up commands that the server does not know or does not let this user run.</summary>
+    /// <summary>
+    /// Gets the names of the optional setup commands that the server doesn't support or that the user isn't permitted to run.
+    /// </summary>
     public IReadOnlyList<string> Withheld => _withheld;
 
-    /// <summary>The bytes that came behind the last reply.</summary>
+    /// <summary>Gets the bytes that were received after the last reply and haven't been parsed yet.</summary>
     public ReadOnlyMemory<byte> Unread { get; private set; }
 
-    /// <summary>Takes every step, or throws.</summary>
-    /// <exception cref="RedisServerException">The server refused a step.</exception>
-    /// <exception cref="System.Net.Sockets.SocketException">The connection broke.</exception>
-    /// <exception cref="RespProtocolException">The peer does not speak RESP.</exception>
-    /// <exception cref="TimeoutException">The deadline came first.</exception>
+    /// <summary>Performs the handshake.</summary>
+    /// <exception cref="RedisServerException">The server rejected a handshake command.</exception>
+    /// <exception cref="System.Net.Sockets.SocketException">The connection was lost.</exception>
+    /// <exception cref="RespProtocolException">The server's response isn't valid RESP.</exception>
+    /// <exception cref="TimeoutException">The handshake didn't complete before the deadline.</exception>
     public void Run()
     {
         if (options.Protocol != RespVersion.Resp3 || !TryHello(options.User))
@@ -108,11 +110,12 @@ internal sealed class Handshake(
 
         if (options.ClientName is not null)
         {
-            // Without a name in CLIENT LIST a connection serves as well.
+            // Ignore errors: the connection works without a client name.
             _ = Ask(RedisCommand.Create("CLIENT", "SETNAME", options.ClientName));
         }
 
-        // Shows a missing password now and not at the first caller. A server that is loading its data answers later.
+        // Send PING to detect a missing password now rather than on the first command. LOADING and MASTERDOWN are temporary, so ignore
+        // them.
         var pong = Ask(Ping);
         if (pong.ErrorCode is not ("LOADING" or "MASTERDOWN") && !WithheldCommand.Is(pong))
         {

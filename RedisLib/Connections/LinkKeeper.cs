@@ -5,14 +5,14 @@ using RedisLib.Telemetry;
 namespace RedisLib.Connections;
 
 /// <summary>
-/// Keeps a connection's link up: connects, reads until the link breaks, waits a little, connects again, on a thread of its
-/// own; and looks after time-outs.
+/// Maintains the underlying link of a connection. A dedicated thread connects, reads until the link fails, and reconnects with backoff,
+/// while a timer enforces command timeouts.
 /// </summary>
 internal sealed class LinkKeeper : IAsyncDisposable
 {
     public const string ClosedByOwner = "the connection was closed by its owner";
 
-    /// <summary>The interval at which time-outs are looked at, which is how late they can be.</summary>
+    /// <summary>The interval between timeout checks. A timeout can be detected up to this much later than it is due.</summary>
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(25);
 
     private readonly NodeConnection _owner;
@@ -39,20 +39,23 @@ internal sealed class LinkKeeper : IAsyncDisposable
         _logger = logger;
     }
 
-    /// <summary>The link; null, or broken, while the connection is down.</summary>
+    /// <summary>Gets the current link. While the connection is down, the link is either null or broken.</summary>
     public NodeLink? Link => Volatile.Read(ref _link);
 
     /// <summary>
-    /// The reason why the last attempt to connect failed; null when it did not, or when none has ended since the link broke.
+    /// Gets the error from the last connection attempt, or null if that attempt succeeded or no attempt has completed yet.
     /// </summary>
     public Exception? Failure => Volatile.Read(ref _failure);
 
-    /// <summary>The reason why the last link broke; null while none has.</summary>
+    /// <summary>Gets the reason for the most recent disconnection, or null if the connection has never been lost.</summary>
     public string? LastBreak => Volatile.Read(ref _lastBreak);
 
     public bool IsClosed => Volatile.Read(ref _isClosing) == 1;
 
-    /// <summary>Ends when the link next comes up or goes down, or an attempt to connect fails. Take it before looking at either.</summary>
+    /// <summary>
+    /// Gets a task that completes the next time the link connects, disconnects, or fails to connect. To avoid missing a change, read this
+    /// property before checking the connection state.
+    /// </summary>
     public Task NextChange => Volatile.Read(ref _changed).Task;
 
     public void Start()
@@ -67,8 +70,8 @@ internal sealed class LinkKeeper : IAsyncDisposable
 
     public ValueTask DisposeAsync() => CloseAsync(ClosedByOwner);
 
-    /// <summary>Breaks the link for good and returns when the thread has ended.</summary>
-    /// <param name="reason">The reason for the errors of waiting callers.</param>
+    /// <summary>Closes the link permanently and waits for the connection thread to exit.</summary>
+    /// <param name="reason">The reason to include in the exceptions of pending commands.</param>
     public async ValueTask CloseAsync(string reason)
     {
         if (Interlocked.Exchange(ref _isClosing, 1) == 0)
@@ -124,7 +127,7 @@ internal sealed class LinkKeeper : IAsyncDisposable
         }
         catch (Exception exception)
         {
-            // Any exception that escaped here would end the thread, and with it the process.
+            // Catch all exceptions, because an unhandled exception on this thread would crash the process.
             socket?.Dispose();
             if (!IsClosed)
             {
@@ -146,8 +149,8 @@ internal sealed class LinkKeeper : IAsyncDisposable
         Announce();
     }
 
-    /// <summary>Lets callers use a new link until it breaks.</summary>
-    /// <returns>False when another thread has taken over.</returns>
+    /// <summary>Makes a new link available to callers and reads from it until it disconnects.</summary>
+    /// <returns><see langword="false"/> if another thread took over reading.</returns>
     private bool Serve(NodeLink link)
     {
         Volatile.Write(ref _failure, null);
@@ -181,8 +184,8 @@ internal sealed class LinkKeeper : IAsyncDisposable
         Volatile.Write(ref _link, null);
         link.Dispose();
 
-        // The topology logs the consequences, and so do repeated failures to connect. A link that broke soon counts as a failure, or a
-        // server that closes every connection would be called without pause.
+        // Count a short-lived link as a failure so that backoff applies to a server that closes every connection immediately.
+        // A disconnect isn't logged as a warning, because topology changes and repeated connection failures are logged separately.
         _failures = link.Age < BackOff.Longest ? _failures + 1 : 0;
         _logger.Disconnected(IsClosed ? LogLevel.Debug : LogLevel.Information, _options.TopologyName, _options.Endpoint, link.BreakReason!);
         Announce();
@@ -190,7 +193,9 @@ internal sealed class LinkKeeper : IAsyncDisposable
         return true;
     }
 
-    /// <summary>A handler that fails must not take the connection with it, nor the process.</summary>
+    /// <summary>
+    /// Invokes the push message handler and logs any exception, so that a faulty handler can't break the connection or crash the process.
+    /// </summary>
     private void HandlePush(Action<RespValue> handler, RespValue message)
     {
         try
@@ -243,7 +248,7 @@ internal sealed class LinkKeeper : IAsyncDisposable
         }
     }
 
-    /// <summary>Wakes all callers that wait for the link to come up or for an attempt to fail.</summary>
+    /// <summary>Wakes all callers that are waiting for the connection state to change.</summary>
     private void Announce() =>
         Interlocked.Exchange(ref _changed, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
 }

@@ -6,24 +6,25 @@ using RedisLib.Telemetry;
 namespace RedisLib.Connections;
 
 /// <summary>
-/// One connection to one node, shared by any number of callers: their commands are pipelined without waiting for each other.
-/// It connects in the background and, when the link breaks, connects again for ever until it is disposed.
+/// Represents a multiplexed connection to a single Redis node. Any number of callers can share it, and their commands are pipelined. It
+/// connects in the background and reconnects automatically until it is disposed.
 /// </summary>
 /// <remarks>
-/// <para>While the link is down a call fails with <see cref="RedisConnectionException"/> and
-/// <see cref="RedisConnectionException.MayHaveBeenApplied"/> false: at once when the last attempt to connect failed, and after
-/// <see cref="ReconnectGrace"/> when the link has only just gone, so that a blip does not show. The caller decides which node to ask
-/// instead.</para>
-/// <para>Commands that block on the server (BLPOP, WAIT, XREAD BLOCK) hold up all callers on the connection, and MULTI belongs in
+/// <para>While the connection is down, calls throw <see cref="RedisConnectionException"/> with
+/// <see cref="RedisConnectionException.MayHaveBeenApplied"/> set to false. A call fails immediately if the last connection attempt failed.
+/// If the connection was only just lost, the call first waits up to <see cref="ReconnectGrace"/>, which hides brief interruptions. Failing
+/// over to another node is the caller's responsibility.</para>
+/// <para>Blocking commands (BLPOP, WAIT, XREAD BLOCK) block every caller that shares the connection. Send MULTI/EXEC transactions with
 /// <see cref="SendBatchAsync"/>.</para>
-/// <para>Reading has a thread of its own. Callers go on on the thread pool, except that the continuation of the only command in flight runs
-/// on the reading thread; should it block there, another thread takes over reading within tens of milliseconds, and that connection uses
-/// the thread pool from then on.</para>
+/// <para>A dedicated thread reads replies. Continuations run on the thread pool, except when only one command is in flight: that
+/// continuation runs inline on the reader thread. If it blocks, a new thread takes over reading within tens of milliseconds, and the link
+/// uses the thread pool for all later continuations.</para>
 /// </remarks>
 public sealed class NodeConnection : IAsyncDisposable
 {
     /// <summary>
-    /// The time that a call waits for a link that has just broken. A server on the same machine or network is back sooner, or not at all.
+    /// The time that a call waits for the connection to be restored after a disconnect. This is long enough to reconnect to a running
+    /// server on the same machine or local network.
     /// </summary>
     public static readonly TimeSpan ReconnectGrace = TimeSpan.FromMilliseconds(100);
 
@@ -31,10 +32,10 @@ public sealed class NodeConnection : IAsyncDisposable
     private readonly NodeTelemetry _telemetry;
     private readonly LinkKeeper _keeper;
 
-    /// <summary>Starts to connect.</summary>
-    /// <param name="options">The options.</param>
-    /// <param name="logger">The log of the connection, or null.</param>
-    /// <exception cref="RedisConfigurationException">A setting is out of range.</exception>
+    /// <summary>Initializes a new connection and starts connecting in the background.</summary>
+    /// <param name="options">The connection options.</param>
+    /// <param name="logger">The logger, or <see langword="null"/> to disable logging.</param>
+    /// <exception cref="RedisConfigurationException">An option is invalid.</exception>
     public NodeConnection(NodeConnectionOptions options, ILogger<NodeConnection>? logger = null)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -46,51 +47,58 @@ public sealed class NodeConnection : IAsyncDisposable
         _keeper.Start();
     }
 
-    /// <summary>The node.</summary>
+    /// <summary>Gets the endpoint of the node.</summary>
     public RedisEndpoint Endpoint => _options.Endpoint;
 
-    /// <summary>Whether a command sent now would go out.</summary>
+    /// <summary>Gets a value indicating whether the connection is currently established.</summary>
     public bool IsConnected => _keeper.Link is { BreakReason: null };
 
-    /// <summary>The version of the protocol that the server speaks, or null while the link is down.</summary>
+    /// <summary>Gets the negotiated RESP version, or <see langword="null"/> while the connection is down.</summary>
     public RespVersion? Protocol => _keeper.Link?.Protocol;
 
     /// <summary>
-    /// The reason why another server has replaced this one, or null. Writes that it acknowledges from then on may be lost.
+    /// Gets or sets the reason that this server was replaced by another, or null if it wasn't. Writes that a replaced server acknowledges
+    /// may be lost.
     /// </summary>
     internal string? WhyReplaced { get; set; }
 
-    /// <summary>The last round of the topology connection's writes that this replica is known to have; 0 for none.</summary>
+    /// <summary>
+    /// Gets or sets the latest write epoch that this replica is known to have replicated, or 0 if there is none. It is used for
+    /// read-your-writes consistency.
+    /// </summary>
     internal long ConfirmedRound
     {
         get => Volatile.Read(ref field);
         set => Volatile.Write(ref field, value);
     }
 
-    /// <summary>Whether the last attempt to connect was refused in a way that trying again does not change.</summary>
+    /// <summary>Gets a value indicating whether the last connection attempt failed with an authentication or permission error.</summary>
     internal bool IsRefused => FailureText.IsRefusal(_keeper.Failure);
 
-    /// <summary>The number of commands in flight.</summary>
+    /// <summary>Gets the number of commands that are waiting for a reply.</summary>
     public int PendingCommands => _keeper.Link?.PendingCount ?? 0;
 
-    /// <summary>The reason why a command sent now would not go out, naming the node, or null when it would.</summary>
+    /// <summary>Gets a message that names the node and explains why it isn't connected, or null if it is connected.</summary>
     internal string? WhyNotConnected => IsConnected ? null : $"{Endpoint}: {Absence()}";
 
     /// <summary>
-    /// The optional set-up commands that the server does not know or does not let this user run; none while the link is down.
+    /// Gets the names of the optional setup commands that the server doesn't support or that the user isn't permitted to run. The list is
+    /// empty while the connection is down.
     /// </summary>
     internal IReadOnlyList<string> Withheld => _keeper.Link?.Withheld ?? [];
 
-    /// <summary>The time since a part of a long value or reply has moved; null while the link is down.</summary>
+    /// <summary>Gets the time since a large request or reply last made progress, or null while the connection is down.</summary>
     internal TimeSpan? SinceTransfer => _keeper.Link?.SinceTransfer;
 
-    /// <summary>Whether a long value or reply is on the way, behind which a short question waits for its answer.</summary>
+    /// <summary>
+    /// Gets a value indicating whether a large request or reply is being transferred, which delays the replies to later commands.
+    /// </summary>
     internal bool IsTransferring => IsConnected && SinceTransfer < _options.CommandTimeout;
 
-    /// <summary>Waits until the link is up.</summary>
-    /// <param name="cancellationToken">Ends the wait; connecting goes on.</param>
+    /// <summary>Waits until the connection is established.</summary>
+    /// <param name="cancellationToken">A token to cancel the wait. Connection attempts continue in the background.</param>
     /// <exception cref="RedisConnectionException">
-    /// It is not up within the connect time-out, or the server refused the password; the message has the reason.
+    /// The connect timeout elapsed, the server rejected the credentials, or the connection was closed.
     /// </exception>
     public async Task WaitUntilConnectedAsync(CancellationToken cancellationToken = default)
     {
@@ -112,27 +120,27 @@ public sealed class NodeConnection : IAsyncDisposable
         }
     }
 
-    /// <summary>Sends a command and waits for its reply. An error reply is a value like any other.</summary>
-    /// <param name="command">The command.</param>
-    /// <param name="cancellationToken">Frees the caller at once; a command that was sent may still run.</param>
-    /// <exception cref="RedisConnectionException">The link is down, it broke, or the reply did not come in time.</exception>
+    /// <summary>Sends a command and returns its reply. An error reply is returned as a value instead of being thrown.</summary>
+    /// <param name="command">The command to send.</param>
+    /// <param name="cancellationToken">A token to cancel the wait. A command that was already sent may still run.</param>
+    /// <exception cref="RedisConnectionException">The connection is down or was lost, or the command timed out.</exception>
     public ValueTask<RespValue> SendAsync(RedisCommand command, CancellationToken cancellationToken = default) =>
         SendAsync(command, throwsErrors: false, cancellationToken);
 
-    /// <summary>Sends a command and waits for its reply.</summary>
+    /// <summary>Sends a command and returns its reply. An error reply is thrown as an exception.</summary>
     /// <inheritdoc cref="SendAsync(RedisCommand, CancellationToken)"/>
-    /// <exception cref="RedisServerException">The server answered with an error.</exception>
+    /// <exception cref="RedisServerException">The server returned an error.</exception>
     public ValueTask<RespValue> ExecuteAsync(RedisCommand command, CancellationToken cancellationToken = default) =>
         SendAsync(command, throwsErrors: true, cancellationToken);
 
     /// <summary>
-    /// Sends commands back to back, with no other caller's between them, and waits for all their replies: ASKING and the command that it is
-    /// for, or MULTI to EXEC. Error replies are values like any other.
+    /// Sends commands as one contiguous batch and returns all their replies. Commands from other callers aren't interleaved, so a batch can
+    /// contain a MULTI/EXEC transaction, or ASKING followed by a command. Error replies are returned as values.
     /// </summary>
-    /// <param name="commands">At least one; none of them may be a subscription.</param>
-    /// <param name="cancellationToken">Frees the caller at once; commands that were sent may still run.</param>
-    /// <returns>One reply a command, in their order.</returns>
-    /// <exception cref="RedisConnectionException">The link is down, it broke, or the replies did not come in time.</exception>
+    /// <param name="commands">The commands to send. There must be at least one, and subscription commands aren't allowed.</param>
+    /// <param name="cancellationToken">A token to cancel the wait. Commands that were already sent may still run.</param>
+    /// <returns>One reply for each command, in the same order.</returns>
+    /// <exception cref="RedisConnectionException">The connection is down or was lost, or the batch timed out.</exception>
     public async ValueTask<IReadOnlyList<RespValue>> SendBatchAsync(
         IReadOnlyList<RedisCommand> commands, CancellationToken cancellationToken = default)
     {
@@ -148,19 +156,19 @@ public sealed class NodeConnection : IAsyncDisposable
         return replies.AsArray();
     }
 
-    /// <summary>Breaks the link now: commands in flight fail, and the connection is made anew.</summary>
-    /// <param name="reason">The reason, for the log and the errors of the failed calls.</param>
+    /// <summary>Drops the current TCP connection and reconnects. Pending commands fail.</summary>
+    /// <param name="reason">The reason to log and to include in the exceptions of pending commands.</param>
     public void Drop(string reason) => _keeper.Link?.Break(reason);
 
-    /// <summary>Closes the connection for good. Commands in flight fail at once.</summary>
+    /// <summary>Closes the connection permanently. Pending commands fail immediately.</summary>
     public ValueTask DisposeAsync() => CloseAsync(LinkKeeper.ClosedByOwner);
 
-    /// <summary>Runs a command of the library's own housekeeping, which has no span and no measured duration.</summary>
+    /// <summary>Executes an internal command without creating a trace span or recording duration metrics.</summary>
     /// <inheritdoc cref="ExecuteAsync"/>
     internal ValueTask<RespValue> ExecuteUnobservedAsync(RedisCommand command, CancellationToken cancellationToken = default) =>
         SendUnobservedAsync(NewReply(1, isBatch: false, throwsErrors: true), [command], cancellationToken);
 
-    /// <summary>Closes the connection as <see cref="DisposeAsync"/> does, with a reason for the errors of waiting callers.</summary>
+    /// <summary>Closes the connection permanently and fails pending commands with the specified reason.</summary>
     internal async ValueTask CloseAsync(string reason)
     {
         await _keeper.CloseAsync(reason).ConfigureAwait(false);
@@ -280,7 +288,7 @@ public sealed class NodeConnection : IAsyncDisposable
     private PendingReply NewReply(int expected, bool isBatch, bool throwsErrors, string? subscription = null) =>
         new(Endpoint, _options.TimeProvider.GetTimestamp(), expected, isBatch, throwsErrors, subscription);
 
-    /// <summary>Waits for a task, a deadline or the token. Only cancellation throws.</summary>
+    /// <summary>Waits until the task completes or the deadline passes. Cancellation throws an exception, but a timeout doesn't.</summary>
     private async Task WaitAsync(Task task, Deadline deadline, CancellationToken cancellationToken)
     {
         try
@@ -289,7 +297,7 @@ public sealed class NodeConnection : IAsyncDisposable
         }
         catch (TimeoutException)
         {
-            // The caller sees that its deadline has passed.
+            // Ignore the timeout. The caller checks the deadline itself.
         }
     }
 

@@ -3,91 +3,113 @@ using RedisLib.Resp;
 
 namespace RedisLib.Connections;
 
-/// <summary>The options of a connection to one node: its address, credentials and time-outs.</summary>
+/// <summary>Provides options for a connection to a single node, such as its endpoint, credentials, and timeouts.</summary>
 public sealed record NodeConnectionOptions
 {
-    /// <summary>A bound for <see cref="MaxPendingCommands"/>: each place in line costs 8 bytes from the start.</summary>
+    /// <summary>
+    /// The upper limit for <see cref="MaxPendingCommands"/>. The queue of pending commands is preallocated at 8 bytes per entry.
+    /// </summary>
     private const int HighestMaxPendingCommands = 1024 * 1024;
 
-    /// <summary>The address at which the node listens.</summary>
+    /// <summary>Gets the endpoint of the node to connect to.</summary>
     public required RedisEndpoint Endpoint { get; init; }
 
-    /// <summary>The ACL user, or null for the default user. Only used with a password.</summary>
+    /// <summary>Gets the ACL user name, or <see langword="null"/> for the default user. A user name requires a password.</summary>
     public string? User { get; init; }
 
-    /// <summary>The user that is tried with the same password when the node refuses <see cref="User"/>, or null.</summary>
+    /// <summary>
+    /// Gets the fallback user name to try with the same password if the node rejects <see cref="User"/>, or null for no fallback.
+    /// </summary>
     internal string? SecondUser { get; init; }
 
-    /// <summary>The password, or null when the node asks for none.</summary>
+    /// <summary>Gets the password, or <see langword="null"/> if the node doesn't require authentication.</summary>
     public string? Password { get; init; }
 
-    /// <summary>The encryption of the connection, or null for none.</summary>
+    /// <summary>Gets the TLS settings, or <see langword="null"/> to connect without TLS.</summary>
     public RedisTls? Tls { get; init; }
 
-    /// <summary>The name that CLIENT LIST shows, or null for none. Only printable ASCII characters without spaces are allowed.</summary>
+    /// <summary>
+    /// Gets the optional client name that appears in CLIENT LIST. The name can contain only printable ASCII characters, without spaces.
+    /// </summary>
     public string? ClientName { get; init; }
 
-    /// <summary>The time that connecting and the handshake may take together, each time.</summary>
+    /// <summary>Gets the timeout for each connection attempt, including the handshake.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// The time that a command may take from the call to its reply, waiting for room included. A node that sends no byte and
-    /// takes none for so long while a command is in flight counts as gone: everything in flight fails and the connection is made anew.
+    /// Gets the maximum time to wait for a command's reply, including any time spent waiting for space in the send queue.
     /// </summary>
+    /// <remarks>
+    /// If the node neither sends nor accepts data for this long while a command is pending, it is considered unresponsive. All pending
+    /// commands then fail and the connection is reestablished.
+    /// </remarks>
     public TimeSpan CommandTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// The longest time for a command while its value or its reply is on the way and bytes of it keep moving: 512 MB, the
-    /// most that Redis allows, need more than <see cref="CommandTimeout"/> on most networks.
+    /// Gets the extended command timeout that applies while a large request or reply is still being transferred. On most networks, a 512 MB
+    /// value (the Redis maximum) takes longer than <see cref="CommandTimeout"/> to transfer.
     /// </summary>
     public TimeSpan TransferTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>The time that the connection may be silent before a PING asks whether the node is still there.</summary>
+    /// <summary>Gets how long the connection can be idle before a PING is sent to check that the node is still reachable.</summary>
     public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The most commands in flight; further callers wait. 8,192 are a few milliseconds of a server's work.</summary>
+    /// <summary>
+    /// Gets the maximum number of commands in flight. Additional callers wait until there is space. The default is 8,192, which a server
+    /// processes in a few milliseconds.
+    /// </summary>
     public int MaxPendingCommands { get; init; } = 8192;
 
     /// <summary>
-    /// Commands run after HELLO and AUTH on every connect, such as READONLY or SUBSCRIBE; an error reply to one fails the attempt.
+    /// Gets the commands to run after HELLO and AUTH on every connection attempt, such as READONLY or SUBSCRIBE. If any of them returns an
+    /// error, the attempt fails.
     /// </summary>
     public IReadOnlyList<RedisCommand> SetupCommands { get; init; } = [];
 
     /// <summary>
-    /// Commands run after those; a server that does not know one of them, or does not let this user run it, is taken as it is.
+    /// Gets the commands to run after <see cref="SetupCommands"/>. The connection still succeeds if the server doesn't support one of these
+    /// commands or the user isn't permitted to run it.
     /// </summary>
     public IReadOnlyList<RedisCommand> OptionalSetupCommands { get; init; } = [];
 
-    /// <summary>The protocol to ask for. A server that has no HELLO gets RESP2 in any case.</summary>
+    /// <summary>Gets the RESP version to request. The connection falls back to RESP2 if the server doesn't support HELLO.</summary>
     public RespVersion Protocol { get; init; } = RespVersion.Resp3;
 
-    /// <summary>The limits of replies, in size and depth.</summary>
+    /// <summary>Gets the limits on the size and nesting depth of replies.</summary>
     public RespLimits ReplyLimits { get; init; } = RespLimits.Default;
 
-    /// <summary>The clock for time-outs.</summary>
+    /// <summary>Gets the time provider that is used to measure timeouts.</summary>
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;
 
-    /// <summary>The topology that the node belongs to, for logs and telemetry; null outside one.</summary>
+    /// <summary>
+    /// Gets the topology name to use in logs and telemetry, or <see langword="null"/> if the node isn't part of a topology.
+    /// </summary>
     public string? TopologyName { get; init; }
 
-    /// <summary>The mode of that topology, for telemetry.</summary>
+    /// <summary>Gets the topology mode to report in telemetry.</summary>
     public RedisMode? Mode { get; init; }
 
     /// <summary>
-    /// Receives unrequested messages: RESP3 pushes, and in RESP2 the messages of a subscribed connection (as arrays). It is called in order
-    /// on the thread that reads from the socket, so it must return at once; hand the message to a channel.
+    /// Gets the handler for RESP3 push messages and RESP2 pub/sub messages (which arrive as arrays). The handler is called on the reader
+    /// thread in the order that messages arrive, so it must not block. Use a channel to offload longer work.
     /// </summary>
     public Action<RespValue>? PushHandler { get; init; }
 
-    /// <summary>Called, in order, each time the connection comes up or goes down. It must return at once and must not throw.</summary>
+    /// <summary>
+    /// Gets the callback that is invoked each time the connection is established or lost. Calls are made in order. The callback must not
+    /// block or throw.
+    /// </summary>
     public Action<NodeConnection, NodeConnectionState>? StateChanged { get; init; }
 
-    /// <summary>The number of the database that a link begins with. Telemetry's conventions do not ask to follow a later SELECT.</summary>
+    /// <summary>
+    /// Gets the index of the database that the setup commands select, for telemetry. The OpenTelemetry conventions don't require tracking
+    /// later SELECT commands.
+    /// </summary>
     internal string Database => SetupCommands.LastOrDefault(command => command is { Name: "SELECT", ArgumentCount: 1 }) is { } select
         ? Encoding.UTF8.GetString(select.Argument(0))
         : "0";
 
-    /// <summary>The node; never its password.</summary>
+    /// <summary>Returns the node's endpoint. The result doesn't include the password.</summary>
     public override string ToString() => Endpoint.ToString();
 
     internal void Validate()
@@ -125,7 +147,7 @@ public sealed record NodeConnectionOptions
     }
 }
 
-/// <summary>Whether a connection is up.</summary>
-/// <param name="IsConnected">Whether commands can be sent.</param>
-/// <param name="Reason">The reason why it went down, or null when it is up.</param>
+/// <summary>Represents the state of a node connection.</summary>
+/// <param name="IsConnected">Whether the connection is established.</param>
+/// <param name="Reason">The reason that the connection was lost, or <see langword="null"/> if it is connected.</param>
 public readonly record struct NodeConnectionState(bool IsConnected, string? Reason);

@@ -4,17 +4,21 @@ using RedisLib.Telemetry;
 
 namespace RedisLib.Connections;
 
-/// <summary>
-/// One established TCP connection, from the end of the handshake until it breaks. Callers add their command under a short lock; the first
-/// of them to find no active writer writes for all. One thread reads.
-/// </summary>
+/// <summary>Represents one established TCP connection, from the end of the handshake until it disconnects.</summary>
+/// <remarks>
+/// Callers enqueue commands under a lock. If no write is in progress, the caller becomes the writer and also sends the commands of other
+/// callers. A single thread reads replies.
+/// </remarks>
 internal sealed class NodeLink : IDisposable
 {
-    /// <summary>The bytes that one read takes from the kernel: the replies to a full line of small commands in a few reads.</summary>
+    /// <summary>
+    /// The size of the receive buffer, in bytes. It is large enough to read the replies to a full queue of small commands in a few calls.
+    /// </summary>
     private const int ReceiveBytes = 64 * 1024;
 
     /// <summary>
-    /// The bytes that a caller writes, its own and others' commands, before the thread pool goes on: about a millisecond's worth.
+    /// The maximum number of bytes that a calling thread sends before it hands the remaining work to the thread pool. Sending this much
+    /// takes about a millisecond.
     /// </summary>
     private const int MostBytesOfOneCaller = 1024 * 1024;
 
@@ -67,23 +71,28 @@ internal sealed class NodeLink : IDisposable
 
     public RespVersion Protocol { get; }
 
-    /// <summary>The optional set-up commands that were refused.</summary>
+    /// <summary>Gets the names of the optional setup commands that the server rejected.</summary>
     public IReadOnlyList<string> Withheld { get; }
 
-    /// <summary>The reason why the link is broken, or null while it is not.</summary>
+    /// <summary>Gets the reason that the link was disconnected, or null if it is still connected.</summary>
     public string? BreakReason => Volatile.Read(ref _breakReason);
 
     public TimeSpan Age => _options.TimeProvider.GetElapsedTime(_upSince);
 
     public int PendingCount => _pending.Count;
 
-    /// <summary>The time since a part of a long reply came, or a slow peer took more bytes. Before either, it is the link's age.</summary>
+    /// <summary>
+    /// Gets the time since a large transfer last made progress, that is, since a partial reply arrived or a blocked send resumed. If
+    /// neither has happened, this is the age of the link.
+    /// </summary>
     public TimeSpan SinceTransfer => _options.TimeProvider.GetElapsedTime(Volatile.Read(ref _lastTransferAt));
 
-    /// <summary>Puts the commands in line behind the others, all or none, and sees to it that they are written.</summary>
+    /// <summary>
+    /// Atomically enqueues the commands and starts sending them. Nothing is enqueued if the queue is full or the link is broken.
+    /// </summary>
     public SendOutcome TrySend(PendingReply reply, ReadOnlySpan<RedisCommand> commands)
     {
-        // Before the last command: of a transaction that is the one that has the effect.
+        // The trace context is sent just before the last command, because in a transaction the last command (EXEC) does the work.
         var trace = _takesTraces && reply.Span is { } span ? TraceCommand.Of(span) : null;
         bool isToSend;
         lock (_lock)
@@ -125,7 +134,7 @@ internal sealed class NodeLink : IDisposable
         return SendOutcome.Sent;
     }
 
-    /// <summary>Ends when there may be room again after <see cref="SendOutcome.Full"/>, or the link broke.</summary>
+    /// <summary>Returns a task that completes when the send queue may have space again or the link disconnects.</summary>
     public Task WaitForRoomAsync()
     {
         lock (_lock)
@@ -140,7 +149,7 @@ internal sealed class NodeLink : IDisposable
         }
     }
 
-    /// <summary>Reads the bytes that came right behind the handshake's last reply, such as the first messages of a subscription.</summary>
+    /// <summary>Processes any data that arrived together with the last handshake reply, such as the first pub/sub messages.</summary>
     public void TakeInRestOfHandshake()
     {
         try
@@ -153,8 +162,8 @@ internal sealed class NodeLink : IDisposable
         }
     }
 
-    /// <summary>Reads replies and hands them to their callers until the link breaks.</summary>
-    /// <returns>False when another thread has taken over reading, because a caller's continuation kept this one.</returns>
+    /// <summary>Reads replies and completes the pending commands until the link disconnects.</summary>
+    /// <returns><see langword="false"/> if another thread took over reading because a continuation blocked this thread.</returns>
     public bool Read()
     {
         try
@@ -188,17 +197,19 @@ internal sealed class NodeLink : IDisposable
             Break(exception.Message, exception);
         }
 
-        // Replies that came whole before the one at fault.
+        // Deliver the complete replies that arrived before the failure.
         return _publisher.PublishAll(mayStayHere: false);
     }
 
     /// <summary>
-    /// Takes reading over from a thread that a caller's continuation has kept too long. If true, the calling thread must see to the
-    /// reading.
+    /// Attempts to take over from a reader thread that is blocked in a continuation. If this method returns true, the caller must start a
+    /// new reader.
     /// </summary>
     public bool TryTakeOverReading() => _publisher.TryTakeOver();
 
-    /// <summary>Fails the commands that have waited too long, and breaks the link when the peer has been silent for too long.</summary>
+    /// <summary>
+    /// Fails commands that have timed out, disconnects if the server is unresponsive, and sends a heartbeat if the link is idle.
+    /// </summary>
     public void CheckTimeouts()
     {
         var clock = _options.TimeProvider;
@@ -223,7 +234,8 @@ internal sealed class NodeLink : IDisposable
                     return;
                 }
 
-                // Replies come in order, so the transfer in progress is the oldest command's, and all others wait behind it.
+                // Replies arrive in order, so a large transfer delays every pending command. Apply the longer transfer timeout to all of
+                // them.
                 var limit = isTransferring && _options.TransferTimeout > _options.CommandTimeout
                     ? _options.TransferTimeout
                     : _options.CommandTimeout;
@@ -231,7 +243,7 @@ internal sealed class NodeLink : IDisposable
                 {
                     var setting = limit == _options.CommandTimeout ? nameof(_options.CommandTimeout) : nameof(_options.TransferTimeout);
 
-                    // Unsent commands will still be sent, since the link stays up.
+                    // The link stays open, so the command may still run even if it hasn't been sent yet.
                     _ = reply.TryFail(
                         Failure($"no reply within {limit.TotalMilliseconds:F0} ms ({setting})", mayHaveBeenApplied: true, null));
                 }
@@ -246,7 +258,7 @@ internal sealed class NodeLink : IDisposable
         }
     }
 
-    /// <summary>Ends the link, and fails all that is in flight. Only the first call has an effect.</summary>
+    /// <summary>Disconnects the link and fails all pending commands. Subsequent calls have no effect.</summary>
     public void Break(string reason, Exception? cause = null)
     {
         TaskCompletionSource? room;
@@ -271,7 +283,7 @@ internal sealed class NodeLink : IDisposable
     }
 
     /// <summary>
-    /// Marks the end of reading, after <see cref="Read"/>. Reader and writer share the socket: the last of them closes it.
+    /// Releases the reader's use of the socket after <see cref="Read"/> returns. The socket is closed once the writer has also finished.
     /// </summary>
     public void Dispose()
     {
@@ -334,10 +346,11 @@ internal sealed class NodeLink : IDisposable
         room?.SetResult();
     }
 
-    /// <summary>
-    /// Writes until nothing is left. The kernel's buffer is full when the peer does not keep up; then a thread of its own waits for it,
-    /// because a caller is never to be held by a slow peer. Nor is it to be held by other callers that keep adding commands.
-    /// </summary>
+    /// <summary>Sends buffered data until the buffer is empty.</summary>
+    /// <remarks>
+    /// To avoid blocking the caller, sending moves to a dedicated thread when the socket's send buffer is full, and to the thread pool when
+    /// other callers keep adding commands.
+    /// </remarks>
     private void SendAll(bool mayWait = false)
     {
         var hasWaited = false;
@@ -385,8 +398,8 @@ internal sealed class NodeLink : IDisposable
     }
 
     /// <summary>
-    /// The kernel's buffer was full and has room again, so the peer lives. That the kernel takes bytes says nothing otherwise:
-    /// it does so for a peer that is gone, too.
+    /// Records that a full socket send buffer has drained, which proves that the server is alive. A successful send alone doesn't prove
+    /// this, because the kernel buffers data even when the server is down.
     /// </summary>
     private void NoteThatPeerTookSome()
     {

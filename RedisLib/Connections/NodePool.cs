@@ -1,13 +1,13 @@
 namespace RedisLib.Connections;
 
-/// <summary>One connection a node, made when it is first asked for.</summary>
-/// <param name="connect">Makes a connection.</param>
+/// <summary>Maintains one connection per node and creates each connection on first use.</summary>
+/// <param name="connect">The factory that creates a connection to an endpoint.</param>
 internal sealed class NodePool(Func<RedisEndpoint, NodeConnection> connect) : IAsyncDisposable
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<RedisEndpoint, NodeConnection> _nodes = [];
 
-    /// <summary>The retired connections that still wait for replies.</summary>
+    /// <summary>The connections that were removed from the pool but are still waiting for replies.</summary>
     private readonly HashSet<NodeConnection> _retiring = [];
     private bool _isDisposed;
 
@@ -22,8 +22,8 @@ internal sealed class NodePool(Func<RedisEndpoint, NodeConnection> connect) : IA
         }
     }
 
-    /// <summary>The connection to a node.</summary>
-    /// <exception cref="ObjectDisposedException">The pool is closed.</exception>
+    /// <summary>Returns the connection to the specified node, creating it if necessary.</summary>
+    /// <exception cref="ObjectDisposedException">The pool has been disposed.</exception>
     public NodeConnection Get(RedisEndpoint endpoint)
     {
         lock (_lock)
@@ -38,7 +38,9 @@ internal sealed class NodePool(Func<RedisEndpoint, NodeConnection> connect) : IA
         }
     }
 
-    /// <summary>Begins to connect to nodes, so that the first call need not wait for it.</summary>
+    /// <summary>
+    /// Starts connecting to the specified nodes in advance, so that the first call doesn't have to wait for a connection.
+    /// </summary>
     public void Connect(IEnumerable<RedisEndpoint> endpoints)
     {
         foreach (var endpoint in endpoints)
@@ -47,7 +49,7 @@ internal sealed class NodePool(Func<RedisEndpoint, NodeConnection> connect) : IA
         }
     }
 
-    /// <summary>Closes the connections to all other nodes.</summary>
+    /// <summary>Closes the connections to all nodes that aren't in <paramref name="endpoints"/>.</summary>
     public void Keep(IReadOnlySet<RedisEndpoint> endpoints)
     {
         foreach (var node in Nodes)
@@ -59,9 +61,9 @@ internal sealed class NodePool(Func<RedisEndpoint, NodeConnection> connect) : IA
         }
     }
 
-    /// <summary>Closes a connection for good, at once: commands in flight fail, and nothing more goes out on it.</summary>
-    /// <param name="node">The connection; the next <see cref="Get"/> of its node makes a new one.</param>
-    /// <param name="reason">The reason for the errors of waiting callers.</param>
+    /// <summary>Removes a connection from the pool and closes it immediately. Pending commands fail.</summary>
+    /// <param name="node">The connection to close. The next call to <see cref="Get"/> for its endpoint creates a new connection.</param>
+    /// <param name="reason">The reason to include in the exceptions of pending commands.</param>
     public void Close(NodeConnection node, string reason)
     {
         lock (_lock)
@@ -73,13 +75,16 @@ internal sealed class NodePool(Func<RedisEndpoint, NodeConnection> connect) : IA
     }
 
     /// <summary>
-    /// Retires a server that another one has replaced. In a failover by command it holds writes up and then refuses them, so that one that
-    /// lives may answer the commands in flight. A write that it acknowledges all the same may be lost
-    /// (<see cref="NodeConnection.WhyReplaced"/>). One that is silent loses its connection.
+    /// Drains and closes the connection to a server that has been replaced. If the server is unresponsive, the connection is closed without
+    /// waiting for pending replies.
     /// </summary>
-    /// <param name="node">The connection; the next <see cref="Get"/> of its node makes a new one.</param>
-    /// <param name="reason">The reason for the errors of callers that get no reply.</param>
-    /// <param name="patience">The time in which the server has to show that it lives.</param>
+    /// <remarks>
+    /// During a manual failover, the old master pauses writes and then rejects them, so waiting gives pending commands a definite result.
+    /// Any write that it still acknowledges may be lost (see <see cref="NodeConnection.WhyReplaced"/>).
+    /// </remarks>
+    /// <param name="node">The connection to close. The next call to <see cref="Get"/> for its endpoint creates a new connection.</param>
+    /// <param name="reason">The reason to include in the exceptions of commands that get no reply.</param>
+    /// <param name="patience">The time to wait for the server to accept a new connection.</param>
     public async Task RetireAsync(NodeConnection node, string reason, TimeSpan patience)
     {
         node.WhyReplaced = reason;
@@ -94,16 +99,17 @@ internal sealed class NodePool(Func<RedisEndpoint, NodeConnection> connect) : IA
         {
             if (node.PendingCommands > 0)
             {
-                // The check needs a new connection: on the old one it would wait behind paused writes.
+                // Use a new connection to check that the server is alive. On the old connection, the check would queue behind paused
+                // writes.
                 await Get(node.Endpoint).WaitUntilConnectedAsync(limit.Token).ConfigureAwait(false);
 
-                // Replies come in the order of the commands, and this is the last.
+                // Replies arrive in order, so once this PING returns, all earlier commands have completed.
                 _ = await node.SendAsync(Handshake.Ping, CancellationToken.None).ConfigureAwait(false);
             }
         }
         catch (Exception exception) when (exception is RedisException or OperationCanceledException or ObjectDisposedException)
         {
-            // It is silent or gone, or the pool is closed.
+            // The server is unresponsive or down, or the pool has been disposed.
         }
 
         await node.CloseAsync(reason).ConfigureAwait(false);

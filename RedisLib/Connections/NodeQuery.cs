@@ -2,25 +2,25 @@ using RedisLib.Resp;
 
 namespace RedisLib.Connections;
 
-/// <summary>The answer of one node to a <see cref="NodeQuery"/>.</summary>
-/// <param name="Replies">A reply a command; none when the node did not answer.</param>
-/// <param name="Problem">The reason why it did not answer, or the first error reply; null when all is well.</param>
+/// <summary>Represents one node's response to a <see cref="NodeQuery"/>.</summary>
+/// <param name="Replies">One reply for each command, or an empty list if the node didn't respond.</param>
+/// <param name="Problem">The connection error or the first error reply, or null if all commands succeeded.</param>
 internal readonly record struct NodeAnswer(IReadOnlyList<RespValue> Replies, string? Problem)
 {
-    /// <summary>Whether the node refused the password.</summary>
+    /// <summary>Gets a value indicating whether the node rejected the credentials.</summary>
     public bool IsRefusal { get; init; }
 }
 
-/// <summary>Asks several nodes the same at the same time. One that is silent does not hold up the others.</summary>
+/// <summary>Queries multiple nodes in parallel, so that an unresponsive node doesn't delay the queries to the other nodes.</summary>
 internal static class NodeQuery
 {
-    /// <summary>Runs the commands on every node.</summary>
-    /// <param name="nodes">The nodes.</param>
-    /// <param name="commands">The commands; each node runs them one after the other.</param>
-    /// <param name="toReport">Reads an answer; it is called for nodes that did not answer too.</param>
-    /// <param name="timeout">The time that each node has.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>A report a node, in the order of the nodes.</returns>
+    /// <summary>Runs the same commands on every node in parallel.</summary>
+    /// <param name="nodes">The nodes to query.</param>
+    /// <param name="commands">The commands to run on each node, in order.</param>
+    /// <param name="toReport">Converts a node's response to a result. It is also called for nodes that didn't respond.</param>
+    /// <param name="timeout">The time that each node has to respond.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    /// <returns>One result for each node, in the same order as the nodes.</returns>
     public static Task<T[]> RunAsync<T>(
         IEnumerable<NodeConnection> nodes,
         RedisCommand[] commands,
@@ -33,12 +33,12 @@ internal static class NodeQuery
             timeout,
             cancellationToken);
 
-    /// <summary>Asks every node in a way that depends on its answers.</summary>
-    /// <param name="nodes">The nodes.</param>
-    /// <param name="ask">Asks one, by <see cref="AskAsync"/>, until the token ends it.</param>
-    /// <param name="timeout">The time that each node has.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>A report a node, in the order of the nodes.</returns>
+    /// <summary>Runs a custom query on every node in parallel. Use this overload when later commands depend on earlier replies.</summary>
+    /// <param name="nodes">The nodes to query.</param>
+    /// <param name="ask">Queries one node with <see cref="AskAsync"/>. Its token is canceled when the timeout elapses.</param>
+    /// <param name="timeout">The time that each node has to respond.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    /// <returns>One result for each node, in the same order as the nodes.</returns>
     public static async Task<T[]> RunAsync<T>(
         IEnumerable<NodeConnection> nodes,
         Func<NodeConnection, CancellationToken, Task<T>> ask,
@@ -52,11 +52,13 @@ internal static class NodeQuery
         return reports;
     }
 
-    /// <summary>Runs commands on one node. It throws for nothing that the node does or fails to do.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="commands">The commands.</param>
-    /// <param name="timeout">The time that it has, for the text of the problem.</param>
-    /// <param name="limit">Ends with that time.</param>
+    /// <summary>
+    /// Runs commands on one node. Connection failures, timeouts, and error replies are reported in the result instead of being thrown.
+    /// </summary>
+    /// <param name="node">The node to query.</param>
+    /// <param name="commands">The commands to run.</param>
+    /// <param name="timeout">The timeout to show in the error message.</param>
+    /// <param name="limit">A token that is canceled when the timeout elapses.</param>
     public static async Task<NodeAnswer> AskAsync(NodeConnection node, RedisCommand[] commands, TimeSpan timeout, CancellationToken limit)
     {
         try

@@ -5,24 +5,24 @@ using RedisLib.Connections.Tls;
 namespace RedisLib.Connections;
 
 /// <summary>
-/// A socket used without the thread pool: it never blocks on its own, and waiting is done by polling. On Linux this saves both the
-/// epoll thread and the hop to a pool thread on every reply.
+/// Wraps a non-blocking socket and waits by polling instead of using async I/O. On Linux, this avoids passing every reply through the epoll
+/// thread and a thread pool thread.
 /// </summary>
 internal sealed class NodeSocket : IDisposable
 {
-    /// <summary>The interval at which a wait looks whether it is to end early.</summary>
+    /// <summary>The interval at which a polling wait checks for cancellation or a timeout.</summary>
     private static readonly TimeSpan PollSlice = TimeSpan.FromMilliseconds(20);
 
     /// <summary>
-    /// The kernel gives up on bytes that the peer does not acknowledge for so long, and probes a silent peer as often. Our own
-    /// time-outs are shorter as a rule; this one also ends a connection whose process cannot run.
+    /// The TCP keepalive idle time and the TCP user timeout, in seconds. The command timeout is usually shorter, but the kernel enforces
+    /// this timeout even while the process is suspended.
     /// </summary>
     private const int KernelTimeoutSeconds = 30;
 
     private const int KeepAliveIntervalSeconds = 5;
     private const int KeepAliveRetries = 3;
 
-    // TCP_USER_TIMEOUT of Linux, which .NET has no name for: netinet/tcp.h.
+    // .NET doesn't define the Linux TCP_USER_TIMEOUT socket option. These values are from netinet/tcp.h.
     private const int LinuxTcpLevel = 6;
     private const int LinuxTcpUserTimeout = 18;
 
@@ -32,12 +32,12 @@ internal sealed class NodeSocket : IDisposable
     private NodeSocket(Socket socket) => _socket = socket;
 
     /// <summary>
-    /// Connects to the first address of the host that accepts. The addresses share the time, so that one that leads nowhere leaves some to
-    /// the next.
+    /// Connects to the endpoint by trying each of the host's addresses in turn. The remaining time is divided among the addresses so that
+    /// one unreachable address can't use up the whole timeout.
     /// </summary>
-    /// <exception cref="SocketException">No address accepted, or the name is not known.</exception>
-    /// <exception cref="TimeoutException">The deadline came first.</exception>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <exception cref="SocketException">The host name couldn't be resolved, or no address accepted the connection.</exception>
+    /// <exception cref="TimeoutException">The deadline passed.</exception>
+    /// <exception cref="OperationCanceledException">The token was canceled.</exception>
     public static NodeSocket Connect(RedisEndpoint endpoint, Deadline deadline, CancellationToken cancellationToken)
     {
         if (endpoint.SocketPath is { } path)
@@ -54,36 +54,38 @@ internal sealed class NodeSocket : IDisposable
             }
             catch (Exception exception) when (left > 1 && exception is (SocketException or TimeoutException))
             {
-                // The failure of the last address is thrown.
+                // Try the next address. Only the error from the last address is thrown.
             }
         }
 
         throw new SocketException((int)SocketError.HostNotFound);
     }
 
-    /// <summary>The address that the socket is connected to.</summary>
+    /// <summary>Gets the remote IP endpoint, or null for a Unix domain socket.</summary>
     public IPEndPoint? Peer => _socket.RemoteEndPoint as IPEndPoint;
 
-    /// <summary>Starts TLS on the socket.</summary>
-    /// <param name="tls">The TLS settings, with the trusted authorities.</param>
-    /// <param name="host">The name that was connected to.</param>
-    /// <param name="deadline">The end of the attempt.</param>
-    /// <param name="cancellationToken">Ends it early.</param>
+    /// <summary>Performs the TLS handshake on the socket.</summary>
+    /// <param name="tls">The TLS settings, including the trusted certificate authorities.</param>
+    /// <param name="host">The host name that was used to connect.</param>
+    /// <param name="deadline">The deadline for the connection attempt.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <exception cref="System.Security.Authentication.AuthenticationException">
-    /// The server's certificate is not good, or the peer speaks no TLS.
+    /// The server's certificate is invalid, or the server doesn't use TLS.
     /// </exception>
     public void Encrypt(RedisTls tls, string host, Deadline deadline, CancellationToken cancellationToken) =>
         _tls = TlsChannel.Open(this, tls, host, deadline, cancellationToken);
 
-    /// <summary>Sends as much as the kernel takes at once.</summary>
-    /// <returns>The number of bytes; 0 when it takes none now. The next call begins with the bytes that were not taken.</returns>
-    /// <exception cref="SocketException">The connection is broken.</exception>
-    /// <exception cref="IOException">The same, when it is encrypted.</exception>
+    /// <summary>Sends as much data as possible without blocking. The next call must start with the first unsent byte.</summary>
+    /// <returns>The number of bytes sent, or 0 if the send buffer is full.</returns>
+    /// <exception cref="SocketException">The connection was lost.</exception>
+    /// <exception cref="IOException">The TLS connection was lost.</exception>
     public int SendSome(ReadOnlySpan<byte> bytes) => _tls is { } tls ? tls.SendSome(bytes) : SendPlain(bytes);
 
-    /// <summary>Waits for bytes and takes them; 0 when the peer closed or <see cref="Shutdown"/> was called.</summary>
-    /// <exception cref="SocketException">The connection is broken.</exception>
-    /// <exception cref="IOException">The same, when it is encrypted.</exception>
+    /// <summary>
+    /// Blocks until data is available and reads it. Returns 0 if the peer closed the connection or <see cref="Shutdown"/> was called.
+    /// </summary>
+    /// <exception cref="SocketException">The connection was lost.</exception>
+    /// <exception cref="IOException">The TLS connection was lost.</exception>
     public int Receive(Span<byte> buffer)
     {
         if (_tls is not { } tls)
@@ -96,15 +98,15 @@ internal sealed class NodeSocket : IDisposable
     }
 
     /// <summary>
-    /// Receives as <see cref="Receive(Span{byte})"/> does, but for a limited time; of an encrypted connection that of
-    /// <see cref="Encrypt"/>.
+    /// Blocks until data is available or the deadline passes. A TLS connection uses the deadline that was passed to <see cref="Encrypt"/>
+    /// instead.
     /// </summary>
-    /// <exception cref="TimeoutException">The deadline came first.</exception>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <exception cref="TimeoutException">The deadline passed.</exception>
+    /// <exception cref="OperationCanceledException">The token was canceled.</exception>
     public int Receive(Span<byte> buffer, Deadline deadline, CancellationToken cancellationToken) =>
         _tls is { } tls ? tls.Receive(buffer) : ReceivePlain(buffer, deadline, cancellationToken);
 
-    /// <summary>Sends as it is, encrypted or not.</summary>
+    /// <summary>Sends bytes directly on the socket, bypassing the TLS layer.</summary>
     internal int SendPlain(ReadOnlySpan<byte> bytes)
     {
         var sent = _socket.Send(bytes, SocketFlags.None, out var error);
@@ -134,21 +136,21 @@ internal sealed class NodeSocket : IDisposable
         return TryReceive(buffer, out var count) ? count : ReceivePlain(buffer, deadline, cancellationToken);
     }
 
-    /// <summary>Waits until the kernel takes bytes again, or a little while has gone by.</summary>
+    /// <summary>Waits until the socket is writable or the poll interval elapses.</summary>
     public void WaitUntilWritable() => _ = _socket.Poll(PollSlice, SelectMode.SelectWrite);
 
-    /// <summary>Ends the connection from any thread; a wait in <see cref="Receive(Span{byte})"/> returns.</summary>
+    /// <summary>Shuts down the connection and unblocks any pending receive. This method can be called from any thread.</summary>
     public void Shutdown()
     {
         try
         {
-            // Closing then discards the kernel's unsent bytes: a command that failed must not be delivered later.
+            // A zero linger time discards unsent data on close, so that a command that has already failed isn't delivered later.
             _socket.LingerState = new LingerOption(enable: true, seconds: 0);
             _socket.Shutdown(SocketShutdown.Both);
         }
         catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
         {
-            // The socket is closed already.
+            // The socket is already closed.
         }
     }
 
@@ -195,7 +197,7 @@ internal sealed class NodeSocket : IDisposable
         }
         catch (SocketException exception) when (exception.SocketErrorCode is SocketError.WouldBlock or SocketError.InProgress)
         {
-            // Under way; the socket becomes writable when it is decided.
+            // The connection is in progress. The caller polls the socket for the result.
         }
     }
 
@@ -214,13 +216,13 @@ internal sealed class NodeSocket : IDisposable
         }
         catch (SocketException)
         {
-            // A connection works without these options, which not every system has.
+            // Not every platform supports these options, and the connection works without them.
         }
     }
 
     private static void Wait(Socket socket, SelectMode mode, Deadline deadline, CancellationToken cancellationToken)
     {
-        // On Windows a failed connect shows as an error only: the socket never becomes writable.
+        // On Windows, a failed connect never makes the socket writable, so also poll for errors.
         while (!socket.Poll(PollSlice, mode) && !(mode == SelectMode.SelectWrite && socket.Poll(TimeSpan.Zero, SelectMode.SelectError)))
         {
             cancellationToken.ThrowIfCancellationRequested();

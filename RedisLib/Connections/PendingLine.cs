@@ -1,8 +1,8 @@
 namespace RedisLib.Connections;
 
 /// <summary>
-/// The commands in flight, oldest first: a ring of fixed size. One thread at a time adds (the link's lock sees to that) and
-/// one thread at a time takes away (the one that reads); the two need no lock between them.
+/// A fixed-size ring buffer of the commands that are waiting for a reply, oldest first. It supports a single producer (serialized by the
+/// link's lock) and a single consumer (the reader thread) without further locking.
 /// </summary>
 internal sealed class PendingLine
 {
@@ -17,10 +17,10 @@ internal sealed class PendingLine
         _slots = new PendingReply?[System.Numerics.BitOperations.RoundUpToPowerOf2((uint)capacity)];
     }
 
-    /// <summary>The number of commands that were ever added.</summary>
+    /// <summary>Gets the total number of entries that have been added.</summary>
     public long Tail => Volatile.Read(ref _tail);
 
-    /// <summary>The number of commands that were ever taken away.</summary>
+    /// <summary>Gets the total number of entries that have been removed.</summary>
     public long Head => Volatile.Read(ref _head);
 
     public bool IsEmpty => Head == Tail;
@@ -29,24 +29,24 @@ internal sealed class PendingLine
 
     public bool IsFull => Count >= _capacity;
 
-    /// <summary>Adds behind the others; the caller has checked that there is room.</summary>
+    /// <summary>Adds an entry to the end of the queue. The caller must first check that the queue isn't full.</summary>
     public void Add(PendingReply reply)
     {
         this[_tail] = reply;
         Volatile.Write(ref _tail, _tail + 1);
     }
 
-    /// <summary>The oldest, or null when there is none.</summary>
+    /// <summary>Returns the oldest entry without removing it, or null if the queue is empty.</summary>
     public PendingReply? Peek() => IsEmpty ? null : this[_head];
 
-    /// <summary>Takes the oldest away.</summary>
+    /// <summary>Removes the oldest entry.</summary>
     public void Remove()
     {
         this[_head] = null;
         Volatile.Write(ref _head, _head + 1);
     }
 
-    /// <summary>The one added as number <paramref name="index"/>, or null when it has been taken away meanwhile.</summary>
+    /// <summary>Gets the entry with the specified sequence number, or null if it has already been removed.</summary>
     public PendingReply? this[long index]
     {
         get => _slots[index & (_slots.Length - 1)];

@@ -5,10 +5,12 @@ using RedisLib.Resp;
 namespace RedisLib.Connections;
 
 /// <summary>
-/// A caller that waits for the reply to its command, or to its commands. It is settled once: by the reply, by its cancellation, by its
-/// time-out or by the end of the connection, whichever comes first. It stays in line until its reply has come, settled or not, because
-/// replies are matched by their order alone.
+/// Represents a command or batch that is waiting for its reply. It completes once, on the first of a reply, cancellation, timeout, or
+/// disconnect.
 /// </summary>
+/// <remarks>
+/// Replies are matched to commands by order, so a canceled or timed-out command stays in the queue until its reply arrives.
+/// </remarks>
 internal sealed class PendingReply : IValueTaskSource<RespValue>, IThreadPoolWorkItem
 {
     private readonly RedisEndpoint _endpoint;
@@ -20,13 +22,13 @@ internal sealed class PendingReply : IValueTaskSource<RespValue>, IThreadPoolWor
     private int _received;
     private int _settled;
 
-    /// <summary>Creates the pending reply of a new call.</summary>
-    /// <param name="endpoint">The node, for errors.</param>
-    /// <param name="startedAt">The time at which the caller came, as a timestamp of the connection's clock.</param>
-    /// <param name="expectedReplies">The number of replies that settle it; more than one makes an array of them.</param>
-    /// <param name="isBatch">Whether even one reply makes an array.</param>
-    /// <param name="throwsErrors">Whether an error reply is thrown instead of handed over.</param>
-    /// <param name="subscription">The kind of confirmation that it waits for, such as <c>subscribe</c>, or null.</param>
+    /// <summary>Initializes a pending reply for a new call.</summary>
+    /// <param name="endpoint">The node's endpoint, for error messages.</param>
+    /// <param name="startedAt">The timestamp at which the call started, from the connection's time provider.</param>
+    /// <param name="expectedReplies">The number of replies to wait for. Multiple replies are returned as an array.</param>
+    /// <param name="isBatch">Whether to return an array even for a single reply.</param>
+    /// <param name="throwsErrors">Whether to throw an error reply as an exception instead of returning it.</param>
+    /// <param name="subscription">The expected pub/sub confirmation type, such as <c>subscribe</c>, or null.</param>
     public PendingReply(
         RedisEndpoint endpoint, long startedAt, int expectedReplies, bool isBatch, bool throwsErrors, string? subscription = null)
     {
@@ -41,10 +43,15 @@ internal sealed class PendingReply : IValueTaskSource<RespValue>, IThreadPoolWor
 
     public string? Subscription { get; }
 
-    /// <summary>The span of the caller's commands, where it is recorded: it is sent to servers that continue traces.</summary>
+    /// <summary>
+    /// Gets or sets the recorded trace span for this call. Its context is propagated to servers that support distributed tracing.
+    /// </summary>
     public Activity? Span { get; set; }
 
-    /// <summary>Whether <see cref="Span"/> was sent just before the last command, which adds one reply.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether a trace context command was sent before the last command, in which case one extra reply is
+    /// expected.
+    /// </summary>
     public bool IsTraced { get; set; }
 
     public bool IsSettled => Volatile.Read(ref _settled) != 0;
@@ -52,7 +59,8 @@ internal sealed class PendingReply : IValueTaskSource<RespValue>, IThreadPoolWor
     public ValueTask<RespValue> Task => new(this, _core.Version);
 
     /// <summary>
-    /// Lets the caller go when the token ends. Called before the command is sent, so that nothing is registered too late.
+    /// Registers a callback that cancels this call when the token is canceled. Call this method before sending the command, so that the
+    /// registration exists before the reply arrives.
     /// </summary>
     public void CancelWith(CancellationToken cancellationToken)
     {
@@ -63,16 +71,16 @@ internal sealed class PendingReply : IValueTaskSource<RespValue>, IThreadPoolWor
         }
     }
 
-    /// <summary>Lets go of the token, for a command that is not sent after all.</summary>
+    /// <summary>Removes the cancellation registration when the call has completed or won't be sent.</summary>
     public void IgnoreCancellation() => _ = _cancellation.Unregister();
 
-    /// <summary>Takes in a reply.</summary>
-    /// <returns>Whether it was the last one expected.</returns>
+    /// <summary>Stores a reply from the server.</summary>
+    /// <returns><see langword="true"/> if all expected replies have been received.</returns>
     public bool Receive(RespValue reply)
     {
         if (IsTraced && _received == (_replies?.Length ?? 1) - 1)
         {
-            // The reply to the trace command is not for the caller.
+            // Discard the reply to the trace context command.
             IsTraced = false;
             return false;
         }
@@ -93,15 +101,17 @@ internal sealed class PendingReply : IValueTaskSource<RespValue>, IThreadPoolWor
         return true;
     }
 
-    /// <summary>Claims the right to <see cref="Publish"/>; false when the caller has gone already.</summary>
+    /// <summary>
+    /// Atomically marks the call as completed. Returns false if it has already completed, for example because it timed out or was canceled.
+    /// </summary>
     public bool TrySettle() => Interlocked.Exchange(ref _settled, 1) == 0;
 
-    /// <summary>Hands the reply over. The caller's continuation runs here and now.</summary>
+    /// <summary>Completes the caller's task with the reply. The continuation runs synchronously on the current thread.</summary>
     public void Publish() => _core.SetResult(_reply);
 
     void IThreadPoolWorkItem.Execute() => Publish();
 
-    /// <summary>Settles it with a failure, unless it is settled. The caller's continuation runs on the thread pool.</summary>
+    /// <summary>Fails the call with an exception, unless it has already completed. The continuation runs on the thread pool.</summary>
     public bool TryFail(Exception exception)
     {
         if (!TrySettle())
@@ -126,6 +136,9 @@ internal sealed class PendingReply : IValueTaskSource<RespValue>, IThreadPoolWor
     public void OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
         _core.OnCompleted(continuation, state, token, flags);
 
-    /// <summary>A refused SUBSCRIBE of several channels is one error, not one a channel.</summary>
+    /// <summary>
+    /// Returns whether the reply rejects a subscription command. The server sends a single error in that case, instead of one reply per
+    /// channel.
+    /// </summary>
     private bool EndsSubscription(RespValue reply) => Subscription is not null && reply.IsError;
 }

@@ -2,18 +2,18 @@ using System.Net.Sockets;
 
 namespace RedisLib.Connections;
 
-/// <summary>Distinguishes a server that has ended from one that is stopped or busy, without needing a reply.</summary>
+/// <summary>Probes a TCP port to tell a server that has exited from one that is only suspended or busy.</summary>
 internal static class PortProbe
 {
     /// <summary>
-    /// Whether the machine refuses connections to the port. The kernel accepts them for a process that is stopped or busy, so this one has
-    /// ended.
+    /// Returns whether connections to the port are refused, which means that the server has exited. The kernel still accepts connections
+    /// for a suspended or busy process.
     /// </summary>
     public static async Task<bool> IsClosedAsync(RedisEndpoint node, Deadline deadline, CancellationToken cancellationToken)
     {
         if (node.SocketPath is not null)
         {
-            // A missing file does not prove that its server has ended.
+            // Don't probe Unix domain sockets. A missing socket file doesn't prove that the server has exited.
             return false;
         }
 

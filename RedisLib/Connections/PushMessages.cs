@@ -3,10 +3,13 @@ using RedisLib.Resp;
 
 namespace RedisLib.Connections;
 
-/// <summary>Distinguishes replies from pushed messages.</summary>
+/// <summary>Distinguishes push messages from command replies.</summary>
 internal static class PushMessages
 {
-    /// <summary>The kind of confirmation that a command is answered with, channel by channel, or null for other commands.</summary>
+    /// <summary>
+    /// Returns the type of the confirmation message that a subscribe or unsubscribe command receives for each channel, or null for any
+    /// other command.
+    /// </summary>
     public static string? SubscriptionOf(RedisCommand command) => command.Name switch
     {
         "SUBSCRIBE" => "subscribe",
@@ -18,11 +21,11 @@ internal static class PushMessages
         _ => null,
     };
 
-    /// <summary>Whether a value is a message and not the reply to a command.</summary>
-    /// <param name="value">The value that came.</param>
-    /// <param name="protocol">The protocol that the server speaks.</param>
-    /// <param name="hasSubscribed">Whether a subscription was ever asked for; without one, RESP2 has no messages.</param>
-    /// <param name="awaited">The kind of confirmation that the oldest command in flight waits for, or null.</param>
+    /// <summary>Returns whether a value is a push message rather than the reply to a command.</summary>
+    /// <param name="value">The value that was received.</param>
+    /// <param name="protocol">The negotiated RESP version.</param>
+    /// <param name="hasSubscribed">Whether the connection has ever subscribed. RESP2 has no push messages without a subscription.</param>
+    /// <param name="awaited">The confirmation type that the oldest pending command expects, or null.</param>
     public static bool IsMessage(RespValue value, RespVersion protocol, bool hasSubscribed, string? awaited)
     {
         if (value.Type == RespType.Push)
@@ -30,7 +33,7 @@ internal static class PushMessages
             return awaited is null || !IsKind(value, awaited);
         }
 
-        // In RESP2 a message is an array like any other: *3 message channel text, or *4 pmessage pattern channel text.
+        // RESP2 sends pub/sub messages as ordinary arrays: [message, channel, payload] or [pmessage, pattern, channel, payload].
         return protocol == RespVersion.Resp2 && hasSubscribed && value.Type == RespType.Array
             && (IsKind(value, "message") || IsKind(value, "pmessage") || IsKind(value, "smessage"));
     }

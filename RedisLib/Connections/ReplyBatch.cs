@@ -1,8 +1,8 @@
 namespace RedisLib.Connections;
 
 /// <summary>
-/// Callers whose replies came together. A pool thread that begins on them first asks for one more to help, as long as there is work left,
-/// so a continuation that blocks its thread holds up no other caller.
+/// A thread pool work item that completes a batch of replies. Each worker first queues another worker if more replies remain, so that a
+/// blocking continuation doesn't delay the other callers.
 /// </summary>
 internal sealed class ReplyBatch(PendingReply[] replies) : IThreadPoolWorkItem
 {

@@ -1,13 +1,16 @@
 namespace RedisLib.Connections;
 
-/// <summary>
-/// Decides where the continuations of callers run. Those of many replies run on the thread pool. The one of a lonely reply,
-/// with nothing else in flight, runs on the reading thread, which saves a hop of some microseconds when it matters most. A
-/// continuation that stays there too long loses the thread: another takes over reading, and the connection stops doing so.
-/// </summary>
+/// <summary>Completes pending commands and decides which thread runs their continuations.</summary>
+/// <remarks>
+/// Continuations normally run on the thread pool. When there is a single reply and nothing else is in flight, its continuation runs inline
+/// on the reader thread, which saves a few microseconds. If an inline continuation blocks, another thread takes over reading and inlining
+/// is disabled for the link.
+/// </remarks>
 internal sealed class ReplyPublisher(TimeProvider clock)
 {
-    /// <summary>The time that a continuation may keep the reading thread. Replies to others are late by so much at most, once.</summary>
+    /// <summary>
+    /// The maximum time that an inline continuation can block the reader thread before another thread takes over reading.
+    /// </summary>
     private static readonly TimeSpan MaxStay = TimeSpan.FromMilliseconds(20);
 
     private const int Reading = 0;
@@ -19,7 +22,7 @@ internal sealed class ReplyPublisher(TimeProvider clock)
     private int _thread = Reading;
     private bool _isLendingOver;
 
-    /// <summary>Notes a caller whose reply has come.</summary>
+    /// <summary>Adds a received reply to the next batch to publish, unless its call has already completed.</summary>
     public void Add(PendingReply reply)
     {
         if (reply.TrySettle())
@@ -28,9 +31,9 @@ internal sealed class ReplyPublisher(TimeProvider clock)
         }
     }
 
-    /// <summary>Lets all noted callers go on.</summary>
-    /// <param name="mayStayHere">Whether a single one may go on on this thread, because no other command is in flight.</param>
-    /// <returns>False when another thread has taken over reading meanwhile.</returns>
+    /// <summary>Completes the calls for all replies that have been added.</summary>
+    /// <param name="mayStayHere">Whether a single continuation can run inline because no other command is in flight.</param>
+    /// <returns><see langword="false"/> if another thread took over reading while the continuation ran.</returns>
     public bool PublishAll(bool mayStayHere)
     {
         switch (_settled.Count)
@@ -51,8 +54,8 @@ internal sealed class ReplyPublisher(TimeProvider clock)
         return true;
     }
 
-    /// <summary>Takes the reading thread's part when a continuation has kept it for too long.</summary>
-    /// <returns>Whether the calling thread is to see to the reading now.</returns>
+    /// <summary>Attempts to take over from the reader thread if an inline continuation has blocked it for too long.</summary>
+    /// <returns><see langword="true"/> if the caller is now responsible for reading.</returns>
     public bool TryTakeOver()
     {
         if (Volatile.Read(ref _thread) != Lent

@@ -1,15 +1,23 @@
 namespace RedisLib.Connections;
 
-/// <summary>Bytes to be sent, in order: small commands packed together, large ones as they are. Guarded by the link's lock.</summary>
+/// <summary>
+/// Buffers outgoing commands in order. Small commands are copied into shared chunks, and large commands are queued without copying. Access
+/// is protected by the link's lock.
+/// </summary>
 internal sealed class SendBuffer
 {
-    /// <summary>The unsent bytes beyond which callers wait: enough to fill a network's pipe, little enough not to hurt.</summary>
+    /// <summary>
+    /// The number of unsent bytes at which callers must wait. The limit is high enough to saturate the network while keeping memory use
+    /// bounded.
+    /// </summary>
     public const long MaxBytes = 32 * 1024 * 1024;
 
-    /// <summary>The bytes that one write hands to the kernel; more do not make it faster.</summary>
+    /// <summary>
+    /// The size of the chunks that small commands are copied into, in bytes. Larger socket writes don't improve throughput.
+    /// </summary>
     private const int PackBytes = 64 * 1024;
 
-    /// <summary>Commands of this size and more are not copied.</summary>
+    /// <summary>The size, in bytes, at or above which a command is queued without being copied.</summary>
     private const int LargeBytes = 16 * 1024;
 
     private byte[]? _spare;
@@ -41,7 +49,7 @@ internal sealed class SendBuffer
         _packed += wire.Length;
     }
 
-    /// <summary>Hands over all buffered bytes; the segments of the time before, which have been sent, are taken back for reuse.</summary>
+    /// <summary>Returns all buffered segments and empties the buffer. The segments in <paramref name="sent"/> are recycled.</summary>
     public List<Segment> Exchange(List<Segment> sent)
     {
         foreach (var segment in sent)
@@ -68,9 +76,9 @@ internal sealed class SendBuffer
         }
     }
 
-    /// <summary>Bytes that go to the kernel in one piece.</summary>
-    /// <param name="Bytes">The buffer.</param>
-    /// <param name="Count">The number of its bytes that are to be sent.</param>
-    /// <param name="IsPack">Whether it is ours to use again.</param>
+    /// <summary>Represents a contiguous block of bytes to write to the socket.</summary>
+    /// <param name="Bytes">The buffer that contains the data.</param>
+    /// <param name="Count">The number of bytes to send.</param>
+    /// <param name="IsPack">Whether the buffer is an internal chunk that can be reused.</param>
     internal readonly record struct Segment(byte[] Bytes, int Count, bool IsPack);
 }

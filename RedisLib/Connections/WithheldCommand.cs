@@ -3,15 +3,12 @@ using RedisLib.Resp;
 namespace RedisLib.Connections;
 
 /// <summary>
-/// Recognizes an unavailable command: the server does not know it, as where it was renamed or a service has left it out, or an ACL keeps it
-/// from this user.
+/// Detects replies that indicate that a command is unavailable, either because the server doesn't recognize it (it may be renamed or
+/// disabled) or because an ACL denies it.
 /// </summary>
 internal static class WithheldCommand
 {
-    /// <summary>
-    /// Whether a reply says so: <c>ERR unknown command 'ROLE', ...</c> or <c>NOPERM User app has no permissions to run the 'role'
-    /// command</c>.
-    /// </summary>
+    /// <summary>Returns whether the reply is an <c>ERR unknown command</c> or <c>NOPERM</c> error.</summary>
     public static bool Is(RespValue reply) => IsUnknown(reply) || reply is { IsError: true, ErrorCode: "NOPERM" };
 
     public static bool IsUnknown(RespValue reply) =>

@@ -4,46 +4,49 @@ using RedisLib.Administration;
 namespace RedisLib.Modes;
 
 /// <summary>
-/// A way of using a group of servers, with all that it decides for itself. Each mode is one implementation, in a folder of its own; shared
-/// code never asks which one it works for.
+/// The base class for topology modes, such as Sentinel or Cluster. Each mode implements its own defaults, validation, and factories, so
+/// that shared code doesn't need to branch on the mode.
 /// </summary>
 internal abstract class TopologyMode
 {
     public abstract RedisMode Mode { get; }
 
-    /// <summary>The mode's name in settings and addresses, such as <c>master-replica</c>.</summary>
+    /// <summary>Gets the name of the mode as it appears in settings and URLs, such as <c>master-replica</c>.</summary>
     public abstract string Name { get; }
 
-    /// <summary>The port of an endpoint that a connection string names without one.</summary>
+    /// <summary>Gets the port to use when an endpoint in a connection string doesn't specify one.</summary>
     public virtual int DefaultPort => 6379;
 
-    /// <summary>The same with <c>ssl=true</c>, as StackExchange.Redis has it.</summary>
+    /// <summary>Gets the default port when the connection string has <c>ssl=true</c>. The value matches StackExchange.Redis.</summary>
     public virtual int DefaultTlsPort => 6380;
 
-    /// <summary>The place of reads for an application that has no preference.</summary>
+    /// <summary>Gets the read preference to use when the app doesn't specify one.</summary>
     public virtual ReadPreference DefaultReadFrom => ReadPreference.Replica;
 
-    /// <summary>The advice for options without an endpoint.</summary>
+    /// <summary>Gets the error message for options that don't specify any endpoints.</summary>
     public virtual string MissingEndpoints => "it names no server: write at least one, such as localhost:6379.";
 
-    /// <summary>The reason why a topology of this mode cannot be a side of a migration, with the remedy; null where it can.</summary>
+    /// <summary>
+    /// Gets a message that explains why this mode can't be a migration source or target and what to do instead, or null if it supports
+    /// migration.
+    /// </summary>
     public virtual string? MigrationObstacle => null;
 
-    /// <summary>Refuses options that lack a setting of this mode.</summary>
-    /// <exception cref="RedisConfigurationException">One is missing.</exception>
+    /// <summary>Validates that the options include the settings that this mode requires.</summary>
+    /// <exception cref="RedisConfigurationException">A required setting is missing.</exception>
     public virtual void Validate(RedisOptions options)
     {
     }
 
-    /// <summary>Refuses a specification that cannot be met in this mode.</summary>
-    /// <exception cref="RedisConfigurationException">The specification cannot be met.</exception>
+    /// <summary>Validates that this mode supports the topology specification.</summary>
+    /// <exception cref="RedisConfigurationException">The specification isn't valid for this mode.</exception>
     public virtual void Validate(TopologySpecification specification)
     {
     }
 
-    /// <summary>Makes the connection of an application to a topology of this mode.</summary>
+    /// <summary>Creates a client connection to a topology that uses this mode.</summary>
     public abstract IRedisConnection CreateConnection(RedisOptions options, ILoggerFactory loggerFactory);
 
-    /// <summary>Makes the administrator of a topology of this mode.</summary>
+    /// <summary>Creates an administrator for a topology that uses this mode.</summary>
     public abstract ITopologyAdministrator CreateAdministrator(TopologySpecification specification, AdministeredNodes nodes);
 }

@@ -5,20 +5,20 @@ using RedisLib.Modes.Sentinel;
 
 namespace RedisLib.Modes;
 
-/// <summary>The table of the modes.</summary>
+/// <summary>Provides the registry of supported topology modes.</summary>
 internal static class TopologyModes
 {
-    /// <summary>All modes, in the order of <see cref="RedisMode"/>, whose values are their places.</summary>
+    /// <summary>Gets all modes, indexed by their <see cref="RedisMode"/> values.</summary>
     public static IReadOnlyList<TopologyMode> All { get; } =
         [new MasterReplicaMode(), new SentinelMode(), new ClusterMode(), new RaftMode()];
 
-    /// <summary>The mode of a value, or null when there is none.</summary>
+    /// <summary>Returns the implementation of the specified mode, or null if the value isn't defined.</summary>
     public static TopologyMode? Find(RedisMode mode) => All.ElementAtOrDefault((int)mode);
 
-    /// <summary>The mode that a setting names.</summary>
-    /// <param name="mode">The value of the setting.</param>
-    /// <param name="setting">The name of the setting, for the error.</param>
-    /// <exception cref="RedisConfigurationException">There is no such mode.</exception>
+    /// <summary>Returns the implementation of a configured mode.</summary>
+    /// <param name="mode">The configured mode.</param>
+    /// <param name="setting">The setting name to include in the error message.</param>
+    /// <exception cref="RedisConfigurationException">The mode isn't defined.</exception>
     public static TopologyMode Get(RedisMode mode, string setting = "Redis:Mode") => Find(mode)
         ?? throw new RedisConfigurationException(setting, $"'{mode}' is not a mode: write one of {string.Join(", ", ModeNames.All)}.");
 }

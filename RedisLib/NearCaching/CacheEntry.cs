@@ -3,17 +3,21 @@ using RedisLib.Resp;
 namespace RedisLib.NearCaching;
 
 /// <summary>
-/// A key in a <see cref="CacheTable"/>. It is there from the request on, so that an invalidation that overtakes the reply finds it.
+/// Represents a key in a <see cref="CacheTable"/>. The entry is added before the read is sent, so that an invalidation that arrives before
+/// the reply can remove it.
 /// </summary>
-/// <param name="lease">The lease under which it may be read.</param>
-/// <param name="key">The key.</param>
-/// <param name="fields">The fields of a hash that were read; none for a string.</param>
+/// <param name="lease">The lease that must be valid for the entry to be read.</param>
+/// <param name="key">The cached key.</param>
+/// <param name="fields">The hash fields that were read, or an empty array for a string value.</param>
 internal sealed class CacheEntry(CacheLease lease, string key, string[] fields)
 {
-    /// <summary>The memory of this object, its places in the table, and the header of its key, in a process of 64 bits.</summary>
+    /// <summary>
+    /// The fixed overhead of an entry in a 64-bit process, in bytes. It covers this object, its slots in the table, and the key's string
+    /// header.
+    /// </summary>
     private const int OwnBytes = 184;
 
-    /// <summary>The memory of the header of an array, and also of a <see cref="RespValue"/> in an array.</summary>
+    /// <summary>The size in bytes of an array header, which is also the size of a <see cref="RespValue"/> array element.</summary>
     private const int HeaderBytes = 24;
 
     public CacheLease Lease { get; } = lease;
@@ -26,17 +30,17 @@ internal sealed class CacheEntry(CacheLease lease, string key, string[] fields)
 
     public TimeSpan ExpiresAt { get; set; } = TimeSpan.MaxValue;
 
-    /// <summary>Whether it has its value and is still in the table.</summary>
+    /// <summary>Gets or sets a value indicating whether the entry has received its value and is still in the table.</summary>
     public bool IsReadable
     {
         get => Volatile.Read(ref field);
         set => Volatile.Write(ref field, value);
     }
 
-    /// <summary>Whether it was read since eviction last passed it.</summary>
+    /// <summary>Gets or sets the CLOCK reference bit, which indicates whether the entry was read since the last eviction sweep.</summary>
     public bool WasRead { get; set; }
 
-    /// <summary>The entry's place in the ring of eviction.</summary>
+    /// <summary>Gets or sets the entry's index in the eviction ring.</summary>
     public int Index { get; set; }
 
     public long Bytes => OwnBytes + (sizeof(char) * Key.Length) + (sizeof(long) * fields.Length) + BytesOf(Value);

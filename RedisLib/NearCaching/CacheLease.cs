@@ -1,22 +1,27 @@
 namespace RedisLib.NearCaching;
 
-/// <summary>The time for which the entries from one connection to a server may be read. Pure: it is told the time.</summary>
-/// <param name="server">The identity of the server, where a table has entries of several.</param>
+/// <summary>Tracks how long the entries cached from one server connection remain valid. The caller supplies the current time.</summary>
+/// <param name="server">An object that identifies the server when a table holds entries from several servers.</param>
 internal sealed class CacheLease(object? server = null)
 {
     private long _endTicks = long.MinValue;
 
     public object? Server { get; } = server;
 
-    /// <summary>Whether its connection is lost. The table's lock guards it.</summary>
+    /// <summary>Gets or sets a value indicating whether the lease's connection was lost. Access is protected by the table's lock.</summary>
     public bool IsClosed { get; set; }
 
-    /// <summary>Whether the application has read since the last look. Only a lease in use is renewed.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether the app has read from the cache since the last renewal check. Idle leases aren't renewed.
+    /// </summary>
     public bool WasUsed { get; set; }
 
     public bool IsValidAt(TimeSpan now) => now.Ticks < Volatile.Read(ref _endTicks);
 
-    /// <summary>Takes a grant, one at a time. It counts from the request, because the reply may have been on its way for long.</summary>
+    /// <summary>
+    /// Extends the lease. The duration is measured from when the request was sent, because the reply may have been delayed. Calls must not
+    /// overlap.
+    /// </summary>
     public void Extend(TimeSpan askedAt, TimeSpan length)
     {
         if (length > TimeSpan.Zero)

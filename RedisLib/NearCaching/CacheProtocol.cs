@@ -2,34 +2,37 @@ using RedisLib.Connections;
 
 namespace RedisLib.NearCaching;
 
-/// <summary>The commands by which a kind of server keeps a near cache informed.</summary>
+/// <summary>Defines how a near cache receives invalidations and renews leases for a type of server.</summary>
 internal abstract class CacheProtocol
 {
-    /// <summary>Whether writes wait until the cache has acknowledged their invalidations, or its lease has ended.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the cache is strongly consistent. If so, writes wait until the cache acknowledges their
+    /// invalidations or its lease expires.
+    /// </summary>
     public abstract bool IsExact { get; }
 
-    /// <summary>The time for which the absence of a key is cached; null for as long as a value.</summary>
+    /// <summary>Gets how long a missing key is cached, or null to cache it until it is invalidated.</summary>
     public TimeSpan? LifeOfAbsence { get; init; }
 
-    /// <summary>The command that gives a lease back, or null.</summary>
+    /// <summary>Gets the command that releases a lease, or null if the protocol has none.</summary>
     public virtual RedisCommand? Close => null;
 
-    /// <summary>Asks a server to send invalidations over a new connection.</summary>
-    /// <param name="link">The cache's own connection.</param>
-    /// <param name="master">The connection to the same server that all callers share.</param>
-    /// <exception cref="RedisException">The server has refused, or has not answered.</exception>
+    /// <summary>Enables invalidation messages on a new connection.</summary>
+    /// <param name="link">The cache's dedicated connection.</param>
+    /// <param name="master">The shared connection to the same server.</param>
+    /// <exception cref="RedisException">The server rejected the request or didn't respond.</exception>
     public abstract Task<FillRoute> OpenAsync(NodeConnection link, NodeConnection master);
 
-    /// <summary>Asks for a lease, and acknowledges invalidations.</summary>
-    /// <param name="link">The cache's own connection.</param>
-    /// <param name="invalidations">The number of messages that the cache has carried out.</param>
-    /// <param name="wantsLease">False to acknowledge only.</param>
-    /// <returns>The length of the lease; zero for none.</returns>
-    /// <exception cref="RedisException">The server no longer informs this cache, or has not answered.</exception>
+    /// <summary>Renews the lease and acknowledges the invalidations that have been processed.</summary>
+    /// <param name="link">The cache's dedicated connection.</param>
+    /// <param name="invalidations">The total number of invalidation messages that the cache has processed.</param>
+    /// <param name="wantsLease"><see langword="false"/> to acknowledge invalidations without renewing the lease.</param>
+    /// <returns>The lease duration, or zero if no lease was granted.</returns>
+    /// <exception cref="RedisException">The server no longer tracks this cache or didn't respond.</exception>
     public abstract ValueTask<TimeSpan> RenewAsync(NodeConnection link, long invalidations, bool wantsLease);
 }
 
-/// <summary>The way of reads whose replies are stored.</summary>
-/// <param name="Node">The connection that takes them.</param>
-/// <param name="Prelude">The commands before each of them. After an error to one of these, the server does not track the key.</param>
+/// <summary>Describes how to send reads that populate the near cache.</summary>
+/// <param name="Node">The connection to send the reads on.</param>
+/// <param name="Prelude">The commands to send before each read. If any of them fails, the server doesn't track the key.</param>
 internal sealed record FillRoute(NodeConnection Node, RedisCommand[] Prelude);

@@ -4,39 +4,44 @@ using RedisLib.Resp;
 namespace RedisLib.NearCaching;
 
 /// <summary>
-/// A master as a source of entries: it fills them, takes their invalidations and renews their lease. It lives as long as one link to the
-/// master, since a second link has missed invalidations.
+/// Manages the near cache entries from one master by populating them, processing invalidations, and renewing their lease. A source is
+/// discarded when its connection is lost, because it may have missed invalidations.
 /// </summary>
 internal sealed class CacheSource : IAsyncDisposable
 {
-    /// <summary>The time after the last read for which the lease is renewed. An idle client costs nothing and delays no write.</summary>
+    /// <summary>
+    /// How long the lease is renewed after the last read. After that, an idle client sends no renewals and doesn't delay writes.
+    /// </summary>
     private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(10);
 
-    /// <summary>The shortest pause between renewals. It is also the pause while the server grants no lease.</summary>
+    /// <summary>The minimum delay between lease renewals. It is also the retry delay when the server doesn't grant a lease.</summary>
     private static readonly TimeSpan MinRenewalPause = TimeSpan.FromMilliseconds(15);
 
-    /// <summary>The pause before the next link after a lost one: short beside a failover.</summary>
+    /// <summary>The delay before reconnecting after the connection is lost. It is short compared to a failover.</summary>
     private static readonly TimeSpan PauseAfterLoss = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The pause before the next try after a refusal, which lasts until the server gets other rights or a new version.</summary>
+    /// <summary>
+    /// The delay before retrying after the server rejects near caching. A rejection usually persists until permissions change or the server
+    /// is upgraded.
+    /// </summary>
     private static readonly TimeSpan PauseAfterRefusal = TimeSpan.FromSeconds(10);
 
-    /// <summary>The wait for the server to take a lease back. By then a lease of the default length has ended anyway.</summary>
+    /// <summary>The timeout for releasing the lease on the server. A lease of the default duration has expired by then anyway.</summary>
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromMilliseconds(250);
 
     private readonly NearCache _cache;
     private readonly CacheLease _lease;
     private readonly NodeConnection _link;
 
-    /// <summary>Completes at the end, with the time from which another source may be opened.</summary>
+    /// <summary>Completes when this source is stopped. The result is the earliest time at which a replacement can be opened.</summary>
     private readonly TaskCompletionSource<TimeSpan> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile FillRoute? _route;
     private volatile bool _isIdle = true;
 
-    /// <summary>Whether the server does not know HPTTL. The fields of its hashes then never expire.</summary>
+    /// <summary>Whether the server lacks the HPTTL command, in which case its hash fields can't expire.</summary>
     private volatile bool _lacksFieldTimes;
 
-    /// <summary>The time, in ticks, until which hashes are not stored: the user may not ask when their fields expire.</summary>
+    /// <summary>The time, in ticks, until which hashes aren't cached because the user isn't permitted to run HPTTL.</summary>
     private long _hashesRefusedUntil = long.MinValue;
     private TimeSpan _renewalPause = MinRenewalPause;
     private long _invalidations;
@@ -48,20 +53,20 @@ internal sealed class CacheSource : IAsyncDisposable
         _lease = new CacheLease(master);
         _link = new NodeConnection(options with { PushHandler = TakePush, StateChanged = TakeState });
 
-        // The source outlives the request that happens to open it.
+        // Don't capture the caller's execution context, because the source outlives the request that created it.
         using (ExecutionContext.SuppressFlow())
         {
             Closed = Task.Run(() => RunAsync(master, options.TimeProvider));
         }
     }
 
-    /// <summary>Completes after <see cref="End"/>, when the link is closed.</summary>
+    /// <summary>Gets a task that completes when the source has been stopped and its connection is closed.</summary>
     public Task Closed { get; }
 
     public bool MayBeReplaced => Closed.IsCompleted && _cache.Now >= _ended.Task.Result;
 
-    /// <summary>Notes a read that has missed, and makes room for its reply.</summary>
-    /// <returns>The entry for <see cref="FillAsync"/>, or null for a plain read.</returns>
+    /// <summary>Records a cache miss and reserves an entry for the reply.</summary>
+    /// <returns>The entry to pass to <see cref="FillAsync"/>, or null if the read shouldn't be cached.</returns>
     public CacheEntry? BeginFill(string key, ReadOnlySpan<string> fields)
     {
         if (!fields.IsEmpty && _cache.Now.Ticks < Volatile.Read(ref _hashesRefusedUntil))
@@ -84,7 +89,7 @@ internal sealed class CacheSource : IAsyncDisposable
         return _cache.Table.BeginFill(_lease, key, fields, _cache.Now);
     }
 
-    /// <summary>Sends a read, and stores its reply if the server tracks the key.</summary>
+    /// <summary>Sends a read and caches the reply if the server is tracking the key.</summary>
     public async ValueTask<RespValue> FillAsync(CacheEntry fill, RedisCommand read, CancellationToken cancellationToken)
     {
         var (node, prelude) = _route!;
@@ -108,7 +113,7 @@ internal sealed class CacheSource : IAsyncDisposable
             }
             else if (!value.IsError && WithheldCommand.Is(replies[firstError]))
             {
-                // HPTTL follows the read and PTTL.
+                // HPTTL is the third command after the prelude, following the read and PTTL.
                 TakeRefusal(replies[firstError].AsString(), isOfFieldTimes: firstError == prelude.Length + 2);
             }
 
@@ -118,13 +123,13 @@ internal sealed class CacheSource : IAsyncDisposable
         {
             _cache.Table.Abandon(fill);
 
-            // This may be the thread that reads from the socket. A caller that goes on to read from memory would never give it back.
+            // Yield in case this is the socket's reader thread. A caller that then gets only cache hits would never release the thread.
             await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         }
     }
 
-    /// <summary>Removes the entries at once, and closes the link in the background.</summary>
-    /// <param name="refusal">The server's reason for refusing a near cache, or null.</param>
+    /// <summary>Stops the source by removing its entries immediately and closing its connection in the background.</summary>
+    /// <param name="refusal">The reason that the server rejected near caching, or null if it didn't.</param>
     public void End(string? refusal = null)
     {
         if (_ended.Task.IsCompleted)
@@ -201,7 +206,7 @@ internal sealed class CacheSource : IAsyncDisposable
         }
     }
 
-    /// <summary>Sends a renewal. Any number of calls while one is in flight make one more.</summary>
+    /// <summary>Starts a lease renewal. Calls made while a renewal is in flight are coalesced into one more renewal.</summary>
     private void Renew()
     {
         if (Interlocked.Increment(ref _wantedRenewals) == 1)
@@ -220,7 +225,7 @@ internal sealed class CacheSource : IAsyncDisposable
                 var length = await _cache.Protocol.RenewAsync(_link, Volatile.Read(ref _invalidations), isInUse).ConfigureAwait(false);
                 _lease.Extend(askedAt, length);
 
-                // A lease outlasts one renewal that is late or refused.
+                // Renew after a third of the lease duration, so that the lease survives one late or rejected renewal.
                 _renewalPause = TimeSpan.FromTicks(Math.Max(length.Ticks / 3, MinRenewalPause.Ticks));
             }
         }
@@ -230,7 +235,10 @@ internal sealed class CacheSource : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends after any failure. Errors such as NOTLEADER and LOADING pass by themselves, and are no refusals.</summary>
+    /// <summary>
+    /// Stops the source after a failure. Transient errors such as NOTLEADER and LOADING aren't treated as the server rejecting near
+    /// caching.
+    /// </summary>
     private void EndAfter(Exception failure) => End(failure switch
     {
         RedisServerException { Code: "NOPERM" } error => error.ServerMessage,
@@ -240,7 +248,10 @@ internal sealed class CacheSource : IAsyncDisposable
         _ => failure.Message,
     });
 
-    /// <summary>Only hashes need the times of fields. Any other refusal of a fill concerns all keys.</summary>
+    /// <summary>
+    /// Handles a command that the server rejected while populating the cache. A rejected HPTTL temporarily disables caching for hashes
+    /// only, and any other rejection stops the source.
+    /// </summary>
     private void TakeRefusal(string reason, bool isOfFieldTimes)
     {
         if (isOfFieldTimes)
@@ -262,7 +273,10 @@ internal sealed class CacheSource : IAsyncDisposable
         }
     }
 
-    /// <summary>Carries out <c>["invalidate", [key, ...]]</c>, or <c>["invalidate", null]</c> for all keys, then acknowledges.</summary>
+    /// <summary>
+    /// Processes an invalidation message and acknowledges it if the protocol requires that. The message is <c>["invalidate", [key,
+    /// ...]]</c>, or <c>["invalidate", null]</c> for all keys.
+    /// </summary>
     private void TakePush(RespValue push)
     {
         if (push.AsArray() is not [var kind, var keys] || !kind.Content.SequenceEqual("invalidate"u8))

@@ -7,18 +7,20 @@ using RedisLib.Resp;
 namespace RedisLib.NearCaching;
 
 /// <summary>
-/// The entries of a near cache, and the rules for storing and reading them. Pure: it is told the time. Safe for concurrent use: reads take
-/// no lock, and all changes take one.
+/// Stores the entries of a near cache and handles their lookup, invalidation, and eviction. The caller supplies the current time. This
+/// class is thread-safe: reads are lock-free and updates take a lock.
 /// </summary>
 internal sealed class CacheTable(NearCacheOptions limits)
 {
-    /// <summary>The longest cached key. Every write and invalidation decodes its key, and one of this size fits on the stack.</summary>
+    /// <summary>
+    /// The maximum size of a cached key, in bytes. The limit allows keys to be decoded on the stack for each write and invalidation.
+    /// </summary>
     public const int MaxKeyBytes = 4096;
 
-    /// <summary>A value may take a quarter of the memory. A larger one would push most other entries out.</summary>
+    /// <summary>Limits a single value to a quarter of the cache size, because a larger value would evict most other entries.</summary>
     private const int ShareOfLargestValue = 4;
 
-    /// <summary>Writes in flight are counted by the hashes of their keys. A shared cell only keeps a reply from being stored.</summary>
+    /// <summary>The number of hash buckets for counting in-flight writes. A collision only prevents a reply from being cached.</summary>
     private const uint WriteCells = 4096;
 
     private readonly Lock _lock = new();
@@ -36,16 +38,19 @@ internal sealed class CacheTable(NearCacheOptions limits)
 
     public long Evictions { get; private set; }
 
-    /// <summary>Returns the entry that answers a read, or null. The caller reads its clock during that read.</summary>
+    /// <summary>
+    /// Returns the valid cached entry for a read, or null on a miss. The caller must take the <paramref name="now"/> timestamp during that
+    /// read.
+    /// </summary>
     public CacheEntry? Find(string key, ReadOnlySpan<string> fields, TimeSpan now)
     {
-        // The lease comes first. In the other order the entry could be invalidated and the lease renewed between the two looks.
+        // Check the lease before the entry. Otherwise, the entry could be invalidated and the lease renewed between the two checks.
         if (!_entries.TryGetValue(key, out var entry) || !entry.Lease.IsValidAt(now) || !entry.IsReadable || !entry.Answers(fields, now))
         {
             return null;
         }
 
-        // A write at each read would make processors fight for the memory.
+        // Set the flags only if they aren't set yet, to avoid cache line contention on every read.
         if (!entry.WasRead || !entry.Lease.WasUsed)
         {
             entry.WasRead = entry.Lease.WasUsed = true;
@@ -54,8 +59,8 @@ internal sealed class CacheTable(NearCacheOptions limits)
         return entry;
     }
 
-    /// <summary>Makes room for the reply to a read, before the read is sent.</summary>
-    /// <returns>Null when the reply must not be stored, or need not.</returns>
+    /// <summary>Reserves an entry for the reply to a read. Call this method before sending the read.</summary>
+    /// <returns>The reserved entry, or null if the reply can't be cached or an entry already exists for it.</returns>
     public CacheEntry? BeginFill(CacheLease lease, string key, ReadOnlySpan<string> fields, TimeSpan now)
     {
         lock (_lock)
@@ -84,7 +89,7 @@ internal sealed class CacheTable(NearCacheOptions limits)
         }
     }
 
-    /// <summary>Stores a reply, unless its key was invalidated since <see cref="BeginFill"/>.</summary>
+    /// <summary>Stores a reply, unless it is too large or its key was invalidated after <see cref="BeginFill"/> was called.</summary>
     public void Complete(CacheEntry fill, RespValue value, TimeSpan expiresAt)
     {
         var bytes = CacheEntry.BytesOf(value);
@@ -103,7 +108,7 @@ internal sealed class CacheTable(NearCacheOptions limits)
         }
     }
 
-    /// <summary>Ends a fill that has got no value. A complete one stays.</summary>
+    /// <summary>Removes a reserved entry that didn't receive a value. Has no effect on a completed entry.</summary>
     public void Abandon(CacheEntry fill)
     {
         lock (_lock)
@@ -117,7 +122,7 @@ internal sealed class CacheTable(NearCacheOptions limits)
 
     public void Invalidate(ReadOnlySpan<byte> key) => Invalidate(key, writes: 0);
 
-    /// <summary>Removes the entries of a lease, or of all leases.</summary>
+    /// <summary>Removes all entries that belong to the specified lease, or all entries if the lease is null.</summary>
     public void InvalidateAll(CacheLease? lease = null)
     {
         lock (_lock)
@@ -133,7 +138,9 @@ internal sealed class CacheTable(NearCacheOptions limits)
         }
     }
 
-    /// <summary>Removes the entries of a lost connection, and takes no more of it.</summary>
+    /// <summary>
+    /// Removes a lease's entries after its connection is lost and prevents new entries from being added under that lease.
+    /// </summary>
     public void Close(CacheLease lease)
     {
         lock (_lock)
@@ -143,12 +150,14 @@ internal sealed class CacheTable(NearCacheOptions limits)
         }
     }
 
-    /// <summary>Keeps a key out of the table until <see cref="EndWrite"/>, so that a client reads its own writes.</summary>
+    /// <summary>
+    /// Invalidates a key and prevents it from being cached until <see cref="EndWrite"/> is called, so that the client reads its own writes.
+    /// </summary>
     public void BeginWrite(ReadOnlySpan<byte> key) => Invalidate(key, writes: 1);
 
     public void EndWrite(ReadOnlySpan<byte> key) => Invalidate(key, writes: -1);
 
-    /// <summary>Keeps the table empty until <see cref="EndWriteOfAllKeys"/>.</summary>
+    /// <summary>Clears the table and prevents caching until <see cref="EndWriteOfAllKeys"/> is called.</summary>
     public void BeginWriteOfAllKeys()
     {
         Interlocked.Increment(ref _writesOfAllKeys);
@@ -157,7 +166,10 @@ internal sealed class CacheTable(NearCacheOptions limits)
 
     public void EndWriteOfAllKeys() => Interlocked.Decrement(ref _writesOfAllKeys);
 
-    /// <summary>A key with half a surrogate pair has another name at the server, so that its invalidation would not find it.</summary>
+    /// <summary>
+    /// Returns whether a key is short enough and is valid UTF-16. An unpaired surrogate is replaced during encoding, so the server's
+    /// invalidation wouldn't match the cached key.
+    /// </summary>
     private static bool CanBeInvalidated(string key) =>
         Utf8.FromUtf16(key, stackalloc byte[MaxKeyBytes], out _, out _, replaceInvalidSequences: false) == OperationStatus.Done;
 
@@ -183,7 +195,7 @@ internal sealed class CacheTable(NearCacheOptions limits)
 
     private ref int WritesOf(scoped ReadOnlySpan<char> key)
     {
-        // The hash of strings differs from process to process, and a simulation must repeat itself.
+        // Don't use string.GetHashCode, which is randomized per process. Simulation runs must be deterministic.
         var hash = 0u;
         foreach (var character in key)
         {
@@ -195,10 +207,13 @@ internal sealed class CacheTable(NearCacheOptions limits)
 
     private bool Has(CacheEntry entry) => entry.Index < _ring.Count && _ring[entry.Index] == entry;
 
-    /// <summary>The CLOCK algorithm: a hand goes round, and removes the entries that were not read since it last passed.</summary>
+    /// <summary>
+    /// Evicts entries until the table is within its limits. It uses the CLOCK algorithm, which removes entries that haven't been read since
+    /// the previous sweep.
+    /// </summary>
     private void Evict(CacheEntry spared)
     {
-        // Readers mark entries again meanwhile, so the marks count for one round only.
+        // Concurrent readers keep setting reference bits, so ignore the bits after one full sweep to guarantee progress.
         for (var chances = _ring.Count; _ring.Count > limits.MaxEntries || Bytes > limits.MaxBytes; chances--)
         {
             _hand = (_hand + 1) % _ring.Count;

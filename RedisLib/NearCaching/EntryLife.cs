@@ -3,26 +3,26 @@ using RedisLib.Resp;
 namespace RedisLib.NearCaching;
 
 /// <summary>
-/// The time for which a reply may be cached. A server invalidates an expired key or field only when it notices the expiry, which can be
-/// late. So each fill asks for the times to live.
+/// Calculates how long a reply can be cached. A server may send the invalidation for an expired key or field late, so each cacheable read
+/// also fetches the TTLs.
 /// </summary>
 internal static class EntryLife
 {
-    /// <summary>The time to live of a key or field that is not there.</summary>
+    /// <summary>The value that PTTL and HPTTL return for a key or field that doesn't exist.</summary>
     private const long Missing = -2;
 
-    /// <summary>The longest time to live that is taken as it is. Redis allows times that no <see cref="TimeSpan"/> holds.</summary>
+    /// <summary>The upper limit for a TTL. Redis allows TTLs that would overflow a <see cref="TimeSpan"/>.</summary>
     private static readonly TimeSpan LongestLife = TimeSpan.FromDays(365);
 
-    /// <summary>The commands that follow a read: PTTL, and HPTTL if there are fields.</summary>
+    /// <summary>Returns the TTL commands to send after a read: PTTL, and also HPTTL if hash fields were read.</summary>
     public static RedisCommand[] Questions(string key, ReadOnlySpan<string> fields) => fields.IsEmpty
         ? [RedisCommand.Create("PTTL", key)]
         : [RedisCommand.Create("PTTL", key), RedisCommand.Create("HPTTL", [key, "FIELDS", fields.Length, .. fields])];
 
-    /// <summary>Returns the time until the first part of a value expires, or null if none does.</summary>
+    /// <summary>Returns the time until the key or any of the fields that were read expires, or null if none of them has a TTL.</summary>
     /// <param name="value">The reply to the read.</param>
-    /// <param name="answers">The replies to <see cref="Questions"/>.</param>
-    /// <param name="lifeOfAbsence">The result for a missing key.</param>
+    /// <param name="answers">The replies to the commands from <see cref="Questions"/>.</param>
+    /// <param name="lifeOfAbsence">The value to return for a missing key.</param>
     public static TimeSpan? Of(RespValue value, ReadOnlySpan<RespValue> answers, TimeSpan? lifeOfAbsence)
     {
         var isAbsent = value.IsNull || (value.IsAggregate && value.AsArray().All(field => field.IsNull));
@@ -39,7 +39,7 @@ internal static class EntryLife
 
     private static TimeSpan? LifeOf(RespValue timeToLive) => timeToLive.AsInt64() switch
     {
-        // The key or field has ended between the read and the question.
+        // The key or field expired or was deleted between the read and the TTL query.
         Missing => TimeSpan.Zero,
         < 0 => null,
         var milliseconds => TimeSpan.FromMilliseconds(Math.Min(milliseconds, LongestLife.TotalMilliseconds)),

@@ -4,8 +4,8 @@ using System.Runtime.Versioning;
 namespace RedisLib.NearCaching;
 
 /// <summary>
-/// The clock of leases. It goes on while the machine sleeps, or a laptop would wake up and trust its lease. The runtime's clock does so
-/// only on Windows.
+/// A monotonic clock for leases that keeps running while the machine is suspended, so that an expired lease doesn't appear valid after
+/// resuming. The .NET clock behaves this way only on Windows.
 /// </summary>
 internal sealed partial class LeaseClock(TimeProvider time)
 {

@@ -3,7 +3,9 @@ using RedisLib.Connections;
 
 namespace RedisLib.NearCaching;
 
-/// <summary>The near cache of a connection to a topology: one table, and a source for each master.</summary>
+/// <summary>
+/// Implements the near cache of a topology connection. It has one shared table of entries and one invalidation source per master.
+/// </summary>
 internal sealed partial class NearCache : IAsyncDisposable
 {
     private readonly Lock _lock = new();
@@ -38,7 +40,7 @@ internal sealed partial class NearCache : IAsyncDisposable
     public NearCacheStatistics Statistics =>
         new(_hits.Value, _misses.Value, Table.Invalidations, Table.Evictions, Table.Count, Table.Bytes, Protocol.IsExact);
 
-    /// <summary>Returns the entry that answers a read, if it has come from the key's present master.</summary>
+    /// <summary>Returns the cached entry for a read if it came from the key's current master, and records a hit or miss.</summary>
     public CacheEntry? Find(string key, ReadOnlySpan<string> fields, NodeConnection? master)
     {
         var entry = Table.Find(key, fields, Now) is { } found && found.Lease.Server == master ? found : null;
@@ -46,7 +48,9 @@ internal sealed partial class NearCache : IAsyncDisposable
         return entry;
     }
 
-    /// <summary>Returns the source of a master, which is opened if need be; null while that is not possible.</summary>
+    /// <summary>
+    /// Returns the cache source for a master, opening one if necessary. Returns null if there is no source and one can't be opened yet.
+    /// </summary>
     public CacheSource? SourceOf(NodeConnection master)
     {
         lock (_lock)
@@ -60,7 +64,9 @@ internal sealed partial class NearCache : IAsyncDisposable
         }
     }
 
-    /// <summary>Opens the sources of the present masters, so that the first reads are stored, and ends all others.</summary>
+    /// <summary>
+    /// Opens sources for the current masters so that the first reads can be cached, and stops the sources of former masters.
+    /// </summary>
     public void Follow(IReadOnlyList<NodeConnection> masters)
     {
         lock (_lock)
@@ -81,7 +87,7 @@ internal sealed partial class NearCache : IAsyncDisposable
         }
     }
 
-    /// <summary>Logs a refusal, unless it repeats the last one.</summary>
+    /// <summary>Logs that a server rejected near caching, unless the reason is the same as the last one logged.</summary>
     public void TellRefusal(RedisEndpoint node, string reason)
     {
         if (Interlocked.Exchange(ref _lastRefusal, reason) != reason)
@@ -90,7 +96,7 @@ internal sealed partial class NearCache : IAsyncDisposable
         }
     }
 
-    /// <summary>Logs a refusal of HPTTL, unless it repeats the last refusal.</summary>
+    /// <summary>Logs that a server rejected HPTTL, unless the reason is the same as the last one logged.</summary>
     public void TellRefusalOfHashes(RedisEndpoint node, string reason)
     {
         if (Interlocked.Exchange(ref _lastRefusal, reason) != reason)

@@ -4,7 +4,10 @@ using RedisLib.Telemetry;
 
 namespace RedisLib.NearCaching;
 
-/// <summary>The metrics of near caches. They are observed, because a measurement would cost more than a read from memory.</summary>
+/// <summary>
+/// Publishes near cache metrics. It uses observable instruments, because recording a measurement on each read would cost more than the
+/// cache hit itself.
+/// </summary>
 internal static class NearCacheMetrics
 {
     private const string Prefix = "redis.client.near_cache.";

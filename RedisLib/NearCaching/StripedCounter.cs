@@ -1,11 +1,14 @@
 namespace RedisLib.NearCaching;
 
-/// <summary>A count that many processors raise at once. One shared number would cost them more than the read that it counts.</summary>
+/// <summary>A counter that is striped across cache lines to reduce contention when many threads increment it concurrently.</summary>
 internal sealed class StripedCounter
 {
     private const int Stripes = 64;
 
-    /// <summary>Stripes lie 128 bytes apart, the longest cache line. The line with the array's length stays unwritten.</summary>
+    /// <summary>
+    /// The number of array elements between stripes. This places stripes 128 bytes apart, the largest cache line size. The first stripe is
+    /// skipped because it shares a cache line with the array's length.
+    /// </summary>
     private const int Distance = 16;
 
     private readonly long[] _counts = new long[(Stripes + 1) * Distance];

@@ -2,15 +2,16 @@ using RedisLib.Connections;
 
 namespace RedisLib.NearCaching;
 
-/// <summary>
-/// Redis's client tracking. Reads and invalidations share the cache's own connection, so neither can be lost without the other. On the
-/// callers' connection, Redis 6 would write invalidations into the middle of the reply to a transaction.
-/// </summary>
+/// <summary>Implements near cache invalidation with Redis client tracking.</summary>
+/// <remarks>
+/// Reads and invalidations share the cache's dedicated connection, so they fail together. The shared connection isn't used because Redis 6
+/// can insert invalidations into the middle of a transaction's reply.
+/// </remarks>
 internal sealed class TrackingProtocol : CacheProtocol
 {
     /// <summary>
-    /// The time for which an answered PING vouches for the entries: all earlier invalidations came before its reply. It bounds the age of
-    /// a value when a link hangs, at three PINGs a second.
+    /// How long cached entries are trusted after a successful PING, whose reply proves that all earlier invalidations have arrived. This
+    /// limits staleness when a connection hangs, at a cost of three PINGs per second.
     /// </summary>
     public static readonly TimeSpan Lease = TimeSpan.FromSeconds(1);
 

@@ -1,23 +1,22 @@
 namespace RedisLib.Routing;
 
-/// <summary>The kind of a call, which decides which nodes may serve it and whether it may be sent twice.</summary>
+/// <summary>Specifies the type of a call, which determines which nodes can serve it and whether it can be retried.</summary>
 internal enum Access
 {
-    /// <summary>Reads where <see cref="RedisOptions.ReadFrom"/> says; may be sent again.</summary>
+    /// <summary>A read that is routed according to <see cref="RedisOptions.ReadFrom"/>. It is safe to retry.</summary>
     Read,
 
-    /// <summary>Reads from any node that may serve it, evenly; may be sent again.</summary>
+    /// <summary>A read that is distributed evenly across the master and its replicas. It is safe to retry.</summary>
     ReadAnywhere,
 
-    /// <summary>Reads from the master, or from a replica while no master answers; may be sent again.</summary>
+    /// <summary>A read that goes to the master, or to a replica while the master is unavailable. It is safe to retry.</summary>
     ReadLatest,
 
-    /// <summary>Goes to the master, and is not sent again once it may have been applied.</summary>
+    /// <summary>A write that goes to the master and isn't retried if it may already have been applied.</summary>
     Write,
 
     /// <summary>
-    /// Goes to the master, and may be sent again: the servers know by its number whether they have applied it, or its sender says that
-    /// twice does the same as once.
+    /// A write that goes to the master and is safe to retry, because the server deduplicates it or the caller declared it idempotent.
     /// </summary>
     RepeatableWrite,
 }

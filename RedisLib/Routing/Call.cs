@@ -5,12 +5,12 @@ using RedisLib.Slots;
 
 namespace RedisLib.Routing;
 
-/// <summary>The state of one call across its attempts.</summary>
+/// <summary>Holds the state of a call across retries.</summary>
 internal sealed class Call(RedisCommand command, int slot, Access access, Deadline deadline)
 {
     private readonly RedisCommand _command = command;
 
-    /// <summary>The command; of a transaction its last one, which has the reply to all.</summary>
+    /// <summary>Gets the command to send. For a transaction, this is the final EXEC command.</summary>
     public RedisCommand Command => _command;
 
     public Transaction? Transaction { get; init; }
@@ -25,7 +25,7 @@ internal sealed class Call(RedisCommand command, int slot, Access access, Deadli
 
     public bool IsWrite => Access is Access.Write or Access.RepeatableWrite;
 
-    /// <summary>Whether it was sent as a write, and its outcome is not known.</summary>
+    /// <summary>Gets or sets a value indicating whether the call is a write that was sent and may or may not have been applied.</summary>
     public bool IsOutcomeUnknown { get; set; }
 
     public bool HasWaited { get; set; }
@@ -36,24 +36,28 @@ internal sealed class Call(RedisCommand command, int slot, Access access, Deadli
 
     public RedisException? LastFailure { get; set; }
 
-    /// <summary>Whether it is a SET without options, whose outcome shows in its key.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the command is a SET without options, whose outcome can be verified by reading the key.
+    /// </summary>
     public bool IsPlainSet { get; init; }
 
-    /// <summary>The commands that may change keys, without the frame of a transaction.</summary>
+    /// <summary>Gets the commands that may modify keys, excluding MULTI and EXEC.</summary>
     public ReadOnlySpan<RedisCommand> Writes => Transaction is not null ? Transaction.Commands.AsSpan(1..^1)
         : IsWrite ? new ReadOnlySpan<RedisCommand>(in _command)
         : [];
 
-    /// <summary>The key of a read whose reply a near cache may store; otherwise null.</summary>
+    /// <summary>Gets the key to read if the reply can be stored in the near cache; otherwise, null.</summary>
     public string? CachedKey { get; init; }
 
-    /// <summary>The fields of that read; none for a string.</summary>
+    /// <summary>Gets the hash fields of a cacheable read. The list is empty when reading a string value.</summary>
     public ReadOnlyMemory<string> CachedFields { get; init; }
 
-    /// <summary>Whether the last attempt went through the near cache.</summary>
+    /// <summary>Gets or sets a value indicating whether the last attempt was sent through the near cache.</summary>
     public bool IsFill { get; set; }
 
-    /// <summary>Makes the place of a write in the order of its first key; null for a read, and without a key.</summary>
+    /// <summary>
+    /// Creates the ticket that orders this write among other writes to its first key. Returns null for reads and for commands without keys.
+    /// </summary>
     public WriteOrder.Place? NewPlace()
     {
         var keys = IsWrite ? CommandKeys.Of(Transaction?.Commands[1] ?? Command) : default;

@@ -1,14 +1,13 @@
 namespace RedisLib.Routing;
 
 /// <summary>
-/// Wakes all callers that wait for the state of a topology to change. Take <see cref="Next"/> before looking at the state, so that no
-/// change is missed.
+/// Notifies waiting callers when the topology state changes. To avoid missing a change, read <see cref="Next"/> before checking the state.
 /// </summary>
 internal sealed class ChangeSignal
 {
     private TaskCompletionSource _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Completes at the next change.</summary>
+    /// <summary>Gets a task that completes on the next change.</summary>
     public Task Next => Volatile.Read(ref _next).Task;
 
     public void Set() =>

@@ -2,7 +2,7 @@ using System.Numerics;
 
 namespace RedisLib.Routing;
 
-/// <summary>A quick hash that stands for a key in the tables of a connection.</summary>
+/// <summary>Computes a fast CRC-32C hash of a key for use in the connection's internal lookup tables.</summary>
 internal static class KeyHash
 {
     public static uint Of(ReadOnlySpan<byte> key)

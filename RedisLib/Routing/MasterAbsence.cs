@@ -1,22 +1,29 @@
 namespace RedisLib.Routing;
 
-/// <summary>Distinguishes a failover, which calls wait for, from an outage, in which waiting calls would only pile up.</summary>
+/// <summary>
+/// Tracks how long a master has been unavailable, to distinguish a failover from an outage. Calls wait for a failover to finish, but fail
+/// early during an outage so that they don't pile up.
+/// </summary>
 internal sealed class MasterAbsence(RedisOptions options)
 {
     /// <summary>
-    /// The time in which looks follow each other without a pause. An election takes 0.3 s, so a pause would add a good part.
+    /// How long the topology is polled continuously after a master is lost. An election takes about 0.3 seconds, so pausing between polls
+    /// would noticeably delay recovery.
     /// </summary>
     private static readonly TimeSpan EagerTime = TimeSpan.FromSeconds(1);
 
     private long? _since;
     private volatile bool _isOutage;
 
-    /// <summary>Whether a master has been missing for longer than a call waits, or for a reason that waiting does not mend.</summary>
+    /// <summary>
+    /// Gets a value indicating whether a master has been unavailable for longer than the operation timeout, or all nodes reject the
+    /// credentials.
+    /// </summary>
     public bool IsOutage => _isOutage;
 
-    /// <summary>Notes a look that found a master missing.</summary>
-    /// <param name="isRefused">Whether all nodes refuse this client.</param>
-    /// <returns>The pause until the next look.</returns>
+    /// <summary>Records that a topology refresh found a master unavailable.</summary>
+    /// <param name="isRefused">Whether all nodes rejected the client's credentials.</param>
+    /// <returns>The delay before the next refresh.</returns>
     public TimeSpan Note(bool isRefused)
     {
         _since ??= options.TimeProvider.GetTimestamp();
@@ -25,7 +32,7 @@ internal sealed class MasterAbsence(RedisOptions options)
         return duration < EagerTime ? TimeSpan.Zero : RefreshIntervals.Unsettled;
     }
 
-    /// <summary>Notes a look that found all masters.</summary>
+    /// <summary>Resets the state after a topology refresh finds all masters available.</summary>
     public void End()
     {
         _since = null;

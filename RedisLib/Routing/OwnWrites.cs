@@ -3,14 +3,14 @@ using RedisLib.Slots;
 namespace RedisLib.Routing;
 
 /// <summary>
-/// Remembers the round in which a connection last wrote each key, so that it reads the key from no replica that lacks this round.
-/// <see cref="ReplicaProgress"/> ends the rounds. Safe for concurrent use.
+/// Provides read-your-writes consistency by recording the epoch in which this connection last wrote each key, so that reads can skip
+/// replicas that haven't replicated that epoch. <see cref="ReplicaProgress"/> advances the epoch. This class is thread-safe.
 /// </summary>
 internal sealed class OwnWrites
 {
     /// <summary>
-    /// Keys share cells by their hashes, which bounds the memory at 128 KB. A shared cell only sends a read to the master without need:
-    /// about one in ten at 10,000 written keys a second.
+    /// The number of hash buckets, which limits the table to 128 KB. A collision only causes an unnecessary read from the master, which
+    /// affects about one read in ten when 10,000 keys are written per second.
     /// </summary>
     private const uint Cells = 16 * 1024;
 
@@ -19,13 +19,18 @@ internal sealed class OwnWrites
     private long _lastWritten;
     private long _round = 1;
 
-    /// <summary>The last round with a write; 0 before the first.</summary>
+    /// <summary>Gets the latest epoch that contains a write, or 0 if nothing has been written.</summary>
     public long LastWritten => Volatile.Read(ref _lastWritten);
 
-    /// <summary>Ends the present round and returns it. The masters have executed all its acknowledged writes.</summary>
+    /// <summary>
+    /// Starts a new epoch and returns the number of the epoch that just ended. The masters have applied all acknowledged writes in that
+    /// epoch.
+    /// </summary>
     public long EndRound() => Interlocked.Increment(ref _round) - 1;
 
-    /// <summary>Notes the keys that a call may have written. Called after the reply, and before the caller has it.</summary>
+    /// <summary>
+    /// Records the keys that a call may have written. Call this method after the reply arrives and before returning it to the caller.
+    /// </summary>
     public void Note(Call call)
     {
         foreach (var command in call.Writes)
@@ -34,12 +39,12 @@ internal sealed class OwnWrites
         }
     }
 
-    /// <summary>Whether a command may change any key, though it names none.</summary>
+    /// <summary>Returns whether a command has no key arguments but can modify any key, such as FLUSHALL or a script without keys.</summary>
     public static bool MayChangeAllKeys(RedisCommand command) =>
         (command.Name is "FLUSHALL" or "FLUSHDB" or "SWAPDB" || ReplyVerdicts.IsScript(command.Name))
         && !CommandKeys.Of(command).MoveNext();
 
-    /// <summary>Whether a key of a read may have been written after a round.</summary>
+    /// <summary>Returns whether any key in the read command may have been written after the specified epoch.</summary>
     public bool HasWrittenAfter(long round, RedisCommand read)
     {
         if (round >= LastWritten)
@@ -76,7 +81,9 @@ internal sealed class OwnWrites
 
     private ref long CellOf(ReadOnlySpan<byte> key) => ref _roundOfKey[KeyHash.Of(key) % Cells];
 
-    /// <summary>A plain write would let a caller that was held up put an earlier round over a later one.</summary>
+    /// <summary>
+    /// Atomically raises the stored epoch to at least the specified value, so that a delayed thread can't overwrite a newer epoch.
+    /// </summary>
     private static void Raise(ref long cell, long round)
     {
         while (Volatile.Read(ref cell) is var seen && seen < round)

@@ -4,29 +4,33 @@ using RedisLib.Slots;
 
 namespace RedisLib.Routing;
 
-/// <summary>The node to which another one sends a command on.</summary>
-/// <param name="Target">The node.</param>
-/// <param name="IsAsking">Whether ASKING must be sent first, because the slot is on its way there.</param>
+/// <summary>Represents a redirection of a command to another node.</summary>
+/// <param name="Target">The node to send the command to.</param>
+/// <param name="IsAsking">Whether ASKING must be sent first because the slot is being migrated to the target.</param>
 internal readonly record struct Redirection(RedisEndpoint Target, bool IsAsking)
 {
     /// <summary>
-    /// The most redirections in a row: Redis's own clients follow as many, and more are a map that changes faster than it can be read.
+    /// The maximum number of consecutive redirections to follow, which matches the official Redis clients. More than this indicates that
+    /// the slot map is changing faster than the client can follow.
     /// </summary>
     public const int MaxInARow = 5;
 
-    /// <summary>Allows the next command on a slot that is being imported.</summary>
+    /// <summary>Gets the ASKING command, which allows the next command to access a slot that is being imported.</summary>
     public static RedisCommand Asking { get; } = RedisCommand.Create("ASKING");
 
     /// <summary>
-    /// Reads <c>MOVED 3999 127.0.0.1:6381</c> and <c>ASK 3999 127.0.0.1:6381</c>; an empty host, or <c>?</c>, is the host of the node that
-    /// answered. Null for everything else, an invalid address included, and the error of a script that looks the same: a server speaks of
-    /// the slot of the keys.
+    /// Parses a redirection error such as <c>MOVED 3999 127.0.0.1:6381</c> or <c>ASK 3999 127.0.0.1:6381</c>. Returns null if the reply
+    /// isn't a valid redirection.
     /// </summary>
+    /// <remarks>
+    /// An empty host or <c>?</c> means the host of the replying node. A script can return an error that looks like a redirection, so for
+    /// scripts the slot must match the slot of the command's keys.
+    /// </remarks>
     /// <param name="command">The command that was sent.</param>
-    /// <param name="reply">The reply to it.</param>
-    /// <param name="answered">The node that it came from.</param>
-    /// <param name="commandSlot">The slot of the command's keys, or 0 where the servers share no slots.</param>
-    /// <param name="slot">The slot that it speaks of.</param>
+    /// <param name="reply">The reply to parse.</param>
+    /// <param name="answered">The node that sent the reply.</param>
+    /// <param name="commandSlot">The hash slot of the command's keys, or 0 if the topology isn't sharded.</param>
+    /// <param name="slot">Receives the hash slot in the redirection.</param>
     public static Redirection? Parse(RedisCommand command, RespValue reply, RedisEndpoint answered, int commandSlot, out int slot)
     {
         slot = 0;

@@ -1,29 +1,31 @@
 namespace RedisLib.Routing;
 
-/// <summary>The intervals between two looks at a topology, and the time that a look may take.</summary>
+/// <summary>Defines the intervals and timeouts for topology refreshes.</summary>
 internal static class RefreshIntervals
 {
     /// <summary>
-    /// The interval in a healthy topology: an unannounced change is noticed within a second, at the cost of a few tiny commands.
+    /// The refresh interval for a healthy topology. It detects unannounced changes within a second at the cost of a few small commands.
     /// </summary>
     public static readonly TimeSpan Settled = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// The interval while there is no master or roles move: well below the time that a failover takes, so that it adds next to nothing to
-    /// it.
+    /// The refresh interval while there is no master or roles are changing. It is much shorter than a failover, so it adds little to the
+    /// recovery time.
     /// </summary>
     public static readonly TimeSpan Unsettled = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The time for which roles count as unsettled after a switch: a second one often follows within a second or two.</summary>
+    /// <summary>
+    /// How long the topology is considered unstable after a failover. A second failover often follows within a second or two.
+    /// </summary>
     public static readonly TimeSpan AfterSwitch = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// The longest time for a role query, more than a satellite link needs. Even with a longer command time-out, a stopped node must not
-    /// delay the refresh of the others.
+    /// The maximum timeout for a role query, which is long enough for a satellite link. The limit keeps an unresponsive node from delaying
+    /// the refresh when the command timeout is long.
     /// </summary>
     private static readonly TimeSpan LongestAnswer = TimeSpan.FromSeconds(1);
 
-    /// <summary>The time that a node has to report its role.</summary>
+    /// <summary>Returns the timeout for querying a node's role.</summary>
     public static TimeSpan AnswerTimeout(RedisOptions options) =>
         Shorter(LongestAnswer, Shorter(options.CommandTimeout, options.OperationTimeout));
 

@@ -5,14 +5,12 @@ using RedisLib.Telemetry;
 namespace RedisLib.Routing;
 
 /// <summary>
-/// Looks at a topology in rounds, one at a time: at intervals that the last round has chosen, and at once when it is triggered. Any number
-/// of calls for a round while one runs make one more.
+/// Runs a topology refresh in a background loop, one refresh at a time. Each refresh determines the delay before the next, and a trigger
+/// skips that delay. Triggers that arrive during a refresh are coalesced into one more refresh.
 /// </summary>
 internal sealed class RefreshLoop : IAsyncDisposable
 {
-    /// <summary>
-    /// The shortest time between the beginnings of two rounds, so that a storm of redirections does not become a storm of questions.
-    /// </summary>
+    /// <summary>The minimum delay between refreshes, so that a burst of redirections doesn't cause a burst of topology queries.</summary>
     private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly Func<CancellationToken, Task<TimeSpan>> _round;
@@ -23,10 +21,10 @@ internal sealed class RefreshLoop : IAsyncDisposable
     private readonly Task _loop;
     private int _isClosing;
 
-    /// <summary>Starts with a round at once.</summary>
-    /// <param name="topology">The name of the topology, for the log.</param>
-    /// <param name="round">Looks once, and answers when to look again if nothing happens.</param>
-    /// <param name="logger">The log for failed rounds.</param>
+    /// <summary>Starts the loop and runs the first refresh immediately.</summary>
+    /// <param name="topology">The topology name to use in log messages.</param>
+    /// <param name="round">Performs one refresh and returns the delay before the next.</param>
+    /// <param name="logger">The logger for failed refreshes.</param>
     public RefreshLoop(string topology, Func<CancellationToken, Task<TimeSpan>> round, ILogger logger)
     {
         _topology = topology;
@@ -36,7 +34,7 @@ internal sealed class RefreshLoop : IAsyncDisposable
     }
 
     /// <summary>
-    /// Asks for a round now. It may be called at any time, after the end too: connections that are being closed still trigger it.
+    /// Requests an immediate refresh. This method is safe to call after disposal, which happens when connections are closing.
     /// </summary>
     public void Trigger() => _wanted.Set();
 
@@ -54,7 +52,7 @@ internal sealed class RefreshLoop : IAsyncDisposable
 
     private async Task RunAsync()
     {
-        // A question to each node every second stays out of the traces.
+        // Run under an unsampled activity to keep the periodic topology queries out of traces.
         using var background = new Activity(RedisTelemetry.BackgroundActivity) { ActivityTraceFlags = ActivityTraceFlags.None };
         Activity.Current = null;
         background.Start();
@@ -62,7 +60,7 @@ internal sealed class RefreshLoop : IAsyncDisposable
         {
             while (true)
             {
-                // Taken before the round, so that a trigger during the round makes one more.
+                // Capture the signal first so that a trigger during the refresh causes another refresh.
                 var wanted = _wanted.Next;
                 var pause = await LookAsync().ConfigureAwait(false);
                 await Task.Delay(MinInterval, _closing.Token).ConfigureAwait(false);
@@ -72,7 +70,7 @@ internal sealed class RefreshLoop : IAsyncDisposable
         }
         catch (OperationCanceledException) when (_closing.IsCancellationRequested)
         {
-            // The connection is being closed.
+            // The connection is closing.
         }
     }
 
@@ -84,7 +82,7 @@ internal sealed class RefreshLoop : IAsyncDisposable
         }
         catch (Exception exception)
         {
-            // A node that answers nonsense must not end the watch over the others. The end of the watch is not logged.
+            // Keep the loop running even if a node returns an invalid reply. Don't log errors that occur during shutdown.
             if (!_closing.IsCancellationRequested)
             {
                 _logger.RoundFailed(exception, _topology);

@@ -6,26 +6,33 @@ using RedisLib.Connections;
 namespace RedisLib.Routing;
 
 /// <summary>
-/// Finds out which rounds of <see cref="OwnWrites"/> the replicas have. A replica has a round once it has reached the replication offset
-/// that its master had after the round's end.
+/// Tracks which write epochs (see <see cref="OwnWrites"/>) each replica has replicated. A replica has replicated an epoch once it reaches
+/// the replication offset that its master reported after the epoch ended.
 /// </summary>
 internal sealed class ReplicaProgress(OwnWrites writes, RoleReader roles, RedisOptions options)
 {
     /// <summary>
-    /// The length of a round: about as long a written key is read from the master. A round with writes costs each node a ROLE.
+    /// The length of a write epoch, which is roughly how long a key is read from the master after it is written. Each epoch that contains
+    /// writes costs one ROLE command per node.
     /// </summary>
     private static readonly TimeSpan RoundTime = TimeSpan.FromMilliseconds(200);
 
     /// <summary>
-    /// The lag assumed where nodes withhold their offsets: twice the second for which a new replica waits for its first writes.
+    /// The replication lag to assume when nodes don't report their offsets. It is twice the one second that a new replica waits for its
+    /// first writes.
     /// </summary>
     private static readonly TimeSpan AssumedLag = TimeSpan.FromSeconds(2);
 
-    /// <summary>The oldest mark that each replica has not reached. Under steady writes a distant replica never has the newest.</summary>
+    /// <summary>
+    /// The oldest checkpoint that each replica hasn't reached yet. It is retained because, under constant writes, a lagging replica never
+    /// reaches the newest checkpoint.
+    /// </summary>
     private readonly ConditionalWeakTable<NodeConnection, Mark> _awaited = [];
 
-    /// <summary>Ends a round, and raises <see cref="NodeConnection.ConfirmedRound"/> of the replicas that have caught up.</summary>
-    /// <returns>The time until the end of the next round.</returns>
+    /// <summary>
+    /// Ends the current epoch and advances <see cref="NodeConnection.ConfirmedRound"/> for the replicas that have caught up.
+    /// </summary>
+    /// <returns>The delay before the next epoch ends.</returns>
     public async Task<TimeSpan> ConfirmAsync(IReadOnlyList<ServingNodes> shards, CancellationToken cancellationToken)
     {
         var round = writes.EndRound();
@@ -60,7 +67,7 @@ internal sealed class ReplicaProgress(OwnWrites writes, RoleReader roles, RedisO
         }
     }
 
-    /// <summary>The place of a master in its replication stream after the end of a round.</summary>
+    /// <summary>Records a master's replication offset after the end of a write epoch.</summary>
     private sealed record Mark(long Round, NodeConnection Master, RoleReply Place, Deadline AssumedArrival)
     {
         public bool IsReachedBy(RoleReply replica) => replica.IsLinkKnown && !ReferenceEquals(Place, RoleReply.LoneMaster)

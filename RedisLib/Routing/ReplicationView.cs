@@ -4,10 +4,10 @@ using RedisLib.Connections;
 
 namespace RedisLib.Routing;
 
-/// <summary>Finds the nodes that serve a master with replicas, from the roles that they report.</summary>
+/// <summary>Determines which nodes can serve requests in a master-replica topology, based on the roles that the nodes report.</summary>
 internal static class ReplicationView
 {
-    /// <summary>The nodes that serve beside a master, or without one.</summary>
+    /// <summary>Returns the master, if there is one, together with the replicas that can serve reads.</summary>
     public static ServingNodes Of(RedisEndpoint? master, IReadOnlyList<DataNodeReport> reports, NodePool nodes)
     {
         var replicas = reports
@@ -21,7 +21,7 @@ internal static class ReplicationView
             [.. replicas.Where(report => report.IsInSync).Select(report => nodes.Get(report.Endpoint))],
             [.. replicas.Where(report => report.HasStaleCopy).Select(report => nodes.Get(report.Endpoint))])
         {
-            // One that copies its master for the first time has few keys yet.
+            // A replica with an unknown link state may still be doing its initial synchronization, so it may be missing keys.
             MayReplicasLackKeys = replicas.Exists(report => !report.Role!.IsLinkKnown),
         };
     }

@@ -1,37 +1,43 @@
 namespace RedisLib.Routing;
 
-/// <summary>The meaning of an error reply for a call.</summary>
+/// <summary>Specifies how a client should handle an error reply.</summary>
 public enum ReplyVerdict
 {
-    /// <summary>The reply is the answer.</summary>
+    /// <summary>The error is the final result of the command and shouldn't be retried.</summary>
     Final,
 
-    /// <summary>The node cannot serve the call now and has not applied it; another one may, or the same one soon.</summary>
+    /// <summary>
+    /// The node is temporarily unable to serve the command and didn't apply it. Retry on another node, or on the same node later.
+    /// </summary>
     TryElsewhere,
 
-    /// <summary>The node is not the master: the roles have moved. It has not applied the call.</summary>
+    /// <summary>The node didn't apply the command because it isn't the master. Refresh the topology and retry.</summary>
     RolesMoved,
 
-    /// <summary>The node cannot say whether it has applied the command.</summary>
+    /// <summary>The command may or may not have been applied.</summary>
     OutcomeUnknown,
 }
 
 /// <summary>
-/// Distinguishes a server's refusal from a command's own error, for <see cref="IRedisConnection"/> and for other clients.
+/// Classifies error replies as transient server errors or final command errors. <see cref="IRedisConnection"/> uses this classification,
+/// and other clients can use it too.
 /// </summary>
 public static class ReplyVerdicts
 {
-    /// <summary>A Raft group's reply to a retry that it can no longer answer. Further retries get the same reply.</summary>
+    /// <summary>
+    /// The error that a Raft group returns when it can no longer deduplicate a retry. Further retries return the same error.
+    /// </summary>
     internal const string SessionEvicted = "TIMEOUT session evicted";
 
     /// <summary>
-    /// The additions of a server to its words: <c>... script: 6c0a..., on @user_script:1.</c>, or a reason after a colon.
+    /// The separators that precede details a server appends to an error message, such as <c>... script: 6c0a..., on @user_script:1.</c> or
+    /// a reason after a colon.
     /// </summary>
     private static readonly string[] Additions = [" script: ", ": "];
 
     /// <summary>
-    /// All that servers say when they refuse to begin a script, or its first write: none refuses a later one. Older ones say slave for
-    /// replica, and Valkey names itself.
+    /// The known server errors that reject a script before it starts or at its first write. Servers don't reject a script's later writes.
+    /// Before comparison, "slave" is normalized to "replica" and "Valkey" to "Redis".
     /// </summary>
     private static readonly HashSet<string> Refusals = new(StringComparer.Ordinal)
     {
@@ -57,9 +63,9 @@ public static class ReplyVerdicts
         SessionEvicted,
     };
 
-    /// <summary>The meaning of an error reply. None of those that say that a call was not applied comes from one that was.</summary>
+    /// <summary>Classifies an error reply. A result that means "not applied" is returned only if the command didn't take effect.</summary>
     /// <param name="command">The name of the command that was sent, such as <c>SET</c>.</param>
-    /// <param name="error">The whole text of the reply.</param>
+    /// <param name="error">The full text of the error reply.</param>
     public static ReplyVerdict Of(string command, string error)
     {
         ArgumentNullException.ThrowIfNull(command);
@@ -73,11 +79,16 @@ public static class ReplyVerdicts
         };
     }
 
-    /// <summary>Whether a command runs a script or a function, which may answer with an error of any words after it has written.</summary>
+    /// <summary>
+    /// Returns whether a command runs a script or function. A script can return arbitrary error text even after it has written data.
+    /// </summary>
     internal static bool IsScript(string command) =>
         command.StartsWith("EVAL", StringComparison.OrdinalIgnoreCase) || command.StartsWith("FCALL", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>The commands of modules, which answer as freely as scripts, have a point in their names.</summary>
+    /// <summary>
+    /// Returns whether a command is a script or a module command, either of which can return arbitrary errors. Module commands are
+    /// recognized by the dot in their names.
+    /// </summary>
     private static bool RunsForeignCode(string command) => IsScript(command) || command.Contains('.', StringComparison.Ordinal);
 
     private static bool IsRefusal(string error) => Refusals.Contains(error.Split(Additions, 2, StringSplitOptions.None)[0]

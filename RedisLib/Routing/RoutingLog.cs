@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace RedisLib.Routing;
 
-/// <summary>The log of connections to topologies.</summary>
+/// <summary>Defines the log messages for topology connections.</summary>
 internal static partial class RoutingLog
 {
     [LoggerMessage(3001, LogLevel.Information, "{Topology}: the master is {Master}")]

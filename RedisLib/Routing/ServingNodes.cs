@@ -2,29 +2,33 @@ using RedisLib.Connections;
 
 namespace RedisLib.Routing;
 
-/// <summary>The nodes that serve a key, and the choice among them.</summary>
-/// <param name="Master">The node that takes the writes, or null while none is known to.</param>
-/// <param name="Replicas">The replicas in sync with the master.</param>
+/// <summary>Holds the nodes that serve a key and selects one of them for each call.</summary>
+/// <param name="Master">The node that accepts writes, or null if no master is known.</param>
+/// <param name="Replicas">The replicas that are in sync with the master.</param>
 /// <param name="StaleReplicas">
-/// The replicas that answer but have lost their master: during a failover they are all there is to read from.
+/// The replicas that are reachable but disconnected from their master. They serve reads during a failover.
 /// </param>
 internal sealed record ServingNodes(
     NodeConnection? Master, IReadOnlyList<NodeConnection> Replicas, IReadOnlyList<NodeConnection> StaleReplicas)
 {
     public static ServingNodes None { get; } = new(null, [], []);
 
-    /// <summary>Whether a replica may miss a key that the master can find, so that its miss is not final.</summary>
+    /// <summary>
+    /// Gets a value indicating whether a replica may be missing keys, in which case a miss must be confirmed with the master.
+    /// </summary>
     public bool MayReplicasLackKeys { get; init; }
 
-    /// <summary>A replica that reads may go to, as results report it.</summary>
+    /// <summary>Gets the endpoint of a readable replica to report in results, or null if there is none.</summary>
     public RedisEndpoint? AnyReplica =>
         Replicas.Count > 0 ? Replicas[0].Endpoint : StaleReplicas.Count > 0 ? StaleReplicas[0].Endpoint : null;
 
-    /// <summary>The node to send a call to, or null when none that may serve it is connected.</summary>
-    /// <param name="access">The kind of the call.</param>
-    /// <param name="readFrom">The place of reads.</param>
-    /// <param name="turn">A random number. A count would not spread the calls: other calls in between may have a rhythm.</param>
-    /// <param name="avoided">Nodes that have failed this call already.</param>
+    /// <summary>Selects the node for a call, or returns null if no suitable node is connected.</summary>
+    /// <param name="access">The type of the call.</param>
+    /// <param name="readFrom">The read preference.</param>
+    /// <param name="turn">
+    /// A random number for load balancing. A round-robin counter could distribute periodic call patterns unevenly.
+    /// </param>
+    /// <param name="avoided">The nodes on which this call has already failed.</param>
     public NodeConnection? Choose(Access access, ReadPreference readFrom, uint turn, IReadOnlyList<NodeConnection> avoided)
     {
         var master = Master is { IsConnected: true } && !Contains(avoided, Master) ? Master : null;
@@ -37,13 +41,15 @@ internal sealed record ServingNodes(
         };
     }
 
-    /// <summary>Returns the master if it must confirm another node's miss; null when the miss is final.</summary>
-    /// <param name="answered">The node that has found nothing.</param>
-    /// <param name="avoided">Nodes that have failed this call already.</param>
+    /// <summary>
+    /// Returns the master if a key that wasn't found on a replica must be looked up there too, or null if the miss is final.
+    /// </summary>
+    /// <param name="answered">The node that didn't find the key.</param>
+    /// <param name="avoided">The nodes on which this call has already failed.</param>
     public NodeConnection? MasterToConfirmMiss(NodeConnection answered, IReadOnlyList<NodeConnection> avoided) =>
         MayReplicasLackKeys && Master is { IsConnected: true } master && master != answered && !Contains(avoided, master) ? master : null;
 
-    /// <summary>Picks evenly among those that are connected, so that a dead node's share is spread over all others.</summary>
+    /// <summary>Selects uniformly among the connected nodes, so that a failed node's load is spread across all remaining nodes.</summary>
     private static NodeConnection? Pick(
         IReadOnlyList<NodeConnection> nodes, NodeConnection? extra, uint turn, IReadOnlyList<NodeConnection> avoided)
     {

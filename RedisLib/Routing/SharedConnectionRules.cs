@@ -1,13 +1,13 @@
 namespace RedisLib.Routing;
 
-/// <summary>Refuses the commands that do not belong on a shared connection: those that change its state, and those that block it.</summary>
+/// <summary>Rejects commands that are unsafe on a shared connection because they change its state or block it.</summary>
 internal static class SharedConnectionRules
 {
     private const string ChangesConnection = "it changes the connection, which all callers share";
     private const string Blocks = "all callers that share the connection would wait behind it";
 
-    /// <summary>Refuses a command that has no place there.</summary>
-    /// <exception cref="ArgumentException">The command is refused; the message names another way to the same end.</exception>
+    /// <summary>Throws an exception if the command isn't allowed on a shared connection.</summary>
+    /// <exception cref="ArgumentException">The command isn't allowed. The message suggests an alternative.</exception>
     public static void Check(RedisCommand command)
     {
         ArgumentNullException.ThrowIfNull(command);
@@ -17,7 +17,9 @@ internal static class SharedConnectionRules
         }
     }
 
-    /// <summary>The reason why a command is not sent, with another way to the same end; null when it may be.</summary>
+    /// <summary>
+    /// Returns an error message that explains why the command isn't allowed and suggests an alternative, or null if the command is allowed.
+    /// </summary>
     public static string? Problem(RedisCommand command)
     {
         var reason = command.Name switch
@@ -36,7 +38,10 @@ internal static class SharedConnectionRules
         return reason is null ? null : $"{command.Name} is not sent, since {reason}. A NodeConnection of your own takes any command.";
     }
 
-    /// <summary>Whether one of the first arguments is one of these words: options stand before the keys.</summary>
+    /// <summary>
+    /// Returns whether the command's leading arguments contain any of the specified words. Only those arguments are checked because options
+    /// precede keys.
+    /// </summary>
     private static bool HasWord(RedisCommand command, params ReadOnlySpan<string> words)
     {
         const int FarthestOption = 8;

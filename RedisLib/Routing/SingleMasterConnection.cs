@@ -2,13 +2,13 @@ using Microsoft.Extensions.Logging;
 
 namespace RedisLib.Routing;
 
-/// <summary>A connection to a topology in which one node takes all writes.</summary>
+/// <summary>The base class for connections to topologies in which a single node accepts all writes.</summary>
 internal abstract class SingleMasterConnection(RedisOptions options, ILoggerFactory loggerFactory)
     : TopologyConnection(options, loggerFactory)
 {
     private readonly Lock _lock = new();
 
-    /// <summary>The nodes whose links have broken since they were last asked for their roles.</summary>
+    /// <summary>The nodes that have disconnected since their roles were last queried.</summary>
     private readonly HashSet<RedisEndpoint> _broken = [];
     private ServingNodes _serving = ServingNodes.None;
     private string _absence = "no node has answered yet";
@@ -17,7 +17,9 @@ internal abstract class SingleMasterConnection(RedisOptions options, ILoggerFact
 
     public sealed override RedisEndpoint? ReplicaEndpoint => Serving.AnyReplica;
 
-    /// <summary>The nodes that serve at this moment. Replaced as a whole, because callers read it while it changes.</summary>
+    /// <summary>
+    /// Gets or sets the nodes that currently serve requests. The value is replaced atomically because callers read it concurrently.
+    /// </summary>
     protected ServingNodes Serving
     {
         get => Volatile.Read(ref _serving);
@@ -30,7 +32,10 @@ internal abstract class SingleMasterConnection(RedisOptions options, ILoggerFact
         }
     }
 
-    /// <summary>The reason why no master is known, naming the nodes; of use only while none is.</summary>
+    /// <summary>
+    /// Gets or sets a message that explains why no master is available and names the affected nodes. It is meaningful only while there is
+    /// no master.
+    /// </summary>
     protected string Absence
     {
         get => Volatile.Read(ref _absence);
@@ -45,7 +50,9 @@ internal abstract class SingleMasterConnection(RedisOptions options, ILoggerFact
 
     protected sealed override string DescribeAbsence() => Absence;
 
-    /// <summary>A replica whose link broke may come back without data, so it serves no reads until it has reported its state.</summary>
+    /// <summary>
+    /// Stops routing reads to a disconnected replica until it reports its state again, because it may have restarted without its data.
+    /// </summary>
     protected sealed override void OnDisconnected(RedisEndpoint endpoint)
     {
         lock (_lock)
@@ -57,7 +64,9 @@ internal abstract class SingleMasterConnection(RedisOptions options, ILoggerFact
         }
     }
 
-    /// <summary>Lets replicas serve again by their next reports. Called before the nodes are asked for their roles.</summary>
+    /// <summary>
+    /// Clears the set of disconnected nodes so that replicas can serve reads again. Call this method before querying the nodes' roles.
+    /// </summary>
     protected void ForgetBrokenLinks()
     {
         lock (_lock)
@@ -66,7 +75,7 @@ internal abstract class SingleMasterConnection(RedisOptions options, ILoggerFact
         }
     }
 
-    /// <summary>Replaces the serving nodes, logs the change, and wakes the calls that wait for a master.</summary>
+    /// <summary>Updates the serving nodes, logs any change of master, and wakes the calls that are waiting for a master.</summary>
     protected void Publish(ServingNodes serving)
     {
         var before = MasterEndpoint;

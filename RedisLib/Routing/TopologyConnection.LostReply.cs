@@ -2,21 +2,27 @@ using RedisLib.Connections;
 
 namespace RedisLib.Routing;
 
-/// <summary>
-/// Finds out the outcome of a SET whose master died before it replied. The data of a replica stands still from the loss of its master to
-/// its promotion, so it shows whether the write has survived. After the promotion it does not: other clients write the key again.
-/// </summary>
+/// <summary>Determines the outcome of a SET when the master fails before replying.</summary>
+/// <remarks>
+/// A replica's data doesn't change between losing its master and being promoted, so reading the key during that window shows whether the
+/// write survived. After promotion, other clients may overwrite the key.
+/// </remarks>
 internal abstract partial class TopologyConnection
 {
-    /// <summary>The time in which a replica must report that it has lost the master too. It does so at once when a process ends.</summary>
+    /// <summary>
+    /// The time to wait for a replica to report that it has also lost the master. Replicas detect this immediately when the master process
+    /// exits.
+    /// </summary>
     private static readonly TimeSpan WitnessTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>Waits for the next master. Later writes of the key wait behind the SET meanwhile.</summary>
-    /// <returns>That master if it has the write, or null when the SET is to be sent again.</returns>
-    /// <exception cref="RedisUnavailableException">The outcome stays unknown.</exception>
+    /// <summary>
+    /// Waits for a new master and determines whether it has the result of the SET. Later writes to the same key are blocked until then.
+    /// </summary>
+    /// <returns>The new master if it has the write, or null if the SET must be resent.</returns>
+    /// <exception cref="RedisUnavailableException">The outcome couldn't be determined.</exception>
     private async Task<NodeConnection?> SettleAsync(Call call, WriteOrder.Place place, CancellationToken cancellationToken)
     {
-        // The value of a key does not show which of several writes were applied.
+        // If several writes to the key were in flight, its value doesn't show which of them were applied.
         var found = place.WasAlone
             ? await FindSuccessorAsync(call.Command, call.Slot, call.Deadline, cancellationToken).ConfigureAwait(false)
             : null;
@@ -25,7 +31,10 @@ internal abstract partial class TopologyConnection
         return hasWrite ? successor : null;
     }
 
-    /// <summary>Returns the next master and whether it had the write as a replica; null when it could not be asked in that time.</summary>
+    /// <summary>
+    /// Waits for a new master and returns it, along with whether it had the write before it was promoted. Returns null if it couldn't be
+    /// queried before its promotion.
+    /// </summary>
     private async Task<(NodeConnection Master, bool HasWrite)?> FindSuccessorAsync(
         RedisCommand set, int slot, Deadline deadline, CancellationToken cancellationToken)
     {
@@ -66,7 +75,10 @@ internal abstract partial class TopologyConnection
         return null;
     }
 
-    /// <summary>Whether the key is as the SET leaves it; null when the replica does not tell, or its data has not stood still.</summary>
+    /// <summary>
+    /// Returns whether the replica has the value that the SET wrote, with no TTL. Returns null if the query fails or the replica's data may
+    /// have changed since it lost its master.
+    /// </summary>
     private async Task<bool?> HasWriteAsync(
         NodeConnection replica, RedisCommand set, Deadline deadline, CancellationToken cancellationToken)
     {

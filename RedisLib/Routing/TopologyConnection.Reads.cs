@@ -5,14 +5,14 @@ using RedisLib.Slots;
 
 namespace RedisLib.Routing;
 
-/// <summary>The reads of one key, and the part that the near cache has in them.</summary>
+/// <summary>Implements single-key reads and their integration with the near cache.</summary>
 internal abstract partial class TopologyConnection
 {
     private NearCache? _nearCache;
 
     public NearCacheStatistics? NearCacheStatistics => _nearCache?.Statistics;
 
-    /// <summary>The way in which the servers of the mode keep a near cache informed.</summary>
+    /// <summary>Gets the protocol that this topology's servers use to invalidate near cache entries.</summary>
     protected virtual CacheProtocol CacheProtocol => new TrackingProtocol();
 
     public ValueTask<ReadResult> ReadAsync(string key, CancellationToken cancellationToken = default)
@@ -35,14 +35,14 @@ internal abstract partial class TopologyConnection
             : ReadRemoteFieldsAsync(key, fields, cancellationToken);
     }
 
-    /// <summary>Empties the near cache after a change of which servers send no invalidations.</summary>
+    /// <summary>Clears the near cache after a change for which the servers don't send invalidations.</summary>
     protected void EmptyNearCache() => _nearCache?.Table.InvalidateAll();
 
     private static byte[]? BytesOf(RespValue reply) => reply.IsNull ? null : reply.AsBytes();
 
     private (CacheEntry? Entry, ServingNodes? Serving) FindLocal(string key, ReadOnlySpan<string> fields, CancellationToken cancellation)
     {
-        // The remote read reports a missing argument or a cancellation.
+        // Treat a null key or a canceled token as a miss. The remote read then throws the appropriate exception.
         if (_nearCache is null || key is null || cancellation.IsCancellationRequested)
         {
             return default;
@@ -76,7 +76,9 @@ internal abstract partial class TopologyConnection
         return new FieldsResult(reply.AsArray(), IsLocal: false);
     }
 
-    /// <summary>Sends a call once: through the near cache if it is a read at the key's master whose reply may be stored.</summary>
+    /// <summary>
+    /// Sends one attempt of a call. A cacheable read from the key's master is sent through the near cache so that the reply can be stored.
+    /// </summary>
     private ValueTask<RespValue> SendToAsync(Call call, NodeConnection node, bool isAsking, CancellationToken cancellationToken)
     {
         if (call is { CachedKey: { } key, LastFailure: null }

@@ -5,12 +5,15 @@ using RedisLib.Telemetry;
 
 namespace RedisLib.Routing;
 
-/// <summary>The retry loop, which all calls of all modes pass.</summary>
+/// <summary>Implements the retry loop that is shared by all calls in every topology mode.</summary>
 internal abstract partial class TopologyConnection
 {
     private volatile bool _handsCallsBack;
 
-    /// <summary>Ends each call that would wait for a node, now and later. Replies that are on their way still count.</summary>
+    /// <summary>
+    /// Makes current and future calls fail instead of waiting for a node, so that they can be rerouted after a migration. Commands that are
+    /// already in flight still receive their replies.
+    /// </summary>
     public void HandCallsBack()
     {
         _handsCallsBack = true;
@@ -90,7 +93,7 @@ internal abstract partial class TopologyConnection
         return reply;
     }
 
-    /// <summary>Accepts a reply as the answer, or prepares the next attempt.</summary>
+    /// <summary>Returns true if the reply is the final result of the call. Otherwise, prepares the call for another attempt.</summary>
     private bool TryAccept(Call call, NodeConnection node, RespValue reply, bool wasRedirected)
     {
         if (reply.IsError)
@@ -125,7 +128,10 @@ internal abstract partial class TopologyConnection
             : node;
     }
 
-    /// <summary>Sends once. An attempt made at once ends by the connection's own time-out; only later ones need the deadline's.</summary>
+    /// <summary>
+    /// Sends one attempt of a call. An immediate first attempt relies on the connection's command timeout, while delayed attempts and
+    /// retries are limited by the call's deadline.
+    /// </summary>
     private ValueTask<RespValue> SendAsync(Call call, NodeConnection node, Redirection? redirection, CancellationToken cancellationToken) =>
         call.LastFailure is null && !call.HasWaited
             ? SendToAsync(call, node, isAsking: false, cancellationToken)
@@ -153,12 +159,12 @@ internal abstract partial class TopologyConnection
         }
     }
 
-    /// <summary>Throws an error reply that is final, or prepares the next attempt.</summary>
+    /// <summary>Handles an error reply by throwing it if it is final, or by preparing the call for another attempt.</summary>
     private void AfterError(Call call, NodeConnection node, RespValue reply)
     {
         if (Redirect(call.Command, reply, node, call.Slot) is { } redirection)
         {
-            // Redirections are followed at once, but a call that goes round in circles waits for news between the rounds.
+            // Follow redirections immediately. After too many in a row, wait for a topology update to break a possible redirection loop.
             call.Redirection = call.Redirections++ < Redirection.MaxInARow ? redirection : null;
             call.LastFailure = ToException(reply, node);
             RedisTelemetry.CountRedirection(Name, reply.ErrorCode);
@@ -168,7 +174,7 @@ internal abstract partial class TopologyConnection
         var verdict = ReplyVerdicts.Of(call.Command.Name, reply.AsString());
         if (verdict == ReplyVerdict.Final)
         {
-            // One node's lack of the command does not show that no other node has applied it.
+            // An "unknown command" error from this node doesn't prove that an earlier attempt on another node wasn't applied.
             var refusal = ToException(reply, node);
             throw call.IsOutcomeUnknown && IsUnknownCommand(refusal.ServerMessage)
                 ? Unavailable(call.Command, mayHaveBeenApplied: true, refusal.ServerMessage, call.LastFailure)
@@ -194,8 +200,10 @@ internal abstract partial class TopologyConnection
         call.Avoid(node);
     }
 
-    /// <summary>Redirects a read that found nothing to the master, if the master may have the key or know its node.</summary>
-    /// <returns>Whether the call was redirected. If not, the miss is the answer.</returns>
+    /// <summary>
+    /// Redirects a read that missed on a replica to the master, if the master may have the key or know which node has it.
+    /// </summary>
+    /// <returns><see langword="true"/> if the call was redirected, or <see langword="false"/> if the miss is final.</returns>
     private bool TryRedirectMissToMaster(Call call, NodeConnection node)
     {
         if (call.IsWrite || ServingNodesOf(call.Slot).MasterToConfirmMiss(node, call.Avoided) is not { } master)
@@ -216,14 +224,14 @@ internal abstract partial class TopologyConnection
             AfterUnknownOutcome(call, exception.Message);
         }
 
-        // The near cache's own link may have failed alone, so the master gets a plain read before a replica does.
+        // The near cache uses a separate connection that can fail independently, so retry on the master before falling back to a replica.
         if (!call.IsFill)
         {
             call.Avoid(node);
         }
     }
 
-    /// <summary>Ends a write that must not be sent twice; others go on.</summary>
+    /// <summary>Handles an attempt with an unknown outcome. Throws if the call is a write that is unsafe to retry.</summary>
     private void AfterUnknownOutcome(Call call, string reason)
     {
         call.IsOutcomeUnknown |= call.IsWrite;
@@ -233,7 +241,7 @@ internal abstract partial class TopologyConnection
         }
     }
 
-    /// <summary>Waits for a change of the topology, or for the write's turn.</summary>
+    /// <summary>Waits until the topology changes or earlier writes to the same key allow this write to proceed.</summary>
     private async Task WaitAsync(Call call, Task change, CancellationToken cancellationToken)
     {
         if (_handsCallsBack)
@@ -252,7 +260,7 @@ internal abstract partial class TopologyConnection
                 call, call.IsOutcomeUnknown, $"{reason}; the call waited {waited.TotalMilliseconds:F0} ms (OperationTimeout)");
         }
 
-        // Nodes that said "not now" may be asked again after a pause; without any node, only a change helps.
+        // After a transient error, retry after a short delay. If no node was available, wait for the topology to change.
         call.HasWaited = true;
         var pause = call.Avoided.Count > 0 || call.Redirections > 0 ? RetryPause : remaining;
         call.ClearAvoided();
@@ -264,16 +272,18 @@ internal abstract partial class TopologyConnection
         cancellationToken.ThrowIfCancellationRequested();
     }
 
-    /// <summary>The reason why there was no node to ask: the master is known and its connection is down, or none is known.</summary>
+    /// <summary>
+    /// Returns a message that explains why no node is available: either the master is disconnected or no master is known.
+    /// </summary>
     private string DescribeAbsence(Call call) => ServingNodesOf(call.Slot).Master is { } master
         ? master.WhyNotConnected ?? $"{master.Endpoint}: the connection came too late for this call"
         : DescribeAbsence();
 
     /// <summary>
-    /// Whether an error says that the server has no such command: <c>ERR unknown command 'FOO', ...</c>, in quotes of either kind.
+    /// Returns whether an error has the form <c>ERR unknown command 'FOO', ...</c>. The name can be in single quotes or backticks.
     /// </summary>
-    /// <param name="error">The whole text of the error.</param>
-    /// <param name="command">The command, or nothing for any.</param>
+    /// <param name="error">The full text of the error.</param>
+    /// <param name="command">The command name to match, or an empty string to match any command.</param>
     protected static bool IsUnknownCommand(string error, string command = "")
     {
         const string Start = "ERR unknown command ";
@@ -281,7 +291,7 @@ internal abstract partial class TopologyConnection
             && error.AsSpan(Start.Length).TrimStart("'`").StartsWith(command, StringComparison.OrdinalIgnoreCase);
     }
 
-    /// <summary>The error of a call that no node answered.</summary>
+    /// <summary>Creates the exception for a call that no node was able to complete.</summary>
     protected RedisUnavailableException Unavailable(
         RedisCommand command, bool mayHaveBeenApplied, string reason, RedisException? cause = null)
     {

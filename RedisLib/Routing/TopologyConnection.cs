@@ -8,18 +8,22 @@ using RedisLib.Resp;
 namespace RedisLib.Routing;
 
 /// <summary>
-/// Sends a call, in every mode, to a node that may serve it, and to another one or again later when that cannot do harm, until
-/// it is answered or its deadline has passed.
+/// The base class for connections in every topology mode. It routes each call to a suitable node and retries when that is safe, until the
+/// call completes or its deadline passes.
 /// </summary>
 internal abstract partial class TopologyConnection : IRedisConnection
 {
-    /// <summary>Applications name it in their settings of log levels, so that it is a contract and no namespace.</summary>
+    /// <summary>
+    /// The prefix of the log categories. Apps use it in their logging configuration, so it must not change when namespaces do.
+    /// </summary>
     private const string LogCategory = "RedisLib.Topologies";
 
-    /// <summary>The time after which a retry is worthwhile: by then a failover has gone a good part of its way.</summary>
+    /// <summary>The suggested delay before a caller retries a failed call. It gives a failover time to make progress.</summary>
     public static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
-    /// <summary>The pause of a call that all nodes have answered "not now", when no news has come.</summary>
+    /// <summary>
+    /// The delay before retrying a call after all suitable nodes returned transient errors, unless the topology changes sooner.
+    /// </summary>
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(25);
 
     private readonly MasterAbsence _masterAbsence;
@@ -56,29 +60,34 @@ internal abstract partial class TopologyConnection : IRedisConnection
 
     protected ILoggerFactory LoggerFactory { get; }
 
-    /// <summary>Commands run on each connection to a data node; a node that withholds one is taken as it is.</summary>
+    /// <summary>
+    /// Gets the commands to run on each new connection to a data node. The connection still succeeds if a command is unsupported or not
+    /// permitted.
+    /// </summary>
     protected virtual IReadOnlyList<RedisCommand> OptionalSetup => [];
 
-    /// <summary>Whether a replica may answer a read before it has a write that the master has acknowledged.</summary>
+    /// <summary>
+    /// Gets a value indicating whether a replica can serve a read before it has applied a write that the master acknowledged.
+    /// </summary>
     protected virtual bool MayReplicasLag => true;
 
-    /// <summary>Each master with its replicas, at this moment.</summary>
+    /// <summary>Gets the current shards, each of which consists of a master and its replicas.</summary>
     protected abstract IReadOnlyList<ServingNodes> Shards { get; }
 
-    /// <summary>Whether every key has a master that is connected.</summary>
+    /// <summary>Gets a value indicating whether every shard has a connected master.</summary>
     protected abstract bool HasAllMasters { get; }
 
     protected RoleReader Roles { get; }
 
-    /// <summary>
-    /// The time that a node has to report its role: as long as for any other command, since no network is faster for this one.
-    /// </summary>
+    /// <summary>Gets the timeout for querying a node's role.</summary>
     protected TimeSpan AnswerTimeout => RefreshIntervals.AnswerTimeout(Options);
 
-    /// <summary>The connections to the data nodes.</summary>
+    /// <summary>Gets the pool of connections to the data nodes.</summary>
     protected NodePool Nodes { get; }
 
-    /// <summary>Set when roles, addresses or connections have changed, so that a call that found no node looks again.</summary>
+    /// <summary>
+    /// Gets the signal that is raised when roles, addresses, or connection states change. It wakes calls that are waiting for a node.
+    /// </summary>
     protected ChangeSignal Changed { get; } = new();
 
     public async ValueTask<WriteResult> WriteAsync(string key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default)
@@ -141,52 +150,56 @@ internal abstract partial class TopologyConnection : IRedisConnection
     }
 
     /// <summary>
-    /// Sends a command to the master until it is answered, or until its outcome is unknown where the mode has no way to ask for it.
+    /// Sends a write to the master and retries until it completes. The write fails if its outcome is unknown, unless an override can retry
+    /// it safely.
     /// </summary>
     /// <inheritdoc cref="CallAsync(RedisCommand, int, Access, CancellationToken)" path="/exception"/>
     protected virtual ValueTask<(RespValue Reply, NodeConnection Node)> WriteAsync(
         RedisCommand command, int slot, Deadline deadline, CancellationToken cancellationToken) =>
         CallAsync(command, slot, Access.Write, deadline, cancellationToken);
 
-    /// <summary>The deadline of a call that begins now.</summary>
+    /// <summary>Creates the deadline for a call that starts now.</summary>
     protected Deadline NewDeadline() => new(Options.TimeProvider, Options.OperationTimeout);
 
-    /// <summary>The slot of a key; any number where the mode has no slots.</summary>
+    /// <summary>Returns the hash slot of a key. The value is ignored if the topology isn't sharded.</summary>
     protected virtual int SlotOf(string key) => 0;
 
-    /// <summary>The slot of a command's keys; any number where the mode has no slots.</summary>
+    /// <summary>Returns the hash slot of a command's keys. The value is ignored if the topology isn't sharded.</summary>
     protected virtual int CommandSlot(RedisCommand command) => 0;
 
-    /// <summary>The nodes that serve a slot at this moment.</summary>
+    /// <summary>Returns the nodes that currently serve the specified hash slot.</summary>
     protected abstract ServingNodes ServingNodesOf(int slot);
 
-    /// <summary>Looks at the topology once.</summary>
-    /// <returns>The time until the next look if nothing happens.</returns>
+    /// <summary>Refreshes the client's view of the topology.</summary>
+    /// <returns>The delay before the next scheduled refresh.</returns>
     protected abstract Task<TimeSpan> RefreshAsync(CancellationToken cancellationToken);
 
-    /// <summary>The reason why no master is known, naming the nodes, for the error of a call that waited in vain.</summary>
+    /// <summary>
+    /// Returns a message that explains why no master is available and names the affected nodes. It is used in the exception for a call that
+    /// times out.
+    /// </summary>
     protected abstract string DescribeAbsence();
 
-    /// <summary>Takes note of a redirection, if the mode has them.</summary>
+    /// <summary>Handles a redirection error in topology modes that use redirections.</summary>
     /// <param name="command">The command that was sent.</param>
     /// <param name="reply">The error reply.</param>
-    /// <param name="answered">The node that it came from.</param>
-    /// <param name="slot">The slot of the call.</param>
-    /// <returns>The node that the reply points to, or null when it is no redirection.</returns>
+    /// <param name="answered">The node that sent the reply.</param>
+    /// <param name="slot">The hash slot of the call.</param>
+    /// <returns>The redirection, or null if the reply isn't a redirection.</returns>
     protected virtual Redirection? Redirect(RedisCommand command, RespValue reply, NodeConnection answered, int slot) => null;
 
-    /// <summary>Notes that the connection to a node broke, before it can be made anew.</summary>
+    /// <summary>Called when the connection to a node is lost, before any attempt to reconnect.</summary>
     protected virtual void OnDisconnected(RedisEndpoint endpoint)
     {
     }
 
-    /// <summary>Whether roles have not moved yet, or so long ago that no second switch is to be expected.</summary>
+    /// <summary>Gets a value indicating whether the topology is stable, meaning that no failover has occurred recently.</summary>
     protected bool HasSettled => _settling is not { HasPassed: false };
 
-    /// <summary>Notes that roles have moved.</summary>
+    /// <summary>Records that a failover occurred, which marks the topology as unstable for a short time.</summary>
     protected void BeginSettling() => _settling = new Deadline(Options.TimeProvider, RefreshIntervals.AfterSwitch);
 
-    /// <summary>Begins to watch the topology; called at the end of the constructor of each mode.</summary>
+    /// <summary>Starts monitoring the topology. Derived classes call this method at the end of their constructors.</summary>
     protected void StartRefresh()
     {
         _nearCache = Options.NearCache is { IsOn: true } ? new NearCache(Options, CacheProtocol, NodeOptions, Logger) : null;
@@ -199,7 +212,7 @@ internal abstract partial class TopologyConnection : IRedisConnection
         }
     }
 
-    /// <summary>Asks for a look at the topology now.</summary>
+    /// <summary>Requests an immediate topology refresh.</summary>
     protected void TriggerRefresh() => _refresh?.Trigger();
 
     protected NodeConnectionOptions NodeOptions(RedisEndpoint endpoint) => new()
@@ -219,7 +232,7 @@ internal abstract partial class TopologyConnection : IRedisConnection
         {
             if (!state.IsConnected && !_isDisposed)
             {
-                // The server may come back with older data.
+                // Reset the replication progress, because the server may restart with older data.
                 node.ConfirmedRound = 0;
                 OnDisconnected(node.Endpoint);
             }
@@ -229,26 +242,27 @@ internal abstract partial class TopologyConnection : IRedisConnection
         },
     };
 
-    /// <summary>Sends a command to a node that may serve it until it is answered.</summary>
-    /// <param name="command">The command.</param>
-    /// <param name="slot">The slot whose nodes may serve it.</param>
-    /// <param name="access">The kind of the call.</param>
-    /// <param name="cancellationToken">Ends the wait; a command that was sent may still run.</param>
-    /// <exception cref="RedisServerException">A server refused it.</exception>
-    /// <exception cref="RedisUnavailableException">No node answered it in time.</exception>
-    /// <exception cref="ObjectDisposedException">The connection is closed.</exception>
+    /// <summary>Sends a command to a suitable node and retries until it completes or the operation timeout elapses.</summary>
+    /// <param name="command">The command to send.</param>
+    /// <param name="slot">The hash slot that determines which nodes can serve the command.</param>
+    /// <param name="access">The type of the call.</param>
+    /// <param name="cancellationToken">A token to cancel the wait. A command that was already sent may still run.</param>
+    /// <exception cref="RedisServerException">The server returned an error.</exception>
+    /// <exception cref="RedisUnavailableException">No node completed the command in time.</exception>
+    /// <exception cref="ObjectDisposedException">The connection has been disposed.</exception>
     protected ValueTask<(RespValue Reply, NodeConnection Node)> CallAsync(
         RedisCommand command, int slot, Access access, CancellationToken cancellationToken) =>
         CallAsync(command, slot, access, NewDeadline(), cancellationToken);
 
-    /// <summary>Sends one of several commands that are one call, and have one deadline.</summary>
+    /// <summary>Sends a command with an explicit deadline, so that several commands in one operation can share a timeout.</summary>
     /// <inheritdoc cref="CallAsync(RedisCommand, int, Access, CancellationToken)"/>
     protected ValueTask<(RespValue Reply, NodeConnection Node)> CallAsync(
         RedisCommand command, int slot, Access access, Deadline deadline, CancellationToken cancellationToken) =>
         CallAsync(new Call(command, slot, access, deadline), cancellationToken);
 
     /// <summary>
-    /// Looks at the topology once. Other nodes name a dead master for a while, so only its connection tells that it serves.
+    /// Refreshes the topology and updates the outage state. A master counts as available only if it is connected, because other nodes keep
+    /// reporting a failed master for some time.
     /// </summary>
     private async Task<TimeSpan> LookAsync(CancellationToken cancellationToken)
     {

@@ -3,18 +3,18 @@ using RedisLib.Slots;
 
 namespace RedisLib.Routing;
 
-/// <summary>Commands that a server runs as one: MULTI, them, EXEC.</summary>
+/// <summary>Represents a list of commands that run atomically, wrapped in MULTI and EXEC.</summary>
 internal sealed class Transaction
 {
-    /// <summary>The command that runs the others, and has the reply to all.</summary>
+    /// <summary>The EXEC command, which runs the queued commands and returns their replies.</summary>
     public static readonly RedisCommand Execute = RedisCommand.Create("EXEC");
 
     private const string AbortReason = "EXECABORT Transaction discarded because of: ";
 
     private static readonly RedisCommand Begin = RedisCommand.Create("MULTI");
 
-    /// <summary>Checks the commands.</summary>
-    /// <exception cref="ArgumentException">There is none, or one has no place on a connection that all callers share.</exception>
+    /// <summary>Validates the commands and wraps them in MULTI and EXEC.</summary>
+    /// <exception cref="ArgumentException">The list is empty, or a command isn't allowed on a shared connection.</exception>
     public Transaction(IReadOnlyList<RedisCommand> commands)
     {
         ArgumentNullException.ThrowIfNull(commands);
@@ -28,12 +28,14 @@ internal sealed class Transaction
         }
     }
 
-    /// <summary>All that is sent, in its order.</summary>
+    /// <summary>Gets the commands to send, in order, including MULTI and EXEC.</summary>
     public RedisCommand[] Commands { get; }
 
-    /// <summary>The one slot of all keys, or <see cref="CommandKeys.NoSlot"/>.</summary>
-    /// <param name="slotOf">Tells the slot of a command's keys.</param>
-    /// <exception cref="ArgumentException">The keys are of several slots, which have different masters.</exception>
+    /// <summary>
+    /// Returns the hash slot that all keys in the transaction share, or <see cref="CommandKeys.NoSlot"/> if there are no keys.
+    /// </summary>
+    /// <param name="slotOf">Returns the hash slot of a command's keys.</param>
+    /// <exception cref="ArgumentException">The keys belong to different hash slots.</exception>
     public int SlotOf(Func<RedisCommand, int> slotOf)
     {
         var common = CommandKeys.NoSlot;
@@ -51,13 +53,13 @@ internal sealed class Transaction
                 "The keys of a transaction are of one slot in a cluster: give them a hash tag, as in {user:7}:cart.");
     }
 
-    /// <summary>The reply to all: that of EXEC, or the refusal for which the server has run none of them.</summary>
-    /// <param name="replies">One reply for each of <see cref="Commands"/>.</param>
+    /// <summary>Returns the result of the transaction: either the EXEC reply or the error that caused the transaction to fail.</summary>
+    /// <param name="replies">One reply for each item in <see cref="Commands"/>.</param>
     public static RespValue ReplyOf(IReadOnlyList<RespValue> replies)
     {
         if (replies[0].IsError)
         {
-            // Without MULTI the commands have run one by one.
+            // MULTI was rejected, so the commands ran individually instead of atomically.
             return RespValue.Error($"{replies[0].AsString()} (MULTI was refused, so that the commands ran one by one)");
         }
 
@@ -69,7 +71,7 @@ internal sealed class Transaction
 
         foreach (var reply in replies)
         {
-            // EXEC only reports that an earlier command was refused.
+            // EXECABORT only says that an earlier command was rejected, so return that command's error instead.
             if (reply.IsError && reply.ErrorCode != "EXECABORT")
             {
                 return reply;

@@ -3,10 +3,11 @@ using RedisLib.Connections;
 
 namespace RedisLib.Routing;
 
-/// <summary>
-/// Keeps the unfinished writes of a key in order across waits and retries. They are pipelined while one node takes them all. After a
-/// failure the oldest goes alone, and the others follow its reply. Memory is held only for unfinished writes. Safe for concurrent use.
-/// </summary>
+/// <summary>Preserves the order of pending writes to the same key across waits and retries. This class is thread-safe.</summary>
+/// <remarks>
+/// Writes are pipelined as long as they go to the same node. After a failure, the oldest write is retried alone and the others wait for its
+/// reply. Only pending writes use memory.
+/// </remarks>
 internal sealed class WriteOrder
 {
     private static readonly Comparer<Place> OldestFirst = Comparer<Place>.Create((left, right) => left.Number.CompareTo(right.Number));
@@ -14,7 +15,10 @@ internal sealed class WriteOrder
     private readonly Lock _lock = new();
     private readonly Dictionary<uint, Line> _lines = [];
 
-    /// <summary>Begins an attempt if it is the write's turn. Otherwise, or without a node, the write holds up later ones.</summary>
+    /// <summary>
+    /// Starts an attempt if the write is next in order and a node is available. Otherwise, queues the write ahead of later writes to the
+    /// key and returns false.
+    /// </summary>
     public bool TryBegin(Place place, NodeConnection? node)
     {
         lock (_lock)
@@ -37,7 +41,7 @@ internal sealed class WriteOrder
         }
     }
 
-    /// <summary>Lets the next write follow one that has been handed to its node's connection.</summary>
+    /// <summary>Records that a write was passed to the node's connection, which allows the next write to proceed.</summary>
     public void NoteSent(Place place)
     {
         if (!place.HasWaited)
@@ -53,7 +57,7 @@ internal sealed class WriteOrder
         }
     }
 
-    /// <summary>Ends an attempt of a write that may be sent again.</summary>
+    /// <summary>Records a failed attempt and queues the write for a retry.</summary>
     public void NoteFailed(Place place)
     {
         lock (_lock)
@@ -67,7 +71,7 @@ internal sealed class WriteOrder
         }
     }
 
-    /// <summary>Ends a write, whatever its outcome.</summary>
+    /// <summary>Removes a completed write from its key's queue, whether it succeeded or failed.</summary>
     public void Leave(Place place, bool isAcknowledged)
     {
         if (place.Line is not { } line)
@@ -110,7 +114,7 @@ internal sealed class WriteOrder
 
     private static void WakeOldest(Line line) => line.Waiting?.Min?.Turn?.TrySetResult();
 
-    /// <summary>The place of one write among those of its key.</summary>
+    /// <summary>Represents the position of a write among the pending writes to the same key.</summary>
     internal sealed class Place(uint keyHash)
     {
         public uint KeyHash => keyHash;
@@ -119,10 +123,13 @@ internal sealed class WriteOrder
 
         public long Number { get; set; }
 
-        /// <summary>The last write that another thread began while this one was being sent. The two have no order.</summary>
+        /// <summary>
+        /// Gets or sets the sequence number of the last write that another thread started while this write was being sent. Such concurrent
+        /// writes have no defined order.
+        /// </summary>
         public long LastConcurrent { get; set; }
 
-        /// <summary>Completes when the turn of a write that could not begin may have come.</summary>
+        /// <summary>Gets or sets the signal that wakes a waiting write when it may be able to proceed.</summary>
         public TaskCompletionSource? Turn { get; set; }
 
         public bool IsInFlight { get; set; }
@@ -131,21 +138,23 @@ internal sealed class WriteOrder
 
         public bool WasSentBehindAnother { get; set; }
 
-        /// <summary>Whether no other write of the key was in flight together with this one.</summary>
+        /// <summary>Gets a value indicating whether this was the only write to the key in flight.</summary>
         public bool WasAlone => !WasSentBehindAnother && Line!.LastSent == Number;
 
-        /// <summary>Whether a later write is acknowledged, which a retry of this one would undo.</summary>
+        /// <summary>
+        /// Gets a value indicating whether a later write has been acknowledged, in which case retrying this write would overwrite it.
+        /// </summary>
         public bool IsOvertaken => HasWaited && Line!.LastAcknowledged > LastConcurrent;
     }
 
-    /// <summary>The unfinished writes of one key.</summary>
+    /// <summary>Tracks the pending writes to one key.</summary>
     internal sealed class Line
     {
         public int Writes { get; set; }
 
         public int InFlight { get; set; }
 
-        /// <summary>The node of the writes in flight.</summary>
+        /// <summary>Gets or sets the node that the in-flight writes were sent to.</summary>
         public NodeConnection? Node { get; set; }
 
         public SortedSet<Place>? Waiting { get; set; }

@@ -1,15 +1,13 @@
 namespace RedisLib.Slots;
 
-/// <summary>A master and its replicas, which serve the same slots.</summary>
-/// <param name="Master">The node that takes the writes.</param>
-/// <param name="Replicas">The nodes that copy it.</param>
-/// <param name="ConfigEpoch">The configuration epoch of the master, which distinguishes newer claims from older ones.</param>
+/// <summary>Represents a master and its replicas, which serve the same hash slots.</summary>
+/// <param name="Master">The node that accepts writes.</param>
+/// <param name="Replicas">The master's replicas.</param>
+/// <param name="ConfigEpoch">The master's configuration epoch. A higher epoch indicates a newer slot assignment.</param>
 internal sealed record ClusterShard(RedisEndpoint Master, IReadOnlyList<RedisEndpoint> Replicas, long ConfigEpoch = 0);
 
-/// <summary>The claim of a node about the shard of a range of slots.</summary>
-/// <param name="Slots">The range.</param>
-/// <param name="ConfigEpoch">
-/// The configuration epoch of the master: of two claims to a slot the one with the higher epoch is the newer.
-/// </param>
-/// <param name="Shard">The shard that serves them.</param>
+/// <summary>Represents a node's report that a shard owns a range of hash slots.</summary>
+/// <param name="Slots">The slot range.</param>
+/// <param name="ConfigEpoch">The master's configuration epoch. When claims conflict, the higher epoch wins.</param>
+/// <param name="Shard">The shard that owns the slots.</param>
 internal readonly record struct SlotClaim(SlotRange Slots, long ConfigEpoch, ClusterShard Shard);

@@ -2,15 +2,16 @@ using RedisLib.Resp;
 
 namespace RedisLib.Slots;
 
-/// <summary>Reads the reply to CLUSTER SLOTS (https://redis.io/docs/latest/commands/cluster-slots/).</summary>
+/// <summary>Parses the reply to CLUSTER SLOTS (https://redis.io/docs/latest/commands/cluster-slots/).</summary>
 internal static class ClusterSlotsReply
 {
-    /// <summary>Reads one node's view.</summary>
+    /// <summary>Parses the slot assignments that one node reported.</summary>
     /// <param name="reply">
-    /// <c>[[0, 5460, [host, port, id, ...], [host, port, id, ...]], ...]</c>: first and last slot, then the master, then its replicas.
+    /// The reply, in the form <c>[[0, 5460, [host, port, id, ...], [host, port, id, ...]], ...]</c>. Each item lists the first slot, the
+    /// last slot, the master, and the replicas.
     /// </param>
-    /// <param name="asked">The node that answered: an empty host stands for its own.</param>
-    /// <param name="configEpochOf">The configuration epoch of a master by its id, as that node knows it.</param>
+    /// <param name="asked">The node that sent the reply. Its host is used for entries with an empty host.</param>
+    /// <param name="configEpochOf">Returns the configuration epoch of the master with the specified node ID.</param>
     public static IEnumerable<SlotClaim> Parse(RespValue reply, RedisEndpoint asked, Func<string, long> configEpochOf)
     {
         foreach (var range in reply.AsArray())
@@ -33,7 +34,7 @@ internal static class ClusterSlotsReply
         var port = (int)fields[1].AsInt64();
         var id = fields.Count > 2 ? fields[2].AsString() : "";
 
-        // "?" is a node that is to be known by its host name and has not announced one. Its address is in its metadata.
+        // A host of "?" means that the cluster uses host names but this node hasn't announced one. Use the IP address from its metadata.
         host = host is "?" && fields.Count > 3 && fields[3].AsMap().TryGetValue("ip", out var address) ? address.AsString() : host;
         RedisEndpoint? endpoint = host is "?" || port is < 1 or > 65535
             ? null

@@ -4,14 +4,15 @@ using System.Text;
 namespace RedisLib.Slots;
 
 /// <summary>
-/// Finds the keys of a command, for routing it to the node that serves them. A command that is not listed has its key first, as most have.
+/// Extracts the keys of a command so that it can be routed to the correct node. For unlisted commands, the first argument is assumed to be
+/// the key.
 /// </summary>
 internal static class CommandKeys
 {
-    /// <summary>A command without a key: any master may run it.</summary>
+    /// <summary>The slot value for a command without keys, which can run on any master.</summary>
     public const int NoSlot = -1;
 
-    /// <summary>Keys of different slots: no node can run it.</summary>
+    /// <summary>The slot value for a command whose keys belong to different hash slots.</summary>
     public const int CrossSlot = -2;
 
     private enum Layout
@@ -31,7 +32,10 @@ internal static class CommandKeys
         AfterStreams,
     }
 
-    /// <summary>The slot of a command's keys, <see cref="NoSlot"/> or <see cref="CrossSlot"/>.</summary>
+    /// <summary>
+    /// Returns the hash slot of a command's keys, <see cref="NoSlot"/> if it has no keys, or <see cref="CrossSlot"/> if they are in
+    /// different slots.
+    /// </summary>
     public static int SlotOf(RedisCommand command)
     {
         var slot = NoSlot;
@@ -89,16 +93,18 @@ internal static class CommandKeys
         _ => Layout.First,
     };
 
-    /// <summary>The number of keys that an argument tells; none when it is not a number, so that the server refuses the command.</summary>
+    /// <summary>
+    /// Parses the <c>numkeys</c> argument at the specified index. Returns 0 if it isn't a number, leaving the server to reject the command.
+    /// </summary>
     private static int CountAt(RedisCommand command, int index) =>
         index < command.ArgumentCount && Utf8Parser.TryParse(command.Argument(index), out int count, out _)
             ? Math.Clamp(count, 0, command.ArgumentCount)
             : 0;
 
-    /// <summary>XREAD ... STREAMS key key id id: the first half of what follows the word.</summary>
+    /// <summary>Returns the keys of XREAD or XREADGROUP, which are the first half of the arguments after STREAMS.</summary>
     private static KeyEnumerator AfterStreams(RedisCommand command)
     {
-        // The group or the consumer of XREADGROUP GROUP group consumer may be named "streams".
+        // Skip the GROUP clause of XREADGROUP, because the group or consumer could be named "streams".
         for (var i = command.Name == "XREADGROUP" ? 3 : 0; i < command.ArgumentCount; i++)
         {
             if (Ascii.EqualsIgnoreCase(command.Argument(i), "STREAMS"u8))

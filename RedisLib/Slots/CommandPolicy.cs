@@ -3,41 +3,41 @@ using RedisLib.Resp;
 
 namespace RedisLib.Slots;
 
-/// <summary>The ways to make one reply of those of several nodes.</summary>
+/// <summary>Specifies how the replies from multiple nodes are combined into one reply.</summary>
 internal enum ReplyCombination
 {
-    /// <summary>The reply of any: all have to succeed.</summary>
+    /// <summary>All nodes must succeed, and the first reply is returned.</summary>
     AllSucceeded,
 
-    /// <summary>The reply of one that succeeded, if any has.</summary>
+    /// <summary>The first successful reply is returned, or an error if all nodes failed.</summary>
     OneSucceeded,
 
-    /// <summary>The sum of the numbers.</summary>
+    /// <summary>The integer replies are summed.</summary>
     Sum,
 
-    /// <summary>The logical AND of lists of truth values.</summary>
+    /// <summary>The replies are arrays of Boolean values that are combined with an element-wise logical AND.</summary>
     LogicalAnd,
 
-    /// <summary>One list with the items of all lists.</summary>
+    /// <summary>The array replies are concatenated.</summary>
     Concatenation,
 
-    /// <summary>The reply of one that has found something, if any has.</summary>
+    /// <summary>The first non-null reply is returned.</summary>
     AnyFound,
 
-    /// <summary>Nothing: the cursor of one node means nothing to another.</summary>
+    /// <summary>The replies can't be combined. For example, a SCAN cursor is valid only on the node that returned it.</summary>
     None,
 }
 
-/// <summary>
-/// The nodes that run a command which concerns more of a cluster than the node of a key, and the way in which their replies become one.
-/// Servers say it themselves in the tips of COMMAND (REQUEST_POLICY, RESPONSE_POLICY), those older than Redis 7 do not. The report of a
-/// node about itself (INFO, MEMORY STATS) is a whole answer of any one, and so is the reply to PING.
-/// </summary>
-/// <param name="IncludesReplicas">Whether all nodes run it, or only the masters.</param>
-/// <param name="Combination">The way in which the replies become one.</param>
+/// <summary>Describes which nodes run a cluster-wide command and how their replies are combined.</summary>
+/// <remarks>
+/// Redis 7 and later report this in the COMMAND tips (REQUEST_POLICY and RESPONSE_POLICY), but older servers don't. PING and commands that
+/// describe a single node, such as INFO and MEMORY STATS, are sent to one node only.
+/// </remarks>
+/// <param name="IncludesReplicas">Whether the command runs on all nodes instead of only on masters.</param>
+/// <param name="Combination">How the replies are combined.</param>
 internal sealed record CommandPolicy(bool IncludesReplicas, ReplyCombination Combination)
 {
-    /// <summary>The policy of a command, or null when one node runs it.</summary>
+    /// <summary>Returns the policy for a cluster-wide command, or null if the command runs on a single node.</summary>
     public static CommandPolicy? Of(RedisCommand command) => command.Name switch
     {
         "FLUSHALL" or "FLUSHDB" => Masters(ReplyCombination.AllSucceeded),
@@ -50,8 +50,8 @@ internal sealed record CommandPolicy(bool IncludesReplicas, ReplyCombination Com
         _ => null,
     };
 
-    /// <summary>Makes one reply of those of all nodes.</summary>
-    /// <param name="replies">At least one. Errors are among them only where one success is enough.</param>
+    /// <summary>Combines the replies from all nodes into a single reply.</summary>
+    /// <param name="replies">One or more replies. They can include errors only if the policy requires just one node to succeed.</param>
     public RespValue Combine(IReadOnlyList<RespValue> replies) => Combination switch
     {
         ReplyCombination.OneSucceeded => replies.FirstOrDefault(reply => !reply.IsError, replies[0]),

@@ -4,22 +4,23 @@ using System.Text;
 namespace RedisLib.Slots;
 
 /// <summary>
-/// The hash slot of a key: CRC16 of the key, or of its hash tag, modulo 16,384 (Redis Cluster specification, "Key distribution model").
+/// Computes Redis Cluster hash slots. A key's slot is the CRC16 of the key or its hash tag, modulo 16,384 (see "Key distribution model" in
+/// the Redis Cluster specification).
 /// </summary>
 public static class HashSlot
 {
-    /// <summary>The number of slots in a cluster.</summary>
+    /// <summary>The number of hash slots in a Redis Cluster.</summary>
     public const int Count = 16384;
 
-    /// <summary>The generator of CRC-16/XMODEM, which starts from 0 and reflects nothing.</summary>
+    /// <summary>The CRC-16/XMODEM polynomial. This variant has an initial value of 0 and no bit reflection.</summary>
     private const int Polynomial = 0x1021;
 
-    /// <summary>Keys up to so many bytes are encoded on the stack.</summary>
+    /// <summary>The maximum buffer size, in bytes, for encoding a key on the stack. Longer keys use a pooled array.</summary>
     private const int MaxStackBytes = 256;
 
     private static readonly ushort[] Table = CreateTable();
 
-    /// <summary>The slot of a key that is sent as UTF-8.</summary>
+    /// <summary>Returns the hash slot of a key, using its UTF-8 encoding.</summary>
     public static int Of(string key)
     {
         ArgumentNullException.ThrowIfNull(key);
@@ -35,10 +36,10 @@ public static class HashSlot
         return slot;
     }
 
-    /// <summary>The slot of a key.</summary>
+    /// <summary>Returns the hash slot of a binary key.</summary>
     public static int Of(ReadOnlySpan<byte> key) => Crc16(Tag(key)) % Count;
 
-    /// <summary>CRC-16/XMODEM.</summary>
+    /// <summary>Computes the CRC-16/XMODEM checksum of the specified bytes.</summary>
     internal static ushort Crc16(ReadOnlySpan<byte> bytes)
     {
         ushort crc = 0;
@@ -51,7 +52,8 @@ public static class HashSlot
     }
 
     /// <summary>
-    /// Finds the part of a key that is hashed: the one between the first <c>{</c> and the next <c>}</c> unless it is empty, else all of it.
+    /// Returns the key's hash tag, which is the text between the first <c>{</c> and the next <c>}</c>. Returns the whole key if the tag is
+    /// missing or empty.
     /// </summary>
     private static ReadOnlySpan<byte> Tag(ReadOnlySpan<byte> key)
     {

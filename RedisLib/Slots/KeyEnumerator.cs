@@ -3,13 +3,13 @@ using RedisLib.Resp;
 namespace RedisLib.Slots;
 
 /// <summary>
-/// Walks over the keys of a command in one pass and without allocating. Keys that a malformed command lacks are left out.
+/// Enumerates the keys of a command in a single pass without allocating. Enumeration stops early if the command has too few arguments.
 /// </summary>
-/// <param name="command">The command.</param>
-/// <param name="first">The argument that is the first key.</param>
+/// <param name="command">The command to read keys from.</param>
+/// <param name="first">The index of the argument that contains the first key.</param>
 /// <param name="count">The number of keys.</param>
-/// <param name="step">The distance from one key to the next.</param>
-/// <param name="gap">The further arguments between the first key and the second.</param>
+/// <param name="step">The number of arguments from one key to the next.</param>
+/// <param name="gap">The number of extra arguments between the first and second keys.</param>
 internal ref struct KeyEnumerator(RedisCommand command, int first, int count, int step = 1, int gap = 0)
 {
     private ArgumentReader _arguments = command.Arguments;

@@ -2,7 +2,7 @@ namespace RedisLib.Slots;
 
 internal static class ReadOnlyListExtensions
 {
-    /// <summary>Returns the position of an item, by reference or value equality; -1 when it is not there.</summary>
+    /// <summary>Returns the index of the first matching item using the default equality comparer, or -1 if there is no match.</summary>
     public static int IndexOf<T>(this IReadOnlyList<T> items, T item)
     {
         for (var i = 0; i < items.Count; i++)

@@ -1,11 +1,11 @@
 namespace RedisLib.Slots;
 
-/// <summary>The shard of each of the 16,384 slots, at one moment. Immutable.</summary>
+/// <summary>An immutable mapping of the 16,384 hash slots to cluster shards.</summary>
 internal sealed class SlotMap
 {
     private const ushort NoShard = ushort.MaxValue;
 
-    /// <summary>The index in <see cref="Shards"/> of the shard that serves a slot, by slot.</summary>
+    /// <summary>Maps each hash slot to the index of its shard in <see cref="Shards"/>.</summary>
     private readonly ushort[] _shardOfSlot;
 
     private SlotMap(ushort[] shardOfSlot, ClusterShard[] shards)
@@ -17,21 +17,21 @@ internal sealed class SlotMap
 
     public static SlotMap Empty { get; } = new(NoShards(), []);
 
-    /// <summary>The shards, by lowest slot where the map came from the cluster's own tables.</summary>
+    /// <summary>Gets the shards, ordered by their lowest slot.</summary>
     public IReadOnlyList<ClusterShard> Shards { get; }
 
-    /// <summary>Whether every slot has a shard.</summary>
+    /// <summary>Gets a value indicating whether every slot is assigned to a shard.</summary>
     public bool IsComplete { get; }
 
-    /// <summary>Every node of every shard, each once.</summary>
+    /// <summary>Gets the distinct endpoints of all masters and replicas.</summary>
     public IEnumerable<RedisEndpoint> Nodes => Shards.SelectMany(shard => shard.Replicas.Prepend(shard.Master)).Distinct();
 
-    /// <summary>The index in <see cref="Shards"/> of the shard of a slot; -1 when no shard is known to serve it.</summary>
+    /// <summary>Returns the index in <see cref="Shards"/> of the shard that owns a slot, or -1 if the slot is unassigned.</summary>
     public int ShardIndexOf(int slot) => _shardOfSlot[slot] is var index && index != NoShard ? index : -1;
 
     /// <summary>
-    /// Makes a map from the claims of several nodes. For each slot the claim with the highest configuration epoch wins, which is the
-    /// cluster's own rule: a node that has not heard of a failover yet does no harm.
+    /// Creates a slot map from the claims of several nodes. As in Redis Cluster, the claim with the highest configuration epoch wins each
+    /// slot, so stale claims are ignored.
     /// </summary>
     public static SlotMap Create(IEnumerable<SlotClaim> claims)
     {
@@ -54,10 +54,10 @@ internal sealed class SlotMap
         return Compact(shardOfSlot, shards);
     }
 
-    /// <summary>The map after a MOVED reply.</summary>
+    /// <summary>Returns a slot map that is updated for a MOVED redirection.</summary>
     /// <remarks>
-    /// A slot that moved to a replica of its own shard indicates a failover: then all slots of the shard move. A slot's new master has a
-    /// higher epoch than its old one.
+    /// A redirection to a replica of the same shard indicates a failover, so all of that shard's slots move. The new master is given a
+    /// higher epoch than the old one.
     /// </remarks>
     public SlotMap WithMoved(int slot, RedisEndpoint master)
     {
@@ -93,8 +93,8 @@ internal sealed class SlotMap
     }
 
     /// <summary>
-    /// This map, except for slots whose master in an earlier map has a higher epoch than the one here: those stay as they were,
-    /// because a master of a lower epoch is one that was superseded and has not heard of it. This very map when there are none.
+    /// Returns a copy of this map that keeps the earlier map's owner for each slot where that owner has a higher epoch. This ignores stale
+    /// claims from replaced masters. Returns this instance if no slots are affected.
     /// </summary>
     public SlotMap WithNewerOf(SlotMap earlier)
     {
@@ -131,12 +131,12 @@ internal sealed class SlotMap
         return shardOfSlot.AsSpan().SequenceEqual(_shardOfSlot) ? this : Compact(shardOfSlot, shards);
     }
 
-    /// <summary>Whether another map names the same master for every slot.</summary>
+    /// <summary>Returns whether another map assigns every slot to the same master as this map.</summary>
     public bool HasMastersOf(SlotMap other) =>
         _shardOfSlot.AsSpan().SequenceEqual(other._shardOfSlot)
             && Shards.Select(shard => shard.Master).SequenceEqual(other.Shards.Select(shard => shard.Master));
 
-    /// <summary>The slots of a shard as ranges, lowest first.</summary>
+    /// <summary>Returns the slot ranges that a shard owns, in ascending order.</summary>
     public IReadOnlyList<SlotRange> SlotsOf(ClusterShard shard)
     {
         var index = Shards.IndexOf(shard);
@@ -150,7 +150,7 @@ internal sealed class SlotMap
         return shardOfSlot;
     }
 
-    /// <summary>Leaves out shards without slots, and puts the others in the order of their lowest slot.</summary>
+    /// <summary>Creates a map that omits shards without slots and orders the remaining shards by their lowest slot.</summary>
     private static SlotMap Compact(ushort[] shardOfSlot, List<ClusterShard> shards)
     {
         var order = shardOfSlot.Where(index => index != NoShard).Distinct().ToArray();

@@ -1,14 +1,14 @@
 namespace RedisLib.Slots;
 
-/// <summary>A run of hash slots, both ends included (Redis Cluster specification, "Key distribution model").</summary>
-/// <param name="First">0 to 16,383.</param>
-/// <param name="Last">At least <paramref name="First"/>, at most 16,383.</param>
+/// <summary>Represents an inclusive range of Redis Cluster hash slots.</summary>
+/// <param name="First">The first slot, from 0 to 16,383.</param>
+/// <param name="Last">The last slot, from <paramref name="First"/> to 16,383.</param>
 public readonly record struct SlotRange(int First, int Last)
 {
-    /// <summary>The number of slots in the range.</summary>
+    /// <summary>Gets the number of slots in the range.</summary>
     public int Count => Last - First + 1;
 
-    /// <summary>The runs among slots that are given in ascending order, each once.</summary>
+    /// <summary>Groups distinct, sorted slot numbers into contiguous ranges.</summary>
     internal static IReadOnlyList<SlotRange> Of(IEnumerable<int> slots)
     {
         var ranges = new List<SlotRange>();
@@ -27,6 +27,6 @@ public readonly record struct SlotRange(int First, int Last)
         return ranges;
     }
 
-    /// <summary>Redis's own form: <c>0-5460</c>, or <c>7</c> for a single slot.</summary>
+    /// <summary>Formats the range as Redis does, such as <c>0-5460</c>, or <c>7</c> for a single slot.</summary>
     public override string ToString() => First == Last ? $"{First}" : $"{First}-{Last}";
 }

@@ -3,16 +3,16 @@ using RedisLib.Resp;
 namespace RedisLib.Slots;
 
 /// <summary>
-/// A command with keys of several slots, as one command for each slot (the tip <c>request_policy:multi_shard</c>). MSETNX and MSETEX are
-/// not split: they promise to set all keys or none.
+/// Represents a multi-key command that is split into one command per hash slot (the <c>request_policy:multi_shard</c> command tip). MSETNX
+/// and MSETEX aren't split because they must set all keys or none.
 /// </summary>
-/// <param name="Name">The name of the command.</param>
-/// <param name="Parts">The command of each slot.</param>
+/// <param name="Name">The command name.</param>
+/// <param name="Parts">The command for each slot.</param>
 internal sealed record SplitCommand(string Name, IReadOnlyList<SplitCommand.Part> Parts)
 {
     public bool IsWrite => Name is "DEL" or "MSET" or "UNLINK";
 
-    /// <summary>Splits a command; null when it cannot be split.</summary>
+    /// <summary>Splits a command by hash slot, or returns null if the command can't be split.</summary>
     public static SplitCommand? Of(RedisCommand command) => command.Name switch
     {
         "DEL" or "EXISTS" or "MGET" or "TOUCH" or "UNLINK" => Split(command, argumentsPerKey: 1),
@@ -20,7 +20,7 @@ internal sealed record SplitCommand(string Name, IReadOnlyList<SplitCommand.Part
         _ => null,
     };
 
-    /// <summary>Makes the reply of a single server from one reply for each part.</summary>
+    /// <summary>Combines the per-slot replies into the reply that a single server would have returned.</summary>
     public RespValue Combine(IReadOnlyList<RespValue> replies) => Name switch
     {
         "MSET" => replies[0],
@@ -45,6 +45,6 @@ internal sealed record SplitCommand(string Name, IReadOnlyList<SplitCommand.Part
         return new(command.Name, [.. parts]);
     }
 
-    /// <summary>The command of one slot, with the places that its keys have among all keys.</summary>
+    /// <summary>Represents the command for one slot, along with the positions of its keys in the original command.</summary>
     internal sealed record Part(int Slot, RedisCommand Command, IReadOnlyList<int> Places);
 }

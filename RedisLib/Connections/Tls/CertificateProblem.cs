@@ -4,14 +4,14 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace RedisLib.Connections.Tls;
 
-/// <summary>Says why a server's certificate was refused, and what to do.</summary>
+/// <summary>Builds error messages that explain why a server certificate was rejected and how to fix it.</summary>
 internal static class CertificateProblem
 {
     /// <summary>The chain errors that trusting a different CA can fix. Others, such as revocation or a wrong key usage, remain.</summary>
     private const X509ChainStatusFlags Untrusted =
         X509ChainStatusFlags.UntrustedRoot | X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.NotSignatureValid;
 
-    /// <summary>The reason, or null when the certificate is good.</summary>
+    /// <summary>Returns a description of the validation error, or null if the certificate is valid.</summary>
     public static string? Of(X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors, string target)
     {
         if (errors == SslPolicyErrors.None)
@@ -56,6 +56,6 @@ internal static class CertificateProblem
     }
 }
 
-/// <summary>A server's certificate was refused; the message says why.</summary>
+/// <summary>The exception that is thrown when a server certificate fails validation.</summary>
 internal sealed class CertificateException(string message, Exception innerException)
     : System.Security.Authentication.AuthenticationException(message, innerException);

@@ -1,15 +1,17 @@
 namespace RedisLib.Connections.Tls;
 
 /// <summary>
-/// The socket as <see cref="System.Net.Security.SslStream"/> wants it. Writing never waits: bytes that the kernel does not take at once are
-/// kept until <see cref="TryFlush"/>.
+/// Adapts a non-blocking socket to the stream that <see cref="System.Net.Security.SslStream"/> requires. Writes never block: data that
+/// can't be sent immediately is buffered until <see cref="TryFlush"/> is called.
 /// </summary>
 internal sealed class SocketStream(NodeSocket socket) : Stream
 {
     private readonly Lock _lock = new();
     private readonly List<byte> _unsent = [];
 
-    /// <summary>The limits of waiting while the connection is being made; null afterwards, when reading waits for ever.</summary>
+    /// <summary>
+    /// Gets or sets the deadline and cancellation token for reads during the handshake. When the value is null, reads wait indefinitely.
+    /// </summary>
     public (Deadline Deadline, CancellationToken Token)? Limit { get; set; }
 
     public override bool CanRead => true;
@@ -63,8 +65,8 @@ internal sealed class SocketStream(NodeSocket socket) : Stream
 
     public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
 
-    /// <summary>Sends the rest of earlier writes as far as the kernel takes it.</summary>
-    /// <returns>Whether nothing is left.</returns>
+    /// <summary>Sends as much buffered data as possible without blocking.</summary>
+    /// <returns><see langword="true"/> if no buffered data remains.</returns>
     public bool TryFlush()
     {
         lock (_lock)
@@ -81,7 +83,7 @@ internal sealed class SocketStream(NodeSocket socket) : Stream
 
     public override void Flush()
     {
-        // TryFlush does it when there is room.
+        // Do nothing, because flushing could block. TryFlush sends the buffered data when the socket is writable.
     }
 
     public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();

@@ -4,10 +4,13 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace RedisLib.Connections.Tls;
 
-/// <summary>The encrypted side of a socket. One thread reads while another writes, as on the socket itself.</summary>
+/// <summary>Provides TLS encryption over a socket. One thread can read while another thread writes.</summary>
 internal sealed class TlsChannel : IDisposable
 {
-    /// <summary>The bytes that are encrypted at once, four records of TLS: so much more than the kernel takes is kept at most.</summary>
+    /// <summary>
+    /// The maximum number of bytes to encrypt at a time (four TLS records). This limits how much data is buffered when the socket isn't
+    /// writable.
+    /// </summary>
     private const int MostBytesAtOnce = 64 * 1024;
 
     private readonly SocketStream _socket;
@@ -20,8 +23,8 @@ internal sealed class TlsChannel : IDisposable
         _stream = stream;
     }
 
-    /// <summary>Agrees on keys with the server and checks its identity.</summary>
-    /// <exception cref="AuthenticationException">The server's certificate is not good, or the two have no version in common.</exception>
+    /// <summary>Performs the TLS handshake and validates the server's certificate.</summary>
+    /// <exception cref="AuthenticationException">The certificate is invalid, or the TLS negotiation failed or timed out.</exception>
     public static TlsChannel Open(NodeSocket socket, RedisTls tls, string host, Deadline deadline, CancellationToken cancellationToken)
     {
         var target = tls.Host ?? host;
@@ -41,7 +44,8 @@ internal sealed class TlsChannel : IDisposable
         }
         catch (TimeoutException exception)
         {
-            // A server of Redis takes the greeting for the beginning of a command, and waits for its end.
+            // A Redis server without TLS treats the ClientHello as an incomplete command and never replies, so report the timeout as a TLS
+            // error.
             stream.Dispose();
             throw new AuthenticationException("no answer in time", exception);
         }
@@ -54,12 +58,12 @@ internal sealed class TlsChannel : IDisposable
         return new TlsChannel(inner, stream);
     }
 
-    /// <summary>Lets reading wait for ever, once the connection is made.</summary>
+    /// <summary>Removes the handshake deadline so that reads wait indefinitely.</summary>
     public void EndLimit() => _socket.Limit = null;
 
     /// <summary>
-    /// Encrypts the next bytes and sends them. While the kernel has not taken all of them, the answer is 0, and the next call must begin
-    /// with the same bytes.
+    /// Encrypts and sends the next chunk of data. Returns the number of bytes consumed, or 0 if the chunk hasn't been fully sent, in which
+    /// case the next call must pass the same data.
     /// </summary>
     public int SendSome(ReadOnlySpan<byte> bytes)
     {

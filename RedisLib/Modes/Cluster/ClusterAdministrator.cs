@@ -4,13 +4,16 @@ using RedisLib.Connections;
 
 namespace RedisLib.Modes.Cluster;
 
-/// <summary>Forms a cluster and fails its shards over by command; by themselves the nodes do so when a master dies.</summary>
+/// <summary>
+/// Creates a Redis Cluster and performs manual failovers of its shards. The cluster nodes handle automatic failover themselves.
+/// </summary>
 internal sealed class ClusterAdministrator(TopologySpecification specification, AdministeredNodes nodes) : ITopologyAdministrator
 {
-    /// <summary>
-    /// A replica gives up a failover by command after 5 s. It gets no votes when its shard failed over within the last two node
-    /// time-outs, since a master votes no more often than that for one shard; asked again, it gets them.
-    /// </summary>
+    /// <summary>The time to wait before reissuing CLUSTER FAILOVER. A replica abandons a manual failover after 5 seconds.</summary>
+    /// <remarks>
+    /// A retry is needed if the shard failed over recently, because a master votes for the same shard at most once in twice the node
+    /// timeout.
+    /// </remarks>
     private static readonly TimeSpan AttemptLimit = TimeSpan.FromSeconds(5.5);
 
     public async Task FormAsync(CancellationToken cancellationToken)
@@ -44,8 +47,8 @@ internal sealed class ClusterAdministrator(TopologySpecification specification, 
                 var problem = ClusterFailover.Problem(seen, myself.Id, oldMaster.Id);
                 if (problem is not null && attempt.HasPassed)
                 {
-                    // The reply does not matter: a replica that has become the master meanwhile refuses. The old master may have come back
-                    // meanwhile.
+                    // Retry the failover, and check again whether it must be forced, because the old master may have recovered.
+                    // Ignore the reply: a replica that has been promoted in the meantime rejects the command.
                     var mustBeForced = ClusterFailover.MustBeForced(seen, target);
                     isForced |= mustBeForced;
                     _ = await nodes[target].SendAsync(Command(mustBeForced), token).ConfigureAwait(false);
@@ -69,12 +72,15 @@ internal sealed class ClusterAdministrator(TopologySpecification specification, 
         ClusterNodeReport.ReadAsync(nodes.DataConnections, nodes.Roles, AdministeredNodes.AnswerTimeout, cancellationToken);
 
     /// <summary>
-    /// With its master the replica agrees on the point of the switch; without it, it needs only the votes of the other masters.
+    /// Creates the CLUSTER FAILOVER command. A normal failover coordinates with the current master, while a forced failover needs only the
+    /// votes of the other masters.
     /// </summary>
     private static RedisCommand Command(bool isForced) =>
         isForced ? RedisCommand.Create("CLUSTER", "FAILOVER", "FORCE") : RedisCommand.Create("CLUSTER", "FAILOVER");
 
-    /// <summary>Checks the progress of the nodes, and sends them their next steps.</summary>
+    /// <summary>
+    /// Sends each node its next cluster setup commands. Returns the reason that the cluster isn't ready yet, or null when it is.
+    /// </summary>
     private async Task<string?> FormationProblemAsync(HashSet<(string, string)> pointed, CancellationToken cancellationToken)
     {
         var reports = await ReadAsync(cancellationToken).ConfigureAwait(false);
@@ -87,7 +93,8 @@ internal sealed class ClusterAdministrator(TopologySpecification specification, 
 
         foreach (var step in ClusterPlan.Next(specification, reports))
         {
-            // REPLICATE begins the copy anew. A replica that dials a TLS port beside the administered one seems misled until it is done.
+            // Send REPLICATE only once per replica and master, because repeating it restarts the synchronization. A replica that connects
+            // to the master's TLS port appears to have the wrong master address until it has finished synchronizing.
             var myself = reports.First(report => report.Endpoint == step.Node).Myself!;
             if (step.Arguments is not ["REPLICATE", var masterId] || pointed.Add((myself.Id, masterId)) || myself.MasterId != masterId)
             {
@@ -119,7 +126,7 @@ internal sealed class ClusterAdministrator(TopologySpecification specification, 
         _ = await nodes.RunAsync(step.Node, RedisCommand.Create("CLUSTER", arguments), cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>ADDSLOTSRANGE came with Redis 7.</summary>
+    /// <summary>Returns whether the server rejected a subcommand as unknown. ADDSLOTSRANGE requires Redis 7 or later.</summary>
     private static bool IsUnknown(RedisAdministrationException exception) =>
         exception.InnerException is RedisServerException { Code: "ERR" } refusal
         && refusal.ServerMessage.Contains("unknown", StringComparison.OrdinalIgnoreCase);

@@ -4,7 +4,7 @@ using RedisLib.Slots;
 
 namespace RedisLib.Modes.Cluster;
 
-/// <summary>Commands that concern the whole cluster: all masters run them, or all nodes, and their replies become one.</summary>
+/// <summary>Implements cluster-wide commands, which run on all masters or all nodes and have their replies combined.</summary>
 internal sealed partial class ClusterConnection
 {
     private async ValueTask<RespValue> ExecuteOnAllAsync(
@@ -21,12 +21,12 @@ internal sealed partial class ClusterConnection
         var deadline = NewDeadline();
         var replies = new OrderedDictionary<RedisEndpoint, RespValue>();
 
-        // One master goes first, so that a refused command has run nowhere else. By then the map is known.
+        // Run the command on one master first, so that a rejected command doesn't run anywhere else. This also waits for the slot map.
         var (first, firstReply) = await AskMasterAsync(Random.Shared.Next(HashSlot.Count)).ConfigureAwait(false);
         replies[first] = firstReply;
         try
         {
-            // Masters that change meanwhile are in the map by the next round.
+            // Loop until every master has replied, to include masters that were added or promoted in the meantime.
             while (MastersWithout(replies) is { Count: > 0 } slots)
             {
                 await TakeAllAsync(slots.Select(AskMasterAsync)).ConfigureAwait(false);
@@ -40,7 +40,7 @@ internal sealed partial class ClusterConnection
         }
         catch (RedisException failure)
         {
-            // A refusal too: by itself it would say that nothing was applied.
+            // Wrap server errors too, because an unwrapped error would wrongly imply that no node applied the command.
             throw Unavailable(
                 command, mayHaveBeenApplied: true, $"{replies.Count} nodes have run it and others have not: {failure.Message}", failure);
         }
@@ -87,7 +87,7 @@ internal sealed partial class ClusterConnection
         }
     }
 
-    /// <summary>A slot of each master that has not replied.</summary>
+    /// <summary>Returns one hash slot for each master that hasn't replied yet.</summary>
     private List<int> MastersWithout(OrderedDictionary<RedisEndpoint, RespValue> replies)
     {
         var map = _routing.Map;

@@ -4,11 +4,11 @@ using RedisLib.Slots;
 
 namespace RedisLib.Modes.Cluster;
 
-/// <summary>Commands with keys of several slots: each slot gets a command of its own, and the replies become one.</summary>
+/// <summary>Implements multi-key commands that span hash slots by sending one command per slot and combining the replies.</summary>
 internal sealed partial class ClusterConnection
 {
     /// <summary>
-    /// The parts in flight at a time: enough to keep several masters busy, and few enough to leave room for other callers.
+    /// The maximum number of per-slot commands in flight. It is enough to keep several masters busy without starving other callers.
     /// </summary>
     private const int PartsAtOnce = 512;
 
@@ -34,7 +34,7 @@ internal sealed partial class ClusterConnection
         }
         catch (RedisException failure) when (split.IsWrite && sent.Exists(MayHaveBeenApplied))
         {
-            // The failure of one part would by itself say that nothing was applied.
+            // Report a partial write. The original exception alone could wrongly imply that nothing was applied.
             var done = sent.Count(part => part.IsCompletedSuccessfully);
             throw Unavailable(
                 command, mayHaveBeenApplied: true, $"it has run for {done} of {split.Parts.Count} slots: {failure.Message}", failure);

@@ -9,19 +9,20 @@ using RedisLib.Slots;
 namespace RedisLib.Modes.Cluster;
 
 /// <summary>
-/// A cluster: each call goes to the shard of its key's slot, redirections are followed, and the map of the slots is kept up to date.
+/// A connection to a Redis Cluster. It routes each call to the shard that owns the key's hash slot, follows redirections, and keeps the
+/// slot map up to date.
 /// </summary>
 internal sealed partial class ClusterConnection : TopologyConnection, IRedisClusterConnection
 {
     /// <summary>
-    /// The number of nodes that are asked for the map: one while all is well, several while roles move, because the first to know is
-    /// to be among them.
+    /// The number of nodes to query for the slot map. One node is enough in a healthy cluster. During a failover, more nodes are queried to
+    /// learn about the new master sooner.
     /// </summary>
     private const int NodesAskedWhenSettled = 1;
 
     private const int NodesAskedWhenUnsettled = 8;
 
-    /// <summary>Allows reads on replicas; a master takes no notice of it.</summary>
+    /// <summary>The READONLY command, which enables reads on a replica and has no effect on a master.</summary>
     private static readonly RedisCommand ReadOnly = RedisCommand.Create("READONLY");
 
     private readonly Lock _lock = new();
@@ -76,7 +77,10 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
 
     protected override IReadOnlyList<RedisCommand> OptionalSetup => [ReadOnly];
 
-    /// <summary>While a slot moves, its new keys are made on another node, which does not know that this client has missed them.</summary>
+    /// <summary>
+    /// Gets a tracking protocol that caches missing keys only briefly. During slot migration, new keys are created on the target node,
+    /// which doesn't know that it should invalidate this client's cache.
+    /// </summary>
     protected override CacheProtocol CacheProtocol => new TrackingProtocol { LifeOfAbsence = TrackingProtocol.Lease };
 
     protected override IReadOnlyList<ServingNodes> Shards => Volatile.Read(ref _routing).Shards;
@@ -92,7 +96,7 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
 
     protected override string DescribeAbsence() => Volatile.Read(ref _absence);
 
-    /// <summary>Follows MOVED and ASK; the former changes the map, too.</summary>
+    /// <summary>Handles MOVED and ASK redirections. A MOVED redirection also updates the slot map.</summary>
     protected override Redirection? Redirect(RedisCommand command, RespValue reply, NodeConnection answered, int slot)
     {
         var redirection = Redirection.Parse(command, reply, answered.Endpoint, slot, out var moved);
@@ -106,7 +110,7 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
     }
 
     /// <summary>
-    /// A replica whose connection broke may be another process when it is back, so it is to say first that it is in sync.
+    /// Stops routing reads to a disconnected replica until it reports that it is in sync, because it may have restarted without its data.
     /// </summary>
     protected override void OnDisconnected(RedisEndpoint endpoint)
     {
@@ -134,13 +138,13 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
             .ConfigureAwait(false);
         if (isSettled && !map.HasMastersOf(_routing.Map))
         {
-            // A single node may be the last to have heard of a failover: a master that was stopped and goes on still takes itself for one.
+            // Confirm the change with more nodes. One node's view may be stale, such as a paused master that doesn't know it was replaced.
             (map, answers) = await ReadMapAsync(connected.Take(NodesAskedWhenUnsettled), cancellationToken).ConfigureAwait(false);
         }
 
         if (!ReferenceEquals(map.WithNewerOf(_routing.Map), map))
         {
-            // Some replies are older than the known map. Only all nodes together can outvote it.
+            // Some replies have older epochs than the current slot map. Query all connected nodes before accepting an older map.
             (map, answers) = await ReadMapAsync(connected, cancellationToken).ConfigureAwait(false);
         }
 
@@ -158,7 +162,9 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
         return RefreshIntervals.Settled;
     }
 
-    /// <summary>Runs a command on the nodes that it concerns: all, those of several slots, or that of one.</summary>
+    /// <summary>
+    /// Routes a command to all nodes, to the masters of several slots, or to a single shard, depending on the command and its keys.
+    /// </summary>
     private async ValueTask<RespValue> RunAsync(RedisCommand command, Access access, CancellationToken cancellationToken)
     {
         SharedConnectionRules.Check(command);
@@ -182,13 +188,14 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
     }
 
     /// <summary>
-    /// Whether most masters were asked, and the last switch is so long ago that all of them have heard of it. Then epochs that are
-    /// lower than before tell that the count began anew, as it does when a cluster is made again or slots are given by hand.
+    /// Returns whether the replies can replace the slot map even if their epochs are lower. This requires replies from a majority of the
+    /// masters and no recent failover.
     /// </summary>
+    /// <remarks>Epochs can decrease when a cluster is recreated or slots are assigned manually.</remarks>
     private bool IsOfMajority(IReadOnlyList<ClusterMapAnswer> answers, SlotMap before) =>
         before.Shards.Count == 0 || (HasSettled && answers.Count(answer => answer.IsOfMaster) > before.Shards.Count / 2);
 
-    /// <summary>Asks every replica whether it is in sync, and lets those that are serve.</summary>
+    /// <summary>Queries the replication state of each replica and updates the set of replicas that can serve reads.</summary>
     private async Task CheckReplicasAsync(CancellationToken cancellationToken)
     {
         lock (_lock)
@@ -219,8 +226,8 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
             ?? "the master of the slot is down and no replica has taken over yet";
 
     /// <summary>
-    /// Replaces the map, and retires replaced masters: a paused one would still acknowledge commands in flight when it resumes. A master
-    /// that names its successor itself redirects those commands.
+    /// Updates the slot map and retires the connections to replaced masters, because a paused master could still acknowledge pending writes
+    /// when it resumes. A master that sent the redirection itself isn't retired, because it also redirects its pending commands.
     /// </summary>
     private void TakeOver(Func<SlotMap, SlotMap> change, RedisEndpoint? teller = null)
     {
@@ -239,7 +246,7 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
             {
                 BeginSettling();
 
-                // A slot may move without invalidations, and its entries would be read again if it came back.
+                // Slots can move without sending invalidations, so cached entries could be stale if a slot later moved back.
                 EmptyNearCache();
             }
         }

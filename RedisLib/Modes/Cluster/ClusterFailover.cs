@@ -3,12 +3,12 @@ using RedisLib.Administration.Replication;
 
 namespace RedisLib.Modes.Cluster;
 
-/// <summary>Decides which node of a cluster may take the place of its master, and when it has done so.</summary>
+/// <summary>Selects the replica to promote in a manual cluster failover and determines when the failover is complete.</summary>
 internal static class ClusterFailover
 {
-    /// <summary>The cluster node to promote, and whether it has to do so without its master.</summary>
+    /// <summary>Selects the replica to promote and determines whether the failover must be forced.</summary>
     /// <inheritdoc cref="ReplicaSelection.Choose" path="/param"/>
-    /// <exception cref="RedisAdministrationException">There is none, or it must not be promoted.</exception>
+    /// <exception cref="RedisAdministrationException">No replica is eligible, or the requested replica can't be promoted.</exception>
     public static (RedisEndpoint Replica, bool IsForced) Choose(
         IReadOnlyList<ClusterNodeReport> reports, RedisEndpoint? wanted, IReadOnlySet<RedisEndpoint>? neverPromoted = null) =>
         wanted is { } replica && MustBeForced(reports, replica)
@@ -18,17 +18,18 @@ internal static class ClusterFailover
                     [.. reports.Select(report => new DataNodeReport(report.Endpoint, report.Role, report.Problem))], wanted, neverPromoted),
                 false);
 
-    /// <summary>
-    /// Whether a cluster node can take over only without its master's word. That the replica's link is down does not say so: it is
-    /// while the replica starts and copies too, and a master that lives has writes that the replica has not.
-    /// </summary>
+    /// <summary>Returns whether a failover must be forced because the replica's master is unreachable.</summary>
+    /// <remarks>
+    /// A down replication link isn't sufficient, because the link is also down while the replica starts or synchronizes. Forcing a failover
+    /// while the master is alive would lose writes.
+    /// </remarks>
     public static bool MustBeForced(IReadOnlyList<ClusterNodeReport> reports, RedisEndpoint replica) =>
         reports.FirstOrDefault(report => report.Endpoint == replica) is { Role.HasStaleCopy: true, Myself.MasterId: { } masterId }
         && !reports.Any(report => report.Problem is null && report.Myself?.Id == masterId);
 
     /// <summary>
-    /// The reason why a failover is not complete yet, or null when it is: every node that answers has taken note, and the old master, if it
-    /// lives, follows the new one.
+    /// Returns the reason that a failover isn't complete yet, or null if it is. A failover is complete when every reachable node recognizes
+    /// the new master and the old master, if reachable, replicates from it.
     /// </summary>
     public static string? Problem(IReadOnlyList<ClusterNodeReport> reports, string newMasterId, string oldMasterId)
     {

@@ -3,18 +3,16 @@ using RedisLib.Slots;
 
 namespace RedisLib.Modes.Cluster;
 
-/// <summary>Fills a cluster with test data: <c>fill:0</c>, <c>fill:1</c> and so on, spread over all slots by their hashes.</summary>
+/// <summary>Fills a cluster with test keys named <c>fill:0</c>, <c>fill:1</c>, and so on, which hash across all slots.</summary>
 internal static class ClusterFill
 {
-    /// <summary>
-    /// Writes in flight at a time: enough to keep several masters busy through one connection each, and few enough to answer in time.
-    /// </summary>
+    /// <summary>The maximum number of concurrent writes. It is enough to keep several masters busy without causing timeouts.</summary>
     private const int MaxInFlight = 512;
 
-    /// <summary>The size of a value, that of a small cached object.</summary>
+    /// <summary>The size of each value in bytes, which is typical of a small cached object.</summary>
     private const int ValueBytes = 64;
 
-    /// <summary>Writes the keys and counts those of each master. The first write that fails ends it.</summary>
+    /// <summary>Writes the test keys and returns the number of keys written to each master. Stops at the first failed write.</summary>
     public static async ValueTask<FillResult> RunAsync(
         IRedisConnection connection, int count, Func<SlotMap> map, CancellationToken cancellationToken)
     {

@@ -3,7 +3,7 @@ using RedisLib.Slots;
 
 namespace RedisLib.Modes.Cluster;
 
-/// <summary>Judges a cluster by the reports of its nodes.</summary>
+/// <summary>Evaluates the health of a Redis Cluster from the reports of its nodes.</summary>
 internal static class ClusterJudge
 {
     public static TopologyDescription Describe(IReadOnlyList<ClusterNodeReport> reports)
@@ -23,7 +23,7 @@ internal static class ClusterJudge
 
         var replicas = nodes.Where(node => node.Role == NodeRole.Replica).ToList();
 
-        // A cluster whose nodes are all masters was made without replicas, and misses none.
+        // If every node is a master, the cluster was created without replicas, so don't report missing replicas.
         problems.AddRange((owners.Count == reports.Count ? [] : owners)
             .Where(owner => !replicas.Exists(replica => replica.MasterEndpoint == owner.Endpoint && replica.Problem is null))
             .Select(owner => $"{owner.Endpoint}: no replica is ready to take over from it"));
@@ -45,7 +45,10 @@ internal static class ClusterJudge
         };
     }
 
-    /// <summary>While a slot is open, a command with several of its keys may be refused, and no node has all of them.</summary>
+    /// <summary>
+    /// Returns a warning for each slot migration in progress. While a slot is migrating, its keys are split between two nodes and multi-key
+    /// commands may be rejected.
+    /// </summary>
     private static IEnumerable<string> OpenSlots(IReadOnlyList<ClusterNodeReport> reports) => reports
         .SelectMany(report => report.Myself?.OpenSlots ?? [])
         .Distinct()

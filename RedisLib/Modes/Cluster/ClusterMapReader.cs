@@ -4,29 +4,31 @@ using RedisLib.Slots;
 
 namespace RedisLib.Modes.Cluster;
 
-/// <summary>The knowledge that one node has of the slots.</summary>
-/// <param name="Claims">The slots with their masters, and the epochs that tell newer from older.</param>
-/// <param name="Nodes">The nodes that it knows.</param>
-/// <param name="Problem">The reason why it did not answer, or null.</param>
+/// <summary>Represents one node's view of the cluster's slot assignments.</summary>
+/// <param name="Claims">The slot ranges with their masters and configuration epochs.</param>
+/// <param name="Nodes">The cluster nodes that this node knows about.</param>
+/// <param name="Problem">The error if the query failed; otherwise, null.</param>
 internal sealed record ClusterMapAnswer(IReadOnlyList<SlotClaim> Claims, IReadOnlyList<ClusterNode> Nodes, string? Problem)
 {
-    /// <summary>Whether it is of a master that serves slots, by its own word.</summary>
+    /// <summary>Gets a value indicating whether the responding node reports that it is a master with assigned slots.</summary>
     public bool IsOfMaster => Nodes.Any(node => node.Flags.Contains("myself") && node.Flags.Contains("master") && node.Slots.Count > 0);
 }
 
-/// <summary>Asks nodes for the slot map. CLUSTER SLOTS has the addresses for clients, CLUSTER NODES the configuration epochs.</summary>
+/// <summary>
+/// Reads the slot map from cluster nodes. CLUSTER SLOTS provides the client addresses, and CLUSTER NODES provides the configuration epochs.
+/// </summary>
 internal static class ClusterMapReader
 {
     private static readonly RedisCommand[] Questions = [RedisCommand.Create("CLUSTER", "SLOTS"), ClusterNodesReply.Command];
 
-    /// <summary>Asks all given nodes at the same time.</summary>
+    /// <summary>Queries the specified nodes for their slot maps in parallel.</summary>
     public static async Task<IReadOnlyList<ClusterMapAnswer>> ReadAsync(
         IEnumerable<NodeConnection> nodes, TimeSpan timeout, CancellationToken cancellationToken) =>
         await NodeQuery.RunAsync(nodes, Questions, Create, timeout, cancellationToken).ConfigureAwait(false);
 
     /// <summary>
-    /// All nodes of the cluster, failed ones included. Where clients are given host names, those of the map: CLUSTER NODES has
-    /// only the IP addresses, which may lead nowhere from here.
+    /// Returns all cluster nodes, including failed ones. If the cluster announces host names, only the nodes in the slot map are returned,
+    /// because the IP addresses in CLUSTER NODES may be unreachable from the client.
     /// </summary>
     public static IReadOnlyList<RedisEndpoint> KnownNodes(SlotMap map, IReadOnlyList<ClusterMapAnswer> answers)
     {
@@ -40,8 +42,8 @@ internal static class ClusterMapReader
     }
 
     /// <summary>
-    /// The claims with the replicas that CLUSTER SLOTS leaves out, as it does until the first byte of replication has come and
-    /// been gossiped: ten seconds and more after an empty cluster was formed.
+    /// Returns the slot claims, adding new replicas that appear only in CLUSTER NODES. CLUSTER SLOTS omits a replica until its nonzero
+    /// replication offset has been gossiped, which can take more than ten seconds in a new, empty cluster.
     /// </summary>
     public static IReadOnlyList<SlotClaim> WithFreshReplicas(IReadOnlyList<ClusterMapAnswer> answers)
     {

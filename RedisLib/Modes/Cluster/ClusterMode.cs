@@ -5,7 +5,9 @@ using static RedisLib.RedisConfigurationException;
 
 namespace RedisLib.Modes.Cluster;
 
-/// <summary>Several masters that share the hash slots, each with replicas that take over for it.</summary>
+/// <summary>
+/// Implements Redis Cluster mode, in which hash slots are divided among several masters and replicas provide automatic failover.
+/// </summary>
 internal sealed class ClusterMode : TopologyMode
 {
     public override RedisMode Mode => RedisMode.Cluster;

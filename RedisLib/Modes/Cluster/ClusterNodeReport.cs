@@ -4,12 +4,12 @@ using RedisLib.Connections;
 
 namespace RedisLib.Modes.Cluster;
 
-/// <summary>The answer of a cluster node to the questions for the cluster and for itself.</summary>
-/// <param name="Endpoint">The address at which it was asked.</param>
-/// <param name="Info">The node's CLUSTER INFO; empty when it did not answer.</param>
-/// <param name="Nodes">The node's CLUSTER NODES; empty when it did not answer.</param>
-/// <param name="Role">The node's role in replication, or null when it did not answer.</param>
-/// <param name="Problem">The reason why it did not answer, or null.</param>
+/// <summary>Contains the cluster state and replication role that one cluster node reported.</summary>
+/// <param name="Endpoint">The endpoint that was queried.</param>
+/// <param name="Info">The CLUSTER INFO fields, or an empty dictionary if the query failed.</param>
+/// <param name="Nodes">The CLUSTER NODES entries, or an empty list if the query failed.</param>
+/// <param name="Role">The node's replication role, or null if the query failed.</param>
+/// <param name="Problem">The error if the query failed; otherwise, null.</param>
 internal sealed record ClusterNodeReport(
     RedisEndpoint Endpoint, IReadOnlyDictionary<string, string> Info, IReadOnlyList<ClusterNode> Nodes, RoleReply? Role, string? Problem)
 {
@@ -17,22 +17,25 @@ internal sealed record ClusterNodeReport(
 
     private static readonly RedisCommand[] Questions = [InfoCommand, ClusterNodesReply.Command];
 
-    /// <summary>The data of a replica that has lost its master; null for other nodes, and when it has not said.</summary>
+    /// <summary>
+    /// Gets the state of the data on a replica that is disconnected from its master. The value is null for other nodes, or if the state is
+    /// unknown.
+    /// </summary>
     public StaleCopy? Copy { get; init; }
 
-    /// <summary>The node's line about itself, or null when it did not answer.</summary>
+    /// <summary>Gets the node's own entry in CLUSTER NODES, or null if the query failed.</summary>
     public ClusterNode? Myself => Nodes.FirstOrDefault(node => node.Flags.Contains("myself"));
 
-    /// <summary>Whether it takes the cluster for able to serve.</summary>
+    /// <summary>Gets a value indicating whether the node reports <c>cluster_state:ok</c>.</summary>
     public bool IsStateOk => Info.TryGetValue("cluster_state", out var state) && state == "ok";
 
     /// <summary>
-    /// Asks cluster nodes, all at the same time, and then those that have lost their masters for the state of their data.
+    /// Queries cluster nodes in parallel. Replicas that are disconnected from their masters are also queried for the state of their data.
     /// </summary>
-    /// <param name="nodes">The nodes.</param>
-    /// <param name="roles">Asks for their roles.</param>
-    /// <param name="timeout">The time that each has.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <param name="nodes">The nodes to query.</param>
+    /// <param name="roles">The reader that queries replication roles.</param>
+    /// <param name="timeout">The time that each node has to respond.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     public static async Task<ClusterNodeReport[]> ReadAsync(
         IEnumerable<NodeConnection> nodes, RoleReader roles, TimeSpan timeout, CancellationToken cancellationToken)
     {

@@ -6,18 +6,20 @@ using RedisLib.Slots;
 namespace RedisLib.Modes.Cluster;
 
 /// <summary>
-/// Works out, from the reports of all nodes, which steps are still needed to make them one cluster. Run again after the steps have taken
-/// effect until nothing is left: so it makes no difference whether the nodes are new, half formed or back with old data.
+/// Determines which commands are still needed to form a cluster, based on the current state of all nodes. The caller repeats this until no
+/// steps remain, so the same logic handles new nodes, partially formed clusters, and nodes that restart with existing data.
 /// </summary>
 internal static class ClusterPlan
 {
-    /// <summary>The steps that can be taken now; none when the nodes have to hear from each other first, or when all is done.</summary>
+    /// <summary>
+    /// Returns the steps that can run now. The list is empty if the cluster is fully formed or is waiting for gossip to propagate.
+    /// </summary>
     /// <param name="specification">
-    /// The nodes; the first <see cref="TopologySpecification.Masters"/> are to be masters if they are new.
+    /// The desired topology. In a new cluster, the first <see cref="TopologySpecification.Masters"/> nodes become masters.
     /// </param>
-    /// <param name="reports">The answers of the nodes, in the same order. All must have answered.</param>
+    /// <param name="reports">A successful report from every node, in the same order as in the specification.</param>
     /// <exception cref="RedisAdministrationException">
-    /// The nodes belong to several clusters, or the data of a lost master has no copy, or no clearly best one.
+    /// The nodes belong to different clusters, a lost master has no replica, or its most up-to-date replica can't be determined.
     /// </exception>
     public static IReadOnlyList<ClusterStep> Next(TopologySpecification specification, IReadOnlyList<ClusterNodeReport> reports)
     {
@@ -27,19 +29,19 @@ internal static class ClusterPlan
         steps.AddRange(meetings.OfType<ClusterStep>());
         if (steps.Count == 0 && meetings.Count == 0)
         {
-            // A new node is to be the replica of an heir rather than of a master that has replicas.
+            // Promote orphaned replicas first, so that new nodes are assigned to them instead of to masters that already have replicas.
             steps.AddRange(reports.Any(report => IsOrphan(report, reports))
                 ? Heirs(reports).Select(heir => ClusterStep.Of(heir.Endpoint, "FAILOVER", "FORCE"))
                 : Replicas(reports).Concat(MovedMasters(reports)));
         }
 
-        // Waiting brings no data back, so the formation fails at once.
+        // Fail immediately if slots are lost, because waiting can't recover their data.
         return steps.Count > 0 || meetings.Count > 0 || LostSlots(reports) is not { } problem
             ? steps
             : throw new RedisAdministrationException(problem);
     }
 
-    /// <summary>The reason why the cluster is not formed yet, or null when it is.</summary>
+    /// <summary>Returns the reason that the cluster isn't fully formed yet, or null if it is.</summary>
     public static string? Problem(IReadOnlyList<ClusterNodeReport> reports)
     {
         foreach (var report in reports)
@@ -62,12 +64,13 @@ internal static class ClusterPlan
         return LostSlots(reports) ?? Disagreement(reports);
     }
 
-    /// <summary>The slots of a master-to-be: an even share of all.</summary>
+    /// <summary>Returns the slot range for the master at the specified index when all slots are divided evenly.</summary>
     internal static SlotRange ShareOf(int master, int masters) =>
         new(master * HashSlot.Count / masters, ((master + 1) * HashSlot.Count / masters) - 1);
 
     /// <summary>
-    /// The slots of a master that is not among the nodes and left no replica, such as one whose data directory was removed.
+    /// Returns an error message if any slots belong to a master that no longer exists and has no replica, for example because its data
+    /// directory was deleted. Otherwise, returns null.
     /// </summary>
     private static string? LostSlots(IReadOnlyList<ClusterNodeReport> reports)
     {
@@ -83,7 +86,10 @@ internal static class ClusterPlan
             + "restore its data directory and start it again, or remove the data of all nodes to start with an empty cluster";
     }
 
-    /// <summary>Every node must see the same owners, or it would redirect clients to the wrong one.</summary>
+    /// <summary>
+    /// Returns a message if the nodes disagree about slot ownership, or null if they agree. A node with a stale view would redirect clients
+    /// to the wrong master.
+    /// </summary>
     private static string? Disagreement(IReadOnlyList<ClusterNodeReport> reports)
     {
         var owners = reports.Select(report => report.Myself!).Where(node => node.Slots.Count > 0).ToList();
@@ -92,10 +98,11 @@ internal static class ClusterPlan
         return dissenter is null ? null : $"{dissenter.Endpoint} has not heard of all slots yet";
     }
 
-    /// <summary>
-    /// Nodes may be joined when at most one group of them is a cluster with slots already. Groups whose masters have just the
-    /// slots that were planned for them are getting to know each other, or come from a formation that was cut short.
-    /// </summary>
+    /// <summary>Throws if joining the nodes would merge separate clusters that already own slots.</summary>
+    /// <remarks>
+    /// Groups whose masters own exactly their planned slots aren't considered separate clusters, because they result from a formation that
+    /// is in progress or was interrupted.
+    /// </remarks>
     private static void RefuseToMerge(TopologySpecification specification, IReadOnlyList<ClusterNodeReport> reports)
     {
         var groups = Groups(reports)
@@ -122,7 +129,7 @@ internal static class ClusterPlan
                 report.Myself!.Id == owner.Id && owner.Slots is [var slots] && slots == ShareOf(index, specification.Masters))
             .Any(isPlanned => isPlanned);
 
-    /// <summary>The nodes grouped by acquaintance.</summary>
+    /// <summary>Partitions the nodes into groups that know about each other, directly or indirectly.</summary>
     private static List<List<ClusterNodeReport>> Groups(IReadOnlyList<ClusterNodeReport> reports)
     {
         var groups = new List<List<ClusterNodeReport>>();
@@ -165,7 +172,7 @@ internal static class ClusterPlan
         return isServed;
     }
 
-    /// <summary>The runs of slots within a range that are not served.</summary>
+    /// <summary>Returns the subranges of the specified slot range that no node serves.</summary>
     private static IEnumerable<SlotRange> Gaps(SlotRange range, bool[] isServed)
     {
         for (var slot = range.First; slot <= range.Last; slot++)
@@ -184,7 +191,8 @@ internal static class ClusterPlan
     }
 
     /// <summary>
-    /// Masters that start with different epochs need not sort out a collision first. Only a node that is alone takes one.
+    /// Returns the steps that give each new master a distinct configuration epoch, which avoids epoch collisions. Redis accepts
+    /// SET-CONFIG-EPOCH only on a node that doesn't know any other nodes.
     /// </summary>
     private static IEnumerable<ClusterStep> Epochs(TopologySpecification specification, IReadOnlyList<ClusterNodeReport> reports) => reports
         .Take(specification.Masters)
@@ -192,8 +200,11 @@ internal static class ClusterPlan
         .Where(master => master.report.Nodes.Count == 1 && master.report.Myself!.ConfigEpoch == 0)
         .Select(master => ClusterStep.Of(master.report.Endpoint, "SET-CONFIG-EPOCH", $"{master.Epoch}"));
 
-    /// <summary>Every pair that has not met is introduced, rather than one node to all: that saves the rounds of gossip.</summary>
-    /// <returns>A step for each such pair, or null for a pair that is just getting to know each other.</returns>
+    /// <summary>
+    /// Returns a CLUSTER MEET step for each pair of nodes that don't know each other yet. Introducing every pair directly is faster than
+    /// waiting for gossip.
+    /// </summary>
+    /// <returns>A step for each pair, or null for a pair whose handshake is already in progress.</returns>
     private static IEnumerable<ClusterStep?> Meetings(TopologySpecification specification, IReadOnlyList<ClusterNodeReport> reports)
     {
         for (var i = 0; i < reports.Count; i++)
@@ -216,8 +227,8 @@ internal static class ClusterPlan
         : ClusterStep.Of(node, "MEET", other.Endpoint.Host, $"{other.Endpoint.Port}", $"{other.BusPort}");
 
     /// <summary>
-    /// Points replicas at their master again after its address has changed, as its port does when TLS comes on. A replica of Redis 7.0
-    /// that learns the new address from a third node goes on connecting to the old one.
+    /// Returns the steps that reconnect replicas to a master whose address has changed, for example after TLS is enabled. A Redis 7.0
+    /// replica that learns the new address through gossip keeps connecting to the old address.
     /// </summary>
     private static IEnumerable<ClusterStep> MovedMasters(IReadOnlyList<ClusterNodeReport> reports) =>
         from replica in reports
@@ -230,9 +241,11 @@ internal static class ClusterPlan
         || report.Nodes.Any(node => node.Id == other.Myself?.Id && node.Endpoint == other.Endpoint && !node.Flags.Contains("handshake"));
 
     /// <summary>
-    /// For each master that is none of the nodes any more, such as one whose data directory was removed, the replica that has most
-    /// of its data. By itself a replica that was started after its master's end never takes over: it can not tell how old its data is.
+    /// Returns the most up-to-date replica of each master that no longer exists, for example because its data directory was deleted.
     /// </summary>
+    /// <remarks>
+    /// A replica that starts after its master has failed never fails over automatically, because it can't tell how old its data is.
+    /// </remarks>
     private static IEnumerable<ClusterNodeReport> Heirs(IReadOnlyList<ClusterNodeReport> reports) => reports
         .Where(report => IsOrphan(report, reports))
         .GroupBy(report => report.Myself!.MasterId, report => (Report: report, report.Copy), StringComparer.Ordinal)
@@ -248,13 +261,13 @@ internal static class ClusterPlan
             + "run CLUSTER FAILOVER FORCE on the one to go on from, and the others will drop theirs.");
     }
 
-    /// <summary>Whether a node is the replica of a master that is none of the nodes and has slots to inherit.</summary>
+    /// <summary>Returns whether a node is a replica of a master that still owns slots but is no longer one of the nodes.</summary>
     private static bool IsOrphan(ClusterNodeReport report, IReadOnlyList<ClusterNodeReport> reports) =>
         report.Myself?.MasterId is { } masterId
         && !reports.Any(other => other.Myself?.Id == masterId)
         && report.Nodes.Any(node => node.Id == masterId && node.Slots.Count > 0);
 
-    /// <summary>Nodes without slots become replicas, each of the master that has the fewest.</summary>
+    /// <summary>Returns the steps that make each node without slots a replica of the master that has the fewest replicas.</summary>
     private static IEnumerable<ClusterStep> Replicas(IReadOnlyList<ClusterNodeReport> reports)
     {
         var replicasOf = reports.Select(report => report.Myself!).Where(node => node.Slots.Count > 0).ToDictionary(node => node.Id, _ => 0);

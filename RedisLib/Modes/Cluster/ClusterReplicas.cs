@@ -4,15 +4,18 @@ using RedisLib.Administration.Replication;
 namespace RedisLib.Modes.Cluster;
 
 /// <summary>
-/// The replicas of a cluster that may serve reads, as they say themselves: the map has no word on whether they have any data. Immutable.
+/// An immutable snapshot of the cluster replicas that can serve reads. It is built from the replicas' own reports, because the slot map
+/// doesn't show whether a replica has data.
 /// </summary>
-/// <param name="InSync">The replicas in sync with their masters.</param>
-/// <param name="Stale">The replicas that have lost their masters and still have their copies.</param>
+/// <param name="InSync">The replicas that are in sync with their masters.</param>
+/// <param name="Stale">The replicas that are disconnected from their masters but still have their data.</param>
 internal sealed record ClusterReplicas(ImmutableHashSet<RedisEndpoint> InSync, ImmutableHashSet<RedisEndpoint> Stale)
 {
     public static ClusterReplicas None { get; } = new([], []);
 
-    /// <summary>Returns the replicas after new reports. A replica that has not answered in time keeps its state.</summary>
+    /// <summary>
+    /// Returns a copy that is updated from the specified reports. A replica that didn't respond keeps its previous state.
+    /// </summary>
     public ClusterReplicas With(IReadOnlyList<DataNodeReport> reports)
     {
         var silent = reports.Where(report => report.Role is null).Select(report => report.Endpoint).ToHashSet();
@@ -21,8 +24,6 @@ internal sealed record ClusterReplicas(ImmutableHashSet<RedisEndpoint> InSync, I
             [.. Stale.Where(silent.Contains), .. reports.Where(report => report.HasStaleCopy).Select(report => report.Endpoint)]);
     }
 
-    /// <summary>
-    /// Returns the replicas whose connections have not broken: a replica that comes back may have been started anew, without data.
-    /// </summary>
+    /// <summary>Returns a copy without the disconnected replicas, which may have restarted without their data.</summary>
     public ClusterReplicas Without(IEnumerable<RedisEndpoint> broken) => new(InSync.Except(broken), Stale.Except(broken));
 }

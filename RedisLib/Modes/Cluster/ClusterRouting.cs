@@ -4,7 +4,7 @@ using RedisLib.Slots;
 
 namespace RedisLib.Modes.Cluster;
 
-/// <summary>A slot map with the connections to its nodes. Immutable.</summary>
+/// <summary>An immutable routing table that pairs a slot map with the connections to its nodes.</summary>
 internal sealed class ClusterRouting
 {
     private readonly ServingNodes[] _shards;
@@ -17,31 +17,33 @@ internal sealed class ClusterRouting
 
     public static ClusterRouting Empty { get; } = new(SlotMap.Empty, []);
 
-    /// <summary>The slots with their masters.</summary>
+    /// <summary>Gets the mapping of hash slots to shards.</summary>
     public SlotMap Map { get; }
 
-    /// <summary>Each master with its replicas.</summary>
+    /// <summary>Gets the master and replica connections for each shard.</summary>
     public IReadOnlyList<ServingNodes> Shards => _shards;
 
-    /// <summary>Whether every slot has a master that is connected.</summary>
+    /// <summary>Gets a value indicating whether every slot has a connected master.</summary>
     public bool IsSettled => Map.IsComplete && Array.TrueForAll(_shards, shard => shard.Master is { IsConnected: true });
 
-    /// <summary>Connects to the nodes of a map.</summary>
-    /// <param name="map">The map.</param>
-    /// <param name="replicas">The replicas of the map that may serve.</param>
-    /// <param name="nodes">The connections.</param>
+    /// <summary>Creates a routing table for a slot map, opening connections to its nodes as needed.</summary>
+    /// <param name="map">The slot map.</param>
+    /// <param name="replicas">The replicas that can serve reads.</param>
+    /// <param name="nodes">The connection pool.</param>
     public static ClusterRouting Of(SlotMap map, ClusterReplicas replicas, NodePool nodes) =>
         new(map, [.. map.Shards.Select(shard => new ServingNodes(
             nodes.Get(shard.Master),
             [.. shard.Replicas.Where(replicas.InSync.Contains).Select(nodes.Get)],
             [.. shard.Replicas.Where(replicas.Stale.Contains).Select(nodes.Get)])
         {
-            // While a slot moves, and for good where that was broken off, some of its keys are elsewhere. Only the master redirects
-            // requests for them.
+            // During a slot migration, or after an interrupted one, some keys are on the target node.
+            // Only the master sends redirections for those keys.
             MayReplicasLackKeys = true,
         })]);
 
-    /// <summary>The nodes that serve a slot; for <see cref="CommandKeys.NoSlot"/> those of any shard whose master is connected.</summary>
+    /// <summary>
+    /// Returns the nodes that serve a slot. For <see cref="CommandKeys.NoSlot"/>, returns any shard that has a connected master.
+    /// </summary>
     public ServingNodes Serving(int slot, int turn)
     {
         if (slot >= 0)

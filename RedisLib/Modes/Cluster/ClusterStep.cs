@@ -1,12 +1,12 @@
 namespace RedisLib.Modes.Cluster;
 
-/// <summary>One CLUSTER command that a node is still to be given.</summary>
-/// <param name="Node">The node.</param>
-/// <param name="Arguments">The subcommand and what follows it, such as <c>MEET 127.0.0.1 7001 17001</c>.</param>
+/// <summary>Represents a CLUSTER command to run on a node while forming a cluster.</summary>
+/// <param name="Node">The node that runs the command.</param>
+/// <param name="Arguments">The subcommand and its arguments, such as <c>MEET 127.0.0.1 7001 17001</c>.</param>
 internal sealed record ClusterStep(RedisEndpoint Node, IReadOnlyList<string> Arguments)
 {
     public static ClusterStep Of(RedisEndpoint node, params string[] arguments) => new(node, arguments);
 
-    /// <summary>The step as a person would type it.</summary>
+    /// <summary>Returns the node's endpoint followed by the command text.</summary>
     public override string ToString() => $"{Node}: CLUSTER {string.Join(' ', Arguments)}";
 }

@@ -5,22 +5,22 @@ using RedisLib.Connections;
 namespace RedisLib.Modes.MasterReplica;
 
 /// <summary>
-/// Distinguishes a master that has ended from one that is only busy or paused. A replica that is promoted beside a master that lives makes
-/// two of them, and the acknowledged writes of one are dropped when it is made to follow the other.
+/// Distinguishes a master that has exited from one that is only busy or paused. Promoting a replica while the master is alive would create
+/// two masters, and one of them would later lose acknowledged writes.
 /// </summary>
 internal static class MasterFailureDetector
 {
     /// <summary>
-    /// The time for which a silent master is asked again: most scripts, forks and scheduling pauses are over by then, and an operator still
-    /// waits.
+    /// How long to keep querying an unresponsive master. It is long enough for most scripts, forks, and scheduling pauses to finish, and
+    /// short enough for an operator to wait.
     /// </summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>The pause between two role queries.</summary>
+    /// <summary>The delay between role queries.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Asks all nodes for their roles until one is a master, or those that the replicas follow have certainly ended.</summary>
-    /// <exception cref="RedisAdministrationException">A master is silent and has not ended.</exception>
+    /// <summary>Polls the roles of all nodes until a master responds or the replicas' masters are confirmed to have exited.</summary>
+    /// <exception cref="RedisAdministrationException">A master is unresponsive but may still be running.</exception>
     public static async Task<DataNodeReport[]> ReadRolesAsync(AdministeredNodes nodes, CancellationToken cancellationToken)
     {
         var deadline = new Deadline(TimeProvider.System, Timeout);
@@ -47,7 +47,7 @@ internal static class MasterFailureDetector
         }
     }
 
-    /// <summary>A master of some replica that does not report its role and still holds its port; null when there is none.</summary>
+    /// <summary>Returns a master that doesn't report its role but whose port isn't confirmed closed, or null if there is none.</summary>
     private static async Task<RedisEndpoint?> FindSilentAsync(
         DataNodeReport[] reports, Deadline deadline, CancellationToken cancellationToken)
     {

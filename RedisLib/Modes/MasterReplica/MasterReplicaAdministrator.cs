@@ -3,10 +3,12 @@ using RedisLib.Administration.Replication;
 
 namespace RedisLib.Modes.MasterReplica;
 
-/// <summary>Forms a master with replicas and fails it over by command; this mode has no automatic failover.</summary>
+/// <summary>Sets up a master with replicas and performs manual failovers. This mode has no automatic failover.</summary>
 internal sealed class MasterReplicaAdministrator(TopologySpecification specification, AdministeredNodes nodes) : ITopologyAdministrator
 {
-    /// <summary>The time that the replica has to catch up while the master takes no writes (FAILOVER ... TIMEOUT).</summary>
+    /// <summary>
+    /// The time that the replica has to catch up while the master pauses writes. It is passed as the TIMEOUT option of FAILOVER.
+    /// </summary>
     private const int CatchUpMilliseconds = 5000;
 
     private readonly ReplicationFormation _replication = new(specification, nodes);
@@ -50,7 +52,7 @@ internal sealed class MasterReplicaAdministrator(TopologySpecification specifica
         }
         else
         {
-            // No master is left to hand over, so its unreplicated writes are lost. Writes that reached any replica must survive.
+            // The master is down, so its unreplicated writes are lost. Make sure that writes that reached any replica are preserved.
             await _replication.RefuseToWipeAsync(target, reports, cancellationToken).ConfigureAwait(false);
             await nodes.RunAsync(target, RedisCommand.Create("REPLICAOF", "NO", "ONE"), cancellationToken).ConfigureAwait(false);
         }
@@ -72,7 +74,10 @@ internal sealed class MasterReplicaAdministrator(TopologySpecification specifica
 
     public ValueTask DisposeAsync() => nodes.DisposeAsync();
 
-    /// <summary>A replica says that its link is up a moment before its master counts it as online; until then the master refuses.</summary>
+    /// <summary>
+    /// Sends FAILOVER to the master and returns the error message if the replica isn't online yet. A replica reports that its link is up
+    /// slightly before the master considers it online.
+    /// </summary>
     private async Task<string?> BeginProblemAsync(RedisEndpoint oldMaster, RedisEndpoint target, CancellationToken cancellationToken)
     {
         try
@@ -87,7 +92,10 @@ internal sealed class MasterReplicaAdministrator(TopologySpecification specifica
         }
     }
 
-    /// <summary>FAILOVER answers before it has happened; the old master gives up its role when the replica has caught up.</summary>
+    /// <summary>
+    /// Returns the reason that the role switch isn't complete yet, or null if it is. FAILOVER replies immediately, but the master steps
+    /// down only after the replica has caught up.
+    /// </summary>
     private async Task<string?> RoleProblemAsync(RedisEndpoint oldMaster, RedisEndpoint target, CancellationToken cancellationToken)
     {
         var reports = await nodes.ReadRolesAsync(cancellationToken).ConfigureAwait(false);

@@ -7,13 +7,13 @@ using RedisLib.Routing;
 namespace RedisLib.Modes.MasterReplica;
 
 /// <summary>
-/// A master with replicas, found by asking all configured nodes for their roles. An operator's promotion is noticed by the next
-/// look, or at once by the refusal of a write.
+/// A connection to a master-replica topology. It finds the master by querying the roles of all configured nodes, and detects a manual
+/// promotion at the next refresh or as soon as a write is rejected.
 /// </summary>
 internal sealed class MasterReplicaConnection : SingleMasterConnection
 {
     /// <summary>
-    /// The time without a master after which connections are made anew: several times what it takes to hand the role over.
+    /// How long to wait without a master before reconnecting to all nodes. It is several times longer than a normal role switch.
     /// </summary>
     private static readonly TimeSpan RedialInterval = TimeSpan.FromMilliseconds(500);
 
@@ -50,7 +50,8 @@ internal sealed class MasterReplicaConnection : SingleMasterConnection
             if (before is { } old
                 && !Array.Exists(reports, report => report.Endpoint == old.Endpoint && report.Role?.Role == NodeRole.Replica))
             {
-                // A replica refuses the writes in flight. A paused master would acknowledge them when it resumes.
+                // A demoted master rejects pending writes, but a paused one would acknowledge them when it resumes, so retire its
+                // connection.
                 _ = Nodes.RetireAsync(old, $"{now} is the master now", AnswerTimeout);
             }
         }
@@ -62,14 +63,15 @@ internal sealed class MasterReplicaConnection : SingleMasterConnection
     {
         var reports = await Roles.ReadAsync(Options.Endpoints.Select(Nodes.Get), AnswerTimeout, cancellationToken).ConfigureAwait(false);
 
-        // A single address can only be the master's.
+        // If the only configured node doesn't allow role queries, assume that it is the master.
         return reports is [{ HidesRole: true } only] ? [only with { Role = RoleReply.LoneMaster, Problem = null }] : reports;
     }
 
-    /// <summary>
-    /// An address may stand for the current master, as those of services, load balancers and names do, while a connection stays with the
-    /// server that it was made to. So where all answer and follow a master that none of them is, the connections are made anew.
-    /// </summary>
+    /// <summary>Reconnects to all nodes if every one of them is an in-sync replica and no master has been found.</summary>
+    /// <remarks>
+    /// An address such as a DNS name, service, or load balancer can be repointed to the new master, but an existing connection stays
+    /// attached to the old server.
+    /// </remarks>
     private void LookBehindAddresses(RedisEndpoint? master, DataNodeReport[] reports)
     {
         if (master is not null || !Array.TrueForAll(reports, report => report.IsInSync))
@@ -91,10 +93,11 @@ internal sealed class MasterReplicaConnection : SingleMasterConnection
         _redial ??= new Deadline(Options.TimeProvider, RedialInterval);
     }
 
-    /// <summary>
-    /// Chooses the master from the reports. A known master that is only late, on a link that is up, stays the master: another node that
-    /// claims the role may be an old master that came back. Replicas that follow another node overrule this.
-    /// </summary>
+    /// <summary>Selects the master based on the nodes' reports.</summary>
+    /// <remarks>
+    /// A current master that is connected but slow to respond is kept, because another node that claims to be master may be a restarted
+    /// former master. The other node is selected only if it has replicas.
+    /// </remarks>
     private static RedisEndpoint? MasterOf(DataNodeReport[] reports, NodeConnection? believed)
     {
         var found = ReplicationJudge.FindMaster(reports, believed?.Endpoint);

@@ -3,7 +3,7 @@ using RedisLib.Administration;
 
 namespace RedisLib.Modes.MasterReplica;
 
-/// <summary>A master with replicas, of which only an operator promotes one.</summary>
+/// <summary>Implements master-replica mode, in which failover is manual.</summary>
 internal sealed class MasterReplicaMode : TopologyMode
 {
     public override RedisMode Mode => RedisMode.MasterReplica;

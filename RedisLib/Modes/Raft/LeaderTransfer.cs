@@ -1,10 +1,12 @@
 namespace RedisLib.Modes.Raft;
 
-/// <summary>Decides which member of a Raft group its leader hands over to, and when that is done.</summary>
+/// <summary>Selects the target of a Raft leadership transfer and determines when the transfer is complete.</summary>
 internal static class LeaderTransfer
 {
-    /// <summary>The follower asked for, else the one that has executed most; both vote and answer.</summary>
-    /// <exception cref="RedisAdministrationException">There is none, or the one asked for cannot lead.</exception>
+    /// <summary>
+    /// Returns the requested follower or, by default, the follower with the highest applied index. The follower must be a reachable voter.
+    /// </summary>
+    /// <exception cref="RedisAdministrationException">No follower is eligible, or the requested node can't become the leader.</exception>
     public static RaftNodeReport Choose(IReadOnlyList<RaftNodeReport> reports, RaftNodeReport leader, RedisEndpoint? wanted)
     {
         var candidates = reports
@@ -24,9 +26,11 @@ internal static class LeaderTransfer
                 : $"{endpoint} is not a follower that votes and answers, so it cannot take over.");
     }
 
-    /// <summary>The reason why a transfer is not complete, or null when all that answer agree on the new leader.</summary>
-    /// <param name="reports">The answers of the nodes.</param>
-    /// <param name="target">The node that is to lead.</param>
+    /// <summary>
+    /// Returns the reason that a leadership transfer isn't complete yet, or null if all reachable nodes agree on the new leader.
+    /// </summary>
+    /// <param name="reports">The reports from the nodes.</param>
+    /// <param name="target">The node that should become the leader.</param>
     public static string? Problem(IReadOnlyList<RaftNodeReport> reports, RedisEndpoint target)
     {
         var leader = RaftJudge.FindLeader(reports);

@@ -3,10 +3,11 @@ using RedisLib.NearCaching;
 
 namespace RedisLib.Modes.Raft;
 
-/// <summary>
-/// The exact near cache of a Raft group. The cache's own connection has only leases, invalidations and acknowledgements. Reads stay on the
-/// callers' connection: the leader holds their replies back, and an invalidation must not wait behind one.
-/// </summary>
+/// <summary>Implements the lease-based protocol that keeps a near cache strongly consistent with a Raft group.</summary>
+/// <remarks>
+/// The cache's dedicated connection carries only leases, invalidations, and acknowledgments. Reads use the shared connection, because the
+/// leader can delay read replies and invalidations must not queue behind them.
+/// </remarks>
 internal sealed class LeaseProtocol : CacheProtocol
 {
     private const string Cache = "RAFT.CACHE";
@@ -22,7 +23,7 @@ internal sealed class LeaseProtocol : CacheProtocol
     {
         var id = (await link.ExecuteUnobservedAsync(Open).ConfigureAwait(false)).AsInt64();
 
-        // Each read turns tracking on, because the callers' connection may have been made anew since the last one.
+        // Enable tracking before every read, because the shared connection may have reconnected since the previous read.
         return new FillRoute(master, [RedisCommand.Create("CLIENT", "TRACKING", "ON", "REDIRECT", id, "OPTIN"), TrackNextRead]);
     }
 

@@ -1,13 +1,15 @@
 namespace RedisLib.Modes.Raft;
 
-/// <summary>Decides the next step by which a member is removed from its Raft group.</summary>
+/// <summary>Determines the next step in removing a node from a Raft group.</summary>
 internal static class MemberRemoval
 {
-    /// <summary>The next step, or null when it is no member, or no more.</summary>
-    /// <param name="reports">The answers of the servers.</param>
-    /// <param name="leader">The one that leads.</param>
-    /// <param name="member">The member to remove.</param>
-    /// <exception cref="RedisAdministrationException">The group cannot do without it.</exception>
+    /// <summary>
+    /// Returns the next step, or null if the node is no longer in the group. A leader must transfer leadership before it is removed.
+    /// </summary>
+    /// <param name="reports">The reports from the nodes.</param>
+    /// <param name="leader">The current leader.</param>
+    /// <param name="member">The node to remove.</param>
+    /// <exception cref="RedisAdministrationException">Removing the node would leave the group without a quorum.</exception>
     public static RaftStep? Next(IReadOnlyList<RaftNodeReport> reports, RaftNodeReport leader, RedisEndpoint member)
     {
         var isLeader = leader.Endpoint == member;
@@ -24,8 +26,8 @@ internal static class MemberRemoval
     }
 
     /// <summary>
-    /// Refuses a removal where no majority of the remaining members answers: they decide alone from the moment of the change on, this
-    /// change included.
+    /// Throws if a majority of the remaining voters isn't reachable. A membership change takes effect immediately, so the remaining voters
+    /// must be able to commit the change themselves.
     /// </summary>
     private static void RefuseToStrand(IReadOnlyList<RaftNodeReport> reports, RaftNodeReport leader, RedisEndpoint member)
     {

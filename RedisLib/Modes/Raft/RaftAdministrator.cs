@@ -4,18 +4,18 @@ using RedisLib.Connections;
 namespace RedisLib.Modes.Raft;
 
 /// <summary>
-/// Forms a group of RaftNode servers, changes its members and hands its lead over by command; by themselves the members elect a leader when
-/// theirs is gone.
+/// Forms a Raft group of RaftNode servers, changes its membership, and transfers leadership on request. The nodes handle leader election
+/// themselves.
 /// </summary>
 internal sealed class RaftAdministrator(TopologySpecification specification, AdministeredNodes nodes) : IGroupAdministrator
 {
     /// <summary>
-    /// The time for which a silent server is waited for when all others are members that vote: several times what it takes to connect
-    /// again to one that was started just now.
+    /// How long to wait for an unresponsive node once all other nodes are voters. It is several times longer than reconnecting to a
+    /// restarted node takes.
     /// </summary>
     private static readonly TimeSpan SilenceTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>The time that the formation may take: the first copy of a large data set is the longest of it.</summary>
+    /// <summary>Gets the timeout for forming the group, which must allow for the initial transfer of a large data set.</summary>
     internal TimeSpan Timeout { get; init; } = AdministeredNodes.StepTimeout;
 
     public async Task FormAsync(CancellationToken cancellationToken)
@@ -83,7 +83,10 @@ internal sealed class RaftAdministrator(TopologySpecification specification, Adm
     private Task<RaftNodeReport[]> ReadAsync(CancellationToken cancellationToken) =>
         RaftNodeReport.ReadAsync(nodes.DataConnections, nodes.Roles, AdministeredNodes.AnswerTimeout, cancellationToken);
 
-    /// <summary>The leader that hands over; a group that has just lost its own elects one within a second.</summary>
+    /// <summary>
+    /// Waits until the group has a leader that is ready, and returns it with the reports from all nodes. An election normally takes less
+    /// than a second.
+    /// </summary>
     private async Task<(RaftNodeReport Leader, RaftNodeReport[] Reports)> LeaderAsync(CancellationToken cancellationToken)
     {
         RaftNodeReport[] reports = [];
@@ -99,7 +102,10 @@ internal sealed class RaftAdministrator(TopologySpecification specification, Adm
         return (RaftJudge.FindLeader(reports)!, reports);
     }
 
-    /// <summary>A refusal may be over in a moment, as while another change of members is under way: the plan is made anew.</summary>
+    /// <summary>
+    /// Runs a step and returns its error message, or null on success. Errors can be transient, such as another membership change being in
+    /// progress, so the caller plans again and retries.
+    /// </summary>
     private async Task<string?> TakeAsync(RaftStep step, CancellationToken cancellationToken)
     {
         try
@@ -113,7 +119,9 @@ internal sealed class RaftAdministrator(TopologySpecification specification, Adm
         }
     }
 
-    /// <summary>Waiting does not help with a server that refuses the password or has no group commands.</summary>
+    /// <summary>
+    /// Throws if a server rejects the credentials or doesn't support the Raft commands, because retrying can't fix either error.
+    /// </summary>
     private static void RefuseOthers(RaftNodeReport[] reports)
     {
         if (Array.Find(reports, report => report.IsRefusal) is { } refusing)

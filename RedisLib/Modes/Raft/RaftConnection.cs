@@ -9,28 +9,28 @@ using RedisLib.Routing;
 
 namespace RedisLib.Modes.Raft;
 
-/// <summary>
-/// A group of RaftNode servers. All members are asked for the leader; writes go there with a number by which any leader knows whether they
-/// were applied, so that one whose reply got lost is sent again and applied once. Reads that go to a follower are as fresh as those of the
-/// leader, for the follower asks the leader how far it has to be.
-/// </summary>
+/// <summary>A connection to a Raft group of RaftNode servers. It discovers the leader by querying all nodes.</summary>
+/// <remarks>
+/// Each write carries a request ID that the group uses for deduplication, so a write whose reply was lost can be retried and is applied
+/// only once. Follower reads are as up to date as leader reads, because the follower first gets a read index from the leader.
+/// </remarks>
 internal sealed class RaftConnection : SingleMasterConnection
 {
-    /// <summary>Lets a follower answer reads; a leader takes no notice of it.</summary>
+    /// <summary>The command that enables reads on a follower. It has no effect on the leader.</summary>
     private static readonly RedisCommand FollowerReads = RedisCommand.Create("RAFT.READS", "FOLLOWER");
 
     private readonly Lock _lock = new();
     private readonly WriteNumbers _numbers = new(Random.Shared.NextInt64(1, long.MaxValue));
 
     /// <summary>
-    /// Names of commands that the servers do not execute under a number, such as those on the server itself. There are as many as it has
-    /// such commands.
+    /// The names of the commands that the servers can't deduplicate, such as server administration commands. These are sent without a
+    /// request ID. The set is bounded by the number of such commands.
     /// </summary>
     private readonly ConcurrentDictionary<string, bool> _plain = new(StringComparer.Ordinal);
 
     private RaftView _view;
 
-    /// <summary>The last leader there was.</summary>
+    /// <summary>The most recent known leader.</summary>
     private RedisEndpoint? _lastLeader;
     private volatile bool _isNumberingUnknown;
 
@@ -75,7 +75,10 @@ internal sealed class RaftConnection : SingleMasterConnection
         }
     }
 
-    /// <summary>Takes the node for the leader to which another one sends its clients: it has heard of the election first.</summary>
+    /// <summary>
+    /// Handles a redirection. If the current leader redirects to another known node, that node is treated as the new leader without waiting
+    /// for a refresh.
+    /// </summary>
     protected override Redirection? Redirect(RedisCommand command, RespValue reply, NodeConnection answered, int slot)
     {
         var redirection = Redirection.Parse(command, reply, answered.Endpoint, slot, out _);
@@ -110,7 +113,7 @@ internal sealed class RaftConnection : SingleMasterConnection
             && leader != old
             && Array.Exists(reports, report => report.Endpoint == old && report.Info is null))
         {
-            // Calls that wait on the old leader go to the new one at once. An old leader that answers redirects them itself.
+            // Close the connection to the unresponsive old leader so that its pending calls are retried on the new leader immediately.
             Nodes.Close(Nodes.Get(old), $"{leader} leads now");
         }
 
@@ -133,7 +136,7 @@ internal sealed class RaftConnection : SingleMasterConnection
         Publish(new ServingNodes(view.Leader is { } leader ? Nodes.Get(leader) : null, [.. view.Followers.Select(Nodes.Get)], []));
     }
 
-    /// <summary>Takes a number, and waits for one while too many writes are not over.</summary>
+    /// <summary>Allocates a request ID for a write, waiting if too many writes are outstanding.</summary>
     private async ValueTask<WriteNumber> NumberAsync(RedisCommand command, Deadline deadline, CancellationToken cancellationToken)
     {
         while (true)
@@ -156,8 +159,8 @@ internal sealed class RaftConnection : SingleMasterConnection
     }
 
     /// <summary>
-    /// Whether the server has not executed a write because it does not execute it under a number, or knows no numbers at all. The error
-    /// then names RAFT.ONCE, which no error of the write itself does.
+    /// Returns whether a write must be resent without a request ID, because the server can't deduplicate the command or doesn't support
+    /// RAFT.ONCE. Both errors mention RAFT.ONCE, which distinguishes them from errors of the write itself.
     /// </summary>
     private bool MustBePlain(RedisCommand command, RedisServerException refusal)
     {

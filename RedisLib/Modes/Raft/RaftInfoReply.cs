@@ -2,17 +2,17 @@ using RedisLib.Administration;
 
 namespace RedisLib.Modes.Raft;
 
-/// <summary>The reply to RAFT.INFO: a RaftNode server's view of its group, under the names that RedisRaft has.</summary>
-/// <param name="State"><c>uninitialized</c>, <c>joining</c>, <c>loading</c> or <c>up</c>.</param>
-/// <param name="ClusterId">The group's id; empty while the server does not know it.</param>
-/// <param name="Id">The node's own id in the group, or 0.</param>
-/// <param name="Role">Such as <c>leader</c>.</param>
-/// <param name="IsVoting">Whether it counts for majorities.</param>
-/// <param name="LeaderId">The member that it follows, its own id when it leads, or -1 while it knows none.</param>
-/// <param name="Term">The highest term that it knows.</param>
-/// <param name="CommitIndex">The last entry of which it knows that a majority has it.</param>
-/// <param name="AppliedIndex">The last entry that it has executed.</param>
-/// <param name="Peers">The other members.</param>
+/// <summary>Represents the reply to RAFT.INFO, which describes a node's view of its Raft group. The field names match RedisRaft.</summary>
+/// <param name="State">The node's state: <c>uninitialized</c>, <c>joining</c>, <c>loading</c>, or <c>up</c>.</param>
+/// <param name="ClusterId">The group ID, or an empty string if the node doesn't know it yet.</param>
+/// <param name="Id">The node's ID in the group, or 0 if it has none.</param>
+/// <param name="Role">The node's Raft role, such as <c>leader</c>.</param>
+/// <param name="IsVoting">Whether the node is a voter.</param>
+/// <param name="LeaderId">The ID of the leader, or -1 if the leader is unknown.</param>
+/// <param name="Term">The node's current term.</param>
+/// <param name="CommitIndex">The index of the last entry that the node knows to be committed.</param>
+/// <param name="AppliedIndex">The index of the last entry that the node has applied.</param>
+/// <param name="Peers">The other nodes in the group.</param>
 internal sealed record RaftInfoReply(
     string State,
     string ClusterId,
@@ -29,19 +29,23 @@ internal sealed record RaftInfoReply(
 
     public static RedisCommand Command { get; } = RedisCommand.Create("RAFT.INFO");
 
-    /// <summary>The node's own explanation of why it can't take part in its group, or null.</summary>
+    /// <summary>Gets the reason that the node can't participate in its group, as reported by the node, or null if there is none.</summary>
     public string? Problem { get; init; }
 
-    /// <summary>Whether it is a member of a group, if only of one whose log it still loads.</summary>
+    /// <summary>Gets a value indicating whether the node belongs to a Raft group, even if it is still loading its log.</summary>
     public bool IsMember => State is "up" or "loading";
 
-    /// <summary>Whether it belongs to no group and is not joining one.</summary>
+    /// <summary>Gets a value indicating whether the node neither belongs to a Raft group nor is joining one.</summary>
     public bool IsUninitialized => State == "uninitialized";
 
-    /// <summary>Whether it leads, or still takes itself for the leader.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the node considers itself the leader. A deposed leader may not know yet that it was replaced.
+    /// </summary>
     public bool IsLeader => Role == "leader";
 
-    /// <summary>Reads lines such as <c>raft_node1:id=2,state=connected,voting=yes,...,client=h:6380,...</c>.</summary>
+    /// <summary>
+    /// Parses a RAFT.INFO reply, including peer lines such as <c>raft_node1:id=2,state=connected,voting=yes,...,client=h:6380,...</c>.
+    /// </summary>
     public static RaftInfoReply Parse(string text)
     {
         var fields = InfoReply.Parse(text);
@@ -61,10 +65,12 @@ internal sealed record RaftInfoReply(
         };
     }
 
-    /// <summary>The address for clients of the member that it follows, or null while it follows none or leads itself.</summary>
+    /// <summary>Gets the leader's client endpoint, or null if the leader is unknown or is this node.</summary>
     public RedisEndpoint? LeaderEndpoint => Peers.FirstOrDefault(peer => peer.Id == LeaderId)?.Client;
 
-    /// <summary>Not <c>raft_node_id</c>.</summary>
+    /// <summary>
+    /// Returns whether a field describes a peer, such as <c>raft_node1</c>, as opposed to a field such as <c>raft_node_id</c>.
+    /// </summary>
     private static bool IsPeer(string name) =>
         name.StartsWith(PeerPrefix, StringComparison.Ordinal)
             && name.Length > PeerPrefix.Length

@@ -2,17 +2,17 @@ using RedisLib.Administration;
 
 namespace RedisLib.Modes.Raft;
 
-/// <summary>Judges a Raft group by the reports of its servers.</summary>
+/// <summary>Evaluates the health of a Raft group from the reports of its nodes.</summary>
 internal static class RaftJudge
 {
     /// <summary>
-    /// The node that leads: of those that say so the one of the highest term, since one that was cut off learns late that another
-    /// has been elected. Null while none does.
+    /// Returns the leader, or null if there is none. If several nodes claim leadership, the one with the highest term wins, because a
+    /// partitioned leader may not know that it was replaced.
     /// </summary>
     public static RaftNodeReport? FindLeader(IReadOnlyList<RaftNodeReport> reports) =>
         reports.Where(report => report.Info is { IsLeader: true }).MaxBy(report => report.Info!.Term);
 
-    /// <summary>Describes the group. Of the servers that were asked, one that is silent and no member has nothing to do with it.</summary>
+    /// <summary>Describes the Raft group and its health. Unresponsive servers that aren't in the group are ignored.</summary>
     public static TopologyDescription Describe(IReadOnlyList<RaftNodeReport> asked)
     {
         var leader = FindLeader(asked);
@@ -48,7 +48,10 @@ internal static class RaftJudge
             && info.LeaderId == leader.Info!.Id
             && IsOfGroup(report, leader);
 
-    /// <summary>The leader knows the members; without one any server may be a member.</summary>
+    /// <summary>
+    /// Returns whether the endpoint may belong to the group, according to the leader's peer list. Without a leader, any endpoint may belong
+    /// to it.
+    /// </summary>
     private static bool MayBeMember(RedisEndpoint endpoint, RaftNodeReport? leader) =>
         leader is null || leader.Info!.Peers.Any(peer => peer.Client == endpoint);
 
@@ -68,7 +71,7 @@ internal static class RaftJudge
             : $"the group follows {elsewhere}, which is none of these nodes";
     }
 
-    /// <summary>The problems of members that only the leader reports.</summary>
+    /// <summary>Returns the problems that are visible only in the leader's peer list, such as unreachable peers.</summary>
     private static IEnumerable<string> PeerProblems(RaftNodeReport leader, IReadOnlyList<RaftNodeReport> reports)
     {
         foreach (var peer in leader.Info!.Peers)
@@ -120,7 +123,10 @@ internal static class RaftJudge
         };
     }
 
-    /// <summary>Answers of different moments may have a follower ahead of the leader.</summary>
+    /// <summary>
+    /// Returns how many committed entries a node has yet to apply. The result is clamped to zero because the reports are taken at slightly
+    /// different times.
+    /// </summary>
     private static long? LagOf(RaftInfoReply info, RaftNodeReport? leader) =>
         leader is null ? null : Math.Max(0, leader.Info!.CommitIndex - info.AppliedIndex);
 }

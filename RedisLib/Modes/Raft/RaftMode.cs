@@ -3,14 +3,16 @@ using RedisLib.Administration;
 
 namespace RedisLib.Modes.Raft;
 
-/// <summary>RaftNode servers that agree on every write by majority and elect a leader.</summary>
+/// <summary>Implements Raft mode, in which RaftNode servers elect a leader and commit each write on a majority of nodes.</summary>
 internal sealed class RaftMode : TopologyMode
 {
     public override RedisMode Mode => RedisMode.Raft;
 
     public override string Name => "raft";
 
-    /// <summary>The leader: a follower has to ask it before it answers a read.</summary>
+    /// <summary>
+    /// Gets the default read preference, which is the leader, because a follower read needs an extra round trip to the leader.
+    /// </summary>
     public override ReadPreference DefaultReadFrom => ReadPreference.Master;
 
     public override IRedisConnection CreateConnection(RedisOptions options, ILoggerFactory loggerFactory) =>

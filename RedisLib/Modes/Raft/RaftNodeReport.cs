@@ -4,23 +4,23 @@ using RedisLib.Connections;
 
 namespace RedisLib.Modes.Raft;
 
-/// <summary>The answer of a RaftNode server to the questions for its group and for itself.</summary>
-/// <param name="Endpoint">The address at which it was asked.</param>
-/// <param name="Info">The node's RAFT.INFO, or null when it did not answer.</param>
-/// <param name="IsServing">Whether it executes commands on data: it leads, and has all of the log.</param>
-/// <param name="Problem">The reason why it did not answer, or null.</param>
+/// <summary>Contains the Raft state and role that one RaftNode server reported.</summary>
+/// <param name="Endpoint">The endpoint that was queried.</param>
+/// <param name="Info">The RAFT.INFO reply, or null if the query failed.</param>
+/// <param name="IsServing">Whether the node is the leader and is ready to execute data commands.</param>
+/// <param name="Problem">The error if the query failed; otherwise, null.</param>
 internal sealed record RaftNodeReport(RedisEndpoint Endpoint, RaftInfoReply? Info, bool IsServing, string? Problem)
 {
     private static readonly RedisCommand[] Questions = [RaftInfoReply.Command];
 
-    /// <summary>Whether it refused the password, which trying again does not change.</summary>
+    /// <summary>Gets a value indicating whether the node rejected the credentials.</summary>
     public bool IsRefusal { get; init; }
 
-    /// <summary>Asks servers, all at the same time.</summary>
-    /// <param name="nodes">The servers.</param>
-    /// <param name="roles">Asks for their roles.</param>
-    /// <param name="timeout">The time that each has.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>Queries the Raft state of the specified nodes in parallel.</summary>
+    /// <param name="nodes">The nodes to query.</param>
+    /// <param name="roles">The reader that queries replication roles.</param>
+    /// <param name="timeout">The time that each node has to respond.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     public static Task<RaftNodeReport[]> ReadAsync(
         IEnumerable<NodeConnection> nodes, RoleReader roles, TimeSpan timeout, CancellationToken cancellationToken) => NodeQuery.RunAsync(
             nodes,
@@ -36,7 +36,8 @@ internal sealed record RaftNodeReport(RedisEndpoint Endpoint, RaftInfoReply? Inf
             cancellationToken);
 
     /// <summary>
-    /// A leader that does not tell its role is taken at its word that it leads: one that is not ready yet refuses by itself.
+    /// Creates a report from a node's replies. If the node doesn't allow role queries, it is assumed to be ready, which is safe because a
+    /// leader that isn't ready rejects commands.
     /// </summary>
     private static RaftNodeReport Create(RedisEndpoint endpoint, NodeAnswer answer, DataNodeReport role) =>
         (answer.Problem ?? (role.HidesRole ? null : role.Problem)) is { } problem

@@ -1,13 +1,14 @@
 namespace RedisLib.Modes.Raft;
 
-/// <summary>
-/// Decides the next step so that servers become one Raft group. A group is founded only when every server has said that it is a member of
-/// nothing: a silent one may be a member, and a second group beside its own would be another history of the same data.
-/// </summary>
+/// <summary>Determines the next step in forming a Raft group.</summary>
+/// <remarks>
+/// A new group is bootstrapped only after every server reports that it is uninitialized. An unresponsive server may already belong to a
+/// group, and creating a second group would cause a split brain.
+/// </remarks>
 internal static class RaftPlan
 {
-    /// <summary>The next step, or null when there is only to wait. The first of the reports founds the group.</summary>
-    /// <exception cref="RedisAdministrationException">The servers cannot become one group.</exception>
+    /// <summary>Returns the next step, or null if there is nothing to do but wait. A new group is bootstrapped on the first node.</summary>
+    /// <exception cref="RedisAdministrationException">The servers belong to different groups.</exception>
     public static RaftStep? Next(IReadOnlyList<RaftNodeReport> reports)
     {
         RefuseTwoGroups(reports);
@@ -16,7 +17,7 @@ internal static class RaftPlan
             return new RaftStep(reports[0].Endpoint, RedisCommand.Create("RAFT.CLUSTER", "INIT"));
         }
 
-        // One after the other: a group changes by one member at a time, and the members are the fewer to catch up at once.
+        // Add one node at a time. Membership changes apply to a single node, and this limits how many nodes are catching up at once.
         var newcomer = reports.FirstOrDefault(report => report.Info is { IsUninitialized: true });
         var leader = RaftJudge.FindLeader(reports);
         return newcomer is null || leader is not { IsServing: true } || reports.Any(IsUnderway)
@@ -24,7 +25,9 @@ internal static class RaftPlan
             : Forget(leader, newcomer) ?? Join(leader, newcomer, reports);
     }
 
-    /// <summary>Whether the group serves and all servers that answer are voters, so that only silent servers are missing.</summary>
+    /// <summary>
+    /// Returns whether the group has a ready leader and all responding nodes are voters, so that only unresponsive nodes are missing.
+    /// </summary>
     public static bool IsLeftToTheSilent(IReadOnlyList<RaftNodeReport> reports) =>
         RaftJudge.FindLeader(reports) is { IsServing: true } leader
         && reports.All(report => report.Info is null or { IsMember: true, State: "up", IsVoting: true })
@@ -34,8 +37,8 @@ internal static class RaftPlan
         report.Info is { State: "joining" } or { IsMember: true, State: "up", IsVoting: false };
 
     /// <summary>
-    /// A server without a log is not the member any more that it was at this address, and will never be it again: in the count of a
-    /// majority it would stand for one that is always down.
+    /// Returns a step that removes the old identity of a node that lost its log, or null if it has none. The old identity can never return,
+    /// so it would otherwise count as a permanently failed voter.
     /// </summary>
     private static RaftStep? Forget(RaftNodeReport leader, RaftNodeReport newcomer) =>
         leader.Info!.Peers.FirstOrDefault(peer => peer.Client == newcomer.Endpoint) is { } former

@@ -1,15 +1,15 @@
 namespace RedisLib.Modes.Raft;
 
-/// <summary>The nodes that serve a Raft group, as its members say. Immutable.</summary>
-/// <param name="Leader">The member that executes commands, or null while none is known to.</param>
-/// <param name="Followers">The members that follow the leader and answer reads.</param>
-/// <param name="Known">The nodes to ask: those that are configured, and members that are none of them.</param>
+/// <summary>An immutable view of a Raft group, based on the reports of its nodes.</summary>
+/// <param name="Leader">The leader, or null if no ready leader is known.</param>
+/// <param name="Followers">The followers that can serve reads.</param>
+/// <param name="Known">The nodes to query, both configured and discovered.</param>
 internal sealed record RaftView(RedisEndpoint? Leader, IReadOnlyList<RedisEndpoint> Followers, IReadOnlyList<RedisEndpoint> Known)
 {
-    /// <summary>Makes a view from the reports.</summary>
-    /// <param name="reports">The answers of the nodes.</param>
-    /// <param name="configured">The nodes to start from, which are always asked.</param>
-    /// <param name="before">The members known before. They count until a node that has a leader lists the members.</param>
+    /// <summary>Creates a view from the nodes' reports.</summary>
+    /// <param name="reports">The reports from the nodes.</param>
+    /// <param name="configured">The configured seed nodes, which are always queried.</param>
+    /// <param name="before">The previous view. Its node list is kept until a node that knows the leader reports the membership.</param>
     public static RaftView Of(IReadOnlyList<RaftNodeReport> reports, IReadOnlyList<RedisEndpoint> configured, RaftView? before)
     {
         var own = RaftJudge.FindLeader(reports);
@@ -23,8 +23,8 @@ internal sealed record RaftView(RedisEndpoint? Leader, IReadOnlyList<RedisEndpoi
     }
 
     /// <summary>
-    /// A leader that others name and that has not answered in time stays the leader until they name another. A node that answers and does
-    /// not claim the lead has given it up.
+    /// Returns the leader that a follower reports if that leader hasn't responded. Returns null if it did respond, because that means it
+    /// has stepped down.
     /// </summary>
     private static RedisEndpoint? Elsewhere(RaftInfoReply opinion, IReadOnlyList<RaftNodeReport> reports) =>
         reports.Any(report => report.Info is { } info && info.ClusterId == opinion.ClusterId && info.Id == opinion.LeaderId)
@@ -32,7 +32,8 @@ internal sealed record RaftView(RedisEndpoint? Leader, IReadOnlyList<RedisEndpoi
             : opinion.LeaderEndpoint;
 
     /// <summary>
-    /// A member that answers under a configured address is known by that one: the address that it announces may be for others.
+    /// Returns the configured endpoints and those of any other nodes in the group. A node's configured address takes precedence, because
+    /// its announced address may be unreachable from this client.
     /// </summary>
     private static RedisEndpoint[] KnownTo(
         RaftNodeReport teller, IReadOnlyList<RaftNodeReport> reports, IReadOnlyList<RedisEndpoint> configured)

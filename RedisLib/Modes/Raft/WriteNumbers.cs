@@ -2,13 +2,13 @@ using RedisLib.Routing;
 
 namespace RedisLib.Modes.Raft;
 
-/// <summary>Numbers the writes of a connection, and knows up to which one all are over. Safe for concurrent use.</summary>
-/// <param name="session">The connection's number for itself, chosen at random from more than there will ever be connections.</param>
+/// <summary>Assigns sequence numbers to a connection's writes and tracks which writes have completed. This class is thread-safe.</summary>
+/// <param name="session">The connection's session ID, chosen at random from a range large enough to avoid collisions.</param>
 internal sealed class WriteNumbers(long session)
 {
     /// <summary>
-    /// The distance by which the numbers may run ahead of the oldest write that is not over. The servers keep every reply from there on,
-    /// and refuse more than four times as many.
+    /// The maximum distance between the newest sequence number and the oldest outstanding write. The servers store every reply in this
+    /// window and reject a window that is more than four times as large.
     /// </summary>
     public const int MaxAhead = 4096;
 
@@ -18,11 +18,14 @@ internal sealed class WriteNumbers(long session)
     private long _last;
     private long _acknowledged;
 
-    /// <summary>Completes when there may be room again. Take it before <see cref="TryTake"/>, so that none is missed.</summary>
+    /// <summary>
+    /// Gets a task that completes when a sequence number may be available again. To avoid missing the signal, read this property before
+    /// calling <see cref="TryTake"/>.
+    /// </summary>
     public Task Room => _room.Next;
 
-    /// <summary>Takes the next number. It is to be given back with <see cref="End"/>.</summary>
-    /// <returns>False while the oldest write that is not over is too far behind.</returns>
+    /// <summary>Attempts to allocate the next sequence number. The caller must release it with <see cref="End"/>.</summary>
+    /// <returns><see langword="false"/> if the window of outstanding writes is full.</returns>
     public bool TryTake(out WriteNumber number)
     {
         lock (_lock)
@@ -39,7 +42,7 @@ internal sealed class WriteNumbers(long session)
         }
     }
 
-    /// <summary>Ends a write that has its reply or was given up.</summary>
+    /// <summary>Marks a write as completed after it has received its reply or been abandoned.</summary>
     public void End(WriteNumber number)
     {
         var wasFull = false;

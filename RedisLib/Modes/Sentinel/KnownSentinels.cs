@@ -1,22 +1,23 @@
 namespace RedisLib.Modes.Sentinel;
 
-/// <summary>The sentinels of a master, from their reports of each other.</summary>
-/// <param name="All">The sentinels that watch the master, under the addresses that they announce.</param>
-/// <param name="Reachable">The sentinels among them that another one, or we, have heard of lately.</param>
+/// <summary>Contains the sentinels that monitor a master, as discovered from the sentinels' reports.</summary>
+/// <param name="All">The announced addresses of all sentinels that monitor the master.</param>
+/// <param name="Reachable">The sentinels that this client or another sentinel has recently been able to reach.</param>
 internal sealed record KnownSentinels(IReadOnlySet<RedisEndpoint> All, IReadOnlySet<RedisEndpoint> Reachable)
 {
-    /// <summary>More sentinels than any real topology has. A longer list is not connected to.</summary>
+    /// <summary>The maximum number of sentinels to connect to, which is more than any realistic deployment has.</summary>
     private const int MaxSentinels = 32;
 
     /// <summary>
-    /// Reads the lists of all that name the same master as the believed answer: one that was just reset has a short list.
+    /// Merges the sentinel lists from all reports that agree with the accepted report on the master. A single list can be incomplete if
+    /// that sentinel was recently reset.
     /// </summary>
     public static KnownSentinels Of(SentinelReport believed, IReadOnlyList<SentinelReport> reports)
     {
         var agreeing = reports.Where(report => report.CurrentMaster == believed.CurrentMaster).ToList();
         var listed = agreeing.SelectMany(report => report.Sentinels).ToList();
 
-        // A sentinel does not list itself, but each of the others does, by the address that it announces.
+        // A sentinel doesn't list itself. Add its endpoint only if no other sentinel is available to report its announced address.
         IEnumerable<RedisEndpoint> itself = agreeing.Count == 1 ? [believed.Endpoint] : [];
         return new KnownSentinels(
             itself.Concat(listed.Select(sentinel => sentinel.Endpoint)).Distinct().Take(MaxSentinels).ToHashSet(),
@@ -26,7 +27,10 @@ internal sealed record KnownSentinels(IReadOnlySet<RedisEndpoint> All, IReadOnly
                 .ToHashSet());
     }
 
-    /// <summary>Whether so many have answered under their announced addresses that the configured ones can be done without.</summary>
+    /// <summary>
+    /// Returns whether a majority of the sentinels responded at their announced addresses, in which case the configured addresses aren't
+    /// needed.
+    /// </summary>
     public bool HasMajority(IReadOnlyList<SentinelReport> reports) =>
         reports.Count(report => report.IsUp && All.Contains(report.Endpoint)) > All.Count / 2;
 }

@@ -1,13 +1,14 @@
 namespace RedisLib.Modes.Sentinel;
 
 /// <summary>
-/// Fences that could not be removed when their failovers ended: their masters were silent, or it was unknown whether they had been
-/// replaced. Each look at the topology tries again.
+/// Tracks write fences that couldn't be removed at the end of a failover, because the master was unresponsive or might have been replaced.
+/// Removal is retried each time the topology is checked.
 /// </summary>
 internal sealed class RemainingFences : IAsyncDisposable
 {
     /// <summary>
-    /// Held while fences are removed, and during a failover: to remove an old fence would remove the one that protects it.
+    /// The lock that prevents fence removal during a failover. Removing an old fence would also lift the fence that protects the current
+    /// failover.
     /// </summary>
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly CancellationTokenSource _ending = new();
@@ -23,9 +24,7 @@ internal sealed class RemainingFences : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// Begins to remove those that may be removed, where neither that nor a failover is under way, and waits for nothing.
-    /// </summary>
+    /// <summary>Starts removing eligible fences in the background, unless a removal or failover is already in progress.</summary>
     public void BeginToRemove()
     {
         if (Newest().Length > 0 && _turn.Wait(0, CancellationToken.None))
@@ -34,7 +33,7 @@ internal sealed class RemainingFences : IAsyncDisposable
         }
     }
 
-    /// <summary>Keeps them as they are until the result is disposed of.</summary>
+    /// <summary>Prevents fences from being removed until the returned object is disposed.</summary>
     public async Task<IDisposable> HoldAsync(CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken).ConfigureAwait(false);
@@ -65,7 +64,7 @@ internal sealed class RemainingFences : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // The administrator is closed.
+            // The administrator is being disposed.
         }
         finally
         {
@@ -73,7 +72,9 @@ internal sealed class RemainingFences : IAsyncDisposable
         }
     }
 
-    /// <summary>The newest fence of each master: an older one knows what the settings were before both, so its turn comes after.</summary>
+    /// <summary>
+    /// Returns the newest fence for each master. Fences are removed newest first, because the oldest fence holds the original settings.
+    /// </summary>
     private WriteFence[] Newest()
     {
         lock (_gate)

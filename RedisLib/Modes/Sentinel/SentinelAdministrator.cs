@@ -3,14 +3,16 @@ using RedisLib.Administration.Replication;
 
 namespace RedisLib.Modes.Sentinel;
 
-/// <summary>Forms a master with replicas and sentinels that watch it; from then on the sentinels are the authority.</summary>
+/// <summary>
+/// Sets up a master with replicas and configures sentinels to monitor it. After setup, the sentinels determine which node is the master.
+/// </summary>
 internal sealed class SentinelAdministrator(TopologySpecification specification, AdministeredNodes nodes) : ITopologyAdministrator
 {
     private readonly ReplicationFormation _replication = new(specification, nodes);
     private readonly SentinelSteps _steps = new(specification, nodes);
     private readonly RemainingFences _remaining = new();
 
-    /// <summary>The time that a failover may take to be complete, and the old master to take writes again.</summary>
+    /// <summary>Gets the timeout for completing a failover and for removing the old master's write fence.</summary>
     internal TimeSpan Timeout { get; init; } = AdministeredNodes.FailoverTimeout;
 
     public async Task FormAsync(CancellationToken cancellationToken)
@@ -33,7 +35,7 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
                 .ConfigureAwait(false);
         }
 
-        // By now a master that was replaced in the meantime is a replica.
+        // Any master that was replaced is a replica by now, so it is safe to remove leftover write fences.
         await WriteFence.RemoveForgottenAsync(nodes, cancellationToken).ConfigureAwait(false);
         nodes.Logger.Formed(ModeNames.Of(specification.Mode), master.ToString()!);
     }
@@ -96,8 +98,8 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
     private Task<SentinelReport[]> ReadSentinelsAsync(CancellationToken cancellationToken) =>
         SentinelReport.ReadAsync(nodes.SentinelConnections, specification.ServiceName, AdministeredNodes.AnswerTimeout, cancellationToken);
 
-    /// <summary>The master that the sentinels watch already, or null when none does.</summary>
-    /// <exception cref="RedisAdministrationException">The sentinels watch a server that is not of this topology.</exception>
+    /// <summary>Returns the master that the sentinels already monitor, or null if there is none.</summary>
+    /// <exception cref="RedisAdministrationException">The sentinels monitor a server that isn't part of this topology.</exception>
     private async Task<RedisEndpoint?> WatchedMasterAsync(CancellationToken cancellationToken)
     {
         var newest = SentinelJudge.Newest(await ReadSentinelsAsync(cancellationToken).ConfigureAwait(false));

@@ -1,18 +1,18 @@
 namespace RedisLib.Modes.Sentinel;
 
-/// <summary>Decides which sentinel's word to take.</summary>
+/// <summary>Decides which sentinel's report to trust when sentinels disagree.</summary>
 internal static class SentinelAgreement
 {
-    /// <summary>The answer with the highest configuration epoch, or null when none may be taken.</summary>
-    /// <param name="reports">The answers of the sentinels.</param>
-    /// <param name="named">The master that is believed in so far, or null.</param>
-    /// <param name="highestEpoch">The highest epoch seen so far.</param>
-    /// <param name="isSwitchRecent">Whether the master was switched so lately that sentinels may not have heard of it.</param>
+    /// <summary>Returns the report with the highest configuration epoch, or null if no report can be trusted.</summary>
+    /// <param name="reports">The reports from the sentinels.</param>
+    /// <param name="named">The currently accepted master, or null.</param>
+    /// <param name="highestEpoch">The highest configuration epoch seen so far.</param>
+    /// <param name="isSwitchRecent">Whether the last failover was so recent that some sentinels may not know about it.</param>
     /// <remarks>
-    /// An answer older than the known epoch comes from a sentinel that has not heard of a failover, and would lead writes to a superseded
-    /// master. Right after a switch that may be most of them: the one that promotes tells the others within two seconds, and it may just be
-    /// slow to answer. Later a majority of one mind is believed that the count began anew, as it does when a master is registered again.
-    /// The same holds for another master of the same epoch.
+    /// A report with an older epoch usually comes from a sentinel that missed a failover, and trusting it would send writes to the old
+    /// master. Just after a failover this can apply to most sentinels, because the new configuration takes up to two seconds to propagate.
+    /// Later, an older epoch is accepted if a majority agrees, because epochs are reset when a master is registered again. The same rule
+    /// applies to a different master with the same epoch.
     /// </remarks>
     public static SentinelReport? Choose(
         IReadOnlyList<SentinelReport> reports, RedisEndpoint? named, long highestEpoch, bool isSwitchRecent)
@@ -27,12 +27,13 @@ internal static class SentinelAgreement
         return isSwitchRecent || agreeing <= Sentinels(reports) / 2 ? null : newest;
     }
 
-    /// <summary>
-    /// The replica that is being promoted, or null. It may say that it is a master well before any sentinel hands out its address;
-    /// from then on the old master is superseded. Two candidates are two failovers in a row: then the sentinels' word is awaited.
-    /// </summary>
-    /// <param name="reports">The answers of the sentinels.</param>
-    /// <param name="highestEpoch">The highest epoch seen so far; a promotion by a sentinel with a lower one is ignored.</param>
+    /// <summary>Returns the replica that is being promoted, or null if there isn't exactly one.</summary>
+    /// <remarks>
+    /// The replica can become the master well before any sentinel returns its address. Multiple candidates indicate consecutive failovers,
+    /// so the client waits for the sentinels to name the master.
+    /// </remarks>
+    /// <param name="reports">The reports from the sentinels.</param>
+    /// <param name="highestEpoch">The highest configuration epoch seen so far. Reports with a lower epoch are ignored.</param>
     public static RedisEndpoint? Candidate(IReadOnlyList<SentinelReport> reports, long highestEpoch)
     {
         var candidates = reports
@@ -47,7 +48,10 @@ internal static class SentinelAgreement
         report.Master!.ConfigEpoch < highestEpoch
         || (report.Master.ConfigEpoch == highestEpoch && named is not null && report.CurrentMaster != named);
 
-    /// <summary>The number of sentinels: as many as any of them counts, itself included, and no fewer than have answered.</summary>
+    /// <summary>
+    /// Estimates the total number of sentinels as the highest count that any sentinel reports (including itself) or the number that
+    /// responded, whichever is greater.
+    /// </summary>
     private static int Sentinels(IReadOnlyList<SentinelReport> reports) =>
         Math.Max(reports.Max(report => report.Sentinels.Count) + 1, reports.Count(report => report.IsUp));
 }

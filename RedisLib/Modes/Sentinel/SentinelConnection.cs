@@ -6,20 +6,21 @@ using RedisLib.Routing;
 
 namespace RedisLib.Modes.Sentinel;
 
-/// <summary>
-/// A master with replicas that sentinels watch. All sentinels are asked, the one with the newest configuration is believed, and
-/// the node that it names is written to only when that node itself says that it is a master. As soon as any sentinel knows of a
-/// newer master, the connection to the old one is closed, whether or not the new one can be written to yet. A replica that an
-/// elected sentinel is promoting is followed as soon as it says itself that it is a master, which is up to a second before
-/// the sentinels hand out its address.
-/// </summary>
+/// <summary>A connection to a master and replicas that are monitored by Redis Sentinel.</summary>
+/// <remarks>
+/// The client queries all sentinels and trusts the newest configuration, but writes to a node only after that node confirms that it is a
+/// master. As soon as a sentinel reports a newer master, the connection to the old master is retired, even if the new one isn't ready. A
+/// replica that is being promoted is used as soon as it reports the master role, which is up to a second before the sentinels return its
+/// address.
+/// </remarks>
 internal sealed class SentinelConnection : SingleMasterConnection
 {
     private readonly SentinelPool _sentinels;
     private RedisEndpoint? _named;
 
     /// <summary>
-    /// The nodes that the sentinels know, the master first. Replaced as a whole, because callers read it while it changes.
+    /// The data nodes that the sentinels report, with the master first. The list is replaced atomically because callers read it
+    /// concurrently.
     /// </summary>
     private IReadOnlyList<RedisEndpoint> _dataNodes = [];
     private long _highestEpoch;
@@ -74,7 +75,7 @@ internal sealed class SentinelConnection : SingleMasterConnection
         return newest is not null && HasSettled ? RefreshIntervals.Settled : RefreshIntervals.Unsettled;
     }
 
-    /// <summary>Adopts a sentinel's report.</summary>
+    /// <summary>Updates the known master, data nodes, and configuration epoch from a sentinel's report.</summary>
     private void Believe(SentinelReport report)
     {
         _highestEpoch = report.Master!.ConfigEpoch;
@@ -85,7 +86,7 @@ internal sealed class SentinelConnection : SingleMasterConnection
         Take(named);
     }
 
-    /// <summary>Makes a node the known master, and retires the previous one at once.</summary>
+    /// <summary>Records the specified node as the master and immediately retires the connection to the previous master.</summary>
     private void Take(RedisEndpoint named)
     {
         if (named == _named)
@@ -103,7 +104,7 @@ internal sealed class SentinelConnection : SingleMasterConnection
         }
     }
 
-    /// <summary>Lets writes go to a new master as soon as it says that it is one; the others are asked afterwards.</summary>
+    /// <summary>Routes writes to a new master as soon as it confirms its role, without waiting for the other nodes to be queried.</summary>
     private async Task FollowAsync(RedisEndpoint named, CancellationToken cancellationToken)
     {
         if (Serving.Master?.Endpoint == named)
@@ -124,8 +125,8 @@ internal sealed class SentinelConnection : SingleMasterConnection
     }
 
     /// <summary>
-    /// The named master if it says that it is one. One that has been a master and does not answer now stays it until a sentinel names
-    /// another.
+    /// Returns the master that the sentinels name if it confirms its role; otherwise, null. A previously confirmed master that doesn't
+    /// respond is kept until a sentinel names another.
     /// </summary>
     private RedisEndpoint? ConfirmedMaster(DataNodeReport[] roles) => Array.Find(roles, report => report.Endpoint == _named) switch
     {
@@ -136,7 +137,8 @@ internal sealed class SentinelConnection : SingleMasterConnection
 
     private NodeConnectionOptions SentinelOptions(RedisEndpoint endpoint) => NodeOptions(endpoint) with
     {
-        // Sentinels have users of their own. They know that of the data nodes where StackExchange.Redis shares the connection string.
+        // Sentinels have their own ACL users. Fall back to the data node user, which sentinels also accept in deployments
+        // that share the connection string with StackExchange.Redis.
         User = Options.SentinelUser,
         SecondUser = Options is { SentinelUser: null, SentinelPassword: null } ? Options.User : null,
         Password = Options.SentinelPassword switch { null => Options.Password, "" => null, var password => password },

@@ -3,25 +3,27 @@ using RedisLib.Administration.Replication;
 
 namespace RedisLib.Modes.Sentinel;
 
-/// <summary>Decides when a failover by command may begin, when it is complete, and when its old master may take writes again.</summary>
+/// <summary>
+/// Determines when a manual Sentinel failover can start, when it is complete, and when the old master's write fence can be removed.
+/// </summary>
 internal static class SentinelFailover
 {
-    /// <summary>
-    /// The reason why no replica may be promoted now, or null. A sentinel that has last heard from a replica that it is a master, as it was
-    /// before an earlier failover, takes the promoted one for an old master and makes it a replica again, which drops the writes that it
-    /// took meanwhile.
-    /// </summary>
+    /// <summary>Returns the reason that it isn't safe to promote a replica yet, or null if it is safe.</summary>
+    /// <remarks>
+    /// After an earlier failover, a sentinel may still have a replica recorded as reporting the master role. If that replica is promoted,
+    /// the sentinel mistakes it for a former master and demotes it, which loses the writes it accepted.
+    /// </remarks>
     public static string? PromotionProblem(IReadOnlyList<SentinelReport> sentinels) => sentinels
         .SelectMany(report => report.Replicas
             .Where(replica => !replica.IsDown && replica.Fields.GetValueOrDefault("role-reported") == "master")
             .Select(replica => $"{report.Endpoint} has not heard yet that {replica.Endpoint} is a replica"))
         .FirstOrDefault();
 
-    /// <summary>
-    /// The reason why a failover by command is not complete yet, or null when it is: every node and every sentinel that answers has taken
-    /// note, and the topology is no worse off than before. The old master has to say so itself, since one that is silent may still
-    /// be a master.
-    /// </summary>
+    /// <summary>Returns the reason that a manual failover isn't complete yet, or null if it is.</summary>
+    /// <remarks>
+    /// A failover is complete when all reachable nodes and sentinels use the new master and the topology is at least as healthy as before.
+    /// The old master must confirm its demotion, because an unresponsive node may still be a master.
+    /// </remarks>
     public static string? Problem(
         RedisEndpoint oldMaster, TopologyHealth healthBefore, IReadOnlyList<DataNodeReport> roles, IReadOnlyList<SentinelReport> sentinels)
     {
@@ -53,16 +55,16 @@ internal static class SentinelFailover
     }
 
     /// <summary>
-    /// Whether a master that was made to refuse writes may take them again: it is a replica now and takes none anyway, or the
-    /// sentinels go on with it. While one of them promotes another node, it is a second master until it has heard of that.
+    /// Returns whether a master's write fence can be removed safely. This is the case if the node is now a replica, or if the sentinels
+    /// still consider it the master and no failover is in progress.
     /// </summary>
-    /// <param name="master">The master.</param>
-    /// <param name="role">The role that the master reports; null when it does not answer.</param>
-    /// <param name="sentinels">The answers of the sentinels.</param>
-    /// <param name="leader">The sentinel that was to promote another node: only its report shows the progress.</param>
+    /// <param name="master">The fenced master.</param>
+    /// <param name="role">The role that the master reports, or null if it didn't respond.</param>
+    /// <param name="sentinels">The reports from the sentinels.</param>
+    /// <param name="leader">The sentinel that was asked to perform the failover. Only its report shows the failover's progress.</param>
     /// <param name="hasLeaderEnded">
-    /// Whether that one has certainly ended, before the others were asked. Its failover ended with it: where all the others go on
-    /// with the master, a replica that it promoted is made a replica again.
+    /// Whether that sentinel had exited before the others were queried, which aborts its failover. If all other sentinels keep the old
+    /// master, they demote any replica that it promoted.
     /// </param>
     public static bool MayTakeWritesAgain(
         RedisEndpoint master, RoleReply? role, IReadOnlyList<SentinelReport> sentinels, RedisEndpoint leader, bool hasLeaderEnded = false)

@@ -5,28 +5,30 @@ using RedisLib.Resp;
 namespace RedisLib.Modes.Sentinel;
 
 /// <summary>
-/// A master, replica or sentinel as a sentinel describes it (https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/).
+/// Describes a master, replica, or sentinel as reported by a sentinel
+/// (https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/).
 /// </summary>
-/// <param name="Endpoint">The instance's address.</param>
+/// <param name="Endpoint">The instance's endpoint.</param>
 /// <param name="Flags">
-/// Such as <c>master</c>, <c>slave</c>, <c>s_down</c>, <c>o_down</c>, <c>failover_in_progress</c>, <c>disconnected</c>.
+/// The instance's flags, such as <c>master</c>, <c>slave</c>, <c>s_down</c>, <c>o_down</c>, <c>failover_in_progress</c>, or
+/// <c>disconnected</c>.
 /// </param>
-/// <param name="Fields">All fields by name.</param>
+/// <param name="Fields">All reported fields, keyed by name.</param>
 internal sealed record SentinelInstance(RedisEndpoint Endpoint, IReadOnlyList<string> Flags, IReadOnlyDictionary<string, string> Fields)
 {
-    /// <summary>Whether the sentinel takes it for down or has no connection to it.</summary>
+    /// <summary>Gets a value indicating whether the sentinel considers the instance down or is disconnected from it.</summary>
     public bool IsDown => Flags.Any(flag => flag is "s_down" or "o_down" or "disconnected");
 
-    /// <summary>A master's configuration epoch: the answer with the highest is the newest.</summary>
+    /// <summary>Gets the master's configuration epoch. A higher epoch indicates a newer configuration.</summary>
     public long ConfigEpoch => Number("config-epoch");
 
-    /// <summary>The number of sentinels that must agree.</summary>
+    /// <summary>Gets the number of sentinels that must agree that the master is down.</summary>
     public long Quorum => Number("quorum");
 
-    /// <summary>A number among the fields; 0 when it is not there.</summary>
+    /// <summary>Returns the value of a numeric field, or 0 if the field is missing.</summary>
     public long Number(string field) => Fields.Number(field);
 
-    /// <summary>Reads one instance: field names and values in turn, or a map.</summary>
+    /// <summary>Parses an instance from a RESP3 map or a RESP2 array of alternating field names and values.</summary>
     public static SentinelInstance Parse(RespValue reply)
     {
         var fields = reply.AsMap().ToDictionary(field => field.Key, field => field.Value.AsString(), StringComparer.Ordinal);

@@ -3,12 +3,12 @@ using RedisLib.Administration.Replication;
 
 namespace RedisLib.Modes.Sentinel;
 
-/// <summary>Judges a Sentinel topology by the reports of its data nodes and sentinels.</summary>
+/// <summary>Evaluates the health of a Sentinel topology from the reports of its data nodes and sentinels.</summary>
 internal static class SentinelJudge
 {
     /// <summary>
-    /// The answer to believe: the one with the highest configuration epoch, which only a finished failover raises. Where sentinels were
-    /// given different masters by hand, epochs may be equal: then the master that most of them name, then the preferred one.
+    /// Returns the report with the highest configuration epoch. Ties, which can result from manual configuration, go to the master that
+    /// most sentinels name and then to the preferred master.
     /// </summary>
     public static SentinelReport? Newest(IEnumerable<SentinelReport> reports, RedisEndpoint? preferred = null) => reports
         .Where(report => report is { Master: not null, CurrentMaster: not null })

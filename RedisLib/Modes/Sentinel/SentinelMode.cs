@@ -5,7 +5,7 @@ using static RedisLib.RedisConfigurationException;
 
 namespace RedisLib.Modes.Sentinel;
 
-/// <summary>A master with replicas, of which sentinels promote one when the master is gone.</summary>
+/// <summary>Implements Sentinel mode, in which sentinels automatically promote a replica when the master fails.</summary>
 internal sealed class SentinelMode : TopologyMode
 {
     public override RedisMode Mode => RedisMode.Sentinel;

@@ -4,7 +4,7 @@ using RedisLib.Routing;
 
 namespace RedisLib.Modes.Sentinel;
 
-/// <summary>The sentinels: two connections to each, one for queries and one for its announcements of switches.</summary>
+/// <summary>Maintains two connections to each sentinel: one for queries and one that subscribes to failover events.</summary>
 internal sealed class SentinelPool : IAsyncDisposable
 {
     private static readonly RedisCommand Subscribe = RedisCommand.Create(
@@ -24,11 +24,11 @@ internal sealed class SentinelPool : IAsyncDisposable
     private readonly NodePool _questions;
     private readonly NodePool _events;
 
-    /// <summary>Connects to the sentinels.</summary>
-    /// <param name="options">The options of the connection.</param>
-    /// <param name="nodeOptions">The options of the connection to one.</param>
+    /// <summary>Initializes the pool and starts connecting to the configured sentinels.</summary>
+    /// <param name="options">The topology's connection options.</param>
+    /// <param name="nodeOptions">Creates the connection options for a sentinel.</param>
     /// <param name="onEvent">Called when a sentinel publishes an event.</param>
-    /// <param name="logger">The log of the connections.</param>
+    /// <param name="logger">The logger for the connections.</param>
     public SentinelPool(
         RedisOptions options, Func<RedisEndpoint, NodeConnectionOptions> nodeOptions, Action onEvent, ILogger<NodeConnection> logger)
     {
@@ -41,16 +41,16 @@ internal sealed class SentinelPool : IAsyncDisposable
         Connect(_configured);
     }
 
-    /// <summary>Asks all of them for the master.</summary>
+    /// <summary>Queries all sentinels for the current master.</summary>
     public Task<SentinelReport[]> AskAsync(CancellationToken cancellationToken) =>
         SentinelReport.ReadAsync(_questions.Nodes, _serviceName, _answerTimeout, cancellationToken);
 
     /// <summary>
-    /// Connects to those that are new and parts from those that are gone. The configured addresses serve to find the others,
-    /// and are used again whenever less than a majority of the others answers.
+    /// Connects to newly discovered sentinels and disconnects from removed ones. The configured addresses are used for discovery, and again
+    /// whenever a majority of the discovered sentinels doesn't respond.
     /// </summary>
-    /// <param name="believed">The answer that is believed, or null when none is.</param>
-    /// <param name="reports">All answers.</param>
+    /// <param name="believed">The accepted report, or null if no report was accepted.</param>
+    /// <param name="reports">The reports from all sentinels.</param>
     public void Follow(SentinelReport? believed, IReadOnlyList<SentinelReport> reports)
     {
         if (believed is null)

@@ -2,16 +2,16 @@ using RedisLib.Connections;
 
 namespace RedisLib.Modes.Sentinel;
 
-/// <summary>The answer of a sentinel to the questions for the master that it watches.</summary>
-/// <param name="Endpoint">The address at which it was asked.</param>
-/// <param name="Master">The master as it describes it, or null when it did not answer or knows none of that name.</param>
+/// <summary>Contains what one sentinel reported about the master that it monitors.</summary>
+/// <param name="Endpoint">The endpoint that was queried.</param>
+/// <param name="Master">The sentinel's description of the master, or null if the query failed or the service name is unknown.</param>
 /// <param name="CurrentMaster">
-/// The address that it hands out to clients. During a failover it is the promoted replica's from the moment of the promotion,
-/// while <see cref="Master"/> still has the old address.
+/// The master address that the sentinel returns to clients. During a failover, this changes as soon as the replica is promoted, while
+/// <see cref="Master"/> still has the old address.
 /// </param>
-/// <param name="Replicas">The replicas that it knows.</param>
-/// <param name="Sentinels">The other sentinels that it knows.</param>
-/// <param name="Problem">The reason why it did not answer, or null.</param>
+/// <param name="Replicas">The replicas that the sentinel knows about.</param>
+/// <param name="Sentinels">The other sentinels that the sentinel knows about.</param>
+/// <param name="Problem">The error if the query failed; otherwise, null.</param>
 internal sealed record SentinelReport(
     RedisEndpoint Endpoint,
     SentinelInstance? Master,
@@ -20,29 +20,29 @@ internal sealed record SentinelReport(
     IReadOnlyList<SentinelInstance> Sentinels,
     string? Problem)
 {
-    /// <summary>Whether it answered at all, if only that it watches no such master.</summary>
+    /// <summary>Gets a value indicating whether the sentinel responded, even if it doesn't monitor the requested master.</summary>
     public bool IsUp { get; init; } = Problem is null;
 
-    /// <summary>Whether it is replacing the master by another node.</summary>
+    /// <summary>Gets a value indicating whether this sentinel is performing a failover.</summary>
     public bool IsFailingOver => Master is not null && Master.Flags.Contains("failover_in_progress");
 
     /// <summary>
-    /// The replica that it was elected to promote and has sent the command to, from up to a second before it hands out the address: it
-    /// first waits to hear of the new role. Null while it promotes none.
+    /// Gets the replica that this sentinel is promoting, or null if there is none. This is known up to a second before the sentinel returns
+    /// the new address, because the sentinel first waits for the replica to report its new role.
     /// </summary>
     public RedisEndpoint? Promoting => IsFailingOver
         ? Replicas.FirstOrDefault(replica => replica.Flags.Contains("promoted"))?.Endpoint
         : null;
 
-    /// <summary>Asks sentinels, all at the same time.</summary>
-    /// <param name="sentinels">The sentinels.</param>
-    /// <param name="serviceName">The name of the master.</param>
-    /// <param name="timeout">The time that each has.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>Queries the specified sentinels in parallel.</summary>
+    /// <param name="sentinels">The sentinels to query.</param>
+    /// <param name="serviceName">The name of the monitored master.</param>
+    /// <param name="timeout">The time that each sentinel has to respond.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     public static Task<SentinelReport[]> ReadAsync(
         IEnumerable<NodeConnection> sentinels, string serviceName, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        // The epoch and the address of one answer belong together: a sentinel runs the commands of a batch one after the other.
+        // Send the commands as one batch so that the epoch and the master address are consistent with each other.
         RedisCommand[] questions =
         [
             RedisCommand.Create("SENTINEL", "MASTER", serviceName),

@@ -3,13 +3,15 @@ using RedisLib.Administration.Replication;
 
 namespace RedisLib.Modes.Sentinel;
 
-/// <summary>Makes sentinels watch a master, prefer a replica, and promote one.</summary>
+/// <summary>Implements the Sentinel administration steps: monitoring a master, preferring a replica, and starting a failover.</summary>
 internal sealed class SentinelSteps(TopologySpecification specification, AdministeredNodes nodes)
 {
-    /// <summary>The replica with the lowest priority number above 0 is promoted; 100 is the server's default.</summary>
+    /// <summary>
+    /// The replica priority that makes sentinels prefer a replica. The lowest nonzero priority wins, and the server default is 100.
+    /// </summary>
     private const int PreferredPriority = 1;
 
-    /// <summary>Makes a sentinel watch the master, with the settings of the specification.</summary>
+    /// <summary>Configures a sentinel to monitor the master with the settings from the topology specification.</summary>
     public async Task WatchAsync(RedisEndpoint sentinel, RedisEndpoint master, CancellationToken cancellationToken)
     {
         var known = await nodes[sentinel].SendAsync(RedisCommand.Create("SENTINEL", "MASTER", specification.ServiceName), cancellationToken)
@@ -35,7 +37,10 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
         }
     }
 
-    /// <summary>Makes the sentinels prefer one replica until the result is disposed of; none in particular when it is null.</summary>
+    /// <summary>
+    /// Makes the sentinels prefer the specified replica for promotion until the returned object is disposed. Does nothing if no replica is
+    /// specified.
+    /// </summary>
     public async Task<IAsyncDisposable> PreferAsync(
         RedisEndpoint sentinel, RedisEndpoint master, RedisEndpoint? wanted, CancellationToken cancellationToken)
     {
@@ -67,8 +72,12 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
         }
     }
 
-    /// <summary>Makes a sentinel promote a replica, as soon as it knows enough of one: it asks them how they are once a second.</summary>
-    /// <exception cref="RedisAdministrationException">The sentinel refuses, or finds no replica in time.</exception>
+    /// <summary>
+    /// Tells a sentinel to start a failover, retrying until it finds a suitable replica. The sentinel polls its replicas once per second.
+    /// </summary>
+    /// <exception cref="RedisAdministrationException">
+    /// The sentinel rejected the command or didn't find a suitable replica in time.
+    /// </exception>
     public Task PromoteAsync(RedisEndpoint sentinel, CancellationToken cancellationToken)
     {
         var command = RedisCommand.Create("SENTINEL", "FAILOVER", specification.ServiceName);
@@ -112,8 +121,8 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
     }
 
     /// <summary>
-    /// A sentinel counts every sentinel that it ever met when it looks for a majority. Those at addresses that the topology no longer uses
-    /// are forgotten by SENTINEL RESET; living ones are found again within seconds.
+    /// Runs SENTINEL RESET if the sentinel remembers failed sentinels or replicas that are no longer in the topology. Stale sentinels would
+    /// otherwise count toward the majority. Live instances are rediscovered within seconds.
     /// </summary>
     private async Task ForgetStrangersAsync(RedisEndpoint sentinel, CancellationToken cancellationToken)
     {
@@ -150,7 +159,7 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
                 }
                 catch (RedisAdministrationException failure)
                 {
-                    // This error must not fail a completed failover, or hide the cause of a failed one.
+                    // Log the error instead of throwing, so that it doesn't fail a completed failover or hide the cause of a failed one.
                     nodes.Logger.PriorityNotRestored(preferred, failure.Message);
                 }
             }

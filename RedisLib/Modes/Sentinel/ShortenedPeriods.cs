@@ -4,16 +4,21 @@ using RedisLib.Administration;
 namespace RedisLib.Modes.Sentinel;
 
 /// <summary>
-/// Shortens the periods of sentinels (info-period, publish-period, ask-period) while a topology forms or fails over by command. By
-/// themselves they ask servers how they are every ten seconds and greet each other every two. Sentinels older than Redis 7 do
-/// not know the command and take that time.
+/// Temporarily shortens the sentinels' polling intervals (info-period, publish-period, and ask-period) during setup or a manual failover.
 /// </summary>
+/// <remarks>
+/// By default, sentinels send INFO every ten seconds and hello messages every two seconds. Versions before Redis 7 don't support SENTINEL
+/// DEBUG and keep these defaults.
+/// </remarks>
 internal sealed class ShortenedPeriods : IAsyncDisposable
 {
-    /// <summary>No replica is promoted during formation, so the age of an answer does not matter.</summary>
+    /// <summary>The intervals to use during setup. They can be very short, because no replica is promoted at that stage.</summary>
     private static readonly IReadOnlyDictionary<string, int> WhileForming = Milliseconds(info: 100);
 
-    /// <summary>A sentinel promotes only a replica whose last answer is younger than three times the period in which it asks.</summary>
+    /// <summary>
+    /// The intervals to use during a failover. The INFO interval can't be too short, because a sentinel promotes only a replica whose last
+    /// INFO reply is less than three intervals old.
+    /// </summary>
     private static readonly IReadOnlyDictionary<string, int> WhileFailingOver = Milliseconds(info: 1000);
 
     private readonly AdministeredNodes _nodes;
@@ -21,11 +26,15 @@ internal sealed class ShortenedPeriods : IAsyncDisposable
 
     private ShortenedPeriods(AdministeredNodes nodes) => _nodes = nodes;
 
-    /// <summary>Lets sentinels find each other sooner; disposing of the result gives every sentinel its own periods back.</summary>
+    /// <summary>
+    /// Shortens the intervals so that sentinels discover each other faster. Disposing the result restores the original intervals.
+    /// </summary>
     public static Task<ShortenedPeriods> ToFormAsync(AdministeredNodes nodes, CancellationToken cancellationToken) =>
         BeginAsync(nodes, WhileForming, cancellationToken);
 
-    /// <summary>Lets sentinels see new roles sooner; disposing of the result gives every sentinel its own periods back.</summary>
+    /// <summary>
+    /// Shortens the intervals so that sentinels detect role changes faster. Disposing the result restores the original intervals.
+    /// </summary>
     public static Task<ShortenedPeriods> ToFailOverAsync(AdministeredNodes nodes, CancellationToken cancellationToken) =>
         BeginAsync(nodes, WhileFailingOver, cancellationToken);
 
@@ -39,7 +48,7 @@ internal sealed class ShortenedPeriods : IAsyncDisposable
             }
             catch (RedisConnectionException)
             {
-                // The periods are not saved: a sentinel that went down comes back with its own.
+                // The intervals aren't persisted, so a sentinel that is down restarts with its defaults.
             }
         }
     }
@@ -64,7 +73,7 @@ internal sealed class ShortenedPeriods : IAsyncDisposable
             }
             catch (RedisConnectionException)
             {
-                // The step that waits for a silent sentinel reports it.
+                // Skip an unreachable sentinel. A later step that waits for it reports the error.
             }
         }
 

@@ -4,26 +4,29 @@ using RedisLib.Connections;
 
 namespace RedisLib.Modes.Sentinel;
 
-/// <summary>
-/// A fence around a master, which refuses all writes until it is disposed of, so that the replicas can catch up before one of them takes
-/// over. The master is configured to require more replicas than there are (min-replicas-to-write), and refuses with NOREPLICAS, which tells
-/// clients that nothing was applied. CLIENT PAUSE does not work: it also holds up the messages of sentinels, and they would take the master
-/// for dead.
-/// </summary>
+/// <summary>Makes a master reject all writes until the fence is disposed, so that replicas can catch up before a failover.</summary>
+/// <remarks>
+/// The fence sets min-replicas-to-write to an unreachable value. Writes then fail with NOREPLICAS, which tells clients that nothing was
+/// applied. CLIENT PAUSE can't be used because it also blocks the sentinels, which would then consider the master down.
+/// </remarks>
 internal sealed class WriteFence : IAsyncDisposable
 {
     private const string Setting = "min-replicas-to-write";
     private const string LagSetting = "min-replicas-max-lag";
 
-    /// <summary>More replicas than a master can have, and an unusual number, which identifies a forgotten fence.</summary>
+    /// <summary>
+    /// The min-replicas-to-write value that blocks all writes. The value is distinctive, so it also identifies a leftover fence.
+    /// </summary>
     private const int ImpossibleReplicas = int.MaxValue;
 
     /// <summary>
-    /// The time by which the last messages of a sentinel that has ended have reached the others: they hear each other within milliseconds.
+    /// How long to wait after a sentinel exits for its last messages to reach the other sentinels. Delivery normally takes milliseconds.
     /// </summary>
     private static readonly TimeSpan LeaderSettlingTime = TimeSpan.FromSeconds(2);
 
-    /// <summary>The server's default. A lag of 0 would switch the check off, and the fence with it.</summary>
+    /// <summary>
+    /// The min-replicas-max-lag value to use when the configured value is 0, which would disable the fence. This is the server default.
+    /// </summary>
     private const int EffectiveLagSeconds = 10;
 
     private readonly AdministeredNodes _nodes;
@@ -55,21 +58,21 @@ internal sealed class WriteFence : IAsyncDisposable
         _lagBefore = lagBefore;
     }
 
-    /// <summary>The node that refuses writes.</summary>
+    /// <summary>Gets the endpoint of the fenced master.</summary>
     public RedisEndpoint Master { get; }
 
     /// <summary>
-    /// Returns when the master takes no writes and every replica that follows it has all that it took. Disposing of the result lets
-    /// it take writes again, as soon as it is certain that none of them is lost.
+    /// Blocks writes on the master and waits for its connected replicas to catch up. Disposing the result unblocks writes as soon as doing
+    /// so can't lose data.
     /// </summary>
-    /// <param name="nodes">The nodes.</param>
-    /// <param name="master">The master.</param>
-    /// <param name="readSentinels">Asks the sentinels for the master.</param>
-    /// <param name="leader">The sentinel that is to promote another node.</param>
-    /// <param name="remaining">The place of the fence when it cannot be removed in time.</param>
-    /// <param name="timeout">The time for which disposing of the result waits until the fence may be removed.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="RedisAdministrationException">The master refuses the setting, or no replica catches up.</exception>
+    /// <param name="nodes">The nodes in the topology.</param>
+    /// <param name="master">The master to fence.</param>
+    /// <param name="readSentinels">Queries the sentinels for the current master.</param>
+    /// <param name="leader">The sentinel that will perform the failover.</param>
+    /// <param name="remaining">The collection that takes over the fence if it can't be removed in time.</param>
+    /// <param name="timeout">How long disposal waits for the fence to become safe to remove.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    /// <exception cref="RedisAdministrationException">The master rejected the setting, or the replicas didn't catch up in time.</exception>
     public static async Task<WriteFence> SetAsync(
         AdministeredNodes nodes,
         RedisEndpoint master,
@@ -105,10 +108,10 @@ internal sealed class WriteFence : IAsyncDisposable
     }
 
     /// <summary>
-    /// Removes the fences of a process that ended in the middle of a failover: sentinels may have saved one to the configuration file
-    /// of a server, which would refuse all writes when it is the master again.
+    /// Removes fences left by a process that exited during a failover. A sentinel may have saved the fence to a server's configuration
+    /// file, which would make that server reject all writes when it next becomes the master.
     /// </summary>
-    /// <exception cref="RedisAdministrationException">A node does not answer.</exception>
+    /// <exception cref="RedisAdministrationException">A node didn't respond.</exception>
     public static async Task RemoveForgottenAsync(AdministeredNodes nodes, CancellationToken cancellationToken)
     {
         foreach (var node in nodes.DataNodes)
@@ -125,7 +128,7 @@ internal sealed class WriteFence : IAsyncDisposable
     {
         try
         {
-            // Cancelling the wait does not stop the sentinels.
+            // Don't allow cancellation here, because the sentinels continue the failover even if the caller cancels.
             await AdministeredNodes.UntilAsync(RemovalProblemAsync, _timeout, $"letting {Master} take writes again", CancellationToken.None)
                 .ConfigureAwait(false);
             await RemoveAsync(CancellationToken.None).ConfigureAwait(false);
@@ -137,8 +140,8 @@ internal sealed class WriteFence : IAsyncDisposable
         }
     }
 
-    /// <summary>Removes the fence later than planned, if that may be done now.</summary>
-    /// <returns>Whether it is gone.</returns>
+    /// <summary>Retries removing a fence that couldn't be removed on disposal, if it is now safe to do so.</summary>
+    /// <returns><see langword="true"/> if the fence was removed.</returns>
     public async Task<bool> TryRemoveAsync(CancellationToken cancellationToken)
     {
         try
@@ -154,7 +157,7 @@ internal sealed class WriteFence : IAsyncDisposable
         }
         catch (RedisAdministrationException)
         {
-            // The remaining fence has been logged already.
+            // The original failure to remove this fence has already been logged.
             return false;
         }
     }
@@ -168,13 +171,13 @@ internal sealed class WriteFence : IAsyncDisposable
                 .ConfigureAwait(false);
         }
 
-        // Sentinels save a server's settings when they give it another role, the fence with them.
+        // Rewrite the configuration file, because a sentinel may have saved the fence to it when changing the server's role.
         await _nodes.SaveConfigurationAsync(Master, cancellationToken).ConfigureAwait(false);
     }
 
     private async Task<string?> RemovalProblemAsync(CancellationToken cancellationToken)
     {
-        // The order matters: the reports of the others count only if they were made after the leader ended.
+        // Check the failover leader first. The other sentinels' reports are conclusive only if they were taken after it exited.
         var hasLeaderEnded = await HasLeaderEndedAsync(cancellationToken).ConfigureAwait(false);
         var sentinels = await _readSentinels(cancellationToken).ConfigureAwait(false);
         var roles = await _nodes.ReadRolesAsync(cancellationToken).ConfigureAwait(false);
