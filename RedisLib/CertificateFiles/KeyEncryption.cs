@@ -13,7 +13,7 @@ internal static class KeyEncryption
     private const int SaltBytes = 8;
     private const string Pbes2 = "1.2.840.113549.1.5.13";
     private const string Scrypt = "1.3.6.1.4.1.11591.4.11";
-    private const string FixedByFormat = "The format of existing key files prescribes the algorithm.";
+    private const string FixedByFormat = "The key file format requires this algorithm.";
 
     /// <summary>The PBES2 algorithms that .NET implements: PBKDF2, and AES-128, AES-192, AES-256, 3DES, RC2 and DES in CBC mode.</summary>
     private static readonly string[] Pbes2Algorithms =

@@ -19,8 +19,8 @@ internal static class PrivateKeyReader
         {
             RsaOid => true,
             EllipticCurveOid => false,
-            var oid => throw certificateFile.Problem($"is for an unsupported key type ({new Oid(oid).FriendlyName ?? oid}): "
-                + "use RSA or ECDSA"),
+            var oid => throw certificateFile.Problem($"uses an unsupported key type ({new Oid(oid).FriendlyName ?? oid}). "
+                + "Use RSA or ECDSA"),
         };
         var blocks = keyFile.Blocks.FindAll(
             block => block.Label == PemBlock.Pkcs12 || block.Label.EndsWith(PemBlock.PrivateKey, StringComparison.Ordinal));
@@ -42,14 +42,14 @@ internal static class PrivateKeyReader
 
         throw keyFile.Problem(hasKey ? $"does not match the first certificate in {certificateFile.Path}" : blocks switch
         {
-            [{ Data: null }, ..] => "has a damaged private key",
+            [{ Data: null }, ..] => "contains a corrupt private key",
             [var first, ..] when KeyEncryption.IsEncrypted(first) => KeyEncryption.UnsupportedAlgorithm(first) is { } algorithm
-                ? $"is encrypted with {algorithm}, which is not supported: convert it with 'openssl pkcs8 -topk8'"
+                ? $"is encrypted with {algorithm}, which is not supported. Convert it with 'openssl pkcs8 -topk8'"
                 : $"is encrypted, and {password.Setting} is missing or wrong",
             [{ Label: PemBlock.Pkcs12 }] or [] or [{ Label: "OPENSSH PRIVATE KEY" }] =>
-                $"must have one private key, RSA or ECDSA, in PEM, DER or PFX format{keyFile.Contents}",
-            _ => "has a key that is neither RSA nor ECDSA, or has compressed points: "
-                + "convert an EC key with 'openssl ec -conv_form uncompressed'",
+                $"must contain an RSA or ECDSA private key in PEM, DER or PFX format{keyFile.Contents}",
+            _ => "contains a key that is not RSA or ECDSA, or that uses compressed points. "
+                + "Convert an EC key with 'openssl ec -conv_form uncompressed'",
         });
     }
 

@@ -41,7 +41,9 @@ internal sealed partial record TlsFile(string Setting, string Path, string Text)
         try
         {
             using var stream = new FileStream(fullPath, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-            var bytes = stream.Length <= MaxBytes ? new byte[stream.Length] : throw new IOException($"It is over {MaxBytes >> 20} MB.");
+            var bytes = stream.Length <= MaxBytes
+                ? new byte[stream.Length]
+                : throw new IOException($"The file is larger than {MaxBytes >> 20} MB.");
             stream.ReadExactly(bytes);
             return new(setting, fullPath, ToPem(bytes));
         }
@@ -50,7 +52,7 @@ internal sealed partial record TlsFile(string Setting, string Path, string Text)
             // The configured path may actually be a private key, which must not appear in the error message.
             var isContent = path.Contains(Begin, StringComparison.Ordinal) || (path.Length >= MinEncodedLength && Base64.IsValid(path));
             throw new TlsFileException(setting, isContent
-                ? "takes the path of a file, not its content"
+                ? "must be a file path, not the file's contents"
                 : $"{fullPath} cannot be read: {ReasonOf(error, fullPath)}");
         }
     }

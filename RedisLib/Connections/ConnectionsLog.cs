@@ -28,20 +28,20 @@ internal static partial class ConnectionsLog
     [LoggerMessage(100, LogLevel.Information, "{Topology}: connected to {Node}, RESP{Protocol}")]
     public static partial void Connected(this ILogger logger, string? topology, RedisEndpoint node, int protocol);
 
-    [LoggerMessage(EventId = 101, Message = "{Topology}: the connection to {Node} ended: {Reason}")]
+    [LoggerMessage(EventId = 101, Message = "{Topology}: disconnected from {Node}: {Reason}")]
     public static partial void Disconnected(this ILogger logger, LogLevel level, string? topology, RedisEndpoint node, string reason);
 
-    [LoggerMessage(EventId = 102, Message = "{Topology}: cannot connect to {Node}, attempt {Attempt}: {Reason}")]
+    [LoggerMessage(EventId = 102, Message = "{Topology}: failed to connect to {Node} (attempt {Attempt}): {Reason}")]
     public static partial void ConnectFailed(
         this ILogger logger, LogLevel level, string? topology, RedisEndpoint node, string reason, int attempt);
 
-    [LoggerMessage(103, LogLevel.Debug, "{Topology}: a caller's code blocked the thread that reads from {Node}; another thread reads now")]
+    [LoggerMessage(103, LogLevel.Debug, "{Topology}: a continuation blocked the reader thread for {Node}, so a new thread took over")]
     public static partial void ReadingTakenOver(this ILogger logger, string? topology, RedisEndpoint node);
 
-    [LoggerMessage(104, LogLevel.Error, "{Topology}: a handler of what {Node} sent or of its state failed")]
+    [LoggerMessage(104, LogLevel.Error, "{Topology}: a push message or state change handler for {Node} threw an exception")]
     public static partial void HandlerFailed(this ILogger logger, string? topology, RedisEndpoint node, Exception exception);
 
-    [LoggerMessage(105, LogLevel.Information, "{Topology}: {Node} does not let this user run {Command}: {Consequence}")]
+    [LoggerMessage(105, LogLevel.Information, "{Topology}: {Node} does not allow this user to run {Command}: {Consequence}")]
     public static partial void CommandWithheld(
         this ILogger logger, string? topology, RedisEndpoint node, string command, string consequence);
 }

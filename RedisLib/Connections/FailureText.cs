@@ -14,25 +14,25 @@ internal static class FailureText
     public static string Of(Exception exception, NodeConnectionOptions options) => exception switch
     {
         RedisServerException { Code: "WRONGPASS" } refusal =>
-            $"the server refused the user or the password ({refusal.ServerMessage}): "
-            + "set User and Password to what its ACL or requirepass has",
+            $"the server rejected the user name or password ({refusal.ServerMessage}). "
+            + "Set User and Password to match the server's ACL or requirepass setting",
         RedisServerException { Code: "NOAUTH" } refusal =>
-            $"the server asks for a password and none is set ({refusal.ServerMessage}): set Password",
-        RedisServerException refusal => $"the server refused the handshake ({refusal.ServerMessage})",
+            $"the server requires a password, but none is configured ({refusal.ServerMessage}). Set Password",
+        RedisServerException refusal => $"the server rejected the handshake ({refusal.ServerMessage})",
         RespProtocolException =>
-            $"what answered does not speak the Redis protocol ({exception.Message}): look whether the port is a Redis server's, "
-            + "and set ssl=true (Redis:Tls) if it speaks TLS",
+            $"the response is not valid RESP ({exception.Message}). Check that the port belongs to a Redis server, "
+            + "and set ssl=true (Redis:Tls) if the server uses TLS",
         CertificateException => exception.Message,
         AuthenticationException =>
-            $"the two found no way to encrypt ({exception.Message}): look whether the port speaks TLS, or leave ssl=true (Redis:Tls) out",
+            $"the TLS handshake failed ({exception.Message}). Check that the port uses TLS, or remove ssl=true (Redis:Tls)",
         TimeoutException or IOException { InnerException: TimeoutException } =>
-            $"no connection within {options.ConnectTimeout.TotalMilliseconds:F0} ms (ConnectTimeout)",
+            $"the connection attempt timed out after {options.ConnectTimeout.TotalMilliseconds:F0} ms (ConnectTimeout)",
         IOException and not EndOfStreamException when options.Tls is not null =>
-            $"the server ended the encrypted connection ({exception.Message}): "
-            + "it may ask for a certificate of this client (Redis:TlsCertificateFile)",
+            $"the server closed the TLS connection ({exception.Message}). "
+            + "It may require a client certificate (Redis:TlsCertificateFile)",
         EndOfStreamException or SocketException { SocketErrorCode: SocketError.ConnectionReset } =>
-            "the server hung up during the handshake: look whether the port is a Redis server's, "
-            + "and set ssl=true (Redis:Tls) if it speaks TLS",
+            "the server closed the connection during the handshake. Check that the port belongs to a Redis server, "
+            + "and set ssl=true (Redis:Tls) if the server uses TLS",
         _ => $"cannot connect ({exception.Message})",
     };
 }

@@ -148,7 +148,7 @@ public sealed class NodeConnection : IAsyncDisposable
         ArgumentOutOfRangeException.ThrowIfZero(commands.Count, nameof(commands));
         if (commands.Any(command => PushMessages.SubscriptionOf(command) is not null))
         {
-            throw new ArgumentException("A subscription cannot be part of a batch: send it on its own.", nameof(commands));
+            throw new ArgumentException("A batch cannot contain a subscription command. Send it separately.", nameof(commands));
         }
 
         var reply = NewReply(commands.Count, isBatch: true, throwsErrors: false);
@@ -182,7 +182,7 @@ public sealed class NodeConnection : IAsyncDisposable
         if (subscription is not null && command.ArgumentCount == 0)
         {
             throw new ArgumentException(
-                $"{command.Name} without channels has no fixed number of replies: name the channels.", nameof(command));
+                $"{command.Name} requires at least one channel, because the number of replies is otherwise unknown.", nameof(command));
         }
 
         var reply = NewReply(subscription is null ? 1 : command.ArgumentCount, isBatch: false, throwsErrors, subscription);
@@ -265,7 +265,7 @@ public sealed class NodeConnection : IAsyncDisposable
                     return;
                 case NodeLink.SendOutcome.Full when deadline.HasPassed:
                     throw new RedisConnectionException(
-                        $"{Endpoint}: {link!.PendingCount} commands are in flight and none was answered within "
+                        $"{Endpoint}: {link!.PendingCount} commands are pending and none received a reply within "
                         + $"{_options.CommandTimeout.TotalMilliseconds:F0} ms (CommandTimeout, MaxPendingCommands)",
                         Endpoint,
                         mayHaveBeenApplied: false);
@@ -308,7 +308,7 @@ public sealed class NodeConnection : IAsyncDisposable
     {
         { IsClosed: true } => LinkKeeper.ClosedByOwner,
         { Failure: { } failure } => FailureText.Of(failure, _options),
-        { LastBreak: { } reason } => $"{reason}, and it is not connected again yet",
+        { LastBreak: { } reason } => $"{reason}, and the client has not reconnected yet",
         _ => "not connected yet",
     };
 }

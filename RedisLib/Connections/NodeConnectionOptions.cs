@@ -115,15 +115,15 @@ public sealed record NodeConnectionOptions
     internal void Validate()
     {
         Require(Endpoint.Problem is null, nameof(Endpoint), $"'{Endpoint}' {Endpoint.Problem}");
-        Require(ConnectTimeout > TimeSpan.Zero, nameof(ConnectTimeout), "write a time longer than zero");
-        Require(CommandTimeout > TimeSpan.Zero, nameof(CommandTimeout), "write a time longer than zero");
-        Require(TransferTimeout > TimeSpan.Zero, nameof(TransferTimeout), "write a time longer than zero");
-        Require(HeartbeatInterval > TimeSpan.Zero, nameof(HeartbeatInterval), "write a time longer than zero");
+        Require(ConnectTimeout > TimeSpan.Zero, nameof(ConnectTimeout), "the value must be greater than zero");
+        Require(CommandTimeout > TimeSpan.Zero, nameof(CommandTimeout), "the value must be greater than zero");
+        Require(TransferTimeout > TimeSpan.Zero, nameof(TransferTimeout), "the value must be greater than zero");
+        Require(HeartbeatInterval > TimeSpan.Zero, nameof(HeartbeatInterval), "the value must be greater than zero");
         Require(
             MaxPendingCommands is >= 1 and <= HighestMaxPendingCommands,
             nameof(MaxPendingCommands),
-            $"write 1 to {HighestMaxPendingCommands}");
-        Require(User is null || Password is not null, nameof(Password), "a user needs a password");
+            $"the value must be between 1 and {HighestMaxPendingCommands}");
+        Require(User is null || Password is not null, nameof(Password), "a password is required when User is set");
         if (ClientName.AsSpan().IndexOfAnyExceptInRange('!', '~') is >= 0 and var index)
         {
             var found = ClientName![index] switch

@@ -316,7 +316,7 @@ internal sealed class NodeLink : IDisposable
 
             if (oldest is null)
             {
-                throw new RespProtocolException("A reply came that no command asked for", 0);
+                throw new RespProtocolException("Received a reply while no command was pending", 0);
             }
 
             if (oldest.Receive(value))

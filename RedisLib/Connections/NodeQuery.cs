@@ -73,7 +73,7 @@ internal static class NodeQuery
         }
         catch (OperationCanceledException)
         {
-            return new NodeAnswer([], $"{node.Endpoint}: no answer within {timeout.TotalMilliseconds:F0} ms");
+            return new NodeAnswer([], $"{node.Endpoint}: no reply within {timeout.TotalMilliseconds:F0} ms");
         }
     }
 }

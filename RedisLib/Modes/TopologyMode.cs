@@ -24,7 +24,7 @@ internal abstract class TopologyMode
     public virtual ReadPreference DefaultReadFrom => ReadPreference.Replica;
 
     /// <summary>Gets the error message for options that don't specify any endpoints.</summary>
-    public virtual string MissingEndpoints => "it names no server: write at least one, such as localhost:6379.";
+    public virtual string MissingEndpoints => "no server is specified. Specify at least one, such as localhost:6379.";
 
     /// <summary>
     /// Gets a message that explains why this mode can't be a migration source or target and what to do instead, or null if it supports

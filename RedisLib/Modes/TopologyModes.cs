@@ -20,5 +20,5 @@ internal static class TopologyModes
     /// <param name="setting">The setting name to include in the error message.</param>
     /// <exception cref="RedisConfigurationException">The mode isn't defined.</exception>
     public static TopologyMode Get(RedisMode mode, string setting = "Redis:Mode") => Find(mode)
-        ?? throw new RedisConfigurationException(setting, $"'{mode}' is not a mode: write one of {string.Join(", ", ModeNames.All)}.");
+        ?? throw new RedisConfigurationException(setting, $"'{mode}' is not a valid mode. Use one of {string.Join(", ", ModeNames.All)}.");
 }

@@ -172,7 +172,7 @@ internal sealed class CacheSource : IAsyncDisposable
             await _link.WaitUntilConnectedAsync().ConfigureAwait(false);
             if (_link.Protocol == RespVersion.Resp2)
             {
-                End(refusal: "it does not speak RESP3");
+                End(refusal: "the server does not support RESP3");
                 return;
             }
 

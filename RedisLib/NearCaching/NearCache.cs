@@ -121,13 +121,13 @@ internal sealed partial class NearCache : IAsyncDisposable
     [LoggerMessage(
         5001,
         LogLevel.Warning,
-        "{Topology}: reads are not cached, because {Node} refuses the near cache: {Reason}. "
-        + "Update the server, give the user this right, or set Redis:NearCache to off")]
+        "{Topology}: reads are not cached because {Node} rejected the near cache commands: {Reason}. "
+        + "Upgrade the server, grant the user the required permission, or set Redis:NearCache to off")]
     private static partial void Refused(ILogger logger, string topology, RedisEndpoint node, string reason);
 
     [LoggerMessage(
         5002,
         LogLevel.Warning,
-        "{Topology}: hashes are not cached, because {Node} does not tell when their fields expire: {Reason}. Give the user +hpttl")]
+        "{Topology}: hashes are not cached because {Node} rejected HPTTL: {Reason}. Grant the user the +hpttl permission")]
     private static partial void HashesRefused(ILogger logger, string topology, RedisEndpoint node, string reason);
 }

@@ -17,12 +17,12 @@ internal static class NearCacheMetrics
     static NearCacheMetrics()
     {
         var meter = RedisTelemetry.Meter;
-        meter.CreateObservableCounter(Prefix + "hits", Sum(cache => cache.Hits), "{read}", "Reads answered from memory.");
+        meter.CreateObservableCounter(Prefix + "hits", Sum(cache => cache.Hits), "{read}", "Reads served from the near cache.");
         meter.CreateObservableCounter(Prefix + "misses", Sum(cache => cache.Misses), "{read}", "Reads sent to a server.");
-        meter.CreateObservableCounter(Prefix + "invalidations", Sum(cache => cache.Invalidations), "{entry}", "Entries outdated.");
-        meter.CreateObservableCounter(Prefix + "evictions", Sum(cache => cache.Evictions), "{entry}", "Entries removed to make room.");
-        meter.CreateObservableUpDownCounter(Prefix + "entries", Sum(cache => cache.Entries), "{entry}", "Keys in memory.");
-        meter.CreateObservableUpDownCounter(Prefix + "size", Sum(cache => cache.Bytes), "By", "The memory of the entries.");
+        meter.CreateObservableCounter(Prefix + "invalidations", Sum(cache => cache.Invalidations), "{entry}", "Entries invalidated.");
+        meter.CreateObservableCounter(Prefix + "evictions", Sum(cache => cache.Evictions), "{entry}", "Entries evicted to free space.");
+        meter.CreateObservableUpDownCounter(Prefix + "entries", Sum(cache => cache.Entries), "{entry}", "Keys in the near cache.");
+        meter.CreateObservableUpDownCounter(Prefix + "size", Sum(cache => cache.Bytes), "By", "Memory used by cached entries.");
     }
 
     public static void Register(NearCache cache) => Caches[cache] = true;

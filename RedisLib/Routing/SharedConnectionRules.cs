@@ -3,8 +3,8 @@ namespace RedisLib.Routing;
 /// <summary>Rejects commands that are unsafe on a shared connection because they change its state or block it.</summary>
 internal static class SharedConnectionRules
 {
-    private const string ChangesConnection = "it changes the connection, which all callers share";
-    private const string Blocks = "all callers that share the connection would wait behind it";
+    private const string ChangesConnection = "it changes the state of the shared connection";
+    private const string Blocks = "it would block all callers that share the connection";
 
     /// <summary>Throws an exception if the command isn't allowed on a shared connection.</summary>
     /// <exception cref="ArgumentException">The command isn't allowed. The message suggests an alternative.</exception>
@@ -25,7 +25,7 @@ internal static class SharedConnectionRules
         var reason = command.Name switch
         {
             "MULTI" or "EXEC" or "DISCARD" or "WATCH" or "UNWATCH" =>
-                $"{ChangesConnection}; what has to happen as one is given to ExecuteTransactionAsync, or is a script (EVAL)",
+                $"{ChangesConnection}. To run commands atomically, use ExecuteTransactionAsync or a script (EVAL)",
             "SELECT" or "AUTH" or "HELLO" or "RESET" or "QUIT" or "READONLY" or "READWRITE" or "ASKING" or "MONITOR"
                 or "SUBSCRIBE" or "PSUBSCRIBE" or "SSUBSCRIBE" or "UNSUBSCRIBE" or "PUNSUBSCRIBE" or "SUNSUBSCRIBE"
                 or "SYNC" or "PSYNC" or "REPLCONF" => ChangesConnection,
@@ -35,7 +35,7 @@ internal static class SharedConnectionRules
             "XREAD" or "XREADGROUP" when HasWord(command, "BLOCK") => Blocks,
             _ => null,
         };
-        return reason is null ? null : $"{command.Name} is not sent, since {reason}. A NodeConnection of your own takes any command.";
+        return reason is null ? null : $"{command.Name} is not allowed because {reason}. To send it, use a dedicated NodeConnection.";
     }
 
     /// <summary>

@@ -11,7 +11,7 @@ internal abstract class SingleMasterConnection(RedisOptions options, ILoggerFact
     /// <summary>The nodes that have disconnected since their roles were last queried.</summary>
     private readonly HashSet<RedisEndpoint> _broken = [];
     private ServingNodes _serving = ServingNodes.None;
-    private string _absence = "no node has answered yet";
+    private string _absence = "no node has responded yet";
 
     public sealed override RedisEndpoint? MasterEndpoint => Serving.Master?.Endpoint;
 

@@ -81,7 +81,7 @@ internal abstract partial class TopologyConnection
     {
         if (place is { IsOvertaken: true })
         {
-            throw Unavailable(call, call.IsOutcomeUnknown, $"{call.LastFailure?.Message}; a retry would undo a later write of its key");
+            throw Unavailable(call, call.IsOutcomeUnknown, $"{call.LastFailure?.Message}; a retry would overwrite a later write to the key");
         }
 
         var reply = SendAsync(call, node, redirection, cancellationToken);
@@ -246,7 +246,7 @@ internal abstract partial class TopologyConnection
     {
         if (_handsCallsBack)
         {
-            var refusal = Unavailable(call, call.IsOutcomeUnknown, "a migration has retired the servers");
+            var refusal = Unavailable(call, call.IsOutcomeUnknown, "the servers were retired by a migration");
             refusal.IsHandedBack = true;
             throw refusal;
         }
@@ -276,7 +276,7 @@ internal abstract partial class TopologyConnection
     /// Returns a message that explains why no node is available: either the master is disconnected or no master is known.
     /// </summary>
     private string DescribeAbsence(Call call) => ServingNodesOf(call.Slot).Master is { } master
-        ? master.WhyNotConnected ?? $"{master.Endpoint}: the connection came too late for this call"
+        ? master.WhyNotConnected ?? $"{master.Endpoint}: the connection was established too late for this call"
         : DescribeAbsence();
 
     /// <summary>
@@ -296,9 +296,9 @@ internal abstract partial class TopologyConnection
         RedisCommand command, bool mayHaveBeenApplied, string reason, RedisException? cause = null)
     {
         var advice = mayHaveBeenApplied
-            ? "It may have been applied: read the key before you write it again."
-            : "Try again in a second; if this stays, look whether that node runs and can be reached." + Options.ImpliedTlsAdvice;
-        return new($"{Name}: {command.Name} was not answered: {reason}. {advice}", RetryAfter, mayHaveBeenApplied, cause);
+            ? "The command may have been applied. Read the key before retrying the write."
+            : "Try again in a second. If the error persists, check that the node is running and reachable." + Options.ImpliedTlsAdvice;
+        return new($"{Name}: {command.Name} did not complete: {reason}. {advice}", RetryAfter, mayHaveBeenApplied, cause);
     }
 
     private RedisUnavailableException Unavailable(Call call, bool mayHaveBeenApplied, string reason) =>

@@ -50,7 +50,7 @@ internal sealed class Transaction
         return common != CommandKeys.CrossSlot
             ? common
             : throw new ArgumentException(
-                "The keys of a transaction are of one slot in a cluster: give them a hash tag, as in {user:7}:cart.");
+                "In a cluster, all keys in a transaction must be in the same hash slot. Use a hash tag, such as {user:7}:cart.");
     }
 
     /// <summary>Returns the result of the transaction: either the EXEC reply or the error that caused the transaction to fail.</summary>
@@ -60,7 +60,7 @@ internal sealed class Transaction
         if (replies[0].IsError)
         {
             // MULTI was rejected, so the commands ran individually instead of atomically.
-            return RespValue.Error($"{replies[0].AsString()} (MULTI was refused, so that the commands ran one by one)");
+            return RespValue.Error($"{replies[0].AsString()} (MULTI was rejected, so the commands ran individually)");
         }
 
         var last = replies[^1];

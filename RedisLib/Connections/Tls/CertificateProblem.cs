@@ -21,28 +21,28 @@ internal static class CertificateProblem
 
         if (certificate is not X509Certificate2 shown)
         {
-            return "the server showed no certificate";
+            return "the server did not present a certificate";
         }
 
         var flags = (chain?.ChainStatus ?? []).Aggregate(X509ChainStatusFlags.NoError, (all, status) => all | status.Status);
         if (flags.HasFlag(X509ChainStatusFlags.NotTimeValid))
         {
             return string.Create(CultureInfo.InvariantCulture,
-                $"the server's certificate or its authority's is not valid now: the server's is from "
+                $"the server certificate or its CA certificate is expired or not yet valid. The server certificate is valid from "
                 + $"{shown.NotBefore.ToUniversalTime():yyyy-MM-dd HH:mm} to {shown.NotAfter.ToUniversalTime():yyyy-MM-dd HH:mm} (UTC)");
         }
 
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
         {
-            return $"the server's certificate is for {Names(shown)} and not for '{target}': connect by a name that it has, "
-                + "or set Redis:TlsHost (sslHost) to one";
+            return $"the server certificate was issued for {Names(shown)}, not '{target}'. Connect with a name in the certificate, "
+                + "or set Redis:TlsHost (sslHost) to that name";
         }
 
         var reasons =
             string.Join(", ", chain?.ChainStatus.Select(status => status.StatusInformation.Trim()).Distinct(StringComparer.Ordinal) ?? []);
         return flags == X509ChainStatusFlags.NoError || (flags & Untrusted) != X509ChainStatusFlags.NoError
-            ? $"the server's certificate is of an authority that is not trusted ({reasons}): "
-                + "set Redis:TlsAuthorityFile to the authority's certificate"
+            ? $"the server certificate was issued by an untrusted certificate authority ({reasons}). "
+                + "Set Redis:TlsAuthorityFile to the path of the CA certificate"
             : $"the server's certificate failed validation: {reasons}";
     }
 

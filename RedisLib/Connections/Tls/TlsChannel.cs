@@ -47,7 +47,7 @@ internal sealed class TlsChannel : IDisposable
             // A Redis server without TLS treats the ClientHello as an incomplete command and never replies, so report the timeout as a TLS
             // error.
             stream.Dispose();
-            throw new AuthenticationException("no answer in time", exception);
+            throw new AuthenticationException("the server did not respond in time", exception);
         }
         catch
         {

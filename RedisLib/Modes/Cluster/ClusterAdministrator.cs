@@ -87,7 +87,8 @@ internal sealed class ClusterAdministrator(TopologySpecification specification, 
         if (Array.Find(reports, report => report.Problem is not null) is { } silent)
         {
             return silent.Problem!.Contains("cluster support disabled", StringComparison.Ordinal)
-                ? throw new RedisAdministrationException($"{silent.Endpoint} is not a cluster node: start it with cluster-enabled yes.")
+                ? throw new RedisAdministrationException(
+                    $"{silent.Endpoint} does not have cluster mode enabled. Start it with cluster-enabled yes.")
                 : silent.Problem;
         }
 

@@ -13,8 +13,8 @@ internal sealed partial class ClusterConnection
         if (policy.Combination == ReplyCombination.None)
         {
             throw new ArgumentException(
-                $"{command.Name} is not sent, since each node of a cluster has a reply of its own. "
-                + "A NodeConnection of your own takes any command.",
+                $"{command.Name} is not supported on a cluster connection because its reply is specific to each node. "
+                + "To send this command, use a dedicated NodeConnection.",
                 nameof(command));
         }
 
@@ -42,7 +42,7 @@ internal sealed partial class ClusterConnection
         {
             // Wrap server errors too, because an unwrapped error would wrongly imply that no node applied the command.
             throw Unavailable(
-                command, mayHaveBeenApplied: true, $"{replies.Count} nodes have run it and others have not: {failure.Message}", failure);
+                command, mayHaveBeenApplied: true, $"it ran on {replies.Count} nodes but not on all: {failure.Message}", failure);
         }
 
         var reply = policy.Combine([.. replies.Values]);

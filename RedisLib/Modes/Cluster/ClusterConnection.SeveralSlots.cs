@@ -25,7 +25,7 @@ internal sealed partial class ClusterConnection
                 if (deadline.HasPassed)
                 {
                     throw Unavailable(
-                        command, mayHaveBeenApplied: false, "its keys are too many for the call's deadline (OperationTimeout)");
+                        command, mayHaveBeenApplied: false, "it has too many keys to process before the deadline (OperationTimeout)");
                 }
 
                 sent.AddRange(parts.Select(SendAsync));
@@ -37,7 +37,7 @@ internal sealed partial class ClusterConnection
             // Report a partial write. The original exception alone could wrongly imply that nothing was applied.
             var done = sent.Count(part => part.IsCompletedSuccessfully);
             throw Unavailable(
-                command, mayHaveBeenApplied: true, $"it has run for {done} of {split.Parts.Count} slots: {failure.Message}", failure);
+                command, mayHaveBeenApplied: true, $"it succeeded for {done} of {split.Parts.Count} slots: {failure.Message}", failure);
         }
 
         return split.Combine(await Task.WhenAll(sent).ConfigureAwait(false));

@@ -30,7 +30,7 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
     private ClusterRouting _routing = ClusterRouting.Empty;
     private ClusterReplicas _replicas = ClusterReplicas.None;
     private IReadOnlyList<RedisEndpoint> _known = [];
-    private string _absence = "no node has answered yet";
+    private string _absence = "no node has responded yet";
     private int _turn;
 
     public ClusterConnection(RedisOptions options, ILoggerFactory loggerFactory)
@@ -261,7 +261,7 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
             Logger.ShardMoved(Name, successor.Master, shard.Master);
             if (shard.Master != teller)
             {
-                _ = Nodes.RetireAsync(Nodes.Get(shard.Master), $"{successor.Master} serves its slots now", AnswerTimeout);
+                _ = Nodes.RetireAsync(Nodes.Get(shard.Master), $"{successor.Master} now serves its slots", AnswerTimeout);
             }
         }
     }

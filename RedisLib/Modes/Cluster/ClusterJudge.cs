@@ -18,7 +18,7 @@ internal static class ClusterJudge
         var covered = owners.Sum(owner => owner.Node.Slots.Sum(slots => slots.Count));
         if (covered < HashSlot.Count)
         {
-            problems.Insert(0, $"{HashSlot.Count - covered} of {HashSlot.Count} slots are served by no node that answers");
+            problems.Insert(0, $"{HashSlot.Count - covered} of {HashSlot.Count} slots are not served by any reachable node");
         }
 
         var replicas = nodes.Where(node => node.Role == NodeRole.Replica).ToList();
@@ -26,7 +26,7 @@ internal static class ClusterJudge
         // If every node is a master, the cluster was created without replicas, so don't report missing replicas.
         problems.AddRange((owners.Count == reports.Count ? [] : owners)
             .Where(owner => !replicas.Exists(replica => replica.MasterEndpoint == owner.Endpoint && replica.Problem is null))
-            .Select(owner => $"{owner.Endpoint}: no replica is ready to take over from it"));
+            .Select(owner => $"{owner.Endpoint}: no replica is ready for failover"));
         problems.AddRange(OpenSlots(reports));
         var isServing = covered >= HashSlot.Count && owners.TrueForAll(owner => IsStateOk(reports, owner.Endpoint));
         var health = !isServing ? TopologyHealth.Unhealthy : problems.Count > 0 ? TopologyHealth.Degraded : TopologyHealth.Healthy;
@@ -54,9 +54,9 @@ internal static class ClusterJudge
         .Distinct()
         .GroupBy(slot => (slot.SourceId, slot.TargetId), slot => slot.Slot)
         .Select(slots =>
-            $"{NameOf(slots.Key.SourceId, reports)}: is handing slots over to {NameOf(slots.Key.TargetId, reports)} "
-            + $"({string.Join(", ", SlotRange.Of(slots.Order()))}): "
-            + "if the move has stopped, end it with redis-cli --cluster fix");
+            $"{NameOf(slots.Key.SourceId, reports)}: is migrating slots to {NameOf(slots.Key.TargetId, reports)} "
+            + $"({string.Join(", ", SlotRange.Of(slots.Order()))}). "
+            + "If the migration has stalled, finish it with redis-cli --cluster fix");
 
     private static string NameOf(string id, IReadOnlyList<ClusterNodeReport> reports) =>
         (reports.FirstOrDefault(report => report.Myself?.Id == id)?.Endpoint
@@ -71,12 +71,12 @@ internal static class ClusterJudge
         if (report.Problem is not null || report.Myself is not { } myself)
         {
             return new NodeDescription(
-                report.Endpoint, NodeRole.Unknown, null, [], report.Problem ?? $"{report.Endpoint}: does not answer");
+                report.Endpoint, NodeRole.Unknown, null, [], report.Problem ?? $"{report.Endpoint}: is not responding");
         }
 
         if (myself.MasterId is null)
         {
-            var problem = report.IsStateOk ? null : $"{report.Endpoint}: takes the cluster for down (cluster_state:fail)";
+            var problem = report.IsStateOk ? null : $"{report.Endpoint}: reports that the cluster is down (cluster_state:fail)";
             return new NodeDescription(report.Endpoint, NodeRole.Master, null, myself.Slots, problem);
         }
 
@@ -89,7 +89,7 @@ internal static class ClusterJudge
             master,
             owner.Node?.Slots ?? [],
             !isLinkUp ? $"{report.Endpoint}: its link to the master {master} is down"
-            : !report.IsStateOk ? $"{report.Endpoint}: takes the cluster for down (cluster_state:fail)"
+            : !report.IsStateOk ? $"{report.Endpoint}: reports that the cluster is down (cluster_state:fail)"
             : null);
     }
 }

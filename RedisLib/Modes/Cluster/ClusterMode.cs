@@ -22,7 +22,7 @@ internal sealed class ClusterMode : TopologyMode
         ThrowUnless(
             specification.Masters >= 1 && specification.Masters <= nodes,
             nameof(specification.Masters),
-            $"{specification.Masters} of {nodes} nodes cannot be masters: write 1 to {nodes}.");
+            $"{specification.Masters} is not a valid number of masters for {nodes} nodes. Specify a value from 1 to {nodes}.");
     }
 
     public override IRedisConnection CreateConnection(RedisOptions options, ILoggerFactory loggerFactory) =>

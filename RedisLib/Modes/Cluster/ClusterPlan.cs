@@ -47,13 +47,13 @@ internal static class ClusterPlan
         foreach (var report in reports)
         {
             var problem = report.Problem
-                ?? (report.Myself is not { } myself ? $"{report.Endpoint} does not know itself"
-                : !report.IsStateOk ? $"{report.Endpoint} takes the cluster for down"
+                ?? (report.Myself is not { } myself ? $"{report.Endpoint} does not list itself in CLUSTER NODES"
+                : !report.IsStateOk ? $"{report.Endpoint} reports that the cluster is down"
                 : reports.FirstOrDefault(other => !Knows(report, other)) is { } stranger
-                    ? $"{report.Endpoint} does not know {stranger.Endpoint}"
+                    ? $"{report.Endpoint} has not discovered {stranger.Endpoint} yet"
                 : myself is { MasterId: null, Slots.Count: 0 } ? $"{report.Endpoint} has neither slots nor a master"
-                : IsOrphan(report, reports) ? $"{report.Endpoint} has the data of a master that is gone and has not taken its place yet"
-                : report.Role is not { IsLinkUp: true } ? $"{report.Endpoint} has not got the data of its master yet"
+                : IsOrphan(report, reports) ? $"{report.Endpoint} is a replica of a lost master and has not been promoted yet"
+                : report.Role is not { IsLinkUp: true } ? $"{report.Endpoint} has not synchronized with its master yet"
                 : null);
             if (problem is not null)
             {
@@ -82,8 +82,8 @@ internal static class ClusterPlan
             .SelectMany(slots => Gaps(slots, isServed))
             .ToList();
         return lost.Count == 0 ? null
-            : $"the slots {string.Join(", ", lost)} belong to a master that is none of the nodes any more and left no replica: "
-            + "restore its data directory and start it again, or remove the data of all nodes to start with an empty cluster";
+            : $"the slots {string.Join(", ", lost)} belong to a master that is no longer in the cluster and has no replica. "
+            + "Restore its data directory and restart it, or delete the data on all nodes to start with an empty cluster";
     }
 
     /// <summary>
@@ -95,7 +95,7 @@ internal static class ClusterPlan
         var owners = reports.Select(report => report.Myself!).Where(node => node.Slots.Count > 0).ToList();
         var dissenter = reports.FirstOrDefault(report => owners.Exists(
             owner => report.Nodes.FirstOrDefault(node => node.Id == owner.Id) is not { } seen || !seen.Slots.SequenceEqual(owner.Slots)));
-        return dissenter is null ? null : $"{dissenter.Endpoint} has not heard of all slots yet";
+        return dissenter is null ? null : $"{dissenter.Endpoint} does not have the current slot assignments yet";
     }
 
     /// <summary>Throws if joining the nodes would merge separate clusters that already own slots.</summary>
@@ -115,8 +115,8 @@ internal static class ClusterPlan
         {
             throw new RedisAdministrationException(
                 $"{string.Join(" and ", groups.Select(group => group.First.Endpoint))} belong to different clusters "
-                + "with slots of their own, and to join them would lose data: "
-                + "use nodes of one cluster, or run FLUSHALL and CLUSTER RESET HARD on those whose data is not wanted.");
+                + "that already own slots, and merging them would lose data. "
+                + "Use nodes from a single cluster, or run FLUSHALL and CLUSTER RESET HARD on the nodes whose data you don't need.");
         }
     }
 
@@ -257,8 +257,8 @@ internal static class ClusterPlan
         var best = orphans.MaxBy(orphan => (orphan.Copy.Offset, orphan.Copy.Keys));
         return !orphans.Exists(orphan => orphan.Copy.MayHaveMoreThan(best.Copy)) ? best.Report : throw new RedisAdministrationException(
             $"{string.Join(" and ", orphans.Select(orphan => $"{orphan.Report.Endpoint} ({orphan.Copy.Keys} keys)"))} "
-            + "are replicas of a master that is gone, and which of them has its latest data is not known: "
-            + "run CLUSTER FAILOVER FORCE on the one to go on from, and the others will drop theirs.");
+            + "are replicas of a lost master, and the most up-to-date replica cannot be determined. "
+            + "Run CLUSTER FAILOVER FORCE on the replica that you want to keep. The others will discard their data.");
     }
 
     /// <summary>Returns whether a node is a replica of a master that still owns slots but is no longer one of the nodes.</summary>

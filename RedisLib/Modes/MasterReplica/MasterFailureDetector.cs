@@ -37,10 +37,10 @@ internal static class MasterFailureDetector
             if (deadline.HasPassed)
             {
                 throw new RedisAdministrationException(
-                    $"The master {silent} has not answered for {Timeout.TotalSeconds:F0} s but has not ended, "
-                    + "so it may still take writes, and a second master would "
-                    + "lose them: let it go on, or end it, and then fail over. It said: "
-                    + $"{Array.Find(reports, report => report.Endpoint == silent)?.Problem ?? "nothing"}");
+                    $"The master {silent} has not responded for {Timeout.TotalSeconds:F0} s but may still be running. "
+                    + "It could still accept writes, which would be lost if a replica were promoted. "
+                    + "Resume or stop the master, and then retry the failover. Last error: "
+                    + $"{Array.Find(reports, report => report.Endpoint == silent)?.Problem ?? "none"}");
             }
 
             await Task.Delay(Pause, cancellationToken).ConfigureAwait(false);

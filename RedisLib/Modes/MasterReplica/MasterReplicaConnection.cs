@@ -52,7 +52,7 @@ internal sealed class MasterReplicaConnection : SingleMasterConnection
             {
                 // A demoted master rejects pending writes, but a paused one would acknowledge them when it resumes, so retire its
                 // connection.
-                _ = Nodes.RetireAsync(old, $"{now} is the master now", AnswerTimeout);
+                _ = Nodes.RetireAsync(old, $"{now} is now the master", AnswerTimeout);
             }
         }
 
@@ -84,7 +84,7 @@ internal sealed class MasterReplicaConnection : SingleMasterConnection
         {
             foreach (var node in reports.Select(report => Nodes.Get(report.Endpoint)))
             {
-                node.Drop("it is a replica, and its address may lead to the master by now");
+                node.Drop("the node is a replica, and its address may now point to the master");
             }
 
             _redial = null;

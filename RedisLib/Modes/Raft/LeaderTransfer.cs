@@ -17,13 +17,13 @@ internal static class LeaderTransfer
         if (wanted is not { } endpoint)
         {
             return candidates.FirstOrDefault()
-                ?? throw new RedisAdministrationException("No follower that votes answers, so none can take over.");
+                ?? throw new RedisAdministrationException("Leadership cannot be transferred because no voting follower is reachable.");
         }
 
         return candidates.Find(report => report.Endpoint == endpoint)
             ?? throw new RedisAdministrationException(endpoint == leader.Endpoint
-                ? $"{endpoint} leads already."
-                : $"{endpoint} is not a follower that votes and answers, so it cannot take over.");
+                ? $"{endpoint} is already the leader."
+                : $"{endpoint} cannot become the leader because it is not a reachable voting follower.");
     }
 
     /// <summary>
@@ -35,10 +35,10 @@ internal static class LeaderTransfer
     {
         var leader = RaftJudge.FindLeader(reports);
         return leader is not { IsServing: true } || leader.Endpoint != target
-            ? $"{target} does not lead yet"
+            ? $"{target} is not the leader yet"
             : reports.FirstOrDefault(
                 report => report.Info is { IsMember: true } && report != leader && !RaftJudge.IsFollower(report, leader)) is { } late
-                ? $"{late.Endpoint} has not heard of the new leader yet"
+                ? $"{late.Endpoint} does not recognize the new leader yet"
                 : null;
     }
 }

@@ -39,14 +39,14 @@ internal static class MemberRemoval
         var voters = staying.Count + others;
         if (voters == 0)
         {
-            throw new RedisAdministrationException($"{member} is the only voting member: the data of the group would go with it.");
+            throw new RedisAdministrationException($"{member} is the only voter. Removing it would lose the group's data.");
         }
 
         if (answering <= voters / 2)
         {
             throw new RedisAdministrationException(
-                $"Without {member} only {answering} of {voters} voting members would answer, and the group could agree on nothing: "
-                + "start the others first, or remove those.");
+                $"Removing {member} would leave only {answering} of {voters} voters reachable, which is not a quorum. "
+                + "Start or remove the unreachable nodes first.");
         }
     }
 }

@@ -30,7 +30,7 @@ internal sealed class RaftAdministrator(TopologySpecification specification, Adm
                 if (RaftPlan.Next(reports) is { } step)
                 {
                     refusal = await TakeAsync(step, token).ConfigureAwait(false);
-                    return refusal ?? "not all nodes are members yet";
+                    return refusal ?? "not all nodes have joined the group yet";
                 }
 
                 var description = RaftJudge.Describe(reports);
@@ -71,7 +71,7 @@ internal sealed class RaftAdministrator(TopologySpecification specification, Adm
         {
             var (leader, reports) = await LeaderAsync(token).ConfigureAwait(false);
             return MemberRemoval.Next(reports, leader, member) is { } step
-                ? await TakeAsync(step, token).ConfigureAwait(false) ?? $"{member} is still a member"
+                ? await TakeAsync(step, token).ConfigureAwait(false) ?? $"{member} is still in the group"
                 : null;
         },
         AdministeredNodes.FailoverTimeout,
@@ -97,7 +97,7 @@ internal sealed class RaftAdministrator(TopologySpecification specification, Adm
                 return RaftJudge.FindLeader(reports) is { IsServing: true } ? null : RaftJudge.Describe(reports).ProblemText;
             },
             AdministeredNodes.FailoverTimeout,
-            "looking for the leader",
+            "finding the leader",
             cancellationToken).ConfigureAwait(false);
         return (RaftJudge.FindLeader(reports)!, reports);
     }
@@ -133,7 +133,7 @@ internal sealed class RaftAdministrator(TopologySpecification specification, Adm
             reports, report => report.Problem?.Contains("unknown command", StringComparison.OrdinalIgnoreCase) == true) is { } other)
         {
             throw new RedisAdministrationException(
-                $"{other.Endpoint} is not a server of a Raft group: start a RaftNode with raft.enabled yes.");
+                $"{other.Endpoint} does not support Raft. Use a RaftNode server with raft.enabled yes.");
         }
     }
 }

@@ -114,7 +114,7 @@ internal sealed class RaftConnection : SingleMasterConnection
             && Array.Exists(reports, report => report.Endpoint == old && report.Info is null))
         {
             // Close the connection to the unresponsive old leader so that its pending calls are retried on the new leader immediately.
-            Nodes.Close(Nodes.Get(old), $"{leader} leads now");
+            Nodes.Close(Nodes.Get(old), $"{leader} is now the leader");
         }
 
         _lastLeader = view.Leader ?? _lastLeader;
@@ -149,7 +149,7 @@ internal sealed class RaftConnection : SingleMasterConnection
 
             if (deadline.HasPassed)
             {
-                throw Unavailable(command, mayHaveBeenApplied: false, $"{WriteNumbers.MaxAhead} writes wait for their replies");
+                throw Unavailable(command, mayHaveBeenApplied: false, $"{WriteNumbers.MaxAhead} writes are already waiting for replies");
             }
 
             await room.WaitAsync(deadline.Remaining, Options.TimeProvider, cancellationToken)

@@ -61,14 +61,14 @@ internal static class RaftJudge
     {
         if (leader is not null)
         {
-            return $"{leader.Endpoint} leads but is not ready yet: reads and writes cannot be served";
+            return $"{leader.Endpoint} is the leader but is not ready to serve reads and writes yet";
         }
 
         var elsewhere = reports.Select(report => report.Info?.LeaderEndpoint)
             .FirstOrDefault(endpoint => endpoint is not null && reports.All(report => report.Endpoint != endpoint));
         return elsewhere is null
-            ? "no member leads: reads and writes cannot be served"
-            : $"the group follows {elsewhere}, which is none of these nodes";
+            ? "the group has no leader, so it cannot serve reads or writes"
+            : $"the leader is {elsewhere}, which is not one of the known nodes";
     }
 
     /// <summary>Returns the problems that are visible only in the leader's peer list, such as unreachable peers.</summary>
@@ -81,11 +81,11 @@ internal static class RaftJudge
             var isSilent = reports.Any(report => report.Info is null && report.Endpoint == name);
             if (!peer.IsConnected && !isSilent)
             {
-                yield return $"{name}: is a member that the leader {leader.Endpoint} cannot reach";
+                yield return $"{name}: is unreachable from the leader {leader.Endpoint}";
             }
             else if (!peer.IsVoting && own is null)
             {
-                yield return $"{name}: does not vote yet";
+                yield return $"{name}: is not a voter yet";
             }
         }
     }
@@ -95,20 +95,20 @@ internal static class RaftJudge
         if (report.Info is not { } info)
         {
             return new NodeDescription(
-                report.Endpoint, NodeRole.Unknown, null, [], report.Problem ?? $"{report.Endpoint}: does not answer");
+                report.Endpoint, NodeRole.Unknown, null, [], report.Problem ?? $"{report.Endpoint}: is not responding");
         }
 
         var isLeader = report == leader;
         var problem = info switch
         {
-            { IsUninitialized: true } => "is a member of no group",
+            { IsUninitialized: true } => "does not belong to a Raft group",
             { State: "joining" } => "is joining the group",
             { Problem: { } reported } => reported,
             { State: "loading" } => "is loading its log",
-            _ when leader is not null && !IsOfGroup(report, leader) => $"is a member of another group than {leader.Endpoint}",
-            { IsLeader: true } when !isLeader => $"says that it leads, in term {info.Term}, but {leader!.Endpoint} was elected after it",
-            { IsLeader: false } when leader is null || info.LeaderId != leader.Info!.Id => "follows no leader",
-            { IsVoting: false } => "does not vote yet: it is catching up",
+            _ when leader is not null && !IsOfGroup(report, leader) => $"belongs to a different Raft group than {leader.Endpoint}",
+            { IsLeader: true } when !isLeader => $"claims leadership in term {info.Term}, but {leader!.Endpoint} was elected later",
+            { IsLeader: false } when leader is null || info.LeaderId != leader.Info!.Id => "is not following a leader",
+            { IsVoting: false } => "is catching up and is not a voter yet",
             _ => null,
         };
         return new NodeDescription(

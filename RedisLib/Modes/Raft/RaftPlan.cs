@@ -58,13 +58,13 @@ internal static class RaftPlan
         var groups = reports
             .Where(report => report.Info is { ClusterId.Length: > 0 })
             .GroupBy(report => report.Info!.ClusterId)
-            .Select(group => $"{string.Join(", ", group.Select(report => report.Endpoint))} of {group.Key}")
+            .Select(group => $"{string.Join(", ", group.Select(report => report.Endpoint))} in {group.Key}")
             .ToList();
         if (groups.Count > 1)
         {
             throw new RedisAdministrationException(
-                $"The servers are members of different groups: {string.Join("; ", groups)}. Groups are not merged: "
-                + "keep the servers of one, and remove the data of the others.");
+                $"The servers belong to different Raft groups: {string.Join("; ", groups)}. Groups cannot be merged. "
+                + "Keep the servers of one group, and delete the data on the others.");
         }
     }
 }

@@ -31,7 +31,7 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
         var periods = await ShortenedPeriods.ToFormAsync(nodes, cancellationToken).ConfigureAwait(false);
         await using (periods.ConfigureAwait(false))
         {
-            await AdministeredNodes.UntilAsync(FormationProblemAsync, AdministeredNodes.StepTimeout, "forming sentinels", cancellationToken)
+            await AdministeredNodes.UntilAsync(FormationProblemAsync, AdministeredNodes.StepTimeout, "sentinel setup", cancellationToken)
                 .ConfigureAwait(false);
         }
 
@@ -54,7 +54,7 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
         var sentinels = await ReadSentinelsAsync(cancellationToken).ConfigureAwait(false);
         var leader = SentinelJudge.Newest(sentinels)
             ?? throw new RedisAdministrationException(
-                $"No sentinel knows the master '{specification.ServiceName}': {sentinels.FirstOrDefault()?.Problem}");
+                $"No sentinel reports the master '{specification.ServiceName}': {sentinels.FirstOrDefault()?.Problem}");
         var oldMaster = leader.CurrentMaster!.Value;
         var newMaster = oldMaster;
         var healthBefore = (await DescribeAsync(cancellationToken).ConfigureAwait(false)).Health;
@@ -106,9 +106,9 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
         return newest is null || nodes.DataNodes.Contains(newest.CurrentMaster!.Value)
             ? newest?.CurrentMaster
             : throw new RedisAdministrationException(
-                $"{newest.Endpoint} watches {newest.CurrentMaster} as '{specification.ServiceName}', "
-                + $"which is none of {string.Join(", ", nodes.DataNodes)}: "
-                + "give the topology another service name, or run SENTINEL REMOVE on the sentinels.");
+                $"{newest.Endpoint} monitors {newest.CurrentMaster} as '{specification.ServiceName}', "
+                + $"which is not one of the configured nodes ({string.Join(", ", nodes.DataNodes)}). "
+                + "Use a different service name, or run SENTINEL REMOVE on the sentinels.");
     }
 
     private async Task<string?> FormationProblemAsync(CancellationToken cancellationToken)

@@ -29,7 +29,7 @@ internal sealed class SentinelConnection : SingleMasterConnection
         : base(options, loggerFactory)
     {
         _sentinels = new SentinelPool(options, SentinelOptions, TriggerRefresh, loggerFactory.CreateLogger<NodeConnection>());
-        Absence = "no sentinel has answered yet";
+        Absence = "no sentinel has responded yet";
         StartRefresh();
     }
 
@@ -67,9 +67,9 @@ internal sealed class SentinelConnection : SingleMasterConnection
         var master = ConfirmedMaster(roles);
         Absence = master is not null ? Absence
             : _named is { } named
-                ? $"the sentinels name {named} as the master, but "
-                    + $"{Array.Find(roles, role => role.Endpoint == named)?.Problem ?? "it is none"}"
-            : $"no sentinel knows the master '{Options.ServiceName}': {string.Join("; ", reports.Select(report => report.Problem))}";
+                ? $"the sentinels report {named} as the master, but "
+                    + $"{Array.Find(roles, role => role.Endpoint == named)?.Problem ?? "it is not a master"}"
+            : $"no sentinel reports the master '{Options.ServiceName}': {string.Join("; ", reports.Select(report => report.Problem))}";
         Publish(ReplicationView.Of(master, roles, Nodes));
         Nodes.Keep(_dataNodes.ToHashSet());
         return newest is not null && HasSettled ? RefreshIntervals.Settled : RefreshIntervals.Unsettled;
@@ -100,7 +100,7 @@ internal sealed class SentinelConnection : SingleMasterConnection
         if (Serving.Master is { } old)
         {
             Serving = Serving with { Master = null };
-            _ = Nodes.RetireAsync(old, $"the sentinels have made {named} the master", AnswerTimeout);
+            _ = Nodes.RetireAsync(old, $"the sentinels promoted {named} to master", AnswerTimeout);
         }
     }
 

@@ -16,7 +16,7 @@ internal static class SentinelFailover
     public static string? PromotionProblem(IReadOnlyList<SentinelReport> sentinels) => sentinels
         .SelectMany(report => report.Replicas
             .Where(replica => !replica.IsDown && replica.Fields.GetValueOrDefault("role-reported") == "master")
-            .Select(replica => $"{report.Endpoint} has not heard yet that {replica.Endpoint} is a replica"))
+            .Select(replica => $"{report.Endpoint} has not yet detected that {replica.Endpoint} is a replica"))
         .FirstOrDefault();
 
     /// <summary>Returns the reason that a manual failover isn't complete yet, or null if it is.</summary>
@@ -30,7 +30,7 @@ internal static class SentinelFailover
         var newMaster = SentinelJudge.Newest(sentinels)?.CurrentMaster;
         if (newMaster is null || newMaster == oldMaster)
         {
-            return $"the sentinels still name {oldMaster}";
+            return $"the sentinels still report {oldMaster} as the master";
         }
 
         var late = sentinels.Where(report => report.Master is not null).FirstOrDefault(report =>
@@ -47,7 +47,7 @@ internal static class SentinelFailover
             : report.Endpoint == oldMaster);
         if (wrong is not null)
         {
-            return $"{wrong.Endpoint} has not taken its new role yet";
+            return $"{wrong.Endpoint} has not switched to its new role yet";
         }
 
         var description = SentinelJudge.Describe(roles, sentinels);

@@ -26,13 +26,13 @@ internal static class SentinelJudge
         var problems = replication.Problems.Concat(watchers.Where(node => node.Problem is not null).Select(node => node.Problem!)).ToList();
         if (newest is not null && replication.Masters is [var master] && master != newest.CurrentMaster)
         {
-            problems.Add($"the sentinels name {newest.CurrentMaster} as the master, but {master} acts as one");
+            problems.Add($"the sentinels report {newest.CurrentMaster} as the master, but {master} is acting as the master");
         }
 
         var answering = sentinels.Count(report => report.Problem is null);
         if (newest is not null && answering < Math.Max(newest.Master!.Quorum, (sentinels.Count / 2) + 1))
         {
-            problems.Add($"only {answering} of {sentinels.Count} sentinels answer: they cannot fail over");
+            problems.Add($"only {answering} of {sentinels.Count} sentinels are responding, so automatic failover is not possible");
         }
 
         var health = replication.Health == TopologyHealth.Unhealthy || newest is null ? TopologyHealth.Unhealthy
@@ -52,14 +52,14 @@ internal static class SentinelJudge
     {
         if (report.Problem is not null || report.Master is null)
         {
-            return report.Problem ?? $"{report.Endpoint}: does not answer";
+            return report.Problem ?? $"{report.Endpoint}: is not responding";
         }
 
         var upReplicas = report.Replicas.Count(replica => !replica.IsDown);
         var upSentinels = report.Sentinels.Count(sentinel => !sentinel.IsDown);
         return report.CurrentMaster != newest!.CurrentMaster
-            ? $"{report.Endpoint}: names {report.CurrentMaster} as the master, others {newest.CurrentMaster}"
-            : report.Master.IsDown ? $"{report.Endpoint}: takes the master {report.CurrentMaster} for down"
+            ? $"{report.Endpoint}: reports {report.CurrentMaster} as the master, but other sentinels report {newest.CurrentMaster}"
+            : report.Master.IsDown ? $"{report.Endpoint}: reports that the master {report.CurrentMaster} is down"
             : upReplicas < dataNodes - 1 ? $"{report.Endpoint}: sees {upReplicas} of {dataNodes - 1} replicas"
             : upSentinels < sentinels - 1 ? $"{report.Endpoint}: sees {upSentinels} of {sentinels - 1} other sentinels"
             : null;

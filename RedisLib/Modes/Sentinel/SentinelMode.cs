@@ -16,27 +16,28 @@ internal sealed class SentinelMode : TopologyMode
 
     public override int DefaultTlsPort => DefaultPort;
 
-    public override string MissingEndpoints => "it names no sentinel: write at least one, such as localhost:26379,serviceName=mymaster.";
+    public override string MissingEndpoints =>
+        "no sentinel is specified. Specify at least one, such as localhost:26379,serviceName=mymaster.";
 
     public override string MigrationObstacle => MigrationChecks.OfSentinels;
 
     public override void Validate(RedisOptions options) => ThrowUnless(
         !string.IsNullOrWhiteSpace(options.ServiceName),
         "Redis:ServiceName",
-        "Sentinel needs the name under which the master is watched: add serviceName=mymaster to the connection string.");
+        "Sentinel mode requires the name of the monitored master. Add serviceName=mymaster to the connection string.");
 
     public override void Validate(TopologySpecification specification)
     {
         var sentinels = specification.Sentinels.Count;
-        ThrowUnless(sentinels > 0, nameof(specification.Sentinels), "there is none: name at least one.");
+        ThrowUnless(sentinels > 0, nameof(specification.Sentinels), "at least one sentinel is required.");
         ThrowUnless(
             !string.IsNullOrWhiteSpace(specification.ServiceName),
             nameof(specification.ServiceName),
-            "it is empty: write a name such as mymaster.");
+            "the value is empty. Specify a name such as mymaster.");
         ThrowUnless(
             specification.Quorum >= 1 && specification.Quorum <= sentinels,
             nameof(specification.Quorum),
-            $"{specification.Quorum} of {sentinels} sentinels can never agree: write 1 to {sentinels}.");
+            $"{specification.Quorum} is not a valid quorum for {sentinels} sentinels. Specify a value from 1 to {sentinels}.");
     }
 
     public override IRedisConnection CreateConnection(RedisOptions options, ILoggerFactory loggerFactory) =>

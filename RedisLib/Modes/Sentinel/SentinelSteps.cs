@@ -143,7 +143,7 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
             RedisCommand.Create("SENTINEL", "REPLICAS", specification.ServiceName), cancellationToken)
             .ConfigureAwait(false);
         var seen = reply.IsError ? null : SentinelInstance.ParseList(reply).FirstOrDefault(instance => instance.Endpoint == replica);
-        return seen?.Number("slave-priority") == PreferredPriority ? null : $"{sentinel} has not seen that {replica} is preferred";
+        return seen?.Number("slave-priority") == PreferredPriority ? null : $"{sentinel} has not seen the new priority of {replica} yet";
     }
 
     private sealed class Preference(AdministeredNodes nodes, RedisEndpoint? replica, string priority) : IAsyncDisposable

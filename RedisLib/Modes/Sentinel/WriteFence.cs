@@ -129,7 +129,7 @@ internal sealed class WriteFence : IAsyncDisposable
         try
         {
             // Don't allow cancellation here, because the sentinels continue the failover even if the caller cancels.
-            await AdministeredNodes.UntilAsync(RemovalProblemAsync, _timeout, $"letting {Master} take writes again", CancellationToken.None)
+            await AdministeredNodes.UntilAsync(RemovalProblemAsync, _timeout, $"unblocking writes on {Master}", CancellationToken.None)
                 .ConfigureAwait(false);
             await RemoveAsync(CancellationToken.None).ConfigureAwait(false);
         }
@@ -184,7 +184,7 @@ internal sealed class WriteFence : IAsyncDisposable
         var role = Array.Find(roles, report => report.Endpoint == Master)?.Role;
         return SentinelFailover.MayTakeWritesAgain(Master, role, sentinels, _leader, hasLeaderEnded)
             ? null
-            : "it has perhaps been replaced and has not said that it is a replica";
+            : "the master may have been replaced and has not reported that it is a replica";
     }
 
     private async Task<bool> HasLeaderEndedAsync(CancellationToken cancellationToken)
@@ -208,7 +208,7 @@ internal sealed class WriteFence : IAsyncDisposable
         var reply = await nodes.RunAsync(node, RedisCommand.Create("CONFIG", "GET", setting), cancellationToken).ConfigureAwait(false);
         return reply.AsMap().TryGetValue(setting, out var value)
             ? value.AsString()
-            : throw new RedisAdministrationException($"{node} has no setting {setting}: it needs Redis 5 or newer, or Valkey.");
+            : throw new RedisAdministrationException($"{node} does not support {setting}. Use Redis 5 or later, or Valkey.");
     }
 
     private async Task<string?> CatchUpProblemAsync(CancellationToken cancellationToken)
@@ -217,7 +217,7 @@ internal sealed class WriteFence : IAsyncDisposable
         var taken = Array.Find(roles, report => report.Endpoint == Master)?.Role?.Offset;
         var followers =
             roles.Where(report => report.Role is { Role: NodeRole.Replica, IsLinkUp: true } role && role.Master == Master).ToList();
-        return taken is null ? $"{Master} does not answer"
+        return taken is null ? $"{Master} is not responding"
             : followers.Count == 0 ? $"no replica is in sync with {Master}"
             : followers.Find(report => report.Role!.Offset < taken) is { } late ? $"{late.Endpoint} has not caught up with {Master}"
             : null;
