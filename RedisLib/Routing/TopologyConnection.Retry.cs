@@ -81,7 +81,8 @@ internal abstract partial class TopologyConnection
     {
         if (place is { IsOvertaken: true })
         {
-            throw Unavailable(call, call.IsOutcomeUnknown, $"{call.LastFailure?.Message}; a retry would overwrite a later write to the key");
+            throw Unavailable(
+                call, call.IsOutcomeUnknown, $"{call.LastFailure?.Message}; a retry would overwrite a later write to the same key");
         }
 
         var reply = SendAsync(call, node, redirection, cancellationToken);

@@ -63,7 +63,7 @@ public sealed class EncryptionTests : IDisposable
         await using var server = await StartAsync();
         await using var connection = Connect(server, new RedisTls());
 
-        Assert.Contains("of an authority that is not trusted", await RefusalAsync(connection), StringComparison.Ordinal);
+        Assert.Contains("issued by an untrusted certificate authority", await RefusalAsync(connection), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -74,7 +74,7 @@ public sealed class EncryptionTests : IDisposable
         await using var connection = Connect(server);
         await using var expecting = Connect(server, _certificates.Tls with { Host = "redis.example" });
 
-        Assert.Contains("is for 'redis.example' and not for '127.0.0.1'", await RefusalAsync(connection), StringComparison.Ordinal);
+        Assert.Contains("issued for 'redis.example', not '127.0.0.1'", await RefusalAsync(connection), StringComparison.Ordinal);
         await expecting.WaitUntilConnectedAsync();
     }
 
@@ -85,7 +85,7 @@ public sealed class EncryptionTests : IDisposable
         await using var server = await StartAsync($"tls-cert-file {file}", $"tls-key-file {keyFile}");
         await using var connection = Connect(server);
 
-        Assert.Contains("is not valid now", await RefusalAsync(connection), StringComparison.Ordinal);
+        Assert.Contains("is expired or not yet valid", await RefusalAsync(connection), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -141,7 +141,7 @@ public sealed class EncryptionTests : IDisposable
         await using var connection = new NodeConnection(
             new NodeConnectionOptions { Endpoint = server.Endpoint, Tls = _certificates.Tls, ConnectTimeout = TimeSpan.FromMilliseconds(300) });
 
-        Assert.Contains("look whether the port speaks TLS", await RefusalAsync(connection), StringComparison.Ordinal);
+        Assert.Contains("Check that the port uses TLS", await RefusalAsync(connection), StringComparison.Ordinal);
     }
 
     /// <summary>A server whose own check of its start takes any certificate.</summary>

@@ -175,10 +175,10 @@ public sealed class NodeConnectionTests
     }
 
     [Theory]
-    [InlineData(null, RespVersion.Resp3, "asks for a password and none is set")]
-    [InlineData("wrong", RespVersion.Resp3, "refused the user or the password")]
-    [InlineData(null, RespVersion.Resp2, "asks for a password and none is set")]
-    [InlineData("wrong", RespVersion.Resp2, "refused the user or the password")]
+    [InlineData(null, RespVersion.Resp3, "requires a password, but none is configured")]
+    [InlineData("wrong", RespVersion.Resp3, "rejected the user name or password")]
+    [InlineData(null, RespVersion.Resp2, "requires a password, but none is configured")]
+    [InlineData("wrong", RespVersion.Resp2, "rejected the user name or password")]
     public async Task A_wrong_password_is_told_as_such_and_at_once(string? password, RespVersion protocol, string reason)
     {
         await using var server = await RedisProcess.StartAsync(new RedisProcessOptions { Password = "right" });

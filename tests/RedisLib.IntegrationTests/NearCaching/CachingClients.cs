@@ -24,7 +24,7 @@ internal static class CachingClients
     {
         using var logs = new RecordedLogs();
         await using var reader = options.ConnectCaching(logs);
-        var refusals = logs.Entries.Where(line => line.Text.Contains("refuses the near cache", StringComparison.Ordinal));
+        var refusals = logs.Entries.Where(line => line.Text.Contains("rejected the near cache", StringComparison.Ordinal));
         await writer.RunAsync("SET", "key", "old");
         await Eventually.Is(async () => !(await reader.ReadAsync("key")).IsLocal && refusals.Any());
 

@@ -9,7 +9,7 @@ public sealed class FailureTextTests
     [Fact]
     public void Who_is_hung_up_on_is_told_to_look_for_TLS() => Assert.All(
         [new EndOfStreamException(), (Exception)new SocketException((int)SocketError.ConnectionReset)],
-        failure => Assert.EndsWith("set ssl=true (Redis:Tls) if it speaks TLS", FailureText.Of(failure, new NodeConnectionOptions { Endpoint = new("h", 1) }), StringComparison.Ordinal));
+        failure => Assert.EndsWith("set ssl=true (Redis:Tls) if the server uses TLS", FailureText.Of(failure, new NodeConnectionOptions { Endpoint = new("h", 1) }), StringComparison.Ordinal));
 
     /// <summary>The stream of an encrypted connection wraps what the socket throws.</summary>
     [Fact]

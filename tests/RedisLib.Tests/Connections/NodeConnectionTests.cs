@@ -134,7 +134,7 @@ public sealed class NodeConnectionTests
 
         var exception = await Assert.ThrowsAsync<RedisConnectionException>(() => connection.WaitUntilConnectedAsync());
 
-        Assert.Contains("does not speak the Redis protocol", exception.Message, StringComparison.Ordinal);
+        Assert.Contains("is not valid RESP", exception.Message, StringComparison.Ordinal);
     }
 
     [Fact]

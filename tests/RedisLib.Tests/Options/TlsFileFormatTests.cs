@@ -80,7 +80,7 @@ public sealed class TlsFileFormatTests : IDisposable
     [InlineData("openssl pkcs8 -topk8 -in server.key -scrypt -passout pass:pass -out out", "server.pem", "out", "TlsKeyFile", "scrypt")]
     [InlineData("openssl ec -in server.key -camellia128 -passout pass:pass -out out", "server.pem", "out", "TlsKeyFile", "CAMELLIA-128")]
     [InlineData("openssl pkcs8 -topk8 -in rsa.key -passout pass:pass -out out", "server.pem", "out", "TlsKeyFile", "does not match")]
-    [InlineData("head -c 100 server.key >out", "server.pem", "out", "TlsKeyFile", "damaged private key")]
+    [InlineData("head -c 100 server.key >out", "server.pem", "out", "TlsKeyFile", "corrupt private key")]
     [InlineData("openssl pkey -in server.key -pubout -out out", "server.pem", "out", "TlsKeyFile", "it contains: PUBLIC KEY")]
     [InlineData("openssl ec -in server.key -conv_form compressed -out out", "server.pem", "out", "TlsKeyFile", "compressed points")]
     [InlineData("ln -s gone out", "server.pem", "out", "TlsKeyFile", "it links to gone")]
@@ -125,7 +125,7 @@ public sealed class TlsFileFormatTests : IDisposable
         var key = File.ReadAllText(_certificates.ServerKeyFile);
 
         Assert.All((string[])[key, Convert.ToBase64String(Encoding.ASCII.GetBytes(key))], value => Assert.EndsWith(
-            "Redis:TlsKeyFile: takes the path of a file, not its content.",
+            "Redis:TlsKeyFile: must be a file path, not the file's contents.",
             Assert.Throws<RedisConfigurationException>(
                 new RedisTls { CertificateFile = _certificates.ServerFile, KeyFile = value }.Validate).Message,
             StringComparison.Ordinal));

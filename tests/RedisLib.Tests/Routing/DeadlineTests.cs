@@ -47,6 +47,6 @@ public sealed class DeadlineTests
         Assert.True(failure.MayHaveBeenApplied);
         Assert.Contains(peer.Endpoint.ToString(), failure.Message, StringComparison.Ordinal);
         Assert.Equal(peer.Endpoint, Assert.IsType<RedisConnectionException>(failure.InnerException).Endpoint);
-        Assert.Contains("read the key before you write it again", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("Read the key before retrying the write", failure.Message, StringComparison.Ordinal);
     }
 }

@@ -17,7 +17,7 @@ public sealed class SharedConnectionRulesTests
     {
         var problem = SharedConnectionRules.Problem(Command(words));
 
-        Assert.StartsWith($"{words[0].ToUpperInvariant()} is not sent, since ", problem, StringComparison.Ordinal);
+        Assert.StartsWith($"{words[0].ToUpperInvariant()} is not allowed because ", problem, StringComparison.Ordinal);
     }
 
     [Theory]

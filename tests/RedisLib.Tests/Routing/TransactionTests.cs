@@ -45,7 +45,7 @@ public sealed class TransactionTests
         var reply = Transaction.ReplyOf([RespValue.Error("NOPERM no MULTI"), RespValue.Integer(1), RespValue.Error("ERR EXEC without MULTI")]);
 
         Assert.Equal("NOPERM", reply.ErrorCode);
-        Assert.Contains("ran one by one", reply.AsString(), StringComparison.Ordinal);
+        Assert.Contains("ran individually", reply.AsString(), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -64,7 +64,7 @@ public sealed class RaftMemberRunTests
         await application.ExecuteAsync(dead, NodeCommands.Kill);
         var other = (await FollowersAsync(application)).First(node => node != dead);
         Assert.Contains(
-            "could agree on nothing",
+            "which is not a quorum",
             (await application.TryExecuteAsync(other, MemberCommands.RemoveNode)).Message,
             StringComparison.Ordinal);
 

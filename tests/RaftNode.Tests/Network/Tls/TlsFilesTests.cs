@@ -43,12 +43,12 @@ public sealed class TlsFilesTests : IDisposable
     [Theory]
     [InlineData("", "server.key", "No tls-cert-file configured!")]
     [InlineData("absent", "server.key", "absent cannot be read")]
-    [InlineData("server.key", "server.key", "has no certificate in PEM format")]
-    [InlineData("server.pem", "server.pem", "must have one private key")]
+    [InlineData("server.key", "server.key", "does not contain a certificate in PEM, DER or PFX format")]
+    [InlineData("server.pem", "server.pem", "must contain an RSA or ECDSA private key")]
     [InlineData("server.pem", "old.key", "does not match")]
     [InlineData("old.pem", "old.key", "old.pem has expired at")]
-    [InlineData("cut", "server.key", "has a damaged certificate")]
-    [InlineData("server.pem", "-----BEGIN PRIVATE KEY", "tls-key-file takes the path")]
+    [InlineData("cut", "server.key", "contains a corrupt certificate")]
+    [InlineData("server.pem", "-----BEGIN PRIVATE KEY", "tls-key-file must be a file path")]
     public void An_unusable_file_is_named_with_the_cause(string certificate, string key, string cause)
     {
         _certificates.Issue("old", "localhost", hasExpired: true);
@@ -72,8 +72,8 @@ public sealed class TlsFilesTests : IDisposable
     [Theory]
     [InlineData("ln -s gone 0123abcd.0", "it links to gone")]
     [InlineData("ln -s 0123abcd.0 0123abcd.0", "cannot be read")]
-    [InlineData("touch 0123abcd.0", "has no certificate")]
-    [InlineData("head -c 100 ../server.pem >0123abcd.0", "has a damaged certificate")]
+    [InlineData("touch 0123abcd.0", "does not contain a certificate")]
+    [InlineData("head -c 100 ../server.pem >0123abcd.0", "contains a corrupt certificate")]
     [InlineData("rmdir ../broken", "broken cannot be read")]
     public async Task An_unusable_entry_of_a_ca_directory_is_an_error_only_if_no_ca_is_left(string command, string cause)
     {

@@ -229,7 +229,7 @@ public sealed class ClusterConnectionTests
 
         var exception = await Assert.ThrowsAsync<RedisUnavailableException>(async () => await connection.ReadAsync("key"));
 
-        Assert.Contains("the server refused the user or the password (WRONGPASS", exception.Message, StringComparison.Ordinal);
+        Assert.Contains("the server rejected the user name or password (WRONGPASS", exception.Message, StringComparison.Ordinal);
         Assert.Contains(servers.DataNodes, node => exception.Message.Contains($"{node.Endpoint}: ", StringComparison.Ordinal));
         Assert.False(exception.MayHaveBeenApplied);
     }

@@ -46,7 +46,7 @@ public sealed class OpenSlotTests
         await topology.RunAsync(target, RedisCommand.Create("CLUSTER", "SETSLOT", slot, "STABLE"));
 
         Assert.Equal(TopologyHealth.Degraded, open.Health);
-        Assert.StartsWith($"{source}: is handing slots over to {target} ({slot})", Assert.Single(open.Problems), StringComparison.Ordinal);
+        Assert.StartsWith($"{source}: is migrating slots to {target} ({slot})", Assert.Single(open.Problems), StringComparison.Ordinal);
         Assert.Equal(TopologyHealth.Healthy, (await topology.Connection.DescribeAsync()).Health);
     }
 

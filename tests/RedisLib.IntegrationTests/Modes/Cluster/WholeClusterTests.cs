@@ -104,7 +104,7 @@ public sealed class WholeClusterTests
 
         var exception = await Assert.ThrowsAsync<ArgumentException>(async () => await connection.ExecuteAsync(RedisCommand.Create("SCAN", "0")));
 
-        Assert.StartsWith("SCAN is not sent, since each node of a cluster has a reply of its own", exception.Message, StringComparison.Ordinal);
+        Assert.StartsWith("SCAN is not supported on a cluster connection because its reply", exception.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -112,7 +112,7 @@ public sealed class MasterReplicaAdministratorTests
 
         var refusal = await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FailOverAsync(null, CancellationToken.None));
 
-        Assert.Contains($"{servers.DataNodes[0].Endpoint} has not answered", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains($"{servers.DataNodes[0].Endpoint} has not responded", refusal.Message, StringComparison.Ordinal);
         servers.DataNodes[0].Resume();
         await Eventually.Is(async () => (await administrator.DescribeAsync(CancellationToken.None)).Health == TopologyHealth.Healthy);
         Assert.Equal([servers.DataNodes[0].Endpoint], (await administrator.DescribeAsync(CancellationToken.None)).Masters);

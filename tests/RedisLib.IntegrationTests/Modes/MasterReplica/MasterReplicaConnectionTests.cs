@@ -151,7 +151,7 @@ public sealed class MasterReplicaConnectionTests
             }
         });
 
-        Assert.Contains("SET was not answered", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("SET did not complete", failure.Message, StringComparison.Ordinal);
         Assert.Equal("value", (await topology.Connection.ReadAsync("key")).Text);
         await Eventually.Is(async () => (await topology.Connection.DescribeAsync()).Health == TopologyHealth.Unhealthy);
     }

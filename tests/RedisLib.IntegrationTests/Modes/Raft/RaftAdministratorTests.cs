@@ -153,7 +153,7 @@ public sealed class RaftAdministratorTests
         Assert.Equal(third, any.OldMaster);
         Assert.NotEqual(third, any.NewMaster);
         var refusal = await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FailOverAsync(any.NewMaster, CancellationToken.None));
-        Assert.Contains("leads already", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("is already the leader", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -163,7 +163,7 @@ public sealed class RaftAdministratorTests
         await using var two = await InProcess.FormGroupAsync(1);
         await using var plain = await InProcess.StartAsync();
 
-        Assert.Contains("different groups", await RefusalAsync(one.Servers[0].Endpoint, two.Servers[0].Endpoint), StringComparison.Ordinal);
+        Assert.Contains("different Raft groups", await RefusalAsync(one.Servers[0].Endpoint, two.Servers[0].Endpoint), StringComparison.Ordinal);
         Assert.Contains("raft.enabled", await RefusalAsync(one.Servers[0].Endpoint, plain.Endpoint), StringComparison.Ordinal);
     }
 

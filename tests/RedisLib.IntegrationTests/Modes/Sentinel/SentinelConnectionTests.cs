@@ -152,7 +152,7 @@ public sealed class SentinelConnectionTests
 
         var exception = await Assert.ThrowsAsync<RedisUnavailableException>(async () => await connection.ReadAsync("key"));
 
-        Assert.Contains($"{servers.DataNodes[0].Endpoint}: the server refused the user or the password (WRONGPASS", exception.Message, StringComparison.Ordinal);
+        Assert.Contains($"{servers.DataNodes[0].Endpoint}: the server rejected the user name or password (WRONGPASS", exception.Message, StringComparison.Ordinal);
         Assert.False(exception.MayHaveBeenApplied);
     }
 
@@ -164,7 +164,7 @@ public sealed class SentinelConnectionTests
 
         var exception = await Assert.ThrowsAsync<RedisUnavailableException>(async () => await connection.ReadAsync("key"));
 
-        Assert.Contains($"{servers.Sentinels[0].Endpoint}: the server refused the user or the password (WRONGPASS", exception.Message, StringComparison.Ordinal);
+        Assert.Contains($"{servers.Sentinels[0].Endpoint}: the server rejected the user name or password (WRONGPASS", exception.Message, StringComparison.Ordinal);
         Assert.False(exception.MayHaveBeenApplied);
     }
 

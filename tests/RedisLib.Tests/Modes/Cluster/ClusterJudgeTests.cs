@@ -25,7 +25,7 @@ public sealed class ClusterJudgeTests
         var description = ClusterJudge.Describe([Owner(1, 0, 8191), Silent(2), Follower(3, of: 1), Follower(4, of: 2, isLinkUp: false)]);
 
         Assert.Equal(TopologyHealth.Unhealthy, description.Health);
-        Assert.Equal("8192 of 16384 slots are served by no node that answers", description.Problems[0]);
+        Assert.Equal("8192 of 16384 slots are not served by any reachable node", description.Problems[0]);
     }
 
     [Fact]
@@ -38,7 +38,7 @@ public sealed class ClusterJudgeTests
         var description = ClusterJudge.Describe([Owner(1, 0, 16383), Follower(2, of: 1), Follower(3, of: 1) with { Info = State("fail") }]);
 
         Assert.Equal(TopologyHealth.Degraded, description.Health);
-        Assert.Equal(["h:3: takes the cluster for down (cluster_state:fail)"], description.Problems);
+        Assert.Equal(["h:3: reports that the cluster is down (cluster_state:fail)"], description.Problems);
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class ClusterJudgeTests
         var description = ClusterJudge.Describe([Owner(1, 0, 16383), isSilent ? Silent(2) : Follower(2, of: 1, isLinkUp: false)]);
 
         Assert.Equal(TopologyHealth.Degraded, description.Health);
-        Assert.Contains("h:1: no replica is ready to take over from it", description.Problems);
+        Assert.Contains("h:1: no replica is ready for failover", description.Problems);
     }
 
     [Fact]
@@ -68,8 +68,8 @@ public sealed class ClusterJudgeTests
         Assert.Equal(TopologyHealth.Degraded, description.Health);
         Assert.Equal([new SlotRange(3, 3), new SlotRange(5, 5), new SlotRange(8, 9)], description.OpenSlots);
         Assert.Equal(2, description.Problems.Count);
-        Assert.StartsWith("h:1: is handing slots over to h:2 (3, 8-9): ", description.Problems[0], StringComparison.Ordinal);
-        Assert.StartsWith("h:1: is handing slots over to the node gone (5): ", description.Problems[1], StringComparison.Ordinal);
+        Assert.StartsWith("h:1: is migrating slots to h:2 (3, 8-9). ", description.Problems[0], StringComparison.Ordinal);
+        Assert.StartsWith("h:1: is migrating slots to the node gone (5). ", description.Problems[1], StringComparison.Ordinal);
     }
 
     [Fact]

@@ -27,24 +27,24 @@ public sealed class LeaderTransferTests
 
         foreach (var port in new[] { 2, 3, 4 })
         {
-            Assert.Contains($"h:{port} is not a follower", Assert.Throws<RedisAdministrationException>(() => Choose(port, others)).Message, StringComparison.Ordinal);
+            Assert.Contains($"h:{port} cannot become the leader", Assert.Throws<RedisAdministrationException>(() => Choose(port, others)).Message, StringComparison.Ordinal);
         }
 
-        Assert.Contains("none can take over", Assert.Throws<RedisAdministrationException>(() => Choose(null, others)).Message, StringComparison.Ordinal);
+        Assert.Contains("no voting follower is reachable", Assert.Throws<RedisAdministrationException>(() => Choose(null, others)).Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public void The_leader_has_nothing_to_take_over() =>
-        Assert.Contains("h:1 leads already", Assert.Throws<RedisAdministrationException>(() => Choose(1, Follower(2, of: 1))).Message, StringComparison.Ordinal);
+        Assert.Contains("h:1 is already the leader", Assert.Throws<RedisAdministrationException>(() => Choose(1, Follower(2, of: 1))).Message, StringComparison.Ordinal);
 
     [Fact]
     public void A_transfer_is_over_when_all_that_answer_follow_the_new_leader()
     {
         RaftNodeReport now = Leader(2, 1, 3).With(info => info with { Term = 2 });
 
-        Assert.Equal("h:2 does not lead yet", LeaderTransfer.Problem([Leader(1, 2), Follower(2, of: 1, 1)], At(2)));
-        Assert.Equal("h:2 does not lead yet", LeaderTransfer.Problem([Follower(1, of: 2, 2), now with { IsServing = false }], At(2)));
-        Assert.Equal("h:3 has not heard of the new leader yet", LeaderTransfer.Problem([Follower(1, of: 2, 2, 3), now, Follower(3, of: 1, 1, 2)], At(2)));
+        Assert.Equal("h:2 is not the leader yet", LeaderTransfer.Problem([Leader(1, 2), Follower(2, of: 1, 1)], At(2)));
+        Assert.Equal("h:2 is not the leader yet", LeaderTransfer.Problem([Follower(1, of: 2, 2), now with { IsServing = false }], At(2)));
+        Assert.Equal("h:3 does not recognize the new leader yet", LeaderTransfer.Problem([Follower(1, of: 2, 2, 3), now, Follower(3, of: 1, 1, 2)], At(2)));
         Assert.Null(LeaderTransfer.Problem([Follower(1, of: 2, 2, 3), now, Silent(3)], At(2)));
     }
 

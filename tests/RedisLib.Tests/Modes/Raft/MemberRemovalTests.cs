@@ -22,7 +22,7 @@ public sealed class MemberRemovalTests
 
     [Fact]
     public void The_last_member_stays() =>
-        Assert.StartsWith("h:1 is the only voting member", Assert.Throws<RedisAdministrationException>(() => NextOf(1, Leader(1))).Message, StringComparison.Ordinal);
+        Assert.StartsWith("h:1 is the only voter", Assert.Throws<RedisAdministrationException>(() => NextOf(1, Leader(1))).Message, StringComparison.Ordinal);
 
     [Fact]
     public void A_member_stays_without_whom_the_others_could_agree_on_nothing()
@@ -31,7 +31,7 @@ public sealed class MemberRemovalTests
 
         var refusal = Assert.Throws<RedisAdministrationException>(() => NextOf(2, reports));
 
-        Assert.StartsWith("Without h:2 only 1 of 2 voting members would answer", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith("Removing h:2 would leave only 1 of 2 voters reachable", refusal.Message, StringComparison.Ordinal);
         Assert.Throws<RedisAdministrationException>(() => NextOf(1, reports));
     }
 

@@ -37,7 +37,7 @@ public sealed class RaftJudgeTests
         Assert.Equal(TopologyHealth.Unhealthy, description.Health);
         Assert.Empty(description.Masters);
         Assert.Empty(description.Replicas);
-        Assert.StartsWith("no member leads", description.Problems[0], StringComparison.Ordinal);
+        Assert.StartsWith("the group has no leader", description.Problems[0], StringComparison.Ordinal);
         Assert.Null(description.Nodes[1].Raft!.Lag);
     }
 
@@ -73,7 +73,7 @@ public sealed class RaftJudgeTests
     {
         var leader = Leader(1, 2).With(info => info with { Peers = [info.Peers[0] with { IsConnected = false }] });
 
-        Assert.Equal(["h:2: is a member that the leader h:1 cannot reach"], RaftJudge.Describe([leader, Follower(2, of: 1, 1)]).Problems);
+        Assert.Equal(["h:2: is unreachable from the leader h:1"], RaftJudge.Describe([leader, Follower(2, of: 1, 1)]).Problems);
     }
 
     [Fact]
@@ -81,7 +81,7 @@ public sealed class RaftJudgeTests
     {
         var learner = Follower(2, of: 1, 1).With(info => info with { IsVoting = false });
 
-        Assert.Equal(["h:2: does not vote yet: it is catching up"], RaftJudge.Describe([Leader(1, 2), learner]).Problems);
+        Assert.Equal(["h:2: is catching up and is not a voter yet"], RaftJudge.Describe([Leader(1, 2), learner]).Problems);
     }
 
     [Fact]
@@ -89,7 +89,7 @@ public sealed class RaftJudgeTests
     {
         var leader = Leader(1, 2).With(info => info with { Peers = [info.Peers[0] with { IsVoting = false }] });
 
-        Assert.Equal(["h:2: does not vote yet"], RaftJudge.Describe([leader]).Problems);
+        Assert.Equal(["h:2: is not a voter yet"], RaftJudge.Describe([leader]).Problems);
     }
 
     [Fact]
@@ -102,17 +102,17 @@ public sealed class RaftJudgeTests
 
         Assert.Equal([At(2)], description.Masters);
         Assert.Equal([At(3)], description.Replicas);
-        Assert.Equal(["h:1: says that it leads, in term 1, but h:2 was elected after it"], description.Problems);
+        Assert.Equal(["h:1: claims leadership in term 1, but h:2 was elected later"], description.Problems);
     }
 
     [Fact]
     public void A_leader_that_is_not_among_the_nodes_is_named() => Assert.StartsWith(
-        "the group follows h:3, which is none of these nodes",
+        "the leader is h:3, which is not one of the known nodes",
         RaftJudge.Describe([Follower(1, of: 3, 2, 3), Follower(2, of: 3, 1, 3)]).Problems[0],
         StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("uninitialized", "h:2: is a member of no group")]
+    [InlineData("uninitialized", "h:2: does not belong to a Raft group")]
     [InlineData("joining", "h:2: is joining the group")]
     [InlineData("loading", "h:2: is loading its log")]
     public void A_server_that_is_no_member_yet_is_a_problem(string state, string problem)
@@ -128,7 +128,7 @@ public sealed class RaftJudgeTests
     {
         var description = RaftJudge.Describe([Leader(1), Follower(2, of: 1).With(info => info with { ClusterId = "other" })]);
 
-        Assert.Equal(["h:2: is a member of another group than h:1"], description.Problems);
+        Assert.Equal(["h:2: belongs to a different Raft group than h:1"], description.Problems);
         Assert.Empty(description.Replicas);
     }
 }

@@ -54,7 +54,7 @@ public sealed class RaftPlanTests
     {
         var refusal = Assert.Throws<RedisAdministrationException>(() => Next(Leader(1), Leader(2).With(info => info with { ClusterId = "other" })));
 
-        Assert.Contains("h:2 of other", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("h:2 in other", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

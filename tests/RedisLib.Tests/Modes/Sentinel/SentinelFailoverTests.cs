@@ -25,8 +25,8 @@ public sealed class SentinelFailoverTests
     [Fact]
     public void A_failover_is_not_complete_before_the_old_master_says_that_it_is_a_replica()
     {
-        Assert.Equal("h:1 has not taken its new role yet", FailoverProblem([SilentNode(1), Master(2)]));
-        Assert.Equal("h:1 has not taken its new role yet", FailoverProblem([Master(1), Master(2)]));
+        Assert.Equal("h:1 has not switched to its new role yet", FailoverProblem([SilentNode(1), Master(2)]));
+        Assert.Equal("h:1 has not switched to its new role yet", FailoverProblem([Master(1), Master(2)]));
     }
 
     [Fact]

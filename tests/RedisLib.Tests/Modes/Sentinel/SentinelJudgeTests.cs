@@ -40,7 +40,7 @@ public sealed class SentinelJudgeTests
     [Fact]
     public void Fewer_sentinels_than_a_majority_are_told_to_be_unable_to_fail_over() => Assert.Contains(
         SentinelJudge.Describe(DataNodes, [Watching(11), SilentSentinelAt(12), SilentSentinelAt(13)]).Problems,
-        problem => problem.Contains("only 1 of 3 sentinels answer", StringComparison.Ordinal));
+        problem => problem.Contains("only 1 of 3 sentinels are responding", StringComparison.Ordinal));
 
     [Fact]
     public void Without_any_sentinel_it_is_unhealthy() =>
@@ -53,7 +53,7 @@ public sealed class SentinelJudgeTests
 
         var description = SentinelJudge.Describe(DataNodes, [Watching(11), Watching(12), late]);
 
-        Assert.Equal(["h:13: names h:2 as the master, others h:1"], description.Problems);
+        Assert.Equal(["h:13: reports h:2 as the master, but other sentinels report h:1"], description.Problems);
     }
 
     [Fact]
@@ -62,11 +62,11 @@ public sealed class SentinelJudgeTests
         var description = SentinelJudge.Describe([Replica(1, of: 2), Master(2, 1, 3), Replica(3, of: 2)], [Watching(11), Watching(12), Watching(13)]);
 
         Assert.Equal(TopologyHealth.Degraded, description.Health);
-        Assert.Contains("the sentinels name h:1 as the master, but h:2 acts as one", description.Problems);
+        Assert.Contains("the sentinels report h:1 as the master, but h:2 is acting as the master", description.Problems);
     }
 
     [Theory]
-    [InlineData("master,s_down", 2, 2, "takes the master h:1 for down")]
+    [InlineData("master,s_down", 2, 2, "reports that the master h:1 is down")]
     [InlineData("master", 1, 2, "sees 1 of 2 replicas")]
     [InlineData("master", 2, 1, "sees 1 of 2 other sentinels")]
     public void What_a_sentinel_misses_is_told(string masterFlags, int replicas, int others, string problem)
