@@ -3,20 +3,21 @@ using Microsoft.Extensions.Configuration;
 namespace RedisLib;
 
 /// <summary>
-/// The details of a topology for which an AppHost turned TLS on by itself, because the machine has a trusted developer certificate.
-/// The app's own TLS settings were written for other servers, so they must not prevent it from connecting to this one.
+/// Describes a topology for which the AppHost enabled TLS automatically because the machine has a trusted developer certificate. The app's
+/// own TLS settings are meant for other servers, so they must not prevent the app from connecting to this topology.
 /// </summary>
-/// <param name="Authority">The certificate of the nodes, in Base64.</param>
-/// <param name="PlaintextEndpoints">The non-TLS ports, which the nodes keep open next to their TLS ports.</param>
+/// <param name="Authority">The Base64-encoded certificate of the nodes.</param>
+/// <param name="PlaintextEndpoints">The non-TLS endpoints, which the nodes keep open in addition to their TLS endpoints.</param>
 internal sealed record AutomaticTls(string Authority, IReadOnlyList<RedisEndpoint> PlaintextEndpoints)
 {
     /// <summary>
-    /// Detects automatic TLS from the variables of a reference: the connection string uses TLS, but <c>NAME_URI</c> and
-    /// <c>NAME_ENDPOINTS</c> name non-TLS ports on the same hosts. Returns null for any other connection string.
+    /// Detects automatic TLS from the environment variables of a resource reference. TLS is automatic if the connection string uses TLS
+    /// while <c>NAME_URI</c> and <c>NAME_ENDPOINTS</c> specify non-TLS ports on the same hosts.
     /// </summary>
     /// <param name="configuration">The app's configuration.</param>
-    /// <param name="prefix">The <c>NAME</c> in the names of the variables.</param>
+    /// <param name="prefix">The <c>NAME</c> prefix of the environment variables.</param>
     /// <param name="options">The parsed connection string.</param>
+    /// <returns>The automatic TLS settings, or null if TLS was not enabled automatically.</returns>
     public static AutomaticTls? Find(IConfiguration configuration, string prefix, RedisOptions options)
     {
         if (options.Tls is null
@@ -35,7 +36,7 @@ internal sealed record AutomaticTls(string Authority, IReadOnlyList<RedisEndpoin
         string? Variable(string name) => SettingText.Clean(configuration[$"{prefix}_{name}"]);
     }
 
-    /// <summary>Connects with the reference's own host name and certificate, or to the non-TLS ports if the app turned TLS off.</summary>
+    /// <summary>Returns options that trust the topology's certificate, or that use the non-TLS ports if the app has disabled TLS.</summary>
     public RedisOptions ApplyTo(RedisOptions options, bool usesTls) => usesTls
         ? options with { Tls = options.Tls! with { Authority = Authority } }
         : options with { Tls = null, Endpoints = PlaintextEndpoints };

@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace RedisLib;
 
-/// <summary>The options of a connection string, named as StackExchange.Redis names them.</summary>
+/// <summary>Parses connection string options, using the same option names as StackExchange.Redis.</summary>
 internal static class ConnectionOption
 {
-    /// <summary>Options that StackExchange.Redis knows and that change nothing here, because this client has its own ways.</summary>
+    /// <summary>The StackExchange.Redis options that this client accepts but ignores.</summary>
     private static readonly HashSet<string> Ignored = new(StringComparer.OrdinalIgnoreCase)
     {
         "abortConnect", "allowAdmin", "asyncTimeoutCheck", "channelPrefix", "configChannel", "configCheckSeconds", "connectRetry",
@@ -15,32 +15,32 @@ internal static class ConnectionOption
         "topologyRefreshSeconds", "version", "writeBuffer",
     };
 
-    /// <summary>The words for a part of a connection string that may be a password, and is in no error therefore.</summary>
+    /// <summary>The placeholder that error messages use for a part of the connection string that might be a password.</summary>
     public const string Hidden = "a part that is not shown here, since it may be a password,";
 
     private const string Password = "password";
 
     /// <summary>
-    /// The longest name that an option may have in an error. Names are words; keys that were pasted without one are longer, or have digits.
+    /// The maximum length of an option name that is quoted in an error message. A longer name might be a pasted access key.
     /// </summary>
     private const int LongestName = 32;
 
-    /// <summary>Whether the value of an option is a password.</summary>
+    /// <summary>Returns whether the named option holds a password.</summary>
     public static bool IsPassword(string name) =>
         name.Equals(Password, StringComparison.OrdinalIgnoreCase) || name.Equals("sentinelPassword", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Adds options, <c>name=value</c> each.</summary>
-    /// <param name="options">The options so far.</param>
-    /// <param name="given">The options to add, each with its description for errors, or null to quote its name.</param>
-    /// <param name="setting">The setting that the connection string comes from.</param>
-    /// <exception cref="RedisConfigurationException">An option is unknown, malformed or unsupported.</exception>
+    /// <summary>Applies a list of <c>name=value</c> options.</summary>
+    /// <param name="options">The options to start from.</param>
+    /// <param name="given">The options to apply. Each has a description for error messages, or null to quote the option's name.</param>
+    /// <param name="setting">The configuration key of the connection string.</param>
+    /// <exception cref="RedisConfigurationException">An option is unknown, malformed, or unsupported.</exception>
     public static RedisOptions ApplyAll(RedisOptions options, IEnumerable<(string Text, string? Shown)> given, string setting) => given
         .Select(option => (Parts: option.Text.Split('=', 2, StringSplitOptions.TrimEntries), option.Shown))
 
-        // The other options of encryption count only where it is asked for, wherever they stand.
+        // Apply ssl first, because the other TLS options only take effect when TLS is enabled.
         .OrderBy(option => !option.Parts[0].Equals("ssl", StringComparison.OrdinalIgnoreCase))
 
-        // All calls are asynchronous, so asyncTimeout wins over syncTimeout.
+        // All calls are asynchronous, so asyncTimeout takes precedence over syncTimeout.
         .ThenBy(option => option.Parts[0].Equals("asyncTimeout", StringComparison.OrdinalIgnoreCase))
         .Aggregate(
             options, (all, option) => Apply(all, option.Parts[0], option.Parts.Length > 1 ? option.Parts[1] : "", setting, option.Shown));
@@ -57,7 +57,7 @@ internal static class ConnectionOption
         "SENTINELUSER" => options with { SentinelUser = NullWhenEmpty(value) },
         "SENTINELPASSWORD" => options with { SentinelPassword = value },
 
-        // Servers refuse a name with other characters, and StackExchange.Redis leaves them out.
+        // Redis only accepts printable ASCII without spaces in a client name. Strip other characters, as StackExchange.Redis does.
         "NAME" => options with { ClientName = NullWhenEmpty(string.Concat(value.Where(character => character is >= '!' and <= '~'))) },
         "CONNECTTIMEOUT" => options with { ConnectTimeout = Milliseconds(name, value, setting) },
         "SYNCTIMEOUT" or "ASYNCTIMEOUT" => options with { OperationTimeout = Milliseconds(name, value, setting) },
@@ -75,7 +75,7 @@ internal static class ConnectionOption
             setting, "tunnel: this client connects to the servers themselves: leave the option out."),
         "DEFAULTDATABASE" or "PROXY" or "TUNNEL" => options,
 
-        // A command that the servers do not have: this client copes without those that can be missing.
+        // "$command=" marks a command as unavailable. Ignore it, because this client already handles missing optional commands.
         ['$', .. var command] when value.Length == 0 || value.Equals(command, StringComparison.OrdinalIgnoreCase) => options,
         ['$', ..] when shown is null => throw new RedisConfigurationException(
             setting, $"{Quoted(name)}: this client sends commands under their own names: leave the option out."),

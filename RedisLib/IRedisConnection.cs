@@ -4,51 +4,56 @@ using RedisLib.Resp;
 namespace RedisLib;
 
 /// <summary>
-/// One interface over every <see cref="RedisMode"/>. A connection finds the nodes, keeps itself connected and follows
-/// failovers on its own; it is meant to be kept for the life of the process and is safe for concurrent use.
+/// Represents a connection to a Redis topology in any <see cref="RedisMode"/>. The connection discovers nodes, reconnects, and follows
+/// failovers automatically. It is thread-safe and should be reused for the lifetime of the process.
 /// </summary>
 /// <remarks>
-/// Every call ends within its deadline (<see cref="RedisOptions.OperationTimeout"/>): with an answer, with
-/// <see cref="RedisServerException"/> when a server refused the command, or with <see cref="RedisUnavailableException"/>
-/// when no node that may serve it did so in time.
+/// Every call completes within <see cref="RedisOptions.OperationTimeout"/>. A call throws <see cref="RedisServerException"/> if a server
+/// rejects the command, or <see cref="RedisUnavailableException"/> if no eligible node replies in time.
 /// </remarks>
 public interface IRedisConnection : IAsyncDisposable
 {
-    /// <summary>The name it was registered under, such as <c>sentinel</c>; telemetry carries it.</summary>
+    /// <summary>
+    /// Gets the name that the connection was registered with, such as <c>sentinel</c>. The name is included in telemetry.
+    /// </summary>
     string Name { get; }
 
-    /// <summary>The mode that this connection speaks.</summary>
+    /// <summary>Gets the topology mode of this connection.</summary>
     RedisMode Mode { get; }
 
-    /// <summary>The master that writes go to (Cluster: that of the lowest slot), or null while none is known.</summary>
+    /// <summary>
+    /// Gets the endpoint of the current master, or <see langword="null"/> if it is unknown. In Cluster mode, this is the master of the
+    /// lowest slot.
+    /// </summary>
     RedisEndpoint? MasterEndpoint { get; }
 
-    /// <summary>A replica that reads may go to, or null while none is known.</summary>
+    /// <summary>Gets the endpoint of a replica that can serve reads, or <see langword="null"/> if none is known.</summary>
     RedisEndpoint? ReplicaEndpoint { get; }
 
-    /// <summary>The figures of the near cache at this moment, or null without <see cref="RedisOptions.NearCache"/>.</summary>
+    /// <summary>
+    /// Gets the current near cache statistics, or <see langword="null"/> if <see cref="RedisOptions.NearCache"/> is not enabled.
+    /// </summary>
     NearCacheStatistics? NearCacheStatistics => null;
 
-    /// <summary>Reads a string value: from a replica, or from the master when no replica answers.</summary>
+    /// <summary>Reads a string value from a replica, falling back to the master if no replica responds.</summary>
     /// <remarks>
-    /// A key that this connection has written is read from the master until the replica has the write, if the master answers.
-    /// With <see cref="RedisOptions.NearCache"/> the value comes from memory, at once, or else from the master. Its bytes are then
-    /// shared with other readers, and must not be changed.
+    /// <para>After this connection writes a key, it reads that key from the master (if available) until the write has been
+    /// replicated.</para>
+    /// <para>If <see cref="RedisOptions.NearCache"/> is enabled, the value is returned from memory, or from the master on a cache miss. The
+    /// returned bytes are then shared with other callers and must not be modified.</para>
     /// </remarks>
-    /// <param name="key">Any text; it is sent as UTF-8.</param>
-    /// <param name="cancellationToken">Ends the wait; a command that was sent may still run.</param>
+    /// <param name="key">The key, which is sent as UTF-8.</param>
+    /// <param name="cancellationToken">A token to cancel the operation. A command that was already sent may still run.</param>
     ValueTask<ReadResult> ReadAsync(string key, CancellationToken cancellationToken = default);
 
-    /// <summary>
-    /// Reads a string value from a node picked at random, evenly, among those that may serve the key, the master included.
-    /// </summary>
+    /// <summary>Reads a string value from a node chosen uniformly at random from the key's master and replicas.</summary>
     /// <inheritdoc cref="ReadAsync" path="/param"/>
     ValueTask<ReadResult> ReadRandomAsync(string key, CancellationToken cancellationToken = default);
 
-    /// <summary>Reads fields of a hash: from the near cache if there is one, or else as <see cref="QueryAsync"/> does.</summary>
-    /// <param name="key">Any text; it is sent as UTF-8.</param>
-    /// <param name="fields">At least one. A near cache keeps one list of fields for each key: the one last read.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>Reads fields of a hash, using the near cache if it is enabled and <see cref="QueryAsync"/> otherwise.</summary>
+    /// <param name="key">The key, which is sent as UTF-8.</param>
+    /// <param name="fields">One or more fields to read. The near cache stores only the most recently read field list for each key.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     async ValueTask<FieldsResult> ReadFieldsAsync(string key, ReadOnlyMemory<string> fields, CancellationToken cancellationToken = default)
     {
         var reply = await QueryAsync(FieldsResult.Command(key, fields.Span), cancellationToken).ConfigureAwait(false);
@@ -57,66 +62,66 @@ public interface IRedisConnection : IAsyncDisposable
 
     /// <summary>Sets a string value on the master.</summary>
     /// <remarks>
-    /// When the master dies before its reply, the value is sent to the replica that takes over, unless that one has got it.
+    /// If the master fails before it replies, the write is retried on the new master unless it was already replicated there.
     /// </remarks>
-    /// <param name="key">Any text; it is sent as UTF-8.</param>
-    /// <param name="value">Any bytes, up to 512 MB.</param>
-    /// <param name="cancellationToken">Ends the wait; a command that was sent may still run.</param>
+    /// <param name="key">The key, which is sent as UTF-8.</param>
+    /// <param name="value">The value, up to 512 MB.</param>
+    /// <param name="cancellationToken">A token to cancel the operation. A command that was already sent may still run.</param>
     ValueTask<WriteResult> WriteAsync(string key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Runs a command on the master (Cluster: on the master of the command's keys, or of any slot when it has none). All
-    /// callers share the connection to it, so commands that change a connection or block it are refused.
+    /// Executes a command on the master. Because all callers share the connection, commands that block or change connection state are not
+    /// supported.
     /// </summary>
     /// <remarks>
-    /// In Cluster, a command that concerns all shards (<c>FLUSHALL</c>, <c>DBSIZE</c>, <c>KEYS</c>) runs on every master, one that concerns
-    /// all nodes (<c>CONFIG SET</c>, <c>SCRIPT LOAD</c>) on replicas too, and the replies become one, as the server's own tips say
-    /// (<c>COMMAND</c>). One whose replies cannot become one (<c>SCAN</c>) is refused. <c>DEL</c>, <c>EXISTS</c>, <c>MGET</c>, <c>MSET</c>,
-    /// <c>TOUCH</c> and <c>UNLINK</c> with keys of several slots run as one command for each slot, and so are not atomic.
+    /// <para>In Cluster mode, the command is sent to the master that owns its keys, or to any master if it has no keys.</para>
+    /// <para>Commands that apply to all shards (<c>FLUSHALL</c>, <c>DBSIZE</c>, <c>KEYS</c>) run on every master. Commands that apply to
+    /// all nodes (<c>CONFIG SET</c>, <c>SCRIPT LOAD</c>) also run on replicas. The replies are aggregated according to the command tips
+    /// that <c>COMMAND</c> returns. Commands whose replies can't be aggregated, such as <c>SCAN</c>, are rejected.</para>
+    /// <para>If the keys of <c>DEL</c>, <c>EXISTS</c>, <c>MGET</c>, <c>MSET</c>, <c>TOUCH</c>, or <c>UNLINK</c> span multiple slots, the
+    /// command is split by slot and is not atomic.</para>
     /// </remarks>
-    /// <param name="command">The command; see <see cref="RedisCommand.Create"/>.</param>
-    /// <param name="cancellationToken">Ends the wait; a command that was sent may still run.</param>
-    /// <returns>The reply; an error reply is thrown as <see cref="RedisServerException"/>.</returns>
+    /// <param name="command">The command to execute. See <see cref="RedisCommand.Create"/>.</param>
+    /// <param name="cancellationToken">A token to cancel the operation. A command that was already sent may still run.</param>
+    /// <returns>The server's reply. An error reply is thrown as a <see cref="RedisServerException"/>.</returns>
     /// <exception cref="ArgumentException">
-    /// The command changes the connection (<c>SELECT</c>, <c>MULTI</c>, <c>SUBSCRIBE</c>) or blocks (<c>BLPOP</c>, <c>WAIT</c>), or each
-    /// node of the cluster has a reply of its own.
+    /// The command changes connection state (<c>SELECT</c>, <c>MULTI</c>, <c>SUBSCRIBE</c>), blocks (<c>BLPOP</c>, <c>WAIT</c>), or returns
+    /// per-node replies that can't be aggregated.
     /// </exception>
     ValueTask<RespValue> ExecuteAsync(RedisCommand command, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Runs a command that changes nothing, such as <c>HMGET</c>, on the master; while no master answers, on a replica, whose answer may be
-    /// a moment old. It is sent again when a node fails.
+    /// Executes a read-only command, such as <c>HMGET</c>, on the master. If no master is available, the command runs on a replica and the
+    /// result may be slightly stale. The command is retried if a node fails.
     /// </summary>
-    /// <param name="command">The command. One that writes is refused by replicas, and may be applied twice by masters.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>The reply; an error reply is thrown as <see cref="RedisServerException"/>.</returns>
-    /// <exception cref="ArgumentException">The command changes the connection or blocks.</exception>
+    /// <param name="command">The read-only command. A write command is rejected by replicas and may be applied twice on a master.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    /// <returns>The server's reply. An error reply is thrown as a <see cref="RedisServerException"/>.</returns>
+    /// <exception cref="ArgumentException">The command blocks or changes connection state.</exception>
     ValueTask<RespValue> QueryAsync(RedisCommand command, CancellationToken cancellationToken = default) =>
         ExecuteAsync(command, cancellationToken);
 
-    /// <summary>
-    /// Runs commands as one on the master, with no other caller's between them: <c>MULTI</c>, them and <c>EXEC</c> in one round trip.
-    /// </summary>
+    /// <summary>Executes commands atomically on the master as a <c>MULTI</c>/<c>EXEC</c> transaction, in a single round trip.</summary>
     /// <param name="commands">
-    /// At least one. In Cluster all their keys are of one slot: give them a hash tag, as in <c>{user:7}:cart</c>.
+    /// One or more commands. In Cluster mode, all keys must be in the same slot. Use a hash tag, as in <c>{user:7}:cart</c>.
     /// </param>
     /// <param name="isRepeatable">
-    /// Whether to run them twice does the same as once. Then they are sent again when their outcome is unknown, instead of ending with
-    /// <see cref="RedisUnavailableException.MayHaveBeenApplied"/>.
+    /// Whether the transaction is idempotent. If <see langword="true"/>, a transaction with an unknown outcome is retried instead of
+    /// failing with <see cref="RedisUnavailableException.MayHaveBeenApplied"/> set.
     /// </param>
-    /// <param name="cancellationToken">Ends the wait; commands that were sent may still run.</param>
+    /// <param name="cancellationToken">A token to cancel the operation. Commands that were already sent may still run.</param>
     /// <returns>
-    /// A reply for each command. A command that fails when its turn comes has an error there, and the others have run nevertheless.
+    /// One reply per command. If a command fails during execution, its reply is an error and the other commands still run.
     /// </returns>
-    /// <exception cref="RedisServerException">A server refused a command before any was run.</exception>
-    /// <exception cref="ArgumentException">A command changes the connection or blocks, or their keys are of several slots.</exception>
-    /// <exception cref="NotSupportedException">This connection goes through a client that has no transactions.</exception>
+    /// <exception cref="RedisServerException">The server rejected a command before the transaction was executed.</exception>
+    /// <exception cref="ArgumentException">A command blocks or changes connection state, or the keys span multiple slots.</exception>
+    /// <exception cref="NotSupportedException">The underlying client doesn't support transactions.</exception>
     ValueTask<IReadOnlyList<RespValue>> ExecuteTransactionAsync(
         IReadOnlyList<RedisCommand> commands, bool isRepeatable = false, CancellationToken cancellationToken = default) =>
         throw new NotSupportedException($"{GetType().Name} has no transactions.");
 
     /// <summary>
-    /// Asks every node for its role and state and describes the topology from the replies. Never throws for a node that does not answer.
+    /// Queries every node for its role and state and returns a description of the topology. Unresponsive nodes don't cause an exception.
     /// </summary>
     ValueTask<TopologyDescription> DescribeAsync(CancellationToken cancellationToken = default);
 }

@@ -2,22 +2,24 @@ using System.Globalization;
 
 namespace RedisLib;
 
-/// <summary>The limits of a near cache, which keeps values in the application's memory. The setting is <c>Redis:NearCache</c>.</summary>
+/// <summary>
+/// Specifies the size limits of the near cache, which stores values in the app's memory. The configuration key is <c>Redis:NearCache</c>.
+/// </summary>
 public sealed record NearCacheOptions
 {
-    /// <summary>No near cache, also where a part of the application would turn one on by default.</summary>
+    /// <summary>Gets options that disable the near cache, even for features that enable it by default.</summary>
     public static NearCacheOptions Off { get; } = new() { MaxEntries = 0 };
 
-    /// <summary>The most keys. By default only <see cref="MaxBytes"/> limits them.</summary>
+    /// <summary>Gets the maximum number of cached keys. By default, the cache is limited only by <see cref="MaxBytes"/>.</summary>
     public int MaxEntries { get; init; } = int.MaxValue;
 
-    /// <summary>The most bytes of keys, values and their bookkeeping. The default of 64 MB fits into a small container.</summary>
+    /// <summary>Gets the maximum size of the cache in bytes, including keys, values, and overhead. The default is 64 MB.</summary>
     public long MaxBytes { get; init; } = 64 * 1024 * 1024;
 
     internal bool IsOn => MaxEntries > 0 && MaxBytes > 0;
 
-    /// <summary>Reads a number of entries (<c>10000</c>), a size (<c>64MB</c>) or a truth value.</summary>
-    /// <exception cref="RedisConfigurationException">The text is none of them.</exception>
+    /// <summary>Parses an entry count (<c>10000</c>), a size (<c>64MB</c>), or a Boolean value.</summary>
+    /// <exception cref="RedisConfigurationException">The text is not in one of these formats.</exception>
     internal static NearCacheOptions Parse(string text, string setting)
     {
         if (SettingText.Flag(text) is { } isOn)
@@ -40,7 +42,10 @@ public sealed record NearCacheOptions
                 : $"'{text}' is not a limit: write a number of entries (10000), a size in B, KB, MB or GB (64MB), or off.");
     }
 
-    /// <summary>A bare K or M is no unit: <c>10k</c> may mean entries as well as bytes.</summary>
+    /// <summary>
+    /// Returns the number of bytes in a size unit, or null if the unit is unknown. A bare K or M is not accepted because <c>10k</c> could
+    /// mean either entries or bytes.
+    /// </summary>
     private static long? BytesOf(string unit) => unit.ToUpperInvariant() switch
     {
         "B" => 1,

@@ -1,13 +1,16 @@
 namespace RedisLib;
 
 /// <summary>
-/// The preference for where <see cref="IRedisConnection.ReadAsync"/> reads; the configuration key <c>Redis:ReadFrom</c> names one.
+/// Specifies which nodes <see cref="IRedisConnection.ReadAsync"/> reads from. The configuration key is <c>Redis:ReadFrom</c>.
 /// </summary>
 public enum ReadPreference
 {
-    /// <summary>From a replica, in turn; from the master when no replica answers. A value may be a moment old, except in Raft.</summary>
+    /// <summary>
+    /// Reads from replicas in round-robin order, falling back to the master if no replica responds. Values may be slightly stale, except in
+    /// Raft mode.
+    /// </summary>
     Replica,
 
-    /// <summary>From the master; from a replica when the master does not answer, as during a failover.</summary>
+    /// <summary>Reads from the master, falling back to a replica if the master doesn't respond, such as during a failover.</summary>
     Master,
 }

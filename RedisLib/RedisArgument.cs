@@ -4,12 +4,14 @@ using RedisLib.Resp;
 
 namespace RedisLib;
 
-/// <summary>One argument of a command: text (sent as UTF-8), bytes, or a number (sent as its invariant decimal form).</summary>
+/// <summary>
+/// Represents a command argument: a string (sent as UTF-8), a byte sequence, or a number (formatted with the invariant culture).
+/// </summary>
 public readonly struct RedisArgument
 {
     private readonly ReadOnlyMemory<byte> _bytes;
 
-    /// <summary>The text, or a <see cref="ReadOnlySequence{T}"/> of bytes.</summary>
+    /// <summary>The argument's value if it is a string or a multi-segment <see cref="ReadOnlySequence{T}"/> of bytes.</summary>
     private readonly object? _content;
     private readonly long _number;
     private readonly Kind _kind;
@@ -31,37 +33,40 @@ public readonly struct RedisArgument
         Double,
     }
 
-    /// <summary>Text, sent as UTF-8.</summary>
+    /// <summary>Converts a string to an argument that is sent as UTF-8.</summary>
     public static implicit operator RedisArgument(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
         return new(Kind.Text, 0, text);
     }
 
-    /// <summary>Bytes, sent as they are.</summary>
+    /// <summary>Converts a byte array to a binary argument.</summary>
     public static implicit operator RedisArgument(byte[] bytes)
     {
         ArgumentNullException.ThrowIfNull(bytes);
         return new(Kind.Bytes, 0, bytes: bytes);
     }
 
-    /// <summary>Bytes, sent as they are.</summary>
+    /// <summary>Converts a region of memory to a binary argument.</summary>
     public static implicit operator RedisArgument(ReadOnlyMemory<byte> bytes) => new(Kind.Bytes, 0, bytes: bytes);
 
-    /// <summary>Bytes in one or more parts, sent as they are.</summary>
+    /// <summary>Converts a byte sequence with one or more segments to a binary argument.</summary>
     public static implicit operator RedisArgument(ReadOnlySequence<byte> bytes) =>
         bytes.IsSingleSegment ? new(Kind.Bytes, 0, bytes: bytes.First) : new(Kind.BytesInParts, 0, bytes);
 
-    /// <summary>A number, sent as its digits.</summary>
+    /// <summary>Converts a 32-bit integer to an argument that is sent as decimal text.</summary>
     public static implicit operator RedisArgument(int number) => new(Kind.Integer, number);
 
-    /// <summary>A number, sent as its digits.</summary>
+    /// <summary>Converts a 64-bit integer to an argument that is sent as decimal text.</summary>
     public static implicit operator RedisArgument(long number) => new(Kind.Integer, number);
 
-    /// <summary>A number, sent in the shortest form that reads back to the same value; <c>inf</c>, <c>-inf</c>, <c>nan</c>.</summary>
+    /// <summary>
+    /// Converts a floating-point number to an argument that is sent in its shortest round-trippable form. Non-finite values are sent as
+    /// <c>inf</c>, <c>-inf</c>, or <c>nan</c>.
+    /// </summary>
     public static implicit operator RedisArgument(double number) => new(Kind.Double, BitConverter.DoubleToInt64Bits(number));
 
-    /// <summary>The number of bytes that <see cref="Write"/> writes.</summary>
+    /// <summary>Gets the encoded length of the argument, in bytes.</summary>
     internal int ByteCount => _kind switch
     {
         Kind.Bytes => _bytes.Length,
@@ -77,7 +82,7 @@ public readonly struct RedisArgument
 
     private double Double => BitConverter.Int64BitsToDouble(_number);
 
-    /// <summary>Writes the bytes that are sent into a target of <see cref="ByteCount"/> bytes.</summary>
+    /// <summary>Writes the encoded argument to a buffer of <see cref="ByteCount"/> bytes.</summary>
     internal void Write(Span<byte> target)
     {
         switch (_kind)

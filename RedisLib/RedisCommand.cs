@@ -4,12 +4,14 @@ using RedisLib.Resp;
 namespace RedisLib;
 
 /// <summary>
-/// A command with its arguments, immutable and already in the form in which it goes over the wire, so that it can be sent
-/// many times and to several nodes without being encoded again.
+/// Represents an immutable Redis command and its arguments. The command is encoded once, so it can be sent repeatedly and to multiple nodes
+/// without being encoded again.
 /// </summary>
 public sealed class RedisCommand
 {
-    /// <summary>The longest name sent; a Redis command's is far shorter, and telemetry shows it.</summary>
+    /// <summary>
+    /// The maximum length of a command name. The limit is far above any real command's length and bounds the names in telemetry.
+    /// </summary>
     private const int MaxNameLength = 128;
 
     private readonly byte[] _wire;
@@ -23,23 +25,26 @@ public sealed class RedisCommand
         _firstArgument = firstArgument;
     }
 
-    /// <summary>The command's name in upper case, such as <c>GET</c>; of <c>CLUSTER INFO</c> it is <c>CLUSTER</c>.</summary>
+    /// <summary>
+    /// Gets the command name in uppercase, such as <c>GET</c>. The name excludes subcommands, so <c>CLUSTER INFO</c> is named
+    /// <c>CLUSTER</c>.
+    /// </summary>
     public string Name { get; }
 
-    /// <summary>The number of arguments that follow the name.</summary>
+    /// <summary>Gets the number of arguments, not including the command name.</summary>
     public int ArgumentCount { get; }
 
-    /// <summary>The array of bulk strings that is sent.</summary>
+    /// <summary>Gets the command encoded as a RESP array of bulk strings.</summary>
     internal byte[] Wire => _wire;
 
-    /// <summary>A reader that stands before the first argument.</summary>
+    /// <summary>Gets a reader positioned before the first argument.</summary>
     internal ArgumentReader Arguments => new(_wire.AsSpan(_firstArgument));
 
-    /// <summary>Encodes a command.</summary>
-    /// <param name="name">The name, one word such as <c>GET</c>; a subcommand is an argument.</param>
-    /// <param name="arguments">The arguments that follow the name.</param>
-    /// <exception cref="ArgumentException">The name is empty, over-long, or not one word of printable ASCII.</exception>
-    /// <exception cref="ArgumentOutOfRangeException">The command is larger than an array can be (2 GB).</exception>
+    /// <summary>Creates a command from a name and arguments.</summary>
+    /// <param name="name">The command name, such as <c>GET</c>. Pass a subcommand as an argument.</param>
+    /// <param name="arguments">The command's arguments.</param>
+    /// <exception cref="ArgumentException">The name is empty, too long, or not a single word of printable ASCII characters.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The encoded command exceeds the maximum array size (2 GB).</exception>
     public static RedisCommand Create(string name, params ReadOnlySpan<RedisArgument> arguments)
     {
         var upperName = CheckedName(name);
@@ -62,11 +67,11 @@ public sealed class RedisCommand
     }
 
     /// <summary>
-    /// The command as the last part of another one, as in <c>RAFT.ONCE 1 2 3 SET key value</c>. It keeps its name and its
-    /// arguments, by which telemetry and errors call it.
+    /// Wraps this command in another command, as in <c>RAFT.ONCE 1 2 3 SET key value</c>. The result keeps this command's name and
+    /// arguments for use in telemetry and error messages.
     /// </summary>
-    /// <param name="outer">The other command's name.</param>
-    /// <param name="arguments">The arguments between that name and this command.</param>
+    /// <param name="outer">The name of the outer command.</param>
+    /// <param name="arguments">The arguments to insert between the outer command's name and this command.</param>
     internal RedisCommand Within(string outer, params ReadOnlySpan<RedisArgument> arguments)
     {
         var prefix = Create(outer, arguments);
@@ -83,8 +88,8 @@ public sealed class RedisCommand
         return new RedisCommand(Name, ArgumentCount, wire, at + _firstArgument - ownHeader);
     }
 
-    /// <summary>The bytes of an argument, counted from 0.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">There is no such argument.</exception>
+    /// <summary>Returns the bytes of the argument at the specified zero-based index.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The index is negative, or not less than <see cref="ArgumentCount"/>.</exception>
     public ReadOnlySpan<byte> Argument(int index)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(index);
@@ -92,7 +97,7 @@ public sealed class RedisCommand
         return Arguments.Read(skipped: index);
     }
 
-    /// <summary>The name and the number of arguments; never their contents, which may be secret.</summary>
+    /// <summary>Returns the command name and argument count. Argument values are omitted because they may contain secrets.</summary>
     public override string ToString() => $"{Name} ({ArgumentCount} arguments)";
 
     private static string CheckedName(string name)

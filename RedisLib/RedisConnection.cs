@@ -5,16 +5,17 @@ using RedisLib.Modes;
 
 namespace RedisLib;
 
-/// <summary>Makes connections to topologies.</summary>
+/// <summary>Creates connections to Redis topologies.</summary>
 public static class RedisConnection
 {
-    /// <summary>
-    /// Makes the connection of the mode that the options name. It connects in the background: calls wait for it within their
-    /// deadline. Keep it for the life of the process, and dispose of it at its end.
-    /// </summary>
-    /// <param name="options">The options.</param>
-    /// <param name="loggerFactory">The log, or null for none.</param>
-    /// <returns>In <see cref="RedisMode.Cluster"/> also an <see cref="IRedisClusterConnection"/>.</returns>
+    /// <summary>Creates a connection for the mode specified in the options.</summary>
+    /// <remarks>
+    /// The connection is established in the background, and calls wait for it until they time out. Reuse the connection for the lifetime of
+    /// the process and dispose it at shutdown.
+    /// </remarks>
+    /// <param name="options">The connection options.</param>
+    /// <param name="loggerFactory">The logger factory, or <see langword="null"/> to disable logging.</param>
+    /// <returns>The connection. In <see cref="RedisMode.Cluster"/> mode, it implements <see cref="IRedisClusterConnection"/>.</returns>
     /// <exception cref="RedisConfigurationException">An option is missing or out of range.</exception>
     public static IRedisConnection Create(RedisOptions options, ILoggerFactory? loggerFactory = null)
     {

@@ -6,22 +6,25 @@ using RedisLib.Modes;
 namespace RedisLib;
 
 /// <summary>
-/// The connection strings of StackExchange.Redis: endpoints and <c>option=value</c> pairs with commas between, such as
-/// <c>localhost:26379,localhost:26380,serviceName=mymaster,password=secret</c>. URLs are read too: <c>rediss://user:password@host:6380</c>.
+/// Parses connection strings in the StackExchange.Redis format, a comma-separated list of endpoints and <c>option=value</c> pairs such as
+/// <c>localhost:26379,localhost:26380,serviceName=mymaster,password=secret</c>. URLs such as <c>rediss://user:password@host:6380</c> are
+/// also supported.
 /// </summary>
 public static class RedisConnectionString
 {
-    /// <summary>Reads a connection string.</summary>
-    /// <param name="mode">The mode that it is for.</param>
+    /// <summary>Parses a connection string.</summary>
+    /// <param name="mode">The topology mode.</param>
     /// <param name="text">The connection string.</param>
-    /// <param name="setting">The setting that it comes from, for errors.</param>
+    /// <param name="setting">The configuration key to report in error messages.</param>
     /// <exception cref="RedisConfigurationException">
-    /// It is malformed, or asks for an unsupported feature. The message has no part of a password.
+    /// The connection string is malformed or uses an unsupported feature. The exception message doesn't include passwords.
     /// </exception>
     public static RedisOptions Parse(RedisMode mode, string text, string setting = "Redis:ConnectionString") =>
         Read(mode, text, setting, isTlsOff: false);
 
-    /// <summary>Reads a connection string. Where another setting turns TLS off, a missing port is not that of TLS.</summary>
+    /// <summary>
+    /// Parses a connection string. If <paramref name="isTlsOff"/> is true, endpoints without a port use the default non-TLS port.
+    /// </summary>
     internal static RedisOptions Read(RedisMode mode, string text, string setting, bool isTlsOff)
     {
         ArgumentNullException.ThrowIfNull(text);
@@ -56,18 +59,18 @@ public static class RedisConnectionString
                     .Select(part => ParseEndpoint(part.Item, port, setting, Shown(part.Index))),
             ];
 
-        // The text after a password may be the rest of it, after a comma.
+        // Don't quote anything after a password in error messages. It could be the rest of a password that contains a comma.
         string? Shown(int index) =>
             secret < 0 || index <= secret
                 ? null
                 : $"part {(index + 1).ToString(CultureInfo.InvariantCulture)}, which is not shown here since it follows the password,";
     }
 
-    /// <summary>Reads <c>host:port</c>, <c>host</c>, <c>!path</c>, or an IPv6 address with or without brackets.</summary>
-    /// <param name="text">The endpoint.</param>
-    /// <param name="defaultPort">The port when it names none.</param>
-    /// <param name="setting">The setting that it comes from.</param>
-    /// <param name="shown">The endpoint's description for errors, or null to quote it.</param>
+    /// <summary>Parses <c>host:port</c>, <c>host</c>, <c>!path</c>, or an IPv6 address with or without brackets.</summary>
+    /// <param name="text">The text to parse.</param>
+    /// <param name="defaultPort">The port to use if the text has none.</param>
+    /// <param name="setting">The configuration key to report in error messages.</param>
+    /// <param name="shown">A description of the endpoint for error messages, or null to quote the text.</param>
     internal static RedisEndpoint ParseEndpoint(string text, int defaultPort, string setting, string? shown = null)
     {
         if (new RedisEndpoint(text, 0) is { SocketPath: not null } socket)
@@ -94,7 +97,8 @@ public static class RedisConnectionString
     }
 
     /// <summary>
-    /// Quotes an endpoint with a slip in it, such as <c>localhost:99999</c>. Anything else may be a password that stands where none should.
+    /// Quotes the text for an error message if it looks like a mistyped endpoint, such as <c>localhost:99999</c>. Any other text is
+    /// replaced with a placeholder because it could be a misplaced password.
     /// </summary>
     private static string Quoted(string text) =>
         text.Split(':') is [var host, var port]
@@ -104,9 +108,12 @@ public static class RedisConnectionString
             : ConnectionOption.Hidden;
 
     /// <summary>
-    /// A comma ends the password, so that its rest looks like the name of a server, which would appear in connection errors. Servers stand
-    /// before the options as a rule; one that follows a password has to be written with its port.
+    /// Throws if the password appears to contain a comma. The text after the comma would be parsed as a host name and leak into connection
+    /// errors.
     /// </summary>
+    /// <remarks>
+    /// Endpoints normally come before the options, so an additional endpoint that follows the password must include a port.
+    /// </remarks>
     private static void RefuseCommaInPassword(string[] parts, string setting)
     {
         for (var index = 1; index < parts.Length; index++)

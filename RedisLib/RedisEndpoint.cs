@@ -4,21 +4,23 @@ using System.Text;
 
 namespace RedisLib;
 
-/// <summary>The address at which a Redis server listens.</summary>
-/// <param name="Host">A host name or an IP address, without brackets; or <c>!</c> and the full path of a Unix socket.</param>
-/// <param name="Port">1 to 65,535; 0 for a Unix socket.</param>
+/// <summary>Represents the network address of a Redis server.</summary>
+/// <param name="Host">A host name, an IP address without brackets, or <c>!</c> followed by the absolute path of a Unix socket.</param>
+/// <param name="Port">The TCP port, from 1 to 65,535, or 0 for a Unix socket.</param>
 public readonly record struct RedisEndpoint(string Host, int Port)
 {
-    /// <summary>The longest path of a Unix socket that all systems take.</summary>
+    /// <summary>The maximum length of a Unix socket path that works on all platforms, in bytes.</summary>
     internal const int MaxSocketPathBytes = 103;
 
-    /// <summary>The path of the Unix socket, or null if this is none.</summary>
+    /// <summary>Gets the path of the Unix socket, or null if the endpoint is not a Unix socket.</summary>
     internal string? SocketPath =>
         Port == 0 && Host is ['!', .. var path] && Path.IsPathRooted(path) && Encoding.UTF8.GetByteCount(path) <= MaxSocketPathBytes
             ? path
             : null;
 
-    /// <summary>The reason why this isn't a valid address, as a phrase that follows the address in an error; otherwise null.</summary>
+    /// <summary>
+    /// Gets the validation error, or null if the endpoint is valid. The text is phrased to follow the endpoint in an error message.
+    /// </summary>
     internal string? Problem => this switch
     {
         _ when string.IsNullOrWhiteSpace(Host) => "has an empty host: write host:port.",
@@ -29,21 +31,26 @@ public readonly record struct RedisEndpoint(string Host, int Port)
         _ => "has no valid port: write one from 1 to 65535.",
     };
 
-    /// <summary>An address that a server names. It is never a Unix socket: a server must not lead a client to local programs.</summary>
+    /// <summary>
+    /// Creates an endpoint from an address reported by a server. The result is never a Unix socket, so a server can't redirect the client
+    /// to a local socket.
+    /// </summary>
     internal static RedisEndpoint Announced(string host, int port) => new(host.TrimStart('!'), port);
 
-    /// <summary>Reads <c>host:port</c>; an IPv6 address stands in brackets, <c>[::1]:6379</c>.</summary>
-    /// <exception cref="FormatException">The text is not of that form, the host is empty, or the port is not 1 to 65,535.</exception>
+    /// <summary>
+    /// Parses an endpoint in <c>host:port</c> format. An IPv6 address must be enclosed in brackets, as in <c>[::1]:6379</c>.
+    /// </summary>
+    /// <exception cref="FormatException">The format is invalid, the host is empty, or the port is not between 1 and 65,535.</exception>
     public static RedisEndpoint Parse(string text) => TryParse(text, out var endpoint)
         ? endpoint
         : throw new FormatException($"'{text}' is not an endpoint: {AdviceFor(text)}, such as localhost:6379.");
 
-    /// <summary>Says how to correct a text that <see cref="TryParse"/> rejected. The advice doesn't quote the text.</summary>
+    /// <summary>Returns a hint on how to fix text that <see cref="TryParse"/> rejected. The hint doesn't include the text itself.</summary>
     internal static string AdviceFor(string? text) => text?.LastIndexOf(':') is > 0 and var colon && TryParse($"host{text[colon..]}", out _)
         ? "its host must be a name without spaces or URL punctuation, an IPv4 address, or an IPv6 address in brackets"
         : "write host:port with a port from 1 to 65535";
 
-    /// <summary>Reads the same forms as <see cref="Parse"/>, and returns false instead of throwing.</summary>
+    /// <summary>Tries to parse an endpoint in the format that <see cref="Parse"/> accepts, and returns whether parsing succeeded.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out RedisEndpoint endpoint)
     {
         endpoint = default;
@@ -57,7 +64,7 @@ public readonly record struct RedisEndpoint(string Host, int Port)
         var isBracketed = host.StartsWith('[') && host.EndsWith(']');
         host = isBracketed ? host[1..^1] : host;
 
-        // Only IPv6 addresses have brackets, which separate the address from the port.
+        // Brackets are required for IPv6 addresses and not allowed for other hosts.
         if (isBracketed != host.Contains(':', StringComparison.Ordinal) || !IsHost(host) || port is < 1 or > 65535)
         {
             return false;
@@ -67,11 +74,11 @@ public readonly record struct RedisEndpoint(string Host, int Port)
         return true;
     }
 
-    /// <summary>The longest host name there is (RFC 1035, section 2.3.4).</summary>
+    /// <summary>The maximum length of a host name (RFC 1035, section 2.3.4).</summary>
     private const int MaxHostLength = 255;
 
     /// <summary>
-    /// Characters that no host has. Where one is found the text is something else, such as a password, which must not appear in an error.
+    /// The characters that are invalid in a host name. Text that contains them could be a password and must not appear in error messages.
     /// </summary>
     private const string Foreign = "[]@=/?#,;\"'";
 
@@ -79,7 +86,7 @@ public readonly record struct RedisEndpoint(string Host, int Port)
         text.Length is > 0 and <= MaxHostLength
             && !text.Any(character => char.IsWhiteSpace(character) || Foreign.Contains(character, StringComparison.Ordinal));
 
-    /// <summary>The form that <see cref="Parse"/> reads; for a Unix socket, that of a connection string.</summary>
+    /// <summary>Returns the endpoint in <c>host:port</c> format, or as <c>!path</c> for a Unix socket.</summary>
     public override string ToString() =>
         SocketPath is not null ? Host : Host?.Contains(':', StringComparison.Ordinal) == true ? $"[{Host}]:{Port}" : $"{Host}:{Port}";
 }

@@ -5,12 +5,12 @@ using RedisLib.Rejections;
 namespace RedisLib;
 
 /// <summary>
-/// Checks whether a topology can serve its mode, and whether it accepts the commands of the registered caches and locks. Degraded still
+/// Checks whether a topology is available and accepts the commands that the registered caches and locks need. A degraded topology still
 /// counts as ready.
 /// </summary>
 /// <param name="connection">The connection to the topology.</param>
-/// <param name="rejected">The rejected commands of the connection's caches and locks, or null if it has none.</param>
-/// <param name="probes">The commands that detect a missing permission before the first request does.</param>
+/// <param name="rejected">The tracker of rejected cache and lock commands, or null if no caches or locks use the connection.</param>
+/// <param name="probes">Commands that detect missing permissions before a real request fails.</param>
 internal sealed class RedisHealthCheck(IRedisConnection connection, RejectedCommands? rejected, IEnumerable<CommandProbe> probes)
     : IHealthCheck
 {

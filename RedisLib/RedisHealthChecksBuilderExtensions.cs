@@ -4,19 +4,19 @@ using RedisLib.Rejections;
 
 namespace RedisLib;
 
-/// <summary>Registers health checks of topologies.</summary>
+/// <summary>Provides extension methods for registering Redis health checks.</summary>
 public static class RedisHealthChecksBuilderExtensions
 {
-    /// <summary>A topology that has not described itself by then is not able to serve; probes usually wait for 5 s or more.</summary>
+    /// <summary>The health check timeout. It is below the 5 seconds or more that health probes typically wait.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(4);
 
     /// <summary>
-    /// Adds a check of the topology behind the <see cref="IRedisConnection"/> with this key: unhealthy when it cannot serve its mode,
-    /// degraded when it lacks a node or rejects the commands of a cache or of the locks on this connection.
+    /// Adds a health check for a keyed <see cref="IRedisConnection"/>. The check reports unhealthy if the topology can't serve requests,
+    /// and degraded if a node is missing or the server rejects commands from a cache or lock that uses the connection.
     /// </summary>
-    /// <param name="builder">The application's checks.</param>
-    /// <param name="connectionName">The key that it is registered under.</param>
-    /// <param name="checkName">The name of the check, or null for that of the connection.</param>
+    /// <param name="builder">The health checks builder.</param>
+    /// <param name="connectionName">The service key of the connection.</param>
+    /// <param name="checkName">The name of the health check, or <see langword="null"/> to use the connection name.</param>
     public static IHealthChecksBuilder AddRedisConnection(
         this IHealthChecksBuilder builder, string connectionName, string? checkName = null)
     {

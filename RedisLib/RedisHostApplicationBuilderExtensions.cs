@@ -17,23 +17,24 @@ using RedisLib.Routing;
 
 namespace RedisLib;
 
-/// <summary>
-/// Puts ASP.NET's own parts on a topology. All that name the same connection share one, with the application's own
-/// <see cref="IRedisConnection"/> of that name if there is one; its health check is registered with it.
-/// </summary>
+/// <summary>Provides extension methods for registering Redis-backed caches and distributed locks.</summary>
+/// <remarks>
+/// Features registered with the same connection name share one connection and one health check. If the app has registered its own
+/// <see cref="IRedisConnection"/> with that name, that connection is used.
+/// </remarks>
 public static class RedisHostApplicationBuilderExtensions
 {
     /// <summary>
-    /// Registers <see cref="IDistributedCache"/>, which sessions and, as their second level, HybridCache use. It reads and writes the
-    /// entries of Microsoft.Extensions.Caching.StackExchangeRedis.
+    /// Registers a Redis-backed <see cref="IDistributedCache"/>, which is used by session state and as the secondary cache of HybridCache.
+    /// Entries are compatible with Microsoft.Extensions.Caching.StackExchangeRedis.
     /// </summary>
-    /// <param name="builder">The application.</param>
+    /// <param name="builder">The application builder.</param>
     /// <param name="connectionName">
-    /// The name of the connection string, such as that of a topology that the AppHost refers to; see <see cref="RedisSettings"/>.
+    /// The name of the connection string, such as the name of a topology referenced in the AppHost. See <see cref="RedisSettings"/>.
     /// </param>
-    /// <param name="instanceName">Stands before each key, so that several applications share a topology: <c>shop:</c>.</param>
+    /// <param name="instanceName">A key prefix, such as <c>shop:</c>, that lets multiple apps share a topology.</param>
     /// <exception cref="RedisConfigurationException">
-    /// A setting is missing or wrong. This is thrown at start-up, not by the first call.
+    /// A setting is missing or invalid. The exception is thrown at startup, not on first use.
     /// </exception>
     public static IHostApplicationBuilder AddRedisDistributedCache(
         this IHostApplicationBuilder builder, string connectionName, string instanceName = "")
@@ -48,10 +49,13 @@ public static class RedisHostApplicationBuilderExtensions
     }
 
     /// <summary>
-    /// Registers a <see cref="HybridCache"/> whose replacements and removals reach the memory of all instances, on a Raft group before
-    /// they return. A missing entry is computed once for all instances. <c>AddHybridCache</c> sets its options and serializers.
+    /// Registers a <see cref="HybridCache"/> that propagates updates and removals to the in-memory cache of every app instance. On a Raft
+    /// group, propagation completes before the call returns. A missing entry is computed only once across all instances.
     /// </summary>
-    /// <remarks>Unless <c>Redis:NearCache</c> is set, it has a connection of its own, with a near cache of the default size.</remarks>
+    /// <remarks>
+    /// Call <c>AddHybridCache</c> to configure options and serializers. Unless <c>Redis:NearCache</c> is set, the cache opens a dedicated
+    /// connection with a near cache of the default size.
+    /// </remarks>
     /// <inheritdoc cref="AddRedisDistributedCache"/>
     public static IHostApplicationBuilder AddRedisHybridCache(
         this IHostApplicationBuilder builder, string connectionName, string instanceName = "")
@@ -61,11 +65,11 @@ public static class RedisHostApplicationBuilderExtensions
         object connectionKey = connectionName;
         if (RedisSettings.Read(builder.Configuration, connectionName) is { NearCache: null } options)
         {
-            // A near cache on the shared connection would change how fresh sessions and the application's own reads are.
+            // Use a separate connection. A near cache on the shared one could make session state and the app's own reads stale.
             connectionKey = (typeof(HybridCache), connectionName);
             builder.Services.TryAddKeyedSingleton(connectionKey, (services, _) =>
             {
-                // The application may have registered the shared connection itself, with a password or TLS that is in no setting.
+                // Copy the shared connection's options. The app may have set a password or TLS in code instead of in configuration.
                 var shared = services.Connection(connectionName);
                 var actual = (shared as TopologyConnection)?.Options ?? (shared as MigratingConnection)?.Options ?? options;
                 return actual.NearCache is null
@@ -87,7 +91,9 @@ public static class RedisHostApplicationBuilderExtensions
         return builder;
     }
 
-    /// <summary>Registers output caching with its responses on a topology; <c>app.UseOutputCache()</c> turns it on.</summary>
+    /// <summary>
+    /// Registers output caching that stores responses in Redis. Call <c>app.UseOutputCache()</c> to enable the middleware.
+    /// </summary>
     /// <inheritdoc cref="AddRedisDistributedCache"/>
     public static IHostApplicationBuilder AddRedisOutputCache(
         this IHostApplicationBuilder builder, string connectionName, string instanceName = "")
@@ -101,18 +107,18 @@ public static class RedisHostApplicationBuilderExtensions
         return builder;
     }
 
-    /// <summary>Registers <see cref="RedisLocks"/>.</summary>
+    /// <summary>Registers <see cref="RedisLocks"/> as a singleton.</summary>
     /// <inheritdoc cref="AddRedisDistributedCache" path="/exception"/>
-    /// <param name="builder">The application.</param>
-    /// <param name="connectionName">The name of the connection string. Only those of Raft groups keep locks that protect data.</param>
+    /// <param name="builder">The application builder.</param>
+    /// <param name="connectionName">The name of the connection string. Use a Raft group if the locks must protect data integrity.</param>
     public static IHostApplicationBuilder AddRedisLocks(this IHostApplicationBuilder builder, string connectionName) =>
         builder.AddRedisLocks(connectionName, instanceName: "");
 
-    /// <summary>Registers <see cref="RedisLocks"/> with an <see cref="RedisLocks.InstanceName"/>.</summary>
+    /// <summary>Registers <see cref="RedisLocks"/> as a singleton with the specified <see cref="RedisLocks.InstanceName"/>.</summary>
     /// <inheritdoc cref="AddRedisDistributedCache" path="/exception"/>
-    /// <param name="builder">The application.</param>
+    /// <param name="builder">The application builder.</param>
     /// <param name="connectionName">The name of the connection string.</param>
-    /// <param name="instanceName">Stands before the name of each lock, so that several applications share a topology: <c>shop:</c>.</param>
+    /// <param name="instanceName">A lock name prefix, such as <c>shop:</c>, that lets multiple apps share a topology.</param>
     public static IHostApplicationBuilder AddRedisLocks(this IHostApplicationBuilder builder, string connectionName, string instanceName)
     {
         ArgumentNullException.ThrowIfNull(instanceName);
@@ -132,14 +138,14 @@ public static class RedisHostApplicationBuilderExtensions
     private static RejectedCommands Rejected(this IServiceProvider services, string name) =>
         services.GetRequiredKeyedService<RejectedCommands>(name);
 
-    /// <summary>Returns the shared connection for one feature, whose rejected commands are logged and degrade the health check.</summary>
+    /// <summary>Wraps the shared connection so that a feature's rejected commands are logged and reported by the health check.</summary>
     private static ObservedConnection Observed(
         this IServiceProvider services, string name, string feature, Func<RedisCommand, RedisServerException, bool>? isExpected = null) =>
         new(services.Connection(name), feature, services.Rejected(name), isExpected);
 
     private static TimeProvider Clock(this IServiceProvider services) => services.GetService<TimeProvider>() ?? TimeProvider.System;
 
-    /// <summary>Registers the connection that all parts of this name share, once.</summary>
+    /// <summary>Registers the shared connection with the given name, unless it is already registered.</summary>
     private static IServiceCollection AddConnection(this IHostApplicationBuilder builder, string name)
     {
         ArgumentNullException.ThrowIfNull(builder);
@@ -161,9 +167,9 @@ public static class RedisHostApplicationBuilderExtensions
         return services;
     }
 
-    /// <summary>Marks in an application's services that a connection is registered with all that belongs to it.</summary>
+    /// <summary>A marker service that indicates that the named connection and its supporting services are registered.</summary>
     private sealed record SharedConnection(string Name);
 
-    /// <summary>The instance name of a cache, registered for the locks of the same connection.</summary>
+    /// <summary>Holds a cache's instance name so that locks on the same connection can look up the cache's key prefix.</summary>
     private sealed record CacheInstance(string Name);
 }

@@ -4,18 +4,21 @@ using RedisLib.Caching.Hybrid;
 
 namespace RedisLib;
 
-/// <summary>The sliding time of an entry of <c>AddRedisHybridCache</c>. The framework's sealed options have no property for it.</summary>
+/// <summary>Adds sliding expiration to <see cref="HybridCacheEntryOptions"/> for use with <c>AddRedisHybridCache</c>.</summary>
 public static class RedisHybridCacheEntryOptionsExtensions
 {
     private static readonly ConditionalWeakTable<HybridCacheEntryOptions, StrongBox<TimeSpan>> SlidingTimes = [];
 
     /// <summary>
-    /// Returns a copy of the options whose entries also end when no instance has read them for a time, at most a quarter later.
-    /// <see cref="HybridCacheEntryOptions.Expiration"/> still bounds their whole life. Other implementations of HybridCache ignore it.
+    /// Returns a copy of the options with a sliding expiration. An entry expires when no app instance has read it for the specified time.
     /// </summary>
-    /// <param name="options">The other options, which stay as they are.</param>
-    /// <param name="slidingExpiration">The time for which an entry outlives its last read.</param>
-    /// <exception cref="ArgumentOutOfRangeException">The time is not positive.</exception>
+    /// <remarks>
+    /// The entry may live up to 25% longer than the sliding expiration. <see cref="HybridCacheEntryOptions.Expiration"/> still limits its
+    /// total lifetime. Other HybridCache implementations ignore the sliding expiration.
+    /// </remarks>
+    /// <param name="options">The options to copy. This instance is not modified.</param>
+    /// <param name="slidingExpiration">The time an entry stays in the cache after it was last read.</param>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="slidingExpiration"/> is zero or negative.</exception>
     public static HybridCacheEntryOptions WithSlidingExpiration(this HybridCacheEntryOptions options, TimeSpan slidingExpiration)
     {
         ArgumentNullException.ThrowIfNull(options);

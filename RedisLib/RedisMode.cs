@@ -1,19 +1,22 @@
 namespace RedisLib;
 
-/// <summary>The ways in which a group of Redis servers can be used; the configuration key <c>Redis:Mode</c> names one.</summary>
+/// <summary>Specifies the topology of a Redis deployment. The configuration key is <c>Redis:Mode</c>.</summary>
 public enum RedisMode
 {
-    /// <summary>One master that takes the writes and replicas that copy it. Only an operator promotes a replica.</summary>
+    /// <summary>A single master that accepts writes and replicates them to its replicas. Failover is manual.</summary>
     MasterReplica,
 
-    /// <summary>A master with replicas, watched by sentinels that promote a replica when the master is gone.</summary>
+    /// <summary>A master and its replicas, monitored by sentinels that promote a replica if the master fails.</summary>
     Sentinel,
 
-    /// <summary>Several masters that share 16,384 hash slots, each with replicas that take over for it.</summary>
+    /// <summary>
+    /// A Redis Cluster, which shards 16,384 hash slots across multiple masters. A replica takes over if its master fails.
+    /// </summary>
     Cluster,
 
     /// <summary>
-    /// RaftNode servers that agree on every write by majority and elect a leader by themselves; an acknowledged write is never lost.
+    /// A group of RaftNode servers that elect a leader automatically and commit every write by majority. Acknowledged writes are never
+    /// lost.
     /// </summary>
     Raft,
 }

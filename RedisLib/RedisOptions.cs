@@ -3,55 +3,64 @@ using static RedisLib.RedisConfigurationException;
 
 namespace RedisLib;
 
-/// <summary>The options of a connection to a topology. <see cref="RedisSettings"/> reads them from an application's settings.</summary>
+/// <summary>Provides options for connecting to a Redis topology. Use <see cref="RedisSettings"/> to read them from configuration.</summary>
 public sealed record RedisOptions
 {
-    /// <summary>The mode of the topology.</summary>
+    /// <summary>Gets the topology mode.</summary>
     public required RedisMode Mode { get; init; }
 
     /// <summary>
-    /// The nodes to start from, in any order: data nodes, or in <see cref="RedisMode.Sentinel"/> the sentinels. One that is dead does no
-    /// harm.
+    /// Gets the seed endpoints used to discover the topology: the sentinels in <see cref="RedisMode.Sentinel"/> mode, and the data nodes
+    /// otherwise. The order doesn't matter, and unreachable endpoints are tolerated.
     /// </summary>
     public required IReadOnlyList<RedisEndpoint> Endpoints { get; init; }
 
-    /// <summary>The name in logs and telemetry; the mode's name when it is empty.</summary>
+    /// <summary>Gets the connection name used in logs and telemetry. If empty, the name of the mode is used.</summary>
     public string Name { get; init; } = "";
 
-    /// <summary>Sentinel: the name under which the sentinels watch the master.</summary>
+    /// <summary>Gets the name of the master that the sentinels monitor. Applies only to Sentinel mode.</summary>
     public string? ServiceName { get; init; }
 
-    /// <summary>The ACL user of the data nodes, or null for the default user.</summary>
+    /// <summary>Gets the ACL user for the data nodes, or <see langword="null"/> to use the default user.</summary>
     public string? User { get; init; }
 
-    /// <summary>The password of the data nodes, or null when they ask for none.</summary>
+    /// <summary>Gets the password for the data nodes, or <see langword="null"/> if they don't require authentication.</summary>
     public string? Password { get; init; }
 
-    /// <summary>The ACL user of the sentinels, or null for their default user, and for <see cref="User"/> if that is refused.</summary>
+    /// <summary>
+    /// Gets the ACL user for the sentinels. If <see langword="null"/>, the default user is tried first, followed by <see cref="User"/>.
+    /// </summary>
     public string? SentinelUser { get; init; }
 
-    /// <summary>The password of the sentinels when it is another than <see cref="Password"/>; empty when they ask for none.</summary>
+    /// <summary>
+    /// Gets the password for the sentinels, if it differs from <see cref="Password"/>. Use an empty string if the sentinels don't require
+    /// authentication.
+    /// </summary>
     public string? SentinelPassword { get; init; }
 
-    /// <summary>The encryption of all connections, to sentinels too; null for none.</summary>
+    /// <summary>Gets the TLS options for all connections, including those to sentinels, or <see langword="null"/> to disable TLS.</summary>
     public RedisTls? Tls { get; init; }
 
-    /// <summary>The name that CLIENT LIST shows, or null for none.</summary>
+    /// <summary>Gets the client name shown by <c>CLIENT LIST</c>, or <see langword="null"/> to leave the name unset.</summary>
     public string? ClientName { get; init; }
 
-    /// <summary>The time that connecting to one node may take, each time.</summary>
+    /// <summary>Gets the timeout for each attempt to connect to a node. The default is 1 second.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>
-    /// The time that one node may take to answer. It is short, so that a read that meets a stopped node soon goes to another one.
-    /// A long value or reply whose bytes keep moving may take until <see cref="OperationTimeout"/>.
-    /// </summary>
+    /// <summary>Gets the time to wait for a reply from a single node. The default is 500 milliseconds.</summary>
+    /// <remarks>
+    /// The default is short so that a read from an unresponsive node is quickly retried on another node. A large request or reply that is
+    /// still being transferred may take up to <see cref="OperationTimeout"/>.
+    /// </remarks>
     public TimeSpan CommandTimeout { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
-    /// The time that a call may take in all: redirections, other nodes and waiting for a failover included. The default of 15 s outlasts
-    /// the failover of every mode with the times of the hosting package, published or not.
+    /// Gets the total timeout for an operation, including redirections, retries on other nodes, and waiting for a failover.
     /// </summary>
+    /// <remarks>
+    /// The default is 15 seconds, which covers a failover in every mode with the hosting package's settings, both locally and when
+    /// published.
+    /// </remarks>
     public TimeSpan OperationTimeout
     {
         get => GivenOperationTimeout ?? TimeSpan.FromSeconds(15);
@@ -59,37 +68,48 @@ public sealed record RedisOptions
     }
 
     /// <summary>
-    /// The time that a call waits when no failover is to be expected: a master has been missing for <see cref="OperationTimeout"/> already,
-    /// or all nodes refuse the password. It is 1 s, so that requests do not pile up.
-    /// An <see cref="OperationTimeout"/> that is set holds here too.
+    /// Gets the timeout that applies when no failover is expected, either because a master has already been unavailable for
+    /// <see cref="OperationTimeout"/> or because all nodes reject the password.
     /// </summary>
+    /// <remarks>
+    /// The value is 1 second so that requests don't pile up. If <see cref="OperationTimeout"/> is set explicitly, that value is used
+    /// instead.
+    /// </remarks>
     public TimeSpan OutageTimeout => GivenOperationTimeout ?? TimeSpan.FromSeconds(1);
 
-    /// <summary>The <see cref="OperationTimeout"/> that was set, or null.</summary>
+    /// <summary>Gets the explicitly configured <see cref="OperationTimeout"/>, or null if the default applies.</summary>
     internal TimeSpan? GivenOperationTimeout { get; init; }
 
-    /// <summary>A sentence for errors where the connection string only implies TLS or its port; otherwise null.</summary>
+    /// <summary>
+    /// Gets a hint to append to connection errors when TLS or the TLS port was inferred rather than specified, or null otherwise.
+    /// </summary>
     internal string? ImpliedTlsAdvice { get; init; }
 
-    /// <summary>The place of reads; null for the mode's own: a replica, and in <see cref="RedisMode.Raft"/> the leader.</summary>
+    /// <summary>
+    /// Gets the read preference. If <see langword="null"/>, reads go to the leader in <see cref="RedisMode.Raft"/> mode and to a replica in
+    /// the other modes.
+    /// </summary>
     public ReadPreference? ReadFrom { get; init; }
 
     /// <summary>
-    /// The limits of the near cache, or null for none. With one, reads that miss it go to the master, whatever <see cref="ReadFrom"/> says.
+    /// Gets the near cache options, or <see langword="null"/> for no near cache. When the near cache is enabled, cache misses are read from
+    /// the master regardless of <see cref="ReadFrom"/>.
     /// </summary>
     public NearCacheOptions? NearCache { get; init; }
 
-    /// <summary>
-    /// The other side of a migration, or null. The connection moves there when a switch retires these servers, and back again, without a
-    /// failed call. It keeps this <see cref="Name"/> and <see cref="NearCache"/>. The users of both sides must be allowed to run INFO.
-    /// </summary>
+    /// <summary>Gets the connection options for the target of a migration, or <see langword="null"/> if there is no migration.</summary>
+    /// <remarks>
+    /// When a switchover retires the current servers, the connection moves to the target without failing any calls, and it can move back
+    /// the same way. It keeps its <see cref="Name"/> and <see cref="NearCache"/> settings. The ACL users on both sides need permission to
+    /// run <c>INFO</c>.
+    /// </remarks>
     public RedisOptions? MigrationTarget { get; init; }
 
-    /// <summary>The clock of time-outs and intervals.</summary>
+    /// <summary>Gets the time provider used for timeouts and intervals.</summary>
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;
 
-    /// <summary>Refuses invalid options.</summary>
-    /// <exception cref="RedisConfigurationException">A value is missing or out of range; the message says what to write.</exception>
+    /// <summary>Validates the options and returns a copy with defaults applied.</summary>
+    /// <exception cref="RedisConfigurationException">A value is missing or out of range.</exception>
     internal RedisOptions Validated()
     {
         var mode = TopologyModes.Get(Mode);
@@ -122,17 +142,19 @@ public sealed record RedisOptions
         };
     }
 
-    /// <summary>Refuses invalid options, and those of a mode that cannot be a side of a migration.</summary>
+    /// <summary>Validates the options and also checks that the mode supports migration.</summary>
     internal RedisOptions ValidatedForMigration(string setting) => TopologyModes.Get(Mode).MigrationObstacle is { } obstacle
         ? throw new RedisConfigurationException(setting, obstacle)
         : Validated();
 
-    /// <summary>The name, the mode and the endpoints; never a password.</summary>
+    /// <summary>Returns the name, mode, and endpoints. Passwords are not included.</summary>
     public override string ToString() => $"{Name} ({Mode}: {string.Join(", ", Endpoints)})";
 
     internal static void RequirePositive(TimeSpan value, string setting) => RequireTimeout(value.TotalMilliseconds, $"{value}", setting);
 
-    /// <summary>Rejects a timeout that is out of range. <paramref name="text"/> is the value as it was written.</summary>
+    /// <summary>
+    /// Throws if a timeout is out of range. The error message quotes <paramref name="text"/>, the value as it was configured.
+    /// </summary>
     internal static void RequireTimeout(double milliseconds, string text, string setting) => ThrowUnless(
         milliseconds is > 0 and < TimeSpan.MillisecondsPerDay,
         setting,

@@ -7,28 +7,28 @@ using RedisLib.Telemetry;
 
 namespace RedisLib;
 
-/// <summary>Registers connections with an application's services.</summary>
+/// <summary>Provides extension methods for registering Redis connections in an <see cref="IServiceCollection"/>.</summary>
 public static class RedisServiceCollectionExtensions
 {
     /// <summary>
-    /// Registers <see cref="IRedisConnection"/> for the mode that <c>Redis:Mode</c> names; see <see cref="RedisSettings"/>.
+    /// Registers an <see cref="IRedisConnection"/> for the mode specified by <c>Redis:Mode</c>. See <see cref="RedisSettings"/>.
     /// </summary>
     /// <exception cref="RedisConfigurationException">
-    /// A setting is missing or wrong. This is thrown at start-up, not by the first call.
+    /// A setting is missing or invalid. The exception is thrown at startup, not on first use.
     /// </exception>
     public static IServiceCollection AddRedisService(this IServiceCollection services, IConfiguration configuration) =>
         services.AddRedisService(RedisSettings.Read(configuration));
 
     /// <summary>
-    /// Registers <see cref="IRedisConnection"/> for the connection string of this name, such as a topology's that an AppHost refers to; see
-    /// <see cref="RedisSettings.Read(IConfiguration, string)"/>.
+    /// Registers an <see cref="IRedisConnection"/> for the named connection string, such as that of a topology referenced in the AppHost.
+    /// See <see cref="RedisSettings.Read(IConfiguration, string)"/>.
     /// </summary>
     /// <inheritdoc cref="AddRedisService(IServiceCollection, IConfiguration)" path="/exception"/>
     public static IServiceCollection AddRedisService(
         this IServiceCollection services, IConfiguration configuration, string connectionName) =>
         services.AddRedisService(RedisSettings.Read(configuration, connectionName));
 
-    /// <summary>Registers <see cref="IRedisConnection"/>.</summary>
+    /// <summary>Registers an <see cref="IRedisConnection"/> with the specified options.</summary>
     /// <inheritdoc cref="AddRedisService(IServiceCollection, IConfiguration)" path="/exception"/>
     public static IServiceCollection AddRedisService(this IServiceCollection services, RedisOptions options)
     {
@@ -39,15 +39,16 @@ public static class RedisServiceCollectionExtensions
     }
 
     /// <summary>
-    /// Registers one of several <see cref="IRedisConnection"/>s under a key, such as <c>sentinel</c>; see
-    /// <see cref="RedisSettings.Read(IConfiguration, string)"/>.
+    /// Registers an <see cref="IRedisConnection"/> as a keyed service. The key, such as <c>sentinel</c>, is also the name of the connection
+    /// string. See <see cref="RedisSettings.Read(IConfiguration, string)"/>.
     /// </summary>
     /// <inheritdoc cref="AddRedisService(IServiceCollection, IConfiguration)" path="/exception"/>
     public static IServiceCollection AddKeyedRedisService(this IServiceCollection services, string key, IConfiguration configuration) =>
         services.AddKeyedRedisService(key, RedisSettings.Read(configuration, key));
 
     /// <summary>
-    /// Registers one of several <see cref="IRedisConnection"/>s under a key, which is also its name unless the options have one.
+    /// Registers an <see cref="IRedisConnection"/> as a keyed service. The key is used as the connection name unless the options specify
+    /// one.
     /// </summary>
     /// <inheritdoc cref="AddRedisService(IServiceCollection, IConfiguration)" path="/exception"/>
     public static IServiceCollection AddKeyedRedisService(this IServiceCollection services, string key, RedisOptions options)
@@ -60,7 +61,7 @@ public static class RedisServiceCollectionExtensions
             .AddKeyedSingleton(key, (provider, _) => RedisConnection.Create(valid, provider.GetService<ILoggerFactory>()));
     }
 
-    /// <summary>Adds the spans and metrics of this library to the application's OpenTelemetry, if it has any.</summary>
+    /// <summary>Registers this library's activity source and meter with OpenTelemetry, if the app uses it.</summary>
     internal static IServiceCollection AddTelemetry(this IServiceCollection services) => services
         .ConfigureOpenTelemetryTracerProvider(tracing => tracing.AddSource(RedisTelemetry.ActivitySourceName))
         .ConfigureOpenTelemetryMeterProvider(metrics => metrics.AddMeter(RedisTelemetry.MeterName));

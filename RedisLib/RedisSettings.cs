@@ -3,28 +3,29 @@ using Microsoft.Extensions.Configuration;
 
 namespace RedisLib;
 
-/// <summary>Reads <see cref="RedisOptions"/> from an application's settings.</summary>
+/// <summary>Reads <see cref="RedisOptions"/> from the app's configuration.</summary>
 /// <remarks>
-/// <para>The mode is <c>Redis:Mode</c>. The connection string is <c>Redis:ConnectionString</c>, else the one under <c>ConnectionStrings</c>
-/// that <c>Redis:ConnectionName</c> names, else the one named like the mode (<c>master-replica</c>, <c>sentinel</c>, <c>cluster</c>,
-/// <c>raft</c>).</para>
-/// <para>These win over the connection string: <c>Redis:ServiceName</c>, <c>User</c>, <c>Password</c>, <c>SentinelUser</c>,
-/// <c>SentinelPassword</c>, <c>ClientName</c>, <c>ReadFrom</c>, the times <c>ConnectTimeout</c>, <c>CommandTimeout</c>,
-/// <c>OperationTimeout</c> (<c>00:00:00.500</c>, or a number of milliseconds), and for encryption <c>Tls</c>, <c>TlsHost</c>,
-/// <c>TlsAuthorityFile</c>, <c>TlsAuthority</c>, <c>TlsCertificateFile</c>, <c>TlsKeyFile</c>, <c>TlsKeyPassword</c>. If an AppHost
-/// turned TLS on by itself, <c>Tls=false</c> selects the non-TLS ports and the other TLS settings are ignored.</para>
-/// <para><c>Redis:NearCache</c> is a number of entries (<c>10000</c>), a size (<c>64MB</c>), <c>on</c> or <c>off</c>.</para>
-/// <para><c>Redis:{name}:MigrationTarget</c> names the connection string of the other side of a migration.</para>
-/// <para>White space and a pair of quotes around a value do not count: files of environment variables leave them there. Of passwords only
-/// line ends are taken away.</para>
+/// <para><c>Redis:Mode</c> specifies the mode. The connection string is read from <c>Redis:ConnectionString</c>. If that is not set, it is
+/// read from the <c>ConnectionStrings</c> entry named by <c>Redis:ConnectionName</c>, which defaults to the name of the mode
+/// (<c>master-replica</c>, <c>sentinel</c>, <c>cluster</c>, or <c>raft</c>).</para>
+/// <para>The following settings in the <c>Redis</c> section override the connection string: <c>ServiceName</c>, <c>User</c>,
+/// <c>Password</c>, <c>SentinelUser</c>, <c>SentinelPassword</c>, <c>ClientName</c>, <c>ReadFrom</c>, <c>ConnectTimeout</c>,
+/// <c>CommandTimeout</c>, <c>OperationTimeout</c>, <c>Tls</c>, <c>TlsHost</c>, <c>TlsAuthorityFile</c>, <c>TlsAuthority</c>,
+/// <c>TlsCertificateFile</c>, <c>TlsKeyFile</c>, and <c>TlsKeyPassword</c>. Specify timeouts as a time span (<c>00:00:00.500</c>) or in
+/// milliseconds. If the AppHost enabled TLS automatically, <c>Tls=false</c> selects the non-TLS ports and the other TLS settings are
+/// ignored.</para>
+/// <para><c>Redis:NearCache</c> accepts an entry count (<c>10000</c>), a size (<c>64MB</c>), <c>on</c>, or <c>off</c>.</para>
+/// <para><c>Redis:{name}:MigrationTarget</c> specifies the name of the migration target's connection string.</para>
+/// <para>Surrounding white space and quotes, which are common in environment files, are removed from values. For passwords, only trailing
+/// line breaks are removed.</para>
 /// </remarks>
 public static class RedisSettings
 {
     private const string Section = "Redis";
     private const string ModeSetting = "Redis:Mode";
 
-    /// <summary>Reads the options of the connection that <c>Redis:Mode</c> names.</summary>
-    /// <exception cref="RedisConfigurationException">A setting is missing or wrong.</exception>
+    /// <summary>Reads the connection options for the mode specified by <c>Redis:Mode</c>.</summary>
+    /// <exception cref="RedisConfigurationException">A setting is missing or invalid.</exception>
     public static RedisOptions Read(IConfiguration configuration)
     {
         ArgumentNullException.ThrowIfNull(configuration);
@@ -36,13 +37,13 @@ public static class RedisSettings
         return WithMigrationTarget(configuration, Merge(configuration, mode, name, text, setting, configuration.GetSection(Section)));
     }
 
-    /// <summary>
-    /// Reads the options of the connection with this name: its connection string is <c>ConnectionStrings:{name}</c>, its mode is
-    /// <c>Redis:{name}:Mode</c>, else <c>{NAME}_MODE</c>, which a reference to a topology in an Aspire AppHost sets beside the
-    /// connection string, else the one that <paramref name="name"/> itself names. The other settings are read from
-    /// <c>Redis:{name}</c>, else from <c>Redis</c>.
-    /// </summary>
-    /// <exception cref="RedisConfigurationException">A setting is missing or wrong.</exception>
+    /// <summary>Reads the options for a named connection, whose connection string is <c>ConnectionStrings:{name}</c>.</summary>
+    /// <remarks>
+    /// The mode is read from <c>Redis:{name}:Mode</c>, or from <c>{NAME}_MODE</c>, which the Aspire AppHost sets for a referenced topology.
+    /// If neither is set, <paramref name="name"/> must be a mode name. Other settings are read from the <c>Redis:{name}</c> section,
+    /// falling back to the <c>Redis</c> section.
+    /// </remarks>
+    /// <exception cref="RedisConfigurationException">A setting is missing or invalid.</exception>
     public static RedisOptions Read(IConfiguration configuration, string name)
     {
         ArgumentNullException.ThrowIfNull(configuration);
@@ -51,12 +52,12 @@ public static class RedisSettings
     }
 
     /// <summary>
-    /// The names of all connections that <see cref="Read(IConfiguration, string)"/> reads: connection strings that are not empty and
-    /// whose mode is known. Those that are named like a mode come first, in the order of the modes.
+    /// Returns the names of all non-empty connection strings that have a known mode. Each name can be passed to
+    /// <see cref="Read(IConfiguration, string)"/>. Connections named after a mode are listed first, in mode order.
     /// </summary>
     /// <remarks>
-    /// Aspire gives the connection string <c>order-cache</c> a second time as <c>order_cache</c>, for shells that know no hyphen in a name.
-    /// It counts once.
+    /// Aspire also exposes a connection string such as <c>order-cache</c> as <c>order_cache</c>, for shells that don't allow hyphens in
+    /// variable names. Such duplicates are returned only once.
     /// </remarks>
     public static IReadOnlyList<string> Names(IConfiguration configuration)
     {
@@ -80,7 +81,10 @@ public static class RedisSettings
         return Merge(configuration, mode, name, text, setting, own, configuration.GetSection(Section));
     }
 
-    /// <summary>A target belongs to one connection, so this setting has no form for all of them.</summary>
+    /// <summary>
+    /// Adds the configured migration target, if any, to the options. The target must be set per connection, not in the shared <c>Redis</c>
+    /// section.
+    /// </summary>
     private static RedisOptions WithMigrationTarget(IConfiguration configuration, RedisOptions options)
     {
         var setting = $"{Section}:{options.Name}:MigrationTarget";
@@ -91,7 +95,7 @@ public static class RedisSettings
             return options;
         }
 
-        // The value stays out of the message, since it may be a connection string with a password.
+        // Don't include the value in the error message, because it could be a connection string with a password.
         RedisConfigurationException.ThrowUnless(
             configuration.GetConnectionString(target) is not null, setting, "write the name of an entry of ConnectionStrings.");
         return options.ValidatedForMigration(setting) with
@@ -105,7 +109,7 @@ public static class RedisSettings
 
     private static string? NamedMode(string name) => ModeNames.TryParse(name, out _) ? name : null;
 
-    /// <summary>Returns the name of a resource as Aspire writes it in the names of environment variables.</summary>
+    /// <summary>Converts a resource name to the form that Aspire uses in environment variable names.</summary>
     private static string VariableName(string name)
     {
         var variable = string.Concat(name.ToUpperInvariant().Select(character => char.IsAsciiLetterOrDigit(character) ? character : '_'));
@@ -135,13 +139,13 @@ public static class RedisSettings
         var usesTls = Flag(sections, "Tls");
         var options = RedisConnectionString.Read(mode, text, setting, isTlsOff: usesTls == false);
 
-        // The connection string of a reference can also be copied into another setting, so the reference is found by its value.
+        // Look up the resource reference by value, because the app may have copied its connection string into another setting.
         var automatic = configuration.GetSection("ConnectionStrings").GetChildren()
             .Where(connection => connection.Key.Length > 0 && SettingText.Clean(connection.Value) == text)
             .Select(connection => AutomaticTls.Find(configuration, VariableName(connection.Key), options))
             .FirstOrDefault(found => found is not null);
 
-        // A reference in an AppHost sets the authority beside its connection string. It says nothing of the servers of another one.
+        // The AppHost supplies a CA certificate with each referenced connection string. Don't use it for any other connection string.
         var authority = setting == $"ConnectionStrings:{name}" ? configuration[$"{VariableName(name)}_TLSAUTHORITY"] : null;
         options = automatic?.ApplyTo(options, usesTls ?? true) ?? options with
         {
@@ -170,7 +174,9 @@ public static class RedisSettings
         return (SettingText.Clean(section[key]), $"{section.Path}:{key}");
     }
 
-    /// <summary>A value, or null where it is empty: deployments set variables that have none.</summary>
+    /// <summary>
+    /// Returns a setting's value, or null if it is missing or empty. Deployments often define variables with empty values.
+    /// </summary>
     private static string? Text(IConfigurationSection[] sections, string key) =>
         Find(sections, key).Value is { Length: > 0 } value ? value : null;
 
@@ -189,7 +195,7 @@ public static class RedisSettings
 
     private static RedisTls Tls(IConfigurationSection[] sections, RedisTls tls, string? authority)
     {
-        // A file counts before a text, but the file of all connections must not replace the text of this one.
+        // A CA file normally takes precedence over an inline CA, but a shared file must not override this connection's inline CA.
         var trusted = Text(sections[..1], "TlsAuthority") is null ? sections : sections[..1];
         return tls with
         {
@@ -228,7 +234,7 @@ public static class RedisSettings
             return NearCacheOptions.Parse(value, setting);
         }
 
-        // Other keys may be those of a connection that is named like the setting.
+        // Reject only nested keys that look like limits. Other keys could belong to a connection named "NearCache".
         return sections.SelectMany(section => section.GetSection("NearCache").GetChildren())
             .FirstOrDefault(child => child.Key.StartsWith("Max", StringComparison.OrdinalIgnoreCase)) is { } nested
             ? throw new RedisConfigurationException(nested.Path, "NearCache is one value: write a number of entries or a size (64MB).")

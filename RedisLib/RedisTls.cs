@@ -5,48 +5,57 @@ using RedisLib.CertificateFiles;
 
 namespace RedisLib;
 
-/// <summary>
-/// The encryption of the connections to a topology, and the trusted authorities. The certificate of a server must be valid, of an authority
-/// that is trusted, and for the name that is connected to. Files are read at each connect, so that renewed certificates are taken without a
-/// restart.
-/// </summary>
+/// <summary>Provides TLS options for connections to a topology.</summary>
+/// <remarks>
+/// A server certificate must be valid, be issued by a trusted certificate authority (CA), and match the host name. Certificate files are
+/// read on every connection attempt, so renewed certificates take effect without a restart.
+/// </remarks>
 public sealed record RedisTls
 {
     private const string CertificateSetting = "Redis:TlsCertificateFile";
 
-    /// <summary>
-    /// The name that the certificates of the servers must have; null for the one that is connected to. Servers that are known by an address
-    /// alone are checked for the name that all configured endpoints share, if they share one.
-    /// </summary>
+    /// <summary>Gets the host name that server certificates must match, or <see langword="null"/> to use each server's host name.</summary>
+    /// <remarks>
+    /// If this property is <see langword="null"/> and all configured endpoints have the same host name, servers known only by IP address
+    /// are validated against that name.
+    /// </remarks>
     public string? Host { get; init; }
 
-    /// <summary>A PEM, DER or PKCS #7 file with the CA certificates to trust, or null to use the machine's trust store.</summary>
+    /// <summary>
+    /// Gets the path of a PEM, DER, or PKCS #7 file with the CA certificates to trust, or <see langword="null"/> to use the system trust
+    /// store.
+    /// </summary>
     public string? AuthorityFile { get; init; }
 
-    /// <summary>The content of a CA file, as PEM or in Base64. It is used if <see cref="AuthorityFile"/> is null.</summary>
+    /// <summary>Gets the CA certificates to trust, as PEM or Base64 text. Ignored if <see cref="AuthorityFile"/> is set.</summary>
     public string? Authority { get; init; }
 
     /// <summary>
-    /// A PEM, DER or PFX file with the client certificate and any intermediate certificates, or null if the servers don't require one.
+    /// Gets the path of a PEM, DER, or PFX file with the client certificate and any intermediate certificates, or <see langword="null"/> if
+    /// the servers don't require a client certificate.
     /// </summary>
     public string? CertificateFile { get; init; }
 
-    /// <summary>A PEM, DER or PFX file with the client's private key, or null if <see cref="CertificateFile"/> contains the key.</summary>
+    /// <summary>
+    /// Gets the path of a PEM, DER, or PFX file with the client's private key, or <see langword="null"/> if <see cref="CertificateFile"/>
+    /// contains the key.
+    /// </summary>
     public string? KeyFile { get; init; }
 
-    /// <summary>The password of an encrypted private key or a PFX file, or null if there is none.</summary>
+    /// <summary>Gets the password for an encrypted private key or PFX file, or <see langword="null"/> if no password is needed.</summary>
     public string? KeyPassword { get; init; }
 
-    /// <summary>Whether the authorities are asked if a certificate was revoked, which takes a connection to them.</summary>
+    /// <summary>Gets a value indicating whether to check for certificate revocation. The check requires network access to the CA.</summary>
     public bool ChecksRevocation { get; init; }
 
     /// <summary>
-    /// Makes the options of each handshake from the server's host name, in place of the other properties; null to use those. It serves
-    /// certificates that are in no file, and checks of the caller's own.
+    /// Gets an optional callback that creates the TLS handshake options for a server's host name. If set, it overrides the other
+    /// properties. Use it for in-memory certificates or custom certificate validation.
     /// </summary>
     public Func<string, SslClientAuthenticationOptions>? CreateOptions { get; init; }
 
-    /// <summary>The policy that trusts the configured authorities alone, or null where the machine's are trusted.</summary>
+    /// <summary>Creates a chain policy that trusts only the configured CAs.</summary>
+    /// <returns>The policy, or <see langword="null"/> if the system trust store is used.</returns>
     /// <exception cref="CryptographicException">The CA certificates can't be read.</exception>
     public X509ChainPolicy? CreateChainPolicy()
     {
@@ -64,8 +73,9 @@ public sealed record RedisTls
         return policy;
     }
 
-    /// <summary>Loads the client certificate with its key and chain, or returns null if <see cref="CertificateFile"/> is null.</summary>
-    /// <exception cref="CryptographicException">A file is unusable, or <see cref="KeyPassword"/> is wrong.</exception>
+    /// <summary>Loads the client certificate with its private key and chain.</summary>
+    /// <returns>The certificate context, or <see langword="null"/> if <see cref="CertificateFile"/> is not set.</returns>
+    /// <exception cref="CryptographicException">A file is invalid or can't be read, or <see cref="KeyPassword"/> is incorrect.</exception>
     public SslStreamCertificateContext? CreateCertificateContext()
     {
         if (CertificateFile is null)
@@ -80,7 +90,7 @@ public sealed record RedisTls
         var certificate = PrivateKeyReader.Attach(leaf, file, KeyFile is null ? file : TlsFile.Read("Redis:TlsKeyFile", KeyFile), password);
         if (OperatingSystem.IsWindows())
         {
-            // Windows can't use a key that exists only in memory. Importing it from PKCS #12 puts it into the key store.
+            // Windows can't use an ephemeral key for TLS. Re-importing the certificate as PKCS #12 adds the key to the key store.
             using var inMemory = certificate;
             certificate = X509CertificateLoader.LoadPkcs12(inMemory.Export(X509ContentType.Pkcs12), password: null);
         }
@@ -88,18 +98,20 @@ public sealed record RedisTls
         return SslStreamCertificateContext.Create(certificate, [.. certificates.Skip(1)], offline: true);
     }
 
-    /// <summary>Returns the host and the paths of the files, never the password.</summary>
+    /// <summary>Returns the host name and file paths. The password is not included.</summary>
     public override string ToString() =>
         $"RedisTls {{ Host = {Host}, AuthorityFile = {AuthorityFile}, CertificateFile = {CertificateFile}, KeyFile = {KeyFile} }}";
 
-    /// <summary>Returns the options for one server of a topology.</summary>
+    /// <summary>
+    /// Returns the TLS options for a specific server, using the configured host name if the server is known only by IP address.
+    /// </summary>
     internal RedisTls For(RedisEndpoint endpoint, IReadOnlyList<RedisEndpoint> configured)
     {
         var names = configured.Select(other => other.Host).Distinct(StringComparer.OrdinalIgnoreCase).ToList();
         return Host is null && IsAddress(endpoint.Host) && names is [var name] && !IsAddress(name) ? this with { Host = name } : this;
     }
 
-    /// <summary>Rejects unusable files before any call waits for a connection.</summary>
+    /// <summary>Loads the certificates so that configuration errors are reported before the first connection attempt.</summary>
     /// <exception cref="RedisConfigurationException">A file is missing or invalid.</exception>
     internal void Validate()
     {

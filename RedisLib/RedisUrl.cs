@@ -3,21 +3,23 @@ using System.Text.RegularExpressions;
 namespace RedisLib;
 
 /// <summary>
-/// A URL in place of a connection string: <c>redis://user:password@host:port,host:port/0?serviceName=mymaster</c>, encrypted with
-/// <c>rediss://</c>. The last <c>@</c> before the options ends the password, so that one with characters that a URL should have encoded is
-/// read as it is meant.
+/// Represents a connection URL such as <c>redis://user:password@host:port,host:port/0?serviceName=mymaster</c>. The <c>rediss://</c> scheme
+/// enables TLS.
 /// </summary>
+/// <remarks>
+/// The password extends to the last <c>@</c> before the query string, so passwords with unescaped special characters are parsed correctly.
+/// </remarks>
 internal sealed partial record RedisUrl(
     bool IsEncrypted, string? User, string? Password, string[] Hosts, string Database, string[] Options, string Setting)
 {
     private static readonly string[] Plain = ["redis", "valkey"];
     private static readonly string[] Encrypted = ["rediss", "valkeys"];
 
-    /// <summary>Takes a URL apart.</summary>
-    /// <param name="text">The text that may be a URL.</param>
-    /// <param name="setting">The setting that it comes from.</param>
-    /// <returns>Null if the text is no URL.</returns>
-    /// <exception cref="RedisConfigurationException">The URL has another scheme.</exception>
+    /// <summary>Splits a URL into its components.</summary>
+    /// <param name="text">The text to parse.</param>
+    /// <param name="setting">The configuration key to report in error messages.</param>
+    /// <returns>The parsed URL, or null if the text is not a URL.</returns>
+    /// <exception cref="RedisConfigurationException">The URL scheme is not supported.</exception>
     public static RedisUrl? TrySplit(string text, string setting)
     {
         text = text.Trim();
@@ -70,7 +72,9 @@ internal sealed partial record RedisUrl(
             options, database.Concat(Options.Select(Uri.UnescapeDataString)).Select(option => (option, (string?)null)), Setting);
     }
 
-    /// <summary>A question mark may be a part of the password; that of the options has a name after it.</summary>
+    /// <summary>
+    /// Matches the start of the query string. The pattern requires <c>?name=</c> because a password can also contain a question mark.
+    /// </summary>
     [GeneratedRegex(@"\?[A-Za-z]+=", RegexOptions.CultureInvariant, matchTimeoutMilliseconds: 1000)]
     private static partial Regex OptionsStart { get; }
 

@@ -4,23 +4,29 @@ using RedisLib.Slots;
 
 namespace RedisLib;
 
-/// <summary>The value that a read found, and the node that answered.</summary>
-/// <param name="Value">The bytes of the value, or null when there is no such key.</param>
-/// <param name="ServedBy">The node that answered.</param>
-/// <param name="Master">The master of the key as known when the answer came.</param>
-/// <param name="Replica">A replica that may serve the key, if one is known.</param>
+/// <summary>Represents the result of reading a string value.</summary>
+/// <param name="Value">The value, or <see langword="null"/> if the key doesn't exist.</param>
+/// <param name="ServedBy">The node that served the read.</param>
+/// <param name="Master">The known master for the key when the reply was received.</param>
+/// <param name="Replica">A replica that can serve the key, if one is known.</param>
 public readonly record struct ReadResult(byte[]? Value, RedisEndpoint ServedBy, RedisEndpoint? Master, RedisEndpoint? Replica)
 {
-    /// <summary>The value as UTF-8 text, or null when there is no such key.</summary>
+    /// <summary>Gets the value decoded as UTF-8, or <see langword="null"/> if the key doesn't exist.</summary>
     public string? Text => Value is null ? null : Encoding.UTF8.GetString(Value);
 
-    /// <summary>Whether the near cache has answered, with a value that <see cref="ServedBy"/> gave earlier.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the read was served from the near cache. If so, <see cref="ServedBy"/> is the node that the value
+    /// was originally read from.
+    /// </summary>
     public bool IsLocal { get; init; }
 }
 
-/// <summary>The fields that a read found in a hash.</summary>
-/// <param name="Values">A value for each field, null where it is missing. A near cache shares their bytes: do not change them.</param>
-/// <param name="IsLocal">Whether the near cache has answered.</param>
+/// <summary>Represents the result of reading hash fields.</summary>
+/// <param name="Values">
+/// One value per requested field, with a null reply for each missing field. Don't modify the bytes, because the near cache shares them
+/// between callers.
+/// </param>
+/// <param name="IsLocal">Whether the read was served from the near cache.</param>
 public readonly record struct FieldsResult(IReadOnlyList<RespValue> Values, bool IsLocal)
 {
     internal static RedisCommand Command(string key, ReadOnlySpan<string> fields)
@@ -31,19 +37,21 @@ public readonly record struct FieldsResult(IReadOnlyList<RespValue> Values, bool
     }
 }
 
-/// <summary>The node that acknowledged a write.</summary>
-/// <param name="ServedBy">The node that acknowledged it.</param>
-/// <param name="Master">The master of the key as known when the answer came.</param>
-/// <param name="Replica">A replica that may serve the key, if one is known.</param>
+/// <summary>Represents the result of a write.</summary>
+/// <param name="ServedBy">The node that acknowledged the write.</param>
+/// <param name="Master">The known master for the key when the reply was received.</param>
+/// <param name="Replica">A replica that can serve the key, if one is known.</param>
 public readonly record struct WriteResult(RedisEndpoint ServedBy, RedisEndpoint? Master, RedisEndpoint? Replica);
 
-/// <summary>The spread of a fill with test data over the masters.</summary>
-/// <param name="Count">Keys acknowledged in all.</param>
-/// <param name="Masters">The share of each master, by its lowest slot.</param>
+/// <summary>
+/// Describes how the test keys written by <see cref="IRedisClusterConnection.FillAsync"/> were distributed across the masters.
+/// </summary>
+/// <param name="Count">The total number of keys written.</param>
+/// <param name="Masters">The result for each master, ordered by lowest slot.</param>
 public sealed record FillResult(int Count, IReadOnlyList<MasterFill> Masters);
 
-/// <summary>One master's share of a fill.</summary>
-/// <param name="Master">The master.</param>
-/// <param name="Slots">The slot ranges that it serves.</param>
-/// <param name="Count">Keys that it acknowledged.</param>
+/// <summary>Describes the test keys that were written to one master.</summary>
+/// <param name="Master">The endpoint of the master.</param>
+/// <param name="Slots">The slot ranges that the master serves.</param>
+/// <param name="Count">The number of keys written to the master.</param>
 public sealed record MasterFill(RedisEndpoint Master, IReadOnlyList<SlotRange> Slots, int Count);

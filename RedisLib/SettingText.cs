@@ -1,14 +1,11 @@
 namespace RedisLib;
 
-/// <summary>
-/// The text of settings as people have it: files of environment variables leave quotes, blanks and the line ends of Windows around a value.
-/// </summary>
+/// <summary>Normalizes configuration values. Values from environment files often include quotes, spaces, or Windows line endings.</summary>
 public static class SettingText
 {
-    /// <summary>The value itself; null when there is none.</summary>
-    /// <param name="value">
-    /// The value as the configuration has it. A password is not to be given: its blanks and quotes may be meant.
-    /// </param>
+    /// <summary>Removes surrounding white space and one pair of enclosing quotes from a configuration value.</summary>
+    /// <param name="value">The raw value. Don't pass a password, because its spaces and quotes may be significant.</param>
+    /// <returns>The trimmed value, or <see langword="null"/> if <paramref name="value"/> is <see langword="null"/>.</returns>
     public static string? Clean(string? value) => value?.Trim() switch
     {
         ['"', .. var quoted, '"'] => quoted.Trim(),
@@ -16,7 +13,7 @@ public static class SettingText
         var text => text,
     };
 
-    /// <summary>Reads a truth value in any of its usual words; null when it is none.</summary>
+    /// <summary>Parses a Boolean setting (true/false, yes/no, on/off, or 1/0). Returns null if the value is not recognized.</summary>
     internal static bool? Flag(string? value) => value?.ToUpperInvariant() switch
     {
         "TRUE" or "YES" or "ON" or "1" => true,

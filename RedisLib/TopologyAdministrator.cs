@@ -3,16 +3,20 @@ using Microsoft.Extensions.Logging.Abstractions;
 using RedisLib.Modes;
 using static RedisLib.RedisConfigurationException;
 
-#pragma warning disable IDE0130 // The factory knows all modes, so it stands above them. Its namespace is released.
+#pragma warning disable IDE0130 // This factory depends on all modes, so it lives in the root folder. Its namespace is public API.
 namespace RedisLib.Administration;
 
-/// <summary>Makes the administrator of a topology.</summary>
+/// <summary>Creates <see cref="ITopologyAdministrator"/> instances.</summary>
 public static class TopologyAdministrator
 {
-    /// <summary>Makes the administrator of the mode that the specification names. It starts to connect to the nodes at once.</summary>
+    /// <summary>
+    /// Creates an administrator for the specified topology. The administrator starts connecting to the nodes immediately.
+    /// </summary>
     /// <param name="specification">The servers and their intended roles.</param>
-    /// <param name="loggerFactory">The log, or null for none.</param>
-    /// <exception cref="RedisConfigurationException">The specification cannot be met, such as fewer nodes than masters.</exception>
+    /// <param name="loggerFactory">The logger factory, or <see langword="null"/> to disable logging.</param>
+    /// <exception cref="RedisConfigurationException">
+    /// The specification is invalid, for example because it has fewer nodes than masters.
+    /// </exception>
     public static ITopologyAdministrator Create(TopologySpecification specification, ILoggerFactory? loggerFactory = null)
     {
         ArgumentNullException.ThrowIfNull(specification);

@@ -5,24 +5,28 @@ using RedisLib.Resp;
 
 namespace RedisLib.Administration;
 
-/// <summary>The connections of an administrator, and its ways to ask, to command and to wait.</summary>
+/// <summary>
+/// Manages an administrator's connections to the nodes and provides helpers to query nodes, run commands, and wait for conditions.
+/// </summary>
 internal sealed class AdministeredNodes : IAsyncDisposable
 {
     /// <summary>
-    /// The time that a node has to report its role: a local one needs a millisecond, and a stopped one must not hold up the others.
+    /// The timeout for a node to report its role. It is short so that an unresponsive node doesn't delay results from the others.
     /// </summary>
     public static readonly TimeSpan AnswerTimeout = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The time that a step of the formation may take to show: the first copy of a large data set is the longest.</summary>
+    /// <summary>
+    /// The timeout for each step of forming a topology. The slowest step is the initial synchronization of a large dataset.
+    /// </summary>
     public static readonly TimeSpan StepTimeout = TimeSpan.FromSeconds(60);
 
-    /// <summary>The time that a failover may take: several times what a healthy topology needs.</summary>
+    /// <summary>The timeout for a failover. A healthy topology fails over in a fraction of this time.</summary>
     public static readonly TimeSpan FailoverTimeout = TimeSpan.FromSeconds(20);
 
     public static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// The interval between two looks at a condition that is waited for: well below the tenth of a second in which Redis itself acts.
+    /// The polling interval when waiting for a condition. It is well below the 100 ms period of Redis's background tasks.
     /// </summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(25);
 
@@ -64,7 +68,7 @@ internal sealed class AdministeredNodes : IAsyncDisposable
 
     public IEnumerable<NodeConnection> SentinelConnections => Sentinels.Select(_pool.Get);
 
-    /// <summary>Replaces the data nodes.</summary>
+    /// <summary>Replaces the list of data nodes and closes connections to nodes that were removed.</summary>
     public void Replace(IReadOnlyList<RedisEndpoint> dataNodes)
     {
         if (!dataNodes.SequenceEqual(_dataNodes))
@@ -82,7 +86,7 @@ internal sealed class AdministeredNodes : IAsyncDisposable
         Roles.ReadAsync(DataConnections, AnswerTimeout, cancellationToken);
 
     /// <summary>
-    /// The data nodes that are not to be promoted, by their replica-priority of 0. Those that do not answer are left out.
+    /// Returns the data nodes that must not be promoted because their <c>replica-priority</c> is 0. Unresponsive nodes are omitted.
     /// </summary>
     public async Task<IReadOnlySet<RedisEndpoint>> ReadNeverPromotedAsync(CancellationToken cancellationToken)
     {
@@ -96,8 +100,8 @@ internal sealed class AdministeredNodes : IAsyncDisposable
         return priorities.Where(priority => priority.IsNever).Select(priority => priority.endpoint).ToHashSet();
     }
 
-    /// <summary>Runs one step on a node.</summary>
-    /// <exception cref="RedisAdministrationException">The node refuses it or does not answer.</exception>
+    /// <summary>Runs an administrative command on a node.</summary>
+    /// <exception cref="RedisAdministrationException">The node rejected the command or didn't respond.</exception>
     public Task<RespValue> RunAsync(RedisEndpoint endpoint, RedisCommand command, CancellationToken cancellationToken)
     {
         Logger.Step(endpoint, StepName(command));
@@ -121,7 +125,9 @@ internal sealed class AdministeredNodes : IAsyncDisposable
         }
     }
 
-    /// <summary>Makes the changes of CONFIG SET and REPLICAOF outlast a restart, where the node has a configuration file.</summary>
+    /// <summary>
+    /// Runs <c>CONFIG REWRITE</c> so that <c>CONFIG SET</c> and <c>REPLICAOF</c> changes survive a restart. Logs a warning on failure.
+    /// </summary>
     public async Task SaveConfigurationAsync(RedisEndpoint endpoint, CancellationToken cancellationToken)
     {
         try
@@ -138,8 +144,8 @@ internal sealed class AdministeredNodes : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until all nodes take commands: a server that is starting may load its data first.</summary>
-    /// <exception cref="RedisAdministrationException">One does not, or it refuses the password.</exception>
+    /// <summary>Waits until all the given nodes accept commands. A node that has just started may still be loading its data.</summary>
+    /// <exception cref="RedisAdministrationException">A node didn't become ready in time, or authentication failed.</exception>
     public Task WaitUntilAnsweringAsync(IEnumerable<RedisEndpoint> endpoints, CancellationToken cancellationToken) =>
         Task.WhenAll(endpoints.Select(endpoint => UntilAsync(
             async token => await AnswerProblemAsync(endpoint, token).ConfigureAwait(false),
@@ -147,12 +153,12 @@ internal sealed class AdministeredNodes : IAsyncDisposable
             "waiting for a node",
             cancellationToken)));
 
-    /// <summary>Waits until there is no problem any more.</summary>
-    /// <param name="findProblem">Returns the present problem, or null for success.</param>
-    /// <param name="timeout">The time to wait at most.</param>
-    /// <param name="step">The name of the step, for the error.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="RedisAdministrationException">A problem remains at the deadline; the message names it.</exception>
+    /// <summary>Polls a check until it succeeds or the timeout elapses.</summary>
+    /// <param name="findProblem">The check, which returns an error message, or null on success.</param>
+    /// <param name="timeout">The maximum time to wait.</param>
+    /// <param name="step">The name of the step, for the error message.</param>
+    /// <param name="cancellationToken">A token to cancel the wait.</param>
+    /// <exception cref="RedisAdministrationException">The timeout elapsed. The message includes the last error.</exception>
     public static async Task UntilAsync(
         Func<CancellationToken, Task<string?>> findProblem, TimeSpan timeout, string step, CancellationToken cancellationToken)
     {
@@ -174,7 +180,7 @@ internal sealed class AdministeredNodes : IAsyncDisposable
     {
         try
         {
-            // ROLE would be answered before the data is loaded, and a node's data cannot be judged until then.
+            // Use PING because ROLE succeeds while the node is still loading, before its data can be inspected.
             var reply = await this[endpoint].SendAsync(Handshake.Ping, cancellationToken).ConfigureAwait(false);
             return reply.IsError && reply.ErrorCode != "MASTERDOWN" ? $"{endpoint}: {reply.AsString()}" : null;
         }
@@ -188,7 +194,9 @@ internal sealed class AdministeredNodes : IAsyncDisposable
         }
     }
 
-    /// <summary>A command's name with its subcommand, and nothing that might be secret.</summary>
+    /// <summary>
+    /// Returns the command name and subcommand for logging. Other arguments are omitted because they may contain secrets.
+    /// </summary>
     private static string StepName(RedisCommand command) =>
         command.Name is "CLUSTER" or "SENTINEL" or "CONFIG" or "CLIENT" or "RAFT.CLUSTER" or "RAFT.NODE"
             ? $"{command.Name} {System.Text.Encoding.UTF8.GetString(command.Argument(0))}"

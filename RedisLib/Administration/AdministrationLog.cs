@@ -3,7 +3,7 @@ using RedisLib.Administration.Migration;
 
 namespace RedisLib.Administration;
 
-/// <summary>The log of administrators.</summary>
+/// <summary>Defines the log messages for topology administration.</summary>
 internal static partial class AdministrationLog
 {
     [LoggerMessage(2001, LogLevel.Debug, "{Node}: {Step}")]

@@ -2,15 +2,17 @@ using RedisLib.Slots;
 
 namespace RedisLib.Administration;
 
-/// <summary>One line of CLUSTER NODES (https://redis.io/docs/latest/commands/cluster-nodes/).</summary>
-/// <param name="Id">The node's 40 hexadecimal digits.</param>
-/// <param name="Endpoint">The address that it announces, or null when the cluster has none for it (<c>noaddr</c>).</param>
-/// <param name="BusPort">The port of its cluster bus.</param>
-/// <param name="Flags">Such as <c>master</c>, <c>slave</c>, <c>myself</c>, <c>fail?</c>, <c>fail</c>, <c>handshake</c>.</param>
-/// <param name="MasterId">The id of a replica's master, or null.</param>
-/// <param name="ConfigEpoch">The configuration epoch of the node, or of its master.</param>
-/// <param name="IsLinkConnected">Whether the cluster bus reaches it from the node that was asked.</param>
-/// <param name="Slots">The slots that it serves.</param>
+/// <summary>Represents one line of <c>CLUSTER NODES</c> output (https://redis.io/docs/latest/commands/cluster-nodes/).</summary>
+/// <param name="Id">The node ID, a 40-character hexadecimal string.</param>
+/// <param name="Endpoint">The node's announced address, or <see langword="null"/> if the address is unknown (<c>noaddr</c>).</param>
+/// <param name="BusPort">The cluster bus port.</param>
+/// <param name="Flags">
+/// The node's flags, such as <c>master</c>, <c>slave</c>, <c>myself</c>, <c>fail?</c>, <c>fail</c>, and <c>handshake</c>.
+/// </param>
+/// <param name="MasterId">The ID of the node's master if the node is a replica; otherwise, <see langword="null"/>.</param>
+/// <param name="ConfigEpoch">The configuration epoch of the node, or of its master if it is a replica.</param>
+/// <param name="IsLinkConnected">Whether the queried node has a cluster bus link to this node.</param>
+/// <param name="Slots">The slots that the node serves.</param>
 public sealed record ClusterNode(
     string Id,
     RedisEndpoint? Endpoint,
@@ -21,14 +23,12 @@ public sealed record ClusterNode(
     bool IsLinkConnected,
     IReadOnlyList<SlotRange> Slots)
 {
-    /// <summary>The slots that are on their way from this node or to it. A node reports only its own.</summary>
+    /// <summary>Gets the slots that this node is migrating or importing. Only the queried node's own entry includes them.</summary>
     internal IReadOnlyList<OpenSlot> OpenSlots { get; init; } = [];
 }
 
-/// <summary>
-/// A slot that is on its way from one master to another, for as long as a resharding takes; one that was broken off leaves it so.
-/// </summary>
-/// <param name="Slot">The slot.</param>
-/// <param name="SourceId">The id of the node that serves it.</param>
-/// <param name="TargetId">The id of the node that is to serve it.</param>
+/// <summary>Represents a slot that is being migrated between masters. A slot also remains open if resharding is interrupted.</summary>
+/// <param name="Slot">The slot number.</param>
+/// <param name="SourceId">The ID of the node that currently owns the slot.</param>
+/// <param name="TargetId">The ID of the node that is importing the slot.</param>
 internal readonly record struct OpenSlot(int Slot, string SourceId, string TargetId);

@@ -3,19 +3,22 @@ using RedisLib.Slots;
 
 namespace RedisLib.Administration;
 
-/// <summary>Reads the reply to CLUSTER NODES.</summary>
+/// <summary>Parses replies to the <c>CLUSTER NODES</c> command.</summary>
 public static class ClusterNodesReply
 {
-    /// <summary>The command that asks for it.</summary>
+    /// <summary>Gets the <c>CLUSTER NODES</c> command.</summary>
     public static RedisCommand Command { get; } = RedisCommand.Create("CLUSTER", "NODES");
 
     /// <summary>
-    /// Reads lines such as <c>07c3... 127.0.0.1:30004@31004,host slave e7d1... 0 1426238317239 4 connected</c>, where a master's line goes
-    /// on with its slots, and that of the node that answered with those on their way: <c>0-5460 5461 [77-&gt;-e7d1...]
-    /// [93-&lt;-292f...]</c>.
+    /// Parses <c>CLUSTER NODES</c> output, which has lines such as <c>07c3... 127.0.0.1:30004@31004,host slave e7d1... 0 1426238317239 4
+    /// connected</c>.
     /// </summary>
-    /// <param name="text">The lines.</param>
-    /// <param name="asked">The node that answered: a node that does not know its own IP address yet shows none.</param>
+    /// <remarks>
+    /// A master's line ends with its slots. The queried node's line also lists migrating and importing slots, as in <c>0-5460 5461
+    /// [77-&gt;-e7d1...] [93-&lt;-292f...]</c>.
+    /// </remarks>
+    /// <param name="text">The reply text.</param>
+    /// <param name="asked">The queried node. Its host is used for an entry that has no IP address yet.</param>
     public static IReadOnlyList<ClusterNode> Parse(string text, RedisEndpoint asked) =>
         [
             .. text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
@@ -54,7 +57,7 @@ public static class ClusterNodesReply
         return port == 0 ? null : new RedisEndpoint(host.Length == 0 ? asked.Host : host, port);
     }
 
-    /// <summary>Reads <c>77-&gt;-e7d1...</c>, which goes to that node, or <c>93-&lt;-292f...</c>, which comes from it.</summary>
+    /// <summary>Parses a migrating slot (<c>77-&gt;-e7d1...</c>) or an importing slot (<c>93-&lt;-292f...</c>).</summary>
     private static OpenSlot ParseOpenSlot(string text, string id)
     {
         var parts = text.Split('-', 3);

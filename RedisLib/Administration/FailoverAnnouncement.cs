@@ -1,12 +1,12 @@
 namespace RedisLib.Administration;
 
 /// <summary>
-/// Announces a new primary to StackExchange.Redis clients. Their connections survive a failover, so their writes could otherwise fail until
-/// their next periodic role check, which by default is up to a minute away.
+/// Notifies StackExchange.Redis clients of a new master. Their connections stay open during a failover, so without a notification their
+/// writes could fail until the next periodic role check, which runs once a minute by default.
 /// </summary>
 internal static class FailoverAnnouncement
 {
-    /// <summary>The channel on which a message makes StackExchange.Redis reload the roles of all nodes.</summary>
+    /// <summary>The pub/sub channel that tells StackExchange.Redis clients to refresh the roles of all nodes.</summary>
     private const string ConfigurationChannel = "__Booksleeve_MasterChanged";
 
     public static async Task PublishAsync(AdministeredNodes nodes, RedisEndpoint primary, CancellationToken cancellationToken)
@@ -18,7 +18,7 @@ internal static class FailoverAnnouncement
         }
         catch (RedisAdministrationException)
         {
-            // The failover must complete even if this user isn't allowed to publish.
+            // The failover must complete even if the ACL user doesn't have permission to publish.
         }
     }
 }

@@ -1,24 +1,27 @@
 namespace RedisLib.Administration;
 
 /// <summary>
-/// The administrator of a topology that takes servers in and lets members go while it serves: a Raft group.
-/// <see cref="TopologyAdministrator.Create"/> answers one for <see cref="RedisMode.Raft"/>.
+/// Administers a Raft group, whose nodes can be added and removed while it is running. <see cref="TopologyAdministrator.Create"/> returns
+/// an implementation of this interface for <see cref="RedisMode.Raft"/>.
 /// </summary>
 public interface IGroupAdministrator : ITopologyAdministrator
 {
     /// <summary>
-    /// Sets the servers of the group. <see cref="ITopologyAdministrator.FormAsync"/> joins those that belong to no group. A member that is
-    /// left out here stays a member until it is removed.
+    /// Sets the servers that should be in the group. <see cref="ITopologyAdministrator.FormAsync"/> then adds any that don't yet belong to
+    /// a group. An existing node that is not listed stays in the group until it is removed explicitly.
     /// </summary>
-    /// <param name="servers">The addresses at which they answer clients; at least one.</param>
+    /// <param name="servers">The client endpoints of the servers. At least one is required.</param>
     void Expect(IReadOnlyList<RedisEndpoint> servers);
 
     /// <summary>
-    /// Removes a member for good, whether it answers or not, and returns when the group has agreed. A leader hands over first. The server
-    /// can be stopped then; to be a member again it needs an empty folder.
+    /// Permanently removes a node from the group, even if the node is unreachable, and waits for the change to be committed.
     /// </summary>
-    /// <param name="member">The address at which it answers clients. Nothing happens when it is no member.</param>
-    /// <param name="cancellationToken">Gives up waiting.</param>
-    /// <exception cref="RedisException">The member is the last one, or the others would have no majority.</exception>
+    /// <remarks>
+    /// If the node is the leader, it transfers leadership first. The server can be stopped afterward. To rejoin the group, it must start
+    /// with an empty data directory.
+    /// </remarks>
+    /// <param name="member">The client endpoint of the node. If the node is not in the group, the method does nothing.</param>
+    /// <param name="cancellationToken">A token to cancel the wait.</param>
+    /// <exception cref="RedisException">The node is the last one in the group, or the remaining nodes would not have a quorum.</exception>
     Task RemoveAsync(RedisEndpoint member, CancellationToken cancellationToken);
 }

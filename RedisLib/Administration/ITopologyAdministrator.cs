@@ -1,39 +1,42 @@
 namespace RedisLib.Administration;
 
 /// <summary>
-/// Forms a topology out of running servers, describes it, and fails it over. One implementation a mode; each talks only to the nodes that
-/// it was given. Built by <see cref="TopologyAdministrator.Create"/>.
+/// Forms a topology from running servers, reports its state, and performs failovers. An administrator connects only to the nodes that it
+/// was given. Use <see cref="TopologyAdministrator.Create"/> to create an instance.
 /// </summary>
 public interface ITopologyAdministrator : IAsyncDisposable
 {
-    /// <summary>
-    /// Makes the servers one topology and returns when it is formed and synced: every replica's link is up, every sentinel sees the master,
-    /// all replicas and all other sentinels, all slots are served on every cluster node, every server of a Raft group that answers votes.
-    /// Safe to run again on a topology that is formed, half formed, or back from a restart with old data: it never moves data or demotes a
-    /// master that its peers agree on.
-    /// </summary>
-    /// <exception cref="RedisException">A node refused a step, or does not answer; the message names node and step.</exception>
+    /// <summary>Configures the servers as a topology and waits until it is formed and synchronized.</summary>
+    /// <remarks>
+    /// <para>Depending on the mode, the method waits until every replication link is up, every sentinel knows the master, all replicas, and
+    /// all other sentinels, every cluster node reports full slot coverage, or every reachable Raft node is a voter.</para>
+    /// <para>It is safe to call on a topology that is fully formed, partially formed, or restarted with existing data. It never moves data
+    /// or demotes a master that its peers recognize.</para>
+    /// </remarks>
+    /// <exception cref="RedisException">A node rejected a step or didn't respond. The message identifies the node and the step.</exception>
     Task FormAsync(CancellationToken cancellationToken);
 
-    /// <summary>Asks every node for its role and state. Never throws for a node that does not answer.</summary>
+    /// <summary>Queries every node for its role and state. Unresponsive nodes don't cause an exception.</summary>
     Task<TopologyDescription> DescribeAsync(CancellationToken cancellationToken);
 
-    /// <summary>
-    /// Makes a replica the master and returns when every node has taken its new role. A master that answers hands over without losing a
-    /// write; one that is silent but has not ended is not replaced in master-replica; one that has ended loses its unreplicated writes, and
-    /// the result says so.
-    /// </summary>
-    /// <param name="replica">The replica to promote, or null for the mode's own choice.</param>
+    /// <summary>Promotes a replica to master and waits until every node has assumed its new role.</summary>
+    /// <remarks>
+    /// If the current master is reachable, no writes are lost. If it has exited, its unreplicated writes are lost and the result reports
+    /// this. In master-replica mode, a master that is unresponsive but still running is not replaced.
+    /// </remarks>
+    /// <param name="replica">The replica to promote, or <see langword="null"/> to select one automatically.</param>
     /// <param name="cancellationToken">
-    /// Gives up waiting; a failover that has begun goes on. With sentinels it still returns only when the old master takes writes
-    /// again or has been replaced, seconds later: until then it is made to refuse them.
+    /// A token to cancel the wait. A failover that has already started continues. In Sentinel mode, writes to the old master are blocked
+    /// during the failover, so a canceled call can take a few seconds to return, until that master is replaced or accepts writes again.
     /// </param>
-    /// <exception cref="RedisException">No replica may be promoted now, or the failover did not complete.</exception>
+    /// <exception cref="RedisException">No replica is eligible for promotion, or the failover didn't complete.</exception>
     Task<FailoverResult> FailOverAsync(RedisEndpoint? replica, CancellationToken cancellationToken);
 }
 
-/// <summary>The outcome of a failover.</summary>
-/// <param name="OldMaster">The master before.</param>
-/// <param name="NewMaster">The master now.</param>
-/// <param name="MayHaveLostWrites">Whether the old master took no part, so that its acknowledged but unreplicated writes are lost.</param>
+/// <summary>Represents the result of a failover.</summary>
+/// <param name="OldMaster">The master before the failover.</param>
+/// <param name="NewMaster">The master after the failover.</param>
+/// <param name="MayHaveLostWrites">
+/// Whether the old master didn't participate, in which case any acknowledged writes that it had not replicated are lost.
+/// </param>
 public sealed record FailoverResult(RedisEndpoint OldMaster, RedisEndpoint NewMaster, bool MayHaveLostWrites = false);

@@ -2,10 +2,12 @@ using System.Globalization;
 
 namespace RedisLib.Administration;
 
-/// <summary>Reads replies of <c>name:value</c> lines: INFO, CLUSTER INFO and RAFT.INFO.</summary>
+/// <summary>
+/// Parses replies that consist of <c>name:value</c> lines, such as those of <c>INFO</c>, <c>CLUSTER INFO</c>, and <c>RAFT.INFO</c>.
+/// </summary>
 internal static class InfoReply
 {
-    /// <summary>Reads the fields in the order in which they stand.</summary>
+    /// <summary>Parses the fields of a reply, preserving their order.</summary>
     public static IReadOnlyDictionary<string, string> Parse(string text)
     {
         var fields = new OrderedDictionary<string, string>(StringComparer.Ordinal);
@@ -21,7 +23,7 @@ internal static class InfoReply
         return fields;
     }
 
-    /// <summary>A field that is a number, or <paramref name="absent"/> where there is none.</summary>
+    /// <summary>Returns a field as an integer, or <paramref name="absent"/> if the field is missing or not an integer.</summary>
     public static long Number(this IReadOnlyDictionary<string, string> fields, string name, long absent = 0) =>
         long.TryParse(fields.GetValueOrDefault(name), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
             ? number

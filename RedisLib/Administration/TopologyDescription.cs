@@ -2,57 +2,61 @@ using RedisLib.Slots;
 
 namespace RedisLib.Administration;
 
-/// <summary>The role of a node at this moment, as the node itself reports it.</summary>
+/// <summary>Specifies the current role of a node, as reported by the node.</summary>
 public enum NodeRole
 {
-    /// <summary>The node does not answer.</summary>
+    /// <summary>The role is unknown because the node didn't respond.</summary>
     Unknown,
 
-    /// <summary>The node takes writes.</summary>
+    /// <summary>The node is a master and accepts writes.</summary>
     Master,
 
-    /// <summary>The node copies a master.</summary>
+    /// <summary>The node replicates a master.</summary>
     Replica,
 
-    /// <summary>The node watches a master.</summary>
+    /// <summary>The node is a sentinel that monitors a master.</summary>
     Sentinel,
 }
 
-/// <summary>Whether the contract of a topology's mode holds.</summary>
+/// <summary>Specifies the health of a topology.</summary>
 public enum TopologyHealth
 {
-    /// <summary>Reads and writes are served and a node may be lost without losing either for good.</summary>
+    /// <summary>The topology serves reads and writes and can recover from the loss of a node.</summary>
     Healthy,
 
-    /// <summary>Reads and writes are served, but something that the mode promises is missing, such as a replica.</summary>
+    /// <summary>
+    /// The topology serves reads and writes but doesn't provide all the guarantees of its mode, for example because a replica is down.
+    /// </summary>
     Degraded,
 
-    /// <summary>Some reads or writes cannot be served.</summary>
+    /// <summary>The topology can't serve some reads or writes.</summary>
     Unhealthy,
 }
 
-/// <summary>One node as it describes itself.</summary>
-/// <param name="Endpoint">The address at which it was asked.</param>
-/// <param name="Role">The node's role, or <see cref="NodeRole.Unknown"/> when it does not answer.</param>
-/// <param name="MasterEndpoint">A replica's master; a sentinel's idea of the master.</param>
-/// <param name="Slots">The slots that a cluster master serves; a replica's are those of its master. Empty outside Cluster.</param>
-/// <param name="Problem">The node's problem in one sentence, or null.</param>
+/// <summary>Describes the state that a node reports.</summary>
+/// <param name="Endpoint">The endpoint at which the node was queried.</param>
+/// <param name="Role">The node's role, or <see cref="NodeRole.Unknown"/> if it didn't respond.</param>
+/// <param name="MasterEndpoint">The master that a replica replicates or that a sentinel reports.</param>
+/// <param name="Slots">The slots that the node or its master serves. Empty except in Cluster mode.</param>
+/// <param name="Problem">A one-sentence description of the node's problem, or <see langword="null"/> if there is none.</param>
 public sealed record NodeDescription(
     RedisEndpoint Endpoint, NodeRole Role, RedisEndpoint? MasterEndpoint, IReadOnlyList<SlotRange> Slots, string? Problem)
 {
-    /// <summary>A member of a Raft group as it describes itself; null in other modes, and while it does not answer.</summary>
+    /// <summary>
+    /// Gets the node's Raft state, or <see langword="null"/> if the topology is not a Raft group or the node didn't respond.
+    /// </summary>
     public RaftMemberState? Raft { get; init; }
 }
 
-/// <summary>A whole topology at one moment.</summary>
-/// <param name="Mode">The topology's mode.</param>
-/// <param name="Health">Whether the mode's contract holds.</param>
-/// <param name="Problems">The reasons why it is not healthy, a sentence each, naming nodes; empty when it is.</param>
-/// <param name="Masters">The masters that take writes: one, or in Cluster one a shard, by lowest slot.</param>
-/// <param name="Replicas">The replicas that follow one of them.</param>
+/// <summary>Describes the state of a topology at a point in time.</summary>
+/// <param name="Mode">The topology mode.</param>
+/// <param name="Health">The overall health of the topology.</param>
+/// <param name="Problems">One sentence for each problem found, identifying the affected nodes. Empty if the topology is healthy.</param>
+/// <param name="Masters">The masters that accept writes. In Cluster mode, there is one per shard, ordered by lowest slot.</param>
+/// <param name="Replicas">The replicas of those masters.</param>
 /// <param name="Nodes">
-/// Every node, in the order in which they were configured; in Cluster those that the cluster knows, and in Raft without those that are
-/// silent and no members.
+/// All nodes, in the configured order. In Cluster mode, these are the nodes known to the cluster. In Raft mode, unresponsive servers that
+/// are not in the group are omitted.
 /// </param>
 public sealed record TopologyDescription(
     RedisMode Mode,
@@ -62,9 +66,11 @@ public sealed record TopologyDescription(
     IReadOnlyList<RedisEndpoint> Replicas,
     IReadOnlyList<NodeDescription> Nodes)
 {
-    /// <summary>Cluster: the slots that are being handed from one master to another, or were left so.</summary>
+    /// <summary>
+    /// Gets the slots that are being migrated between masters or were left open by an interrupted migration. Applies only to Cluster mode.
+    /// </summary>
     public IReadOnlyList<SlotRange> OpenSlots { get; init; } = [];
 
-    /// <summary>The problems on one line, for logs and health checks; empty when there are none.</summary>
+    /// <summary>Gets all problems as a single line for logs and health checks, or an empty string if there are none.</summary>
     public string ProblemText => string.Join("; ", Problems.Select(problem => problem.TrimEnd('.')));
 }

@@ -1,61 +1,66 @@
 namespace RedisLib.Administration;
 
-/// <summary>The servers that are to be one topology, and how to reach them.</summary>
+/// <summary>Specifies the servers that make up a topology and how to connect to them.</summary>
 public sealed record TopologySpecification
 {
-    /// <summary>The mode to form.</summary>
+    /// <summary>Gets the mode of the topology to form.</summary>
     public required RedisMode Mode { get; init; }
 
-    /// <summary>
-    /// The data nodes at the addresses that they announce. The first is the first master; in Cluster the first <see cref="Masters"/> are,
-    /// in Raft it founds the group.
-    /// </summary>
+    /// <summary>Gets the data nodes, identified by their announced addresses.</summary>
+    /// <remarks>
+    /// The first node becomes the initial master, or bootstraps the group in Raft mode. In Cluster mode, the first <see cref="Masters"/>
+    /// nodes become masters.
+    /// </remarks>
     public required IReadOnlyList<TopologyNode> DataNodes { get; init; }
 
-    /// <summary>
-    /// The data nodes that had the same data when they ran last. A server that comes back from its append-only file has forgotten
-    /// its replication history, so that without this several that hold data are taken for strangers to each other and refused.
-    /// </summary>
+    /// <summary>Gets the data nodes that were in sync with each other when they last ran.</summary>
+    /// <remarks>
+    /// A server that restarts from its append-only file loses its replication history. Without this list, multiple nodes that hold data are
+    /// treated as having unrelated datasets and are rejected.
+    /// </remarks>
     public IReadOnlyList<RedisEndpoint> LastInSync { get; init; } = [];
 
     /// <summary>
-    /// The nodes of <see cref="LastInSync"/> that had not fallen behind the master when it was last seen; null if unknown. The data of the
-    /// others is superseded: they are made replicas, and never the master.
+    /// Gets the nodes in <see cref="LastInSync"/> that were up to date with the master when it was last seen, or <see langword="null"/> if
+    /// unknown. The other nodes have stale data, so they become replicas and are not chosen as the master.
     /// </summary>
     public IReadOnlyList<RedisEndpoint>? LastCurrent { get; init; }
 
-    /// <summary>The sentinels; empty outside <see cref="RedisMode.Sentinel"/>.</summary>
+    /// <summary>Gets the sentinels. Empty except in <see cref="RedisMode.Sentinel"/> mode.</summary>
     public IReadOnlyList<TopologyNode> Sentinels { get; init; } = [];
 
-    /// <summary>The name under which the sentinels watch the master.</summary>
+    /// <summary>Gets the name under which the sentinels monitor the master. The default is <c>mymaster</c>.</summary>
     public string ServiceName { get; init; } = "mymaster";
 
-    /// <summary>The number of sentinels that must agree that the master is gone.</summary>
+    /// <summary>Gets the number of sentinels that must agree that the master is down. The default is 2.</summary>
     public int Quorum { get; init; } = 2;
 
-    /// <summary>Sentinel: how long a node stays silent before a sentinel takes it for down.</summary>
+    /// <summary>Gets how long a node must be unresponsive before a sentinel considers it down. The default is 1.5 seconds.</summary>
     /// <remarks>
-    /// A sentinel may connect to a new master only a second after the failover. With 1 s or less it then replaces that master too.
+    /// A sentinel can take a second to connect to the new master after a failover. A value of 1 second or less can therefore trigger a
+    /// second failover.
     /// </remarks>
     public TimeSpan DownAfter { get; init; } = TimeSpan.FromMilliseconds(1500);
 
-    /// <summary>Sentinel: how long one failover may take; a second attempt starts after twice this time.</summary>
+    /// <summary>
+    /// Gets the timeout for a Sentinel failover. A failed attempt is retried after twice this time. The default is 5 seconds.
+    /// </summary>
     public TimeSpan FailoverTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Cluster: how many of the data nodes are to be masters.</summary>
+    /// <summary>Gets the number of data nodes that become masters in Cluster mode. The default is 3.</summary>
     public int Masters { get; init; } = 3;
 
-    /// <summary>The password of every node, or null when they have none.</summary>
+    /// <summary>Gets the password for all nodes, or <see langword="null"/> if they don't require authentication.</summary>
     public string? Password { get; init; }
 
-    /// <summary>The encryption of the connections to every node, or null for none.</summary>
+    /// <summary>Gets the TLS options for connections to the nodes, or <see langword="null"/> to disable TLS.</summary>
     public RedisTls? Tls { get; init; }
 
-    /// <summary>The mode and the nodes; never a password.</summary>
+    /// <summary>Returns the mode and the node endpoints. The password is not included.</summary>
     public override string ToString() => $"{Mode}: {string.Join(", ", DataNodes.Concat(Sentinels).Select(node => node.Endpoint))}";
 }
 
-/// <summary>A server of a topology.</summary>
-/// <param name="Endpoint">The address at which it answers clients, which is the one that it announces.</param>
-/// <param name="BusPort">Cluster: the port of its cluster bus; 0 for the usual one, the client port plus 10,000.</param>
+/// <summary>Represents a server in a topology.</summary>
+/// <param name="Endpoint">The server's announced client endpoint.</param>
+/// <param name="BusPort">The cluster bus port in Cluster mode, or 0 for the default (the client port plus 10,000).</param>
 public readonly record struct TopologyNode(RedisEndpoint Endpoint, int BusPort = 0);

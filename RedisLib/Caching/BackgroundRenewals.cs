@@ -1,17 +1,19 @@
 namespace RedisLib.Caching;
 
-/// <summary>The renewals of sliding times. A read does not wait for its renewal, and must not fail for lack of a master.</summary>
+/// <summary>
+/// Renews sliding expirations in the background, so that a read neither waits for the renewal nor fails when no master is available.
+/// </summary>
 internal sealed class BackgroundRenewals
 {
     /// <summary>
-    /// The most renewals at once: twice the commands that a node has in flight. Reads go on during a failover, and each would leave a
-    /// waiting call behind.
+    /// The maximum number of concurrent renewals, twice the in-flight command limit of a node. Without a limit, reads during a failover
+    /// would queue renewals indefinitely.
     /// </summary>
     public const int MaxCount = 16 * 1024;
 
     private int _count;
 
-    /// <summary>Starts a renewal, unless too many wait already.</summary>
+    /// <summary>Starts a renewal, or skips it if too many renewals are already pending.</summary>
     public void Start<TState>(TState state, Func<TState, Task> renew)
     {
         if (Volatile.Read(ref _count) < MaxCount)
@@ -29,7 +31,7 @@ internal sealed class BackgroundRenewals
         }
         catch (Exception exception) when (exception is RedisException or ObjectDisposedException)
         {
-            // The entry ends earlier than it might have.
+            // Ignore the failure. The entry just expires earlier than it otherwise would.
         }
         finally
         {

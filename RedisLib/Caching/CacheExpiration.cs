@@ -3,35 +3,37 @@ using RedisLib.Resp;
 
 namespace RedisLib.Caching;
 
-/// <summary>An entry's absolute end, and the time without reads after which it ends. Each is null when not set.</summary>
+/// <summary>The absolute and sliding expiration of a cache entry. Each value is null if it is not set.</summary>
 internal readonly record struct CacheExpiration(DateTimeOffset? Absolute, TimeSpan? Sliding)
 {
-    /// <summary>The value by which an entry says that it has no such time.</summary>
+    /// <summary>The stored value that indicates that an expiration is not set.</summary>
     private const long None = -1;
 
-    /// <summary>The absolute moment as an entry keeps it: ticks of UTC.</summary>
+    /// <summary>Gets the absolute expiration in its stored format, UTC ticks.</summary>
     public long AbsoluteTicks => Absolute?.UtcTicks ?? None;
 
-    /// <summary>The sliding time as an entry keeps it.</summary>
+    /// <summary>Gets the sliding expiration in its stored format, ticks.</summary>
     public long SlidingTicks => Sliding?.Ticks ?? None;
 
-    /// <summary>Returns the expiration that the options of a new entry ask for.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">The entry would have ended already.</exception>
+    /// <summary>Creates the expiration for a new entry from its options.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The absolute expiration is not in the future.</exception>
     public static CacheExpiration Of(DistributedCacheEntryOptions options, DateTimeOffset now)
     {
-        // The relative time wins, as in the other implementations of IDistributedCache.
+        // The relative expiration takes precedence, as in other IDistributedCache implementations.
         var absolute = options.AbsoluteExpirationRelativeToNow is { } relative ? now + relative : options.AbsoluteExpiration;
         return absolute <= now
             ? throw new ArgumentOutOfRangeException(nameof(options), absolute, "The absolute expiration must be in the future.")
             : new(absolute, options.SlidingExpiration);
     }
 
-    /// <summary>Reads the stored times of an entry; one without such fields does not end by itself.</summary>
+    /// <summary>Parses the stored expiration fields of an entry. An entry without these fields doesn't expire.</summary>
     public static CacheExpiration Read(RespValue absoluteTicks, RespValue slidingTicks) => new(
         Ticks(absoluteTicks) is { } absolute ? new DateTimeOffset(absolute, TimeSpan.Zero) : null,
         Ticks(slidingTicks) is { } sliding ? new TimeSpan(sliding) : null);
 
-    /// <summary>The milliseconds that an entry has left from now on if it is not read, at least 1; null when it stays.</summary>
+    /// <summary>
+    /// Returns the entry's TTL in milliseconds (at least 1), assuming that it is not read again. Returns null if the entry doesn't expire.
+    /// </summary>
     public long? RemainingMilliseconds(DateTimeOffset now)
     {
         var untilAbsolute = Absolute - now;

@@ -6,13 +6,16 @@ using RedisLib.Resp;
 namespace RedisLib.Caching;
 
 /// <summary>
-/// A distributed cache on a topology. An entry is a hash with the fields <c>absexp</c>, <c>sldexp</c> and <c>data</c>, as
-/// Microsoft.Extensions.Caching.StackExchangeRedis has it, so that either reads what the other wrote. Only the key's expiry ends an entry:
-/// <c>absexp</c> is by the writer's clock, and Microsoft's cache writes it in the time zone that it was given.
+/// Implements <see cref="IDistributedCache"/> on Redis. Each entry is a hash with <c>absexp</c>, <c>sldexp</c>, and <c>data</c> fields,
+/// which is compatible with Microsoft.Extensions.Caching.StackExchangeRedis.
 /// </summary>
-/// <param name="connection">The topology.</param>
-/// <param name="instanceName">The text before each key.</param>
-/// <param name="clock">Turns absolute times into expiries.</param>
+/// <remarks>
+/// Only the key's TTL determines when an entry expires. <c>absexp</c> is unreliable for this purpose because it depends on the writer's
+/// clock, and Microsoft's implementation doesn't convert it to UTC.
+/// </remarks>
+/// <param name="connection">The Redis connection.</param>
+/// <param name="instanceName">The key prefix.</param>
+/// <param name="clock">The clock used to convert absolute expirations to TTLs.</param>
 internal sealed class RedisDistributedCache(IRedisConnection connection, string instanceName, TimeProvider clock) : IBufferDistributedCache
 {
     private const string AbsoluteField = "absexp";
@@ -22,18 +25,21 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
     private static readonly string[] Fields = [AbsoluteField, SlidingField, DataField];
 
     /// <summary>
-    /// A new sliding time that took longer than this has waited for a master. It may have reached an entry that was written meanwhile,
-    /// which then gets its own time back.
+    /// The duration above which a renewal is assumed to have waited for a failover. Such a renewal may have been applied to a newer entry,
+    /// so that entry's own TTL is restored.
     /// </summary>
     private static readonly TimeSpan LateProlonging = TimeSpan.FromMilliseconds(100);
 
     private readonly bool _hasNearCache = connection.NearCacheStatistics is not null;
     private readonly BackgroundRenewals _renewals = new();
 
-    /// <summary>Whether the servers are older than Redis 7, and have no <c>PEXPIRE ... GT</c>.</summary>
+    /// <summary>Whether the server is older than Redis 7 and doesn't support <c>PEXPIRE ... GT</c>.</summary>
     private volatile bool _lacksExpiryOptions;
 
-    /// <summary>Whether an error means that the server has no <c>PEXPIRE ... GT</c>. The cache then does without the option.</summary>
+    /// <summary>
+    /// Returns whether an error indicates that the server doesn't support <c>PEXPIRE ... GT</c>. The cache then falls back to plain
+    /// <c>PEXPIRE</c>.
+    /// </summary>
     public static bool LacksOptions(RedisServerException error) =>
         error.ServerMessage.StartsWith("ERR wrong number", StringComparison.Ordinal);
 
@@ -77,7 +83,7 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
         var now = clock.GetUtcNow();
         var expiration = CacheExpiration.Of(options, now);
 
-        // The old entry goes first, and its time with it: it may have had one where the new one has none.
+        // Delete the old entry first so that the new entry doesn't inherit its TTL.
         var remove = RedisCommand.Create("UNLINK", redisKey);
         var store = RedisCommand.Create(
             "HSET", redisKey, AbsoluteField, expiration.AbsoluteTicks, SlidingField, expiration.SlidingTicks, DataField, value);
@@ -99,7 +105,7 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
         }
         catch (RedisUnavailableException failure) when (failure.MayHaveBeenApplied)
         {
-            // The master died before its reply. To prolong twice does no harm.
+            // The master failed before it replied. The renewal is idempotent, so retry it.
             await ProlongAsync(redisKey, expiration, token).ConfigureAwait(false);
         }
     }
@@ -110,7 +116,9 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
         await connection.ExecuteTransactionAsync([RedisCommand.Create("UNLINK", RedisKey(key))], isRepeatable: true, token)
             .ConfigureAwait(false);
 
-    /// <summary>A caller may change the array that it gets, and a near cache keeps its own for the next read.</summary>
+    /// <summary>
+    /// Returns an array that the caller can safely modify. The data is copied if the near cache also holds a reference to it.
+    /// </summary>
     private byte[] Owned(byte[] data) => _hasNearCache ? [.. data] : data;
 
     private string RedisKey(string key)
@@ -119,7 +127,9 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
         return instanceName + key;
     }
 
-    /// <summary>Reads the data of an entry, or null, and gives it its sliding time anew.</summary>
+    /// <summary>
+    /// Reads an entry's data and renews its sliding expiration in the background. Returns a null reply if the entry doesn't exist.
+    /// </summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<RespValue> ReadAsync(string key, CancellationToken token)
     {
@@ -136,7 +146,9 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
         return fields[2];
     }
 
-    /// <summary>Gives an entry its sliding time anew. The clock of a reader may be ahead, so it never shortens the entry's life.</summary>
+    /// <summary>
+    /// Renews an entry's sliding expiration. On Redis 7 and later, the TTL is only extended, because the reader's clock may be ahead.
+    /// </summary>
     private async Task ProlongAsync(string redisKey, CacheExpiration expiration, CancellationToken token)
     {
         var now = clock.GetUtcNow();

@@ -6,23 +6,25 @@ using RedisLib.Resp;
 namespace RedisLib.Caching;
 
 /// <summary>
-/// Keeps ASP.NET's cached responses on a topology. A response is a string that ends by itself. A tag is a sorted set of the keys of its
-/// responses, by the time at which they end.
+/// Stores ASP.NET Core output cache entries in Redis. Each response is a string with a TTL. Each tag is a sorted set of response keys,
+/// scored by expiration time.
 /// </summary>
-/// <param name="connection">The topology.</param>
-/// <param name="instanceName">The text before each key.</param>
-/// <param name="clock">The clock of this process.</param>
+/// <param name="connection">The Redis connection.</param>
+/// <param name="instanceName">The key prefix.</param>
+/// <param name="clock">The local clock.</param>
 internal sealed class RedisOutputCacheStore(IRedisConnection connection, string instanceName, TimeProvider clock) : IOutputCacheBufferStore
 {
     /// <summary>
-    /// The responses that are removed at a time: enough to keep every shard busy, few enough to leave room for other callers.
+    /// The number of responses to evict concurrently. The batch is large enough to keep all shards busy without starving other callers.
     /// </summary>
     private const int EvictedAtOnce = 256;
 
-    /// <summary>The time for which a tag knows a response longer than it lasts: more than the clocks of the nodes differ.</summary>
+    /// <summary>The extra time that a response stays in its tags after it expires, to allow for clock skew between nodes.</summary>
     private static readonly TimeSpan ClockDifference = TimeSpan.FromMinutes(1);
 
-    /// <summary>By its own clock, a web server that is ahead would drop living responses from their tags.</summary>
+    /// <summary>
+    /// The Redis server's clock. A web server whose local clock is ahead would otherwise remove unexpired responses from their tags.
+    /// </summary>
     private readonly ServerClock _serverClock = new(connection, clock);
 
     public async ValueTask<byte[]?> GetAsync(string key, CancellationToken cancellationToken) =>
@@ -52,7 +54,7 @@ internal sealed class RedisOutputCacheStore(IRedisConnection connection, string 
     {
         ArgumentNullException.ThrowIfNull(key);
 
-        // Tags know a response before it is there: one that only its key finds could not be evicted.
+        // Add the key to its tags before storing the response, so that a stored response can always be evicted by tag.
         await Task.WhenAll(tags.ToArray().Select(tag => AddToTagAsync(tag, key, validFor, cancellationToken))).ConfigureAwait(false);
         await connection.ExecuteTransactionAsync(
             [RedisCommand.Create("SET", ResponseKey(key), value, "PX", Milliseconds(validFor))],
@@ -61,8 +63,8 @@ internal sealed class RedisOutputCacheStore(IRedisConnection connection, string 
     }
 
     /// <summary>
-    /// Removes the responses of a tag. Their keys stay in it until they would have ended: a response that is being stored at this moment
-    /// has to be found by the next eviction.
+    /// Removes all responses that have the given tag. Their keys stay in the tag's set until they expire, so that a later eviction still
+    /// finds a response that is being stored concurrently.
     /// </summary>
     public async ValueTask EvictByTagAsync(string tag, CancellationToken cancellationToken)
     {
@@ -96,7 +98,7 @@ internal sealed class RedisOutputCacheStore(IRedisConnection connection, string 
         var now = await _serverClock.NowAsync(cancellationToken).ConfigureAwait(false);
         var known = Milliseconds(validFor + ClockDifference);
 
-        // A tag lasts as long as its last response. NX is for a new one; both options need Redis 7.
+        // A tag must live as long as its longest-lived response. NX sets the TTL of a new tag and GT extends it. Both need Redis 7.
         await connection.ExecuteTransactionAsync(
             [
                 RedisCommand.Create("ZADD", tagKey, "GT", now.ToUnixTimeMilliseconds() + known, key),

@@ -1,19 +1,19 @@
 namespace RedisLib.Caching;
 
-/// <summary>The time of a topology, on which web servers agree however their own clocks differ.</summary>
-/// <param name="connection">The topology.</param>
-/// <param name="clock">Counts on between two readings, and stands in where the servers withhold TIME.</param>
+/// <summary>Provides the Redis server's current time, so that web servers agree on the time even if their own clocks differ.</summary>
+/// <param name="connection">The Redis connection.</param>
+/// <param name="clock">The local clock, used to measure time between samples and as a fallback if the server rejects <c>TIME</c>.</param>
 internal sealed class ServerClock(IRedisConnection connection, TimeProvider clock)
 {
-    /// <summary>The age at which a reading is renewed: clocks drift by milliseconds meanwhile, and the master may have changed.</summary>
+    /// <summary>The interval after which the server time is sampled again, to account for clock drift and failovers.</summary>
     private static readonly TimeSpan ReadingLife = TimeSpan.FromMinutes(1);
 
     private Reading? _last;
 
-    /// <summary>The command that reads the clock. Redis may reject it without harm.</summary>
+    /// <summary>Gets the <c>TIME</c> command. If Redis rejects it, the local clock is used instead.</summary>
     public static RedisCommand Time { get; } = RedisCommand.Create("TIME");
 
-    /// <summary>Returns the present time, to a second.</summary>
+    /// <summary>Returns the current server time, accurate to about one second.</summary>
     public async ValueTask<DateTimeOffset> NowAsync(CancellationToken cancellationToken)
     {
         if (_last is not { } reading || clock.GetElapsedTime(reading.Timestamp) > ReadingLife)

@@ -2,10 +2,11 @@ using System.Security.Cryptography;
 
 namespace RedisLib.Locks;
 
-/// <summary>
-/// The claim of one owner to a lock. Every lock has the key <c>{lock:NAME}</c>. A lock whose name begins with an instance name has a second
-/// key within that prefix. The owner holds each key that its user may use, and so excludes all owners that hold any of them.
-/// </summary>
+/// <summary>Represents one owner's claim on a distributed lock.</summary>
+/// <remarks>
+/// Every lock uses the key <c>{lock:NAME}</c>. A lock whose name starts with an instance name also has a key under that prefix. An owner
+/// acquires every key that its ACL user can access, which excludes any other owner that needs one of those keys.
+/// </remarks>
 internal sealed class LockClaim
 {
     private const int OwnerBytes = 16;
@@ -18,7 +19,7 @@ internal sealed class LockClaim
         Lease = lease;
         var owner = Convert.ToHexString(RandomNumberGenerator.GetBytes(OwnerBytes));
 
-        // All owners take the keys in one order, so that two do not hold one each.
+        // Acquire the keys in a fixed order so that two owners can't each hold one of them.
         _keys.Add(new LockKey(connection, $"{{lock:{name}}}", owner, lease));
         var prefixes = instanceNames.Where(prefix => prefix.Length > 0 && name.StartsWith(prefix, StringComparison.Ordinal)).ToArray();
         Array.Sort(prefixes, StringComparer.Ordinal);
@@ -30,14 +31,16 @@ internal sealed class LockClaim
 
     public string Name { get; }
 
-    /// <summary>The time after which the lock is free if its owner does not keep it.</summary>
+    /// <summary>Gets the lease duration. The lock expires after this time unless the owner renews it.</summary>
     public TimeSpan Lease { get; }
 
-    /// <summary>Whether the user may not use <c>{lock:NAME}</c>, the only key that owners without an instance name hold.</summary>
+    /// <summary>
+    /// Gets whether the ACL user is denied access to <c>{lock:NAME}</c>, the only key that owners without an instance name acquire.
+    /// </summary>
     public bool LacksCommonKey { get; private set; }
 
-    /// <summary>Takes the lock if it is free, or taken by this owner already.</summary>
-    /// <returns>A token that is greater than all before, or null when another owner has it.</returns>
+    /// <summary>Acquires the lock if it is free or already held by this owner.</summary>
+    /// <returns>A fencing token greater than all previous tokens, or null if another owner holds the lock.</returns>
     public async ValueTask<long?> TakeAsync(CancellationToken cancellationToken)
     {
         var tokens = new List<long>();
@@ -78,24 +81,31 @@ internal sealed class LockClaim
         return null;
     }
 
-    /// <summary>Begins the lease anew if the lock is still this owner's.</summary>
-    /// <returns>Whether it is.</returns>
+    /// <summary>Renews the lease if this owner still holds the lock.</summary>
+    /// <returns>Whether this owner still holds the lock.</returns>
     public async ValueTask<bool> KeepAsync(CancellationToken cancellationToken) =>
         !(await Task.WhenAll(_keys.Select(key => key.KeepAsync(cancellationToken))).ConfigureAwait(false)).Contains(false);
 
-    /// <summary>Frees the lock if it is still this owner's. Where no server answers, it is free at the end of the lease.</summary>
+    /// <summary>
+    /// Releases the lock if this owner still holds it. If no server responds, the lock is released when the lease expires.
+    /// </summary>
     public Task ReleaseAsync() => _keys is [var only] ? only.ReleaseAsync() : Task.WhenAll(_keys.Select(key => key.ReleaseAsync()));
 
-    /// <summary>Whether the lock has an owner.</summary>
+    /// <summary>Returns whether any owner holds the lock.</summary>
     public async ValueTask<bool> IsTakenAsync(CancellationToken cancellationToken) =>
         (await Task.WhenAll(_keys.Select(key => key.IsTakenAsync(cancellationToken))).ConfigureAwait(false)).Contains(true);
 
-    /// <summary>A denied command is NOPERM too, and is no reason to do without a key.</summary>
+    /// <summary>
+    /// Returns whether an error means that the user is denied access to a key. A denied command also returns <c>NOPERM</c> but is not a
+    /// reason to skip the key.
+    /// </summary>
     public static bool IsKeyDenied(RedisServerException refusal) =>
         refusal.Code == "NOPERM" && !refusal.ServerMessage.Contains("permissions to run", StringComparison.Ordinal);
 
-    /// <summary>Brings the counters of all keys up to the greatest token, so that the next owner of any key gets a greater one.</summary>
-    /// <returns>Whether that was done before the next owner came.</returns>
+    /// <summary>
+    /// Advances the token counters of all keys to the highest token, so that the next owner of any key gets a higher token.
+    /// </summary>
+    /// <returns>Whether this owner still held the lock after the counters were advanced.</returns>
     private async ValueTask<bool> LevelAsync(List<long> tokens, CancellationToken cancellationToken)
     {
         var greatest = tokens.Max();

@@ -1,22 +1,23 @@
 namespace RedisLib.Locks;
 
-/// <summary>
-/// The commands by which one owner takes, keeps and releases the key of a lock. The key is a set whose only member is its owner, and which
-/// ends with the lease. So only the owner can move or remove the member, without a script. All may be repeated.
-/// </summary>
-/// <param name="connection">The topology.</param>
-/// <param name="key">The key. It has a hash tag, so that the keys named after it are of its slot.</param>
-/// <param name="owner">The name of the owner.</param>
-/// <param name="lease">The time after which the lock is free if its owner does not keep it.</param>
+/// <summary>Acquires, renews, and releases one Redis key of a lock on behalf of one owner.</summary>
+/// <remarks>
+/// The key is a set that contains only the owner's ID and expires with the lease. This lets set commands check ownership without a script.
+/// All operations are safe to retry.
+/// </remarks>
+/// <param name="connection">The Redis connection.</param>
+/// <param name="key">The lock key. It has a hash tag so that keys derived from it map to the same slot.</param>
+/// <param name="owner">The owner's unique ID.</param>
+/// <param name="lease">The time after which the lock expires unless it is renewed.</param>
 internal sealed class LockKey(IRedisConnection connection, string key, string owner, TimeSpan lease)
 {
-    /// <summary>The key at which the next lock is made ready, with its lease, before it takes its place.</summary>
+    /// <summary>Gets the temporary key in which the lock and its TTL are prepared before being renamed to the lock key.</summary>
     private string NextKey => field ??= $"{key}:{owner}";
 
     private string TokenKey => $"{key}:token";
 
-    /// <summary>Takes the lock if it is free, or taken by this owner already.</summary>
-    /// <returns>A token that is greater than all before, or null when another owner has it.</returns>
+    /// <summary>Acquires the key if it is free or already held by this owner.</summary>
+    /// <returns>A fencing token greater than all previous tokens, or null if another owner holds the key.</returns>
     public async ValueTask<long?> TakeAsync(CancellationToken cancellationToken)
     {
         var replies = await connection.ExecuteTransactionAsync(
@@ -33,15 +34,15 @@ internal sealed class LockKey(IRedisConnection connection, string key, string ow
         return replies[3].AsInt64() == 1 ? replies[5].AsInt64() : null;
     }
 
-    /// <summary>Leaves out at least so many tokens.</summary>
+    /// <summary>Advances the fencing token counter by at least the given count.</summary>
     public async Task SkipTokensAsync(long count, CancellationToken cancellationToken) => await connection.ExecuteTransactionAsync(
         [RedisCommand.Create("INCRBY", TokenKey, count)], isRepeatable: true, cancellationToken).ConfigureAwait(false);
 
-    /// <summary>Begins the lease anew if the lock is still this owner's; else it does nothing.</summary>
-    /// <returns>Whether it is.</returns>
+    /// <summary>Renews the lease if this owner still holds the key.</summary>
+    /// <returns>Whether this owner still holds the key.</returns>
     public async Task<bool> KeepAsync(CancellationToken cancellationToken)
     {
-        // Where nothing was moved, there is nothing to rename, and the last reply is an error.
+        // If this owner has lost the lock, SMOVE moves nothing and RENAMENX returns an error, which is ignored.
         var replies = await connection.ExecuteTransactionAsync(
             [
                 RedisCommand.Create("SMOVE", key, NextKey, owner),
@@ -53,7 +54,7 @@ internal sealed class LockKey(IRedisConnection connection, string key, string ow
         return replies[0].AsInt64() == 1;
     }
 
-    /// <summary>Frees the lock if it is still this owner's. Where no server answers, it is free at the end of the lease.</summary>
+    /// <summary>Releases the key if this owner still holds it. If no server responds, the key is released when the lease expires.</summary>
     public async Task ReleaseAsync()
     {
         try
@@ -62,11 +63,11 @@ internal sealed class LockKey(IRedisConnection connection, string key, string ow
         }
         catch (Exception exception) when (exception is RedisException or ObjectDisposedException)
         {
-            // The lease ends by itself.
+            // Ignore the failure. The lease expires on its own.
         }
     }
 
-    /// <summary>Whether the lock has an owner.</summary>
+    /// <summary>Returns whether any owner holds the key.</summary>
     public async Task<bool> IsTakenAsync(CancellationToken cancellationToken) =>
         (await connection.QueryAsync(RedisCommand.Create("EXISTS", key), cancellationToken).ConfigureAwait(false)).AsInt64() == 1;
 }

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace RedisLib.Locks;
 
-/// <summary>The log of locks.</summary>
+/// <summary>Defines the log messages for distributed locks.</summary>
 internal static partial class LocksLog
 {
     [LoggerMessage(

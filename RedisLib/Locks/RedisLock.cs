@@ -1,31 +1,40 @@
 namespace RedisLib.Locks;
 
-/// <summary>A lock that is held, and kept until it is disposed of. See <see cref="RedisLocks"/> for what it promises.</summary>
+/// <summary>
+/// Represents an acquired distributed lock, which is renewed automatically until it is disposed. See <see cref="RedisLocks"/> for the
+/// guarantees that it provides.
+/// </summary>
 public sealed class RedisLock : IAsyncDisposable
 {
-    /// <summary>The lease is begun anew this many times in its length, so that two attempts may fail.</summary>
+    /// <summary>The number of renewals per lease period, chosen so that a failed renewal can be retried before the lease expires.</summary>
     internal const int RenewalsInLease = 3;
 
-    /// <summary>After a failed attempt the next one comes sooner: a failover is over within a few of these pauses.</summary>
+    /// <summary>
+    /// The number of retries per lease period after a failed renewal. Retries are frequent so that the lease is renewed soon after a
+    /// failover.
+    /// </summary>
     private const int RetriesInLease = 30;
 
-    /// <summary>The lock counts as lost this part of the lease before it ends, since the clock of the server may run faster.</summary>
+    /// <summary>
+    /// The divisor for the safety margin. The lock is considered lost one tenth of the lease early, because the server's clock may run
+    /// faster.
+    /// </summary>
     private const int SafetyPart = 10;
 
     private readonly LockClaim _claim;
     private readonly TimeProvider _clock;
 
-    /// <summary>Each renewal restarts this timer.</summary>
+    /// <summary>The source of the <see cref="Lost"/> token. Each successful renewal resets its timer.</summary>
     private readonly CancellationTokenSource _lost;
     private readonly CancellationTokenSource _releasing = new();
     private readonly Task _keeping;
     private int _isDisposed;
 
-    /// <summary>Begins to keep a lock.</summary>
-    /// <param name="claim">The lock's owner.</param>
+    /// <summary>Initializes an acquired lock and starts renewing it in the background.</summary>
+    /// <param name="claim">The owner's claim on the lock.</param>
     /// <param name="token">The fencing token.</param>
-    /// <param name="sentAt">The clock's time stamp before it was asked for: the lease began later.</param>
-    /// <param name="clock">The clock.</param>
+    /// <param name="sentAt">The timestamp taken before the acquire request was sent. The lease started no earlier than this.</param>
+    /// <param name="clock">The time provider.</param>
     internal RedisLock(LockClaim claim, long token, long sentAt, TimeProvider clock)
     {
         _claim = claim;
@@ -36,24 +45,25 @@ public sealed class RedisLock : IAsyncDisposable
         _keeping = KeepAsync();
     }
 
-    /// <summary>The name of the lock.</summary>
+    /// <summary>Gets the name of the lock.</summary>
     public string Name => _claim.Name;
 
-    /// <summary>
-    /// The fencing token, greater than that of every earlier owner. Send it with each write to the protected resource, which refuses a
-    /// token that is smaller than one it has seen: then an owner that was held up and does not know that it lost the lock can do no harm.
-    /// </summary>
+    /// <summary>Gets the fencing token, which is greater than the token of every previous owner.</summary>
+    /// <remarks>
+    /// Send the token with each write to the protected resource, and have the resource reject tokens lower than the highest it has seen.
+    /// This prevents writes from an owner that was paused and doesn't know that it has lost the lock.
+    /// </remarks>
     public long Token { get; }
 
     /// <summary>
-    /// Is cancelled when the lock is lost, or may be: another owner has it, or no server has answered for almost a lease. Not by releasing
-    /// it.
+    /// Gets a token that is canceled when the lock is or may have been lost, because another owner holds it or because it couldn't be
+    /// renewed for almost the entire lease. Releasing the lock doesn't cancel the token.
     /// </summary>
     public CancellationToken Lost { get; }
 
     /// <summary>
-    /// Releases the lock, if it is still this owner's. Never throws for servers that do not answer: then the lock is free at the end of the
-    /// lease.
+    /// Releases the lock if this owner still holds it. If no server responds, the method doesn't throw, and the lock is released when the
+    /// lease expires.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
@@ -87,7 +97,7 @@ public sealed class RedisLock : IAsyncDisposable
 
                 _lost.CancelAfter(RemainingSince(sentAt));
 
-                // A renewal that has waited for a failover leaves little of its lease.
+                // If the renewal was delayed, for example by a failover, much of the new lease is already used up. Renew again immediately.
                 var interval = _claim.Lease / RenewalsInLease;
                 pause = _clock.GetElapsedTime(sentAt) > interval ? TimeSpan.Zero : interval;
             }
@@ -97,7 +107,7 @@ public sealed class RedisLock : IAsyncDisposable
             }
             catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
             {
-                // It is lost or being released; or the connection is closed, and the timer tells when it is lost.
+                // The lock was lost or is being released, or the connection was disposed. In the last case, the timer cancels Lost.
                 return;
             }
         }

@@ -2,61 +2,67 @@ using Microsoft.Extensions.Logging;
 
 namespace RedisLib.Locks;
 
-/// <summary>Locks that one owner at a time holds, across processes and machines, with fencing tokens.</summary>
+/// <summary>Provides distributed locks with fencing tokens for mutual exclusion across processes and machines.</summary>
 /// <remarks>
-/// <para>On a Raft group a token is given once, whatever servers die: each owner has a greater one than all before.</para>
-/// <para>In the other modes a master that dies may lose writes that it had not sent to the replica that takes over: a lock, and its token.
-/// Then two owners can hold the lock at the same time, <b>with the same token</b>. That is good enough to save work, and not to protect
+/// <para>On a Raft group, each owner receives a unique token that is greater than all previous tokens, even if servers fail.</para>
+/// <para>In the other modes, a failover can lose writes that were not yet replicated, including a lock and its token. Two owners can then
+/// hold the lock at the same time <b>with the same token</b>. In these modes, use locks to avoid duplicate work, not to protect
 /// data.</para>
-/// <para>In every mode an owner may be held up for longer than its lease (by a pause of its process or machine), and go on without knowing
-/// that another one has the lock. So a resource that must have only one writer compares tokens: see <see cref="RedisLock.Token"/>.</para>
-/// <para>Each name keeps one small key for its last token. A server that evicts keys (<c>maxmemory-policy allkeys-...</c>) may forget
-/// it.</para>
+/// <para>In any mode, an owner's process or machine can be paused for longer than the lease and then continue without knowing that it has
+/// lost the lock. A resource that requires a single writer must therefore check the fencing token. See
+/// <see cref="RedisLock.Token"/>.</para>
+/// <para>The last token for each lock name is kept in a small persistent key. A server with an <c>allkeys-*</c> eviction policy can evict
+/// this key.</para>
 /// </remarks>
-/// <param name="connection">The topology that keeps the locks.</param>
-/// <param name="clock">The clock, or null for that of the system.</param>
+/// <param name="connection">The connection to the topology that stores the locks.</param>
+/// <param name="clock">The time provider, or <see langword="null"/> to use the system clock.</param>
 public sealed class RedisLocks(IRedisConnection connection, TimeProvider? clock = null)
 {
-    /// <summary>The shortest lease, 100 ms: a shorter one could end while its first renewal is on the way.</summary>
+    /// <summary>The minimum lease duration, 100 milliseconds. A shorter lease could expire before its first renewal completes.</summary>
     public static readonly TimeSpan MinLease = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The longest lease, a day: the lock of a dead owner stays taken until its lease ends.</summary>
+    /// <summary>The maximum lease duration, one day. If an owner crashes, its lock remains held until the lease expires.</summary>
     public static readonly TimeSpan MaxLease = TimeSpan.FromDays(1);
 
-    /// <summary>
-    /// The pause between two looks at a lock that another owner has: little beside a lease, and a tiny read for the server.
-    /// </summary>
+    /// <summary>The polling interval while another owner holds the lock. Each poll is a single inexpensive read.</summary>
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The time that a failed or cancelled attempt waits for its release, which goes on waiting for a master by itself.</summary>
+    /// <summary>
+    /// The maximum time that a failed or canceled acquisition waits for the lock to be released. The release then continues in the
+    /// background.
+    /// </summary>
     private static readonly TimeSpan ReleasePatience = TimeSpan.FromSeconds(1);
 
     private readonly TimeProvider _clock = clock ?? TimeProvider.System;
     private bool _hasWarned;
 
     /// <summary>
-    /// The text before the name of each lock, such as <c>shop:</c>: <c>orders</c> is then the lock <c>shop:orders</c>. A user that may use
-    /// only the keys of this prefix can take these locks.
+    /// Gets the prefix for lock names. For example, with the prefix <c>shop:</c>, the lock <c>orders</c> is named <c>shop:orders</c>. An
+    /// ACL user that is restricted to keys with this prefix can acquire these locks.
     /// </summary>
     public string InstanceName { get; init; } = "";
 
     /// <summary>
-    /// The instance names of the application's caches. The user of such a prefix can take the locks whose names begin with it.
+    /// Gets the instance names of the app's caches. An ACL user that is restricted to one of these prefixes can acquire locks whose names
+    /// start with it.
     /// </summary>
     internal IReadOnlyList<string> CacheInstanceNames { get; init; } = [];
 
     internal ILogger? Logger { get; init; }
 
-    /// <summary>Takes a lock, and waits for it while another owner has it. Waiting callers are served in no particular order.</summary>
-    /// <param name="name">The name of the lock, any text.</param>
+    /// <summary>
+    /// Tries to acquire a lock, waiting up to the specified time if another owner holds it. Waiting callers acquire the lock in no
+    /// particular order.
+    /// </summary>
+    /// <param name="name">The name of the lock.</param>
     /// <param name="lease">
-    /// The time after which the lock is free when its owner has died, from <see cref="MinLease"/> to <see cref="MaxLease"/>. While held it
-    /// is renewed. Longer than a failover takes, 10 s or more, it outlives one.
+    /// The time after which the lock expires if its owner crashes, between <see cref="MinLease"/> and <see cref="MaxLease"/>. The lease is
+    /// renewed automatically while the lock is held. Use 10 seconds or more so that the lock survives a failover.
     /// </param>
-    /// <param name="wait">The longest wait; zero tries once.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>The lock, to be disposed of, or null when another owner has it still.</returns>
-    /// <exception cref="RedisUnavailableException">No server answered at the end of the wait.</exception>
+    /// <param name="wait">The maximum time to wait for the lock, or zero to try only once.</param>
+    /// <param name="cancellationToken">A token to cancel the wait.</param>
+    /// <returns>The acquired lock, or <see langword="null"/> if another owner still holds it. Dispose the lock to release it.</returns>
+    /// <exception cref="RedisUnavailableException">No server responded to the last attempt.</exception>
     public async ValueTask<RedisLock?> TryAcquireAsync(
         string name, TimeSpan lease, TimeSpan wait, CancellationToken cancellationToken = default)
     {
@@ -71,7 +77,7 @@ public sealed class RedisLocks(IRedisConnection connection, TimeProvider? clock 
         }
         catch (Exception exception) when (exception is RedisException or OperationCanceledException)
         {
-            // An attempt without a reply may have taken it.
+            // An attempt that got no reply may still have acquired the lock, so release it.
             await claim.ReleaseAsync().WaitAsync(ReleasePatience, _clock, CancellationToken.None)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
@@ -93,7 +99,7 @@ public sealed class RedisLocks(IRedisConnection connection, TimeProvider? clock 
             }
             catch (RedisUnavailableException) when (!isLastAttempt)
             {
-                // The next attempt takes the lock, too, if this one has taken it.
+                // Retry. If this attempt acquired the lock, the next attempt succeeds because it uses the same owner ID.
             }
 
             if (isLastAttempt)
@@ -111,7 +117,7 @@ public sealed class RedisLocks(IRedisConnection connection, TimeProvider? clock 
         var token = await claim.TakeAsync(cancellationToken).ConfigureAwait(false);
         if (token is not null && _clock.GetElapsedTime(sentAt) > claim.Lease / RedisLock.RenewalsInLease)
         {
-            // The owner counts the lease from its request, so the wait for a failover may have used it up.
+            // The lease is measured from the request, so waiting for a failover may have used it up. Acquire again for a fresh lease.
             sentAt = _clock.GetTimestamp();
             token = await claim.TakeAsync(cancellationToken).ConfigureAwait(false);
         }
@@ -136,7 +142,7 @@ public sealed class RedisLocks(IRedisConnection connection, TimeProvider? clock 
         }
         catch (RedisUnavailableException)
         {
-            // The next attempt to take the lock reports a lasting failure.
+            // If the outage persists, the next attempt to acquire the lock reports it.
         }
     }
 }

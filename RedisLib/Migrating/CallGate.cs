@@ -4,10 +4,12 @@ using RedisLib.Routing;
 namespace RedisLib.Migrating;
 
 /// <summary>
-/// Passes calls to a connection that can be replaced. While the gate is closed they wait, each until its deadline. Then they start in
-/// the order in which they were made, so the writes of a key keep their order. The gate begins closed.
-/// It can also be open for reads only.
+/// Forwards calls to a connection that can be replaced. While the gate is closed, calls are queued until it opens or they time out.
 /// </summary>
+/// <remarks>
+/// Queued calls start in their original order, which preserves the order of writes to a key. The gate is initially closed, and it can also
+/// be opened for reads only.
+/// </remarks>
 internal sealed class CallGate(TopologyConnection first)
 {
     private readonly Lock _lock = new();
@@ -46,9 +48,9 @@ internal sealed class CallGate(TopologyConnection first)
 
     public void Open() => Set(whyClosed: null, passesReads: true);
 
-    /// <summary>Sets the calls that pass, and starts those among the held ones.</summary>
-    /// <param name="whyClosed">The reason why writes wait, or null if they pass.</param>
-    /// <param name="passesReads">Whether reads pass although writes wait.</param>
+    /// <summary>Sets which calls are allowed through the gate and starts any queued calls that are now allowed.</summary>
+    /// <param name="whyClosed">The reason why writes are blocked, or null to allow them.</param>
+    /// <param name="passesReads">Whether reads are allowed while writes are blocked.</param>
     public void Set(string? whyClosed, bool passesReads)
     {
         lock (_lock)
@@ -63,9 +65,9 @@ internal sealed class CallGate(TopologyConnection first)
         }
     }
 
-    /// <summary>Takes back the calls that the present connection has not applied, and passes them and all later ones to the next.</summary>
-    /// <param name="next">The connection to use from now on.</param>
-    /// <param name="whyReadOnly">The reason why writes keep waiting, or null if they pass.</param>
+    /// <summary>Replaces the connection. Pending calls that the old connection has not applied are retried on the new one.</summary>
+    /// <param name="next">The new connection.</param>
+    /// <param name="whyReadOnly">The reason why writes remain blocked, or null to allow them.</param>
     public async Task ReplaceAsync(TopologyConnection next, string? whyReadOnly = null)
     {
         var old = _connection;
@@ -86,7 +88,10 @@ internal sealed class CallGate(TopologyConnection first)
 
     private bool Passes(bool isRead) => _whyClosed is null || (isRead && _passesReads);
 
-    /// <summary>Returns null where the call may start now, else a task that ends when <see cref="Set"/> has started it.</summary>
+    /// <summary>
+    /// Returns null if the call can start immediately. Otherwise, queues the call and returns a task source that completes when
+    /// <see cref="Set"/> starts it.
+    /// </summary>
     private TaskCompletionSource<Task<T>>? Enter<T>(long number, bool isRead, Func<IRedisConnection, ValueTask<T>> call)
     {
         lock (_lock)
@@ -102,7 +107,7 @@ internal sealed class CallGate(TopologyConnection first)
             return held;
         }
 
-        // An exception of the call belongs to its task, and not to the caller of Set.
+        // The async wrapper captures synchronous exceptions in the call's task, so that Set doesn't throw them.
         async Task<T> StartAsync() => await call(_connection).ConfigureAwait(false);
     }
 

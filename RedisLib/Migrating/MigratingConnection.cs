@@ -6,13 +6,17 @@ using RedisLib.Routing;
 
 namespace RedisLib.Migrating;
 
-/// <summary>
-/// A connection that follows a migration in both directions. It leaves a side only when that side itself says that it has handed over:
-/// an outage must not lead it to a target that lacks the data. If a switch is interrupted, it keeps reading and then recovers the switch.
-/// </summary>
+/// <summary>A connection that follows a migration in either direction.</summary>
+/// <remarks>
+/// It switches sides only after the current side reports that it has been replaced, so that an outage can't redirect it to a target that
+/// lacks the data. If a switchover is interrupted, it continues to serve reads and then recovers the switchover.
+/// </remarks>
 internal sealed class MigratingConnection : IRedisConnection
 {
-    /// <summary>This interval adds to the pause that callers see, and each look costs one INFO.</summary>
+    /// <summary>
+    /// The interval for polling the migration state. It adds to the write pause that callers see, and each poll costs one <c>INFO</c>
+    /// command.
+    /// </summary>
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly Func<RedisOptions, IRedisConnection> _connect;
@@ -119,7 +123,7 @@ internal sealed class MigratingConnection : IRedisConnection
         }
         else if (_retirement is { Side: var retired })
         {
-            // The side crashed or is cut off after its retirement. Only a target that was promoted from its stream can take over.
+            // The retired side has crashed or is unreachable. Switch only to a target that was promoted with all of its writes.
             _gate.Set(WhyRetired, passesReads: false);
             if (await LookAtAsync(_other, cancellationToken).ConfigureAwait(false) is { IsWritable: true, FormerId: { } id } promoted
                 && id == retired.StreamId && promoted.FormerOffset >= retired.Offset)
@@ -156,7 +160,7 @@ internal sealed class MigratingConnection : IRedisConnection
             return await FollowIfIntactAsync(retirement, cancellationToken).ConfigureAwait(false);
         }
 
-        // The retired side has the latest data only for as long as the other side is known not to be promoted.
+        // Read from the retired side only while the other side is known not to be promoted. Otherwise, its data could be stale.
         var recovery = new SwitchRecovery(_present, _other);
         if (other is null || !recovery.IsInterrupted(present, other))
         {

@@ -4,7 +4,10 @@ using RedisLib.Routing;
 
 namespace RedisLib.Migrating;
 
-/// <summary>Reads from the retired side of an interrupted switch. That side has the latest data, but no longer a master.</summary>
+/// <summary>
+/// A read-only connection to the retired source of an interrupted switchover. The source still has the latest data but no longer has a
+/// master.
+/// </summary>
 internal sealed class RetiredConnection : SingleMasterConnection
 {
     private readonly RedisEndpoint _head;

@@ -5,16 +5,16 @@ using RedisLib.Resp;
 
 namespace RedisLib.Rejections;
 
-/// <summary>The connection of one feature, such as a cache. It reports error replies to <see cref="RejectedCommands"/>.</summary>
-/// <param name="inner">The shared connection, which the service provider disposes.</param>
-/// <param name="feature">The name of the feature in messages.</param>
-/// <param name="rejected">The rejections of all features of the connection.</param>
-/// <param name="isExpected">Selects the errors for which the feature has a fallback.</param>
+/// <summary>Wraps a connection for one feature, such as a cache, and reports its error replies to <see cref="RejectedCommands"/>.</summary>
+/// <param name="inner">The shared connection, which is disposed by the service provider.</param>
+/// <param name="feature">The feature name to use in messages.</param>
+/// <param name="rejected">The rejection tracker shared by all features on the connection.</param>
+/// <param name="isExpected">A predicate for errors that the feature handles itself and that should not be reported.</param>
 internal sealed class ObservedConnection(
     IRedisConnection inner, string feature, RejectedCommands rejected, Func<RedisCommand, RedisServerException, bool>? isExpected = null)
     : IRedisConnection
 {
-    /// <summary>Stands for <see cref="ReadFieldsAsync"/> in reports.</summary>
+    /// <summary>A placeholder command that represents <see cref="ReadFieldsAsync"/> in rejection reports.</summary>
     private static readonly RedisCommand ReadFields = RedisCommand.Create("HMGET");
 
     public string Name => inner.Name;
@@ -60,7 +60,10 @@ internal sealed class ObservedConnection(
     private static string NamesOf(RedisCommand first, IReadOnlyList<RedisCommand>? transaction) =>
         transaction is null ? first.Name : $"MULTI, {string.Join(", ", transaction.Select(command => command.Name).Distinct())}, EXEC";
 
-    /// <summary>Each script is a separate operation, so that the success of one doesn't hide the rejection of another.</summary>
+    /// <summary>
+    /// Returns the key under which an operation's rejection is tracked. Scripts are tracked individually so that one script's success
+    /// doesn't hide another's rejection.
+    /// </summary>
     private static string OperationOf(RedisCommand first, IReadOnlyList<RedisCommand>? transaction) =>
         first.Name == "EVAL" ? Encoding.UTF8.GetString(first.Argument(0)) : NamesOf(first, transaction);
 

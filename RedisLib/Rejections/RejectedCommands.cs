@@ -4,20 +4,24 @@ using Microsoft.Extensions.Logging;
 namespace RedisLib.Rejections;
 
 /// <summary>
-/// The commands of the caches and locks on one connection that Redis currently rejects, for example because of an ACL rule. Caches
-/// swallow many of these errors, so each is logged here and reported by the health check.
+/// Tracks the cache and lock commands that Redis currently rejects on a connection, for example because of an ACL rule. Caches suppress
+/// many of these errors, so they are logged here and reported by the health check.
 /// </summary>
 internal sealed partial class RejectedCommands(string topology, TimeProvider clock, ILogger logger)
 {
-    /// <summary>The time for which a rejection is reported unless its operation succeeds. Several health checks run in it.</summary>
+    /// <summary>
+    /// The time for which a rejection is reported, unless the operation succeeds sooner. It is long enough to span several health checks.
+    /// </summary>
     private static readonly TimeSpan ReportedFor = TimeSpan.FromMinutes(1);
 
-    /// <summary>The keys are bounded, because each feature has a fixed set of operations.</summary>
+    /// <summary>
+    /// The latest rejection for each feature and operation. The size is bounded because each feature has a fixed set of operations.
+    /// </summary>
     private readonly ConcurrentDictionary<(string Feature, string Operation), (string Text, long Timestamp)> _rejections = new();
 
     public bool IsEmpty => _rejections.IsEmpty;
 
-    /// <summary>Records a rejection, and logs it unless it is already being reported.</summary>
+    /// <summary>Records a rejection and logs it, unless the same operation was rejected recently.</summary>
     public void Add(string feature, string operation, string commands, RedisServerException error)
     {
         var advice = IsDenied(error) ? " Grant the Redis user these commands and their keys." : "";
@@ -32,7 +36,7 @@ internal sealed partial class RejectedCommands(string topology, TimeProvider clo
 
     public void Remove(string feature, string operation) => _rejections.TryRemove((feature, operation), out _);
 
-    /// <summary>Returns a description of each current rejection, and forgets the outdated ones.</summary>
+    /// <summary>Removes expired rejections and returns a description of each remaining one.</summary>
     public IReadOnlyList<string> Describe()
     {
         foreach (var outdated in _rejections.Where(pair => !IsRecent(pair.Value.Timestamp)))

@@ -1,6 +1,6 @@
 namespace RedisLib.Telemetry;
 
-/// <summary>Names of attributes: OpenTelemetry's conventions for databases, and two of our own.</summary>
+/// <summary>Defines telemetry attribute names from the OpenTelemetry database semantic conventions, plus two custom attributes.</summary>
 internal static class Attributes
 {
     public const string System = "db.system.name";

@@ -3,7 +3,7 @@ using System.Net;
 
 namespace RedisLib.Telemetry;
 
-/// <summary>Records the telemetry of one node's connection; the attributes that never change are made once.</summary>
+/// <summary>Records traces and metrics for the connection to one node. Constant attributes are created once and reused.</summary>
 internal sealed class NodeTelemetry
 {
     private object? _peerAddress;
@@ -39,7 +39,7 @@ internal sealed class NodeTelemetry
 
     public KeyValuePair<string, object?>[] Tags { get; }
 
-    /// <summary>Notes the address that a link was made to.</summary>
+    /// <summary>Records the remote address of the current connection.</summary>
     public void ConnectedTo(IPEndPoint? peer)
     {
         _peerAddress = peer?.Address.ToString();
@@ -47,7 +47,7 @@ internal sealed class NodeTelemetry
     }
 
     /// <summary>
-    /// Starts the span of a command or of a batch; null when it is not sampled, and for a connection's background queries.
+    /// Starts an activity for a command or batch. Returns null if the activity is not sampled or the command is a background query.
     /// </summary>
     public Activity? StartActivity(string operation, int batchSize)
     {
@@ -56,7 +56,7 @@ internal sealed class NodeTelemetry
             return null;
         }
 
-        // A sampler sees only the attributes that a span starts with.
+        // Pass the tags at creation, because samplers see only an activity's initial tags.
         KeyValuePair<string, object?>[] tags = [.. Tags, new(Attributes.OperationName, operation)];
         var activity = RedisTelemetry.Source.StartActivity(ActivityKind.Client, tags: tags, name: operation);
         if (activity is { IsAllDataRequested: true })
@@ -72,13 +72,13 @@ internal sealed class NodeTelemetry
         return activity;
     }
 
-    /// <summary>Ends the span and records the duration.</summary>
-    /// <param name="activity">The span, or null.</param>
-    /// <param name="operation">The command's name.</param>
-    /// <param name="duration">From the call to its end.</param>
-    /// <param name="statusCode">The code of an error reply, or null.</param>
+    /// <summary>Sets the activity's error status, if any, and records the operation's duration.</summary>
+    /// <param name="activity">The activity, or null if there is none.</param>
+    /// <param name="operation">The operation name.</param>
+    /// <param name="duration">The duration of the call.</param>
+    /// <param name="statusCode">The error prefix of an error reply, or null.</param>
     /// <param name="errorType">
-    /// The code of an error reply or the type of an exception, or null. Never its message, which may quote arguments.
+    /// The error prefix or exception type, or null on success. Don't pass an error message, which could contain command arguments.
     /// </param>
     public void End(Activity? activity, string operation, TimeSpan duration, string? statusCode, string? errorType)
     {

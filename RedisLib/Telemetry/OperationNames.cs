@@ -2,15 +2,15 @@ using RedisLib.Resp;
 
 namespace RedisLib.Telemetry;
 
-/// <summary>Names commands and their outcomes for telemetry.</summary>
+/// <summary>Provides the operation names and error codes that are reported in telemetry.</summary>
 internal static class OperationNames
 {
     /// <summary>
-    /// A command's own name. Of several it is <c>PIPELINE</c>, or <c>MULTI</c> for a transaction, followed by the name of the commands when
-    /// all have the same, as the conventions for Redis say.
+    /// Returns the operation name according to the OpenTelemetry conventions for Redis. A single command uses its own name. A batch uses
+    /// <c>PIPELINE</c> or <c>MULTI</c>, followed by the command name if all commands have the same name.
     /// </summary>
-    /// <param name="commands">The commands.</param>
-    /// <param name="batchSize">The number of commands that have an effect of their own, which MULTI and EXEC have not.</param>
+    /// <param name="commands">The commands in the operation.</param>
+    /// <param name="batchSize">The number of commands, excluding <c>MULTI</c> and <c>EXEC</c>.</param>
     public static string Of(ReadOnlySpan<RedisCommand> commands, out int batchSize)
     {
         var isTransaction = commands is [{ Name: "MULTI" }, .., { Name: "EXEC" }];
@@ -33,7 +33,7 @@ internal static class OperationNames
         return operations.IsEmpty ? kind : $"{kind} {operations[0].Name}";
     }
 
-    /// <summary>The code of the error reply, or of the first one among the replies to a batch; null when all went well.</summary>
+    /// <summary>Returns the error prefix of an error reply or of the first error in an array reply, or null if there is no error.</summary>
     public static string? FirstErrorCode(RespValue reply)
     {
         if (reply.IsError)

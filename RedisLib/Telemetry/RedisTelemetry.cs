@@ -5,21 +5,23 @@ using System.Diagnostics.Metrics;
 namespace RedisLib.Telemetry;
 
 /// <summary>
-/// The traces and metrics of this library, by the OpenTelemetry conventions for database clients. They cost next to nothing without a
-/// listener. Keys, values and passwords never appear in them.
+/// Defines the traces and metrics that this library emits, following the OpenTelemetry semantic conventions for database clients.
 /// </summary>
+/// <remarks>The overhead is negligible when there is no listener. Telemetry never includes keys, values, or passwords.</remarks>
 public static class RedisTelemetry
 {
-    /// <summary>The name of the activity source; give it to <c>AddSource</c>.</summary>
+    /// <summary>The name of the activity source. Pass it to <c>AddSource</c> to collect traces.</summary>
     public const string ActivitySourceName = "RedisLib";
 
-    /// <summary>The name of the meter; give it to <c>AddMeter</c>.</summary>
+    /// <summary>The name of the meter. Pass it to <c>AddMeter</c> to collect metrics.</summary>
     public const string MeterName = "RedisLib";
 
-    /// <summary>The activity in which a connection sends its background queries. They start no spans, whatever the sampler.</summary>
+    /// <summary>
+    /// The name of the activity that wraps a connection's background queries. These queries don't create spans, regardless of the sampler.
+    /// </summary>
     internal const string BackgroundActivity = "RedisLib.Background";
 
-    // The buckets reach from a command on the same machine to a call that times out.
+    // The bucket boundaries, in seconds, range from a loopback round trip to a call that times out.
     private static readonly InstrumentAdvice<double> DurationBuckets = new()
     {
         HistogramBucketBoundaries =
@@ -49,15 +51,15 @@ public static class RedisTelemetry
 
     internal static bool IsObserved => Source.HasListeners() || OperationDuration.Enabled;
 
-    /// <summary>Counts a redirection that a topology followed.</summary>
-    /// <param name="topology">The name of the topology.</param>
-    /// <param name="kind"><c>MOVED</c> or <c>ASK</c>.</param>
+    /// <summary>Increments the counter of cluster redirections that were followed.</summary>
+    /// <param name="topology">The topology name.</param>
+    /// <param name="kind">The redirection type, <c>MOVED</c> or <c>ASK</c>.</param>
     internal static void CountRedirection(string topology, string kind) =>
         Redirections.Add(1, new(Attributes.Topology, topology), new("redis.redirection", kind));
 
-    /// <summary>Counts a command sent again.</summary>
-    /// <param name="topology">The name of the topology.</param>
-    /// <param name="reason">The code of the error reply, or <c>connection</c>.</param>
+    /// <summary>Increments the counter of retried commands.</summary>
+    /// <param name="topology">The topology name.</param>
+    /// <param name="reason">The error prefix of the reply, or <c>connection</c> for a connection failure.</param>
     internal static void CountRetry(string topology, string reason) =>
         Retries.Add(1, new(Attributes.Topology, topology), new(Attributes.ErrorType, reason));
 

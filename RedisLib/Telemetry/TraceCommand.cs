@@ -4,16 +4,16 @@ using RedisLib.Resp;
 namespace RedisLib.Telemetry;
 
 /// <summary>
-/// Names the trace of the next request to a server that goes on with it: the protocol itself has no place for that. RaftNode takes it and
-/// says so in its reply to HELLO, so no other server is ever sent it.
+/// Creates the <c>RAFT.TRACE</c> command, which propagates the trace context of the next request because RESP has no field for it. The
+/// command is sent only to servers that identify as RaftNode in their <c>HELLO</c> reply.
 /// </summary>
 internal static class TraceCommand
 {
     private const string Name = "RAFT.TRACE";
     private const string Module = "raftnode";
 
-    /// <summary>Whether a server takes the command.</summary>
-    /// <param name="hello">The server's reply to HELLO 3.</param>
+    /// <summary>Returns whether a server supports the <c>RAFT.TRACE</c> command.</summary>
+    /// <param name="hello">The server's reply to <c>HELLO 3</c>.</param>
     public static bool IsTakenBy(RespValue hello) =>
         hello.Type == RespType.Map
         && hello.AsMap().TryGetValue("modules", out var modules)
@@ -21,6 +21,6 @@ internal static class TraceCommand
         && modules.AsArray()
             .Any(module => module.Type == RespType.Map && module.AsMap().TryGetValue("name", out var name) && name.ToString() == Module);
 
-    /// <summary>The command for a request within a span.</summary>
+    /// <summary>Creates the command that propagates the given activity's trace context.</summary>
     public static RedisCommand Of(Activity span) => RedisCommand.Create(Name, span.Id!);
 }

@@ -4,13 +4,15 @@ using RedisLib.Connections;
 
 namespace RedisLib.Administration.Migration;
 
-/// <summary>One wait for the target to catch up. It reports the progress, and fails when the target can't get there.</summary>
+/// <summary>
+/// Tracks the migration target while it catches up with the source. Reports progress and throws if the target can't catch up.
+/// </summary>
 internal sealed class CatchUp(MigrationOptions options, ILogger logger)
 {
-    /// <summary>The lag up to which a target counts as caught up: half of the usual pause.</summary>
+    /// <summary>The maximum replication lag at which the target is considered caught up. This is half the default write pause.</summary>
     private static readonly TimeSpan MaxLag = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>The interval between progress reports within one phase.</summary>
+    /// <summary>The interval between progress reports while the phase doesn't change.</summary>
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(1);
 
     private readonly FullSyncCounter _syncs = new();
@@ -18,18 +20,18 @@ internal sealed class CatchUp(MigrationOptions options, ILogger logger)
     private (ServerState Source, Deadline Due)? _mark;
     private (MigrationPhase Phase, Deadline Next)? _reported;
 
-    /// <summary>The interval between polls. Several fit into <see cref="MaxLag"/>.</summary>
+    /// <summary>Gets the polling interval, which is a fraction of <see cref="MaxLag"/>.</summary>
     public static TimeSpan PollInterval { get; } = TimeSpan.FromMilliseconds(40);
 
-    /// <summary>Whether the target has no link to the source's current master or leader.</summary>
+    /// <summary>Gets whether the target has no replication link to the source's current master or leader.</summary>
     public bool NeedsLink => _unlinked.IsRunning;
 
-    /// <summary>The reason why the full synchronizations are given up, or null.</summary>
+    /// <summary>Gets an error message if the limit on full resynchronizations has been exceeded, or null otherwise.</summary>
     public string? RepeatedFailure => _syncs.Count > options.MaxFullSyncs
         ? $"{options.MaxFullSyncs} full synchronizations failed (MaxFullSyncs): {_syncs.Cause}."
         : null;
 
-    /// <summary>Takes the next state, and returns whether the target has caught up.</summary>
+    /// <summary>Processes the latest migration state and returns whether the target has caught up.</summary>
     /// <exception cref="RedisAdministrationException">The target can't catch up.</exception>
     public bool Observe(MigrationState state)
     {
@@ -37,7 +39,7 @@ internal sealed class CatchUp(MigrationOptions options, ILogger logger)
         state.RequireIntactData();
         state.Require(state.IsPointed, "Point the target at a source that takes writes first.");
 
-        // A target that protects its data from a restarted master can follow the replica that has replaced that master.
+        // A target that stopped replicating to protect its data from a restarted master can still resume from a promoted replica.
         state.Require(!to.HasStopped || to.IsProtectingData, $"{to.Endpoint} has stopped following: {to.LinkError}");
         _syncs.Observe(state);
         Report(state);

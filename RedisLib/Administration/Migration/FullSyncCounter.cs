@@ -1,8 +1,9 @@
 namespace RedisLib.Administration.Migration;
 
-/// <summary>Counts a target's full synchronizations by comparing successive states, and reports why they fail.</summary>
+/// <summary>Counts the target's full resynchronizations by comparing successive states, and reports why they fail.</summary>
 /// <remarks>
-/// Only the source has a counter, and it includes other replicas. So an increase counts only if the target was seen to start over.
+/// Only the source has a counter, and it includes other replicas. An increase is therefore counted only if the target was seen to restart
+/// its synchronization.
 /// </remarks>
 internal sealed class FullSyncCounter
 {
@@ -13,10 +14,14 @@ internal sealed class FullSyncCounter
 
     public int Count { get; private set; }
 
-    /// <summary>The reason why the source won't start another full synchronization for the target, or null.</summary>
+    /// <summary>
+    /// Gets the reason why the source rejects further full resynchronizations from the target, or null if it accepts them.
+    /// </summary>
     public string? Rejection => _last?.From.RejectionOf(_last.To);
 
-    /// <summary>The most specific cause that the servers have reported. Redis and Valkey write theirs only to their logs.</summary>
+    /// <summary>
+    /// Gets the most specific known cause of the synchronization failures. Redis and Valkey report the exact cause only in their logs.
+    /// </summary>
     public string Cause => _last switch
     {
         _ when Rejection is { } reason => reason,

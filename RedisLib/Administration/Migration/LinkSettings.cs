@@ -2,12 +2,18 @@ using RedisLib.Connections;
 
 namespace RedisLib.Administration.Migration;
 
-/// <summary>The settings with which the target signs in at the source. The former ones come back, for the target's own failovers.</summary>
+/// <summary>
+/// Configures the credentials and TLS settings that the target uses to replicate from the source. The original values are restored
+/// afterward because the target needs them for its own failovers.
+/// </summary>
 internal sealed class LinkSettings(RedisOptions source, MigrationSide target)
 {
     private readonly Dictionary<(RedisEndpoint Server, string Name), string> _former = [];
 
-    /// <summary>Sets them on the head, and on all members of a group that answer, since any of them may become the leader.</summary>
+    /// <summary>
+    /// Applies the replication settings to the target's master, or to every reachable node of a Raft group because any node can become the
+    /// leader.
+    /// </summary>
     public async Task ApplyAsync(ServerState head, CancellationToken cancellationToken)
     {
         foreach (var server in head.IsInGroup ? target.Options.Endpoints : [head.Endpoint])
@@ -27,14 +33,16 @@ internal sealed class LinkSettings(RedisOptions source, MigrationSide target)
                 }
                 catch (RedisAdministrationException failure) when (failure.InnerException is RedisConnectionException)
                 {
-                    // The wait for the link sets them again.
+                    // Skip an unreachable server. The settings are applied again while waiting for the replication link.
                     break;
                 }
             }
         }
     }
 
-    /// <summary>Sets the former values on the servers that answer. The others get them from their files when they start.</summary>
+    /// <summary>
+    /// Restores the original settings on all reachable servers. Other servers reload them from their configuration files on restart.
+    /// </summary>
     public async Task RestoreAsync()
     {
         await SendAsync(_former).ConfigureAwait(false);
@@ -42,9 +50,12 @@ internal sealed class LinkSettings(RedisOptions source, MigrationSide target)
     }
 
     /// <summary>
-    /// Gives a standalone target its own credentials back before a switch, and returns whether it had others. The established link doesn't
-    /// need them, and a process that recovers the switch saves the target's configuration without knowing the former values.
+    /// Restores a standalone target's original credentials before a switchover, and returns whether they had been changed.
     /// </summary>
+    /// <remarks>
+    /// The established replication link no longer needs the source's credentials. A process that recovers an interrupted switchover saves
+    /// the target's configuration without knowing the original values.
+    /// </remarks>
     public async Task<bool> RestoreCredentialsAsync(ServerState head)
     {
         var credentials = _former.Where(one => !head.IsInGroup && one.Key.Name is ("masteruser" or "masterauth")).ToArray();
@@ -57,7 +68,10 @@ internal sealed class LinkSettings(RedisOptions source, MigrationSide target)
     private Task<NodeAnswer[]> SendAsync(IEnumerable<KeyValuePair<(RedisEndpoint Server, string Name), string>> settings) =>
         Task.WhenAll(settings.Select(one => target.AskAsync(one.Key.Server, Set(one.Key.Name, one.Value), CancellationToken.None)));
 
-    /// <summary>A group has a setting of its own for TLS, since tls-replication also switches the links between its members.</summary>
+    /// <summary>
+    /// Returns the settings that the target needs to replicate from the source. A Raft group uses <c>raft.import-tls</c> because
+    /// <c>tls-replication</c> also affects the connections between its nodes.
+    /// </summary>
     private (string Name, string Value, string Default)[] Wanted(ServerState head) =>
     [
         (head.IsInGroup ? "raft.import-tls" : "tls-replication", source.Tls is null ? "no" : "yes", head.IsInGroup ? "auto" : "no"),

@@ -2,7 +2,7 @@ using RedisLib.Administration.Replication;
 
 namespace RedisLib.Administration.Migration;
 
-/// <summary>Refuses a migration that would fail or lose data, before it changes a server.</summary>
+/// <summary>Runs preflight checks that reject a migration that would fail or lose data, before any server is modified.</summary>
 internal static class MigrationChecks
 {
     public const string OfCluster = "a cluster has a stream of writes for each shard, and a migration follows only one. "
@@ -11,7 +11,7 @@ internal static class MigrationChecks
     public const string OfSentinels = "sentinels would replace the retired master, and both sides would take writes. "
         + "Give the application the addresses of the data nodes, run SENTINEL REMOVE on each sentinel, and migrate as master-replica.";
 
-    /// <summary>Refuses servers of other kinds than their options say, and two sides that are one.</summary>
+    /// <summary>Checks that both sides support migration and that the source and target are different servers.</summary>
     public static async Task CheckSidesAsync(MigrationSide source, MigrationSide target, CancellationToken cancellationToken)
     {
         var sourceId = await CheckKindAsync(source, cancellationToken).ConfigureAwait(false);
@@ -19,7 +19,9 @@ internal static class MigrationChecks
         Require(sourceId is null || sourceId != targetId, target, "it is the source itself. Name another target.");
     }
 
-    /// <summary>Tries the commands of the copy and of the switch, each in a form that changes nothing.</summary>
+    /// <summary>
+    /// Checks that the source is writable and allows the commands that a migration needs. The probes have no side effects.
+    /// </summary>
     public static async Task CheckSourceAsync(MigrationSide source, ServerState head, CancellationToken cancellationToken)
     {
         Require(head.IsWritable, source, $"{head.Endpoint} follows {head.Followed}. Name the side that takes the writes as the source.");
@@ -36,13 +38,13 @@ internal static class MigrationChecks
             Require(isKnown || answer.Replies is not [{ IsError: true, ErrorCode: "ERR" or "NOPERM" }], source, Forbids(name));
         }
 
-        // A server counts arguments before it checks rights. Where ACL DRYRUN is withheld, the link's error shows a missing right.
+        // Redis checks arity before permissions, so use ACL DRYRUN. If that is denied, a missing permission appears as a link error.
         var dryRun = RedisCommand.Create("ACL", "DRYRUN", source.Options.User ?? "default", "PSYNC", "?", -1);
         var verdict = await source.AskAsync(head.Endpoint, dryRun, cancellationToken).ConfigureAwait(false);
         Require(verdict.Problem is not null || verdict.Replies[0].AsString() == "OK", source, Forbids("PSYNC"));
     }
 
-    /// <summary>Refuses a target with keys in any database, or with functions.</summary>
+    /// <summary>Throws if the target has any keys or function libraries.</summary>
     public static async Task CheckEmptyAsync(MigrationSide target, ServerState head, CancellationToken cancellationToken)
     {
         var info = (await target.RunAsync(head.Endpoint, RedisCommand.Create("INFO"), cancellationToken).ConfigureAwait(false)).AsString();
@@ -57,7 +59,9 @@ internal static class MigrationChecks
             + "If it holds the writes made since an earlier switch, retire the source instead.");
     }
 
-    /// <summary>Refuses a target that would answer writes with OOM. A replica ignores its limit until it is promoted.</summary>
+    /// <summary>
+    /// Throws if the target would reject writes with an OOM error once promoted. A replica ignores <c>maxmemory</c> until then.
+    /// </summary>
     public static async Task CheckRoomAsync(MigrationSide target, ServerState head, CancellationToken cancellationToken)
     {
         var reply = await target.RunAsync(head.Endpoint, RedisCommand.Create("INFO", "memory"), cancellationToken).ConfigureAwait(false);
@@ -69,7 +73,7 @@ internal static class MigrationChecks
             $"the copy takes {used} bytes and its maxmemory is {limit}, so it would refuse writes. Raise maxmemory.");
     }
 
-    /// <summary>Checks one side, and returns the run id of its head.</summary>
+    /// <summary>Checks that one side supports migration, and returns the run ID of its master or leader.</summary>
     private static async Task<string?> CheckKindAsync(MigrationSide side, CancellationToken cancellationToken)
     {
         var head = await side.HeadAsync(cancellationToken).ConfigureAwait(false);

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace RedisLib.Administration.Migration;
 
-/// <summary>The log messages about a migration's progress and recovery; IDs 2100 to 2109.</summary>
+/// <summary>Defines the log messages for migration progress and recovery (event IDs 2100 to 2109).</summary>
 internal static partial class MigrationLog
 {
     [LoggerMessage(2100, LogLevel.Information, "Migration from {Source} to {Target}: {Progress}")]

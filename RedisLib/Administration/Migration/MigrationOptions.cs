@@ -1,35 +1,50 @@
 namespace RedisLib.Administration.Migration;
 
-/// <summary>The two sides of a <see cref="RedisMigration"/>. Each is a single server, a master with replicas, or a Raft group.</summary>
+/// <summary>
+/// Provides options for a <see cref="RedisMigration"/>. The source and target can each be a single server, a master with replicas, or a
+/// Raft group.
+/// </summary>
 public sealed record MigrationOptions
 {
-    /// <summary>The side that takes the writes now, with all its servers. The target signs in with this user and password too.</summary>
+    /// <summary>
+    /// Gets the connection options for the source, which currently accepts writes. List all of its servers. The target uses the same user
+    /// and password to replicate from the source.
+    /// </summary>
     public required RedisOptions Source { get; init; }
 
-    /// <summary>The side that is to take the writes, with all its servers.</summary>
+    /// <summary>Gets the connection options for the target, which accepts writes after the switchover. List all of its servers.</summary>
     public required RedisOptions Target { get; init; }
 
-    /// <summary>Translates an address of the source into the one by which the target reaches it. By default they are the same.</summary>
+    /// <summary>
+    /// Gets a function that maps a source endpoint to the address that the target uses to reach it. By default, the endpoint is unchanged.
+    /// </summary>
     public Func<RedisEndpoint, RedisEndpoint> AddressForTarget { get; init; } = endpoint => endpoint;
 
     /// <summary>
-    /// The time for which writes wait before a switch is given up. The default of 400 ms is below
-    /// <see cref="RedisOptions.CommandTimeout"/>, after which a waiting write has an unknown outcome.
+    /// Gets the maximum time that writes are paused before a switchover attempt is abandoned. The default is 400 milliseconds.
     /// </summary>
+    /// <remarks>
+    /// The default is below <see cref="RedisOptions.CommandTimeout"/>, because a paused write that times out has an unknown outcome.
+    /// </remarks>
     public TimeSpan MaxPause { get; init; } = TimeSpan.FromMilliseconds(400);
 
     /// <summary>
-    /// The time for which the target may be without a link to the source. The default of 30 s outlasts elections and the five seconds
-    /// by which Redis delays a copy. The time of the copy itself does not count.
+    /// Gets the maximum time that the target can be disconnected from the source. Time spent copying data is not counted.
     /// </summary>
+    /// <remarks>
+    /// The default is 30 seconds, which covers leader elections and the 5 seconds that Redis waits before a full resynchronization.
+    /// </remarks>
     public TimeSpan LinkTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// The number of full synchronizations that one wait for the target may take. If yet another one starts, the migration is canceled and
-    /// fails with the cause. The default is 5.
+    /// Gets the maximum number of full resynchronizations allowed while waiting for the target to catch up. If the limit is exceeded, the
+    /// migration is canceled and an exception reports the cause. The default is 5.
     /// </summary>
     public int MaxFullSyncs { get; init; } = 5;
 
-    /// <summary>Receives the progress while the target catches up: at each change of phase, and once a second.</summary>
+    /// <summary>
+    /// Gets the provider that receives progress updates while the target catches up. Progress is reported once per second and whenever the
+    /// phase changes.
+    /// </summary>
     public IProgress<MigrationProgress>? Progress { get; init; }
 }

@@ -1,38 +1,40 @@
 namespace RedisLib.Administration.Migration;
 
-/// <summary>The phase of a migration, as the servers of both sides show it.</summary>
+/// <summary>Specifies the phase of a migration, as determined from the state of the source and target servers.</summary>
 public enum MigrationPhase
 {
-    /// <summary>The target does not follow the source.</summary>
+    /// <summary>The target is not replicating from the source.</summary>
     Apart,
 
-    /// <summary>The target is read-only and follows no server: an earlier migration left it, or this one was cancelled.</summary>
+    /// <summary>
+    /// The target is read-only and is not replicating, because an earlier migration retired it or this migration was canceled.
+    /// </summary>
     TargetRetired,
 
-    /// <summary>The target has no link to the source at present.</summary>
+    /// <summary>The target is configured to replicate from the source but is not currently connected.</summary>
     Connecting,
 
-    /// <summary>The target receives or loads a copy of all data.</summary>
+    /// <summary>The target is receiving or loading a snapshot of the source.</summary>
     Copying,
 
-    /// <summary>The target has the copy and gets each new write.</summary>
+    /// <summary>The target has loaded the snapshot and is replicating new writes.</summary>
     Following,
 
-    /// <summary>A switch was broken off halfway, so neither side takes writes. Switch again, or cancel.</summary>
+    /// <summary>A switchover was interrupted, and neither side accepts writes. Retry the switchover or cancel the migration.</summary>
     Interrupted,
 
-    /// <summary>The target takes the writes, and the source is retired.</summary>
+    /// <summary>The switchover is complete. The target accepts writes, and the source is retired.</summary>
     Switched,
 
     /// <summary>
-    /// The source has restarted or was replaced, and may have older data than the target's copy. Choose the data to keep with
-    /// <see cref="RedisMigration.KeepTargetAsync"/> or <see cref="RedisMigration.CancelAsync"/>.
+    /// The source was restarted or replaced and may have older data than the target. Call <see cref="RedisMigration.KeepTargetAsync"/> to
+    /// keep the target's data, or <see cref="RedisMigration.CancelAsync"/> to keep the source's data.
     /// </summary>
     SourceRestarted,
 
     /// <summary>
-    /// The source is retired, and the target is writable but lacks the source's data. <see cref="RedisMigration.CancelAsync"/> gives the
-    /// writes back to the source.
+    /// The source is retired, and the target is writable but is missing the source's data. Call <see cref="RedisMigration.CancelAsync"/> to
+    /// make the source writable again.
     /// </summary>
     TargetLostData,
 }

@@ -2,32 +2,37 @@ using System.Globalization;
 
 namespace RedisLib.Administration.Migration;
 
-/// <summary>The progress of a migration's target. <see cref="ToString"/> describes it in one line.</summary>
+/// <summary>Represents the progress of a migration. <see cref="ToString"/> returns a one-line summary.</summary>
 /// <param name="Phase">The current phase.</param>
 public sealed record MigrationProgress(MigrationPhase Phase)
 {
-    /// <summary>The bytes of the source's snapshot that the target has received, while it is copying.</summary>
+    /// <summary>Gets the number of snapshot bytes that the target has received during the copy.</summary>
     public long ReceivedBytes { get; init; }
 
-    /// <summary>The size of the snapshot in bytes, or null if the source doesn't announce it.</summary>
+    /// <summary>Gets the size of the snapshot in bytes, or <see langword="null"/> if the source doesn't report it.</summary>
     public long? SnapshotBytes { get; init; }
 
-    /// <summary>The percentage of the snapshot that the target has loaded, or null if it is not loading or doesn't report it.</summary>
+    /// <summary>
+    /// Gets the percentage of the snapshot that the target has loaded, or <see langword="null"/> if the target is not loading or doesn't
+    /// report progress.
+    /// </summary>
     public int? LoadedPercent { get; init; }
 
-    /// <summary>The bytes of the source's replication stream that the target lacks, or null until it is following.</summary>
+    /// <summary>
+    /// Gets the target's replication lag in bytes, or <see langword="null"/> until the <see cref="MigrationPhase.Following"/> phase.
+    /// </summary>
     public long? LagBytes { get; init; }
 
-    /// <summary>The number of keys in all databases of the source.</summary>
+    /// <summary>Gets the total number of keys in all databases of the source.</summary>
     public long SourceKeys { get; init; }
 
-    /// <summary>The number of keys in all databases of the target.</summary>
+    /// <summary>Gets the total number of keys in all databases of the target.</summary>
     public long TargetKeys { get; init; }
 
-    /// <summary>The number of full synchronizations that were seen to start during this wait.</summary>
+    /// <summary>Gets the number of full resynchronizations observed while waiting for the target to catch up.</summary>
     public int FullSyncs { get; init; }
 
-    /// <summary>Returns a line such as <c>Copying: 2,048 of 4,096 bytes received, 0 of 100 keys</c>.</summary>
+    /// <summary>Returns a one-line summary, such as <c>Copying: 2,048 of 4,096 bytes received, 0 of 100 keys</c>.</summary>
     public override string ToString()
     {
         FormattableString step = this switch

@@ -1,18 +1,20 @@
 namespace RedisLib.Administration.Migration;
 
-/// <summary>Reads the state of a running migration, and keeps a Redis or Valkey target from copying a restarted source.</summary>
+/// <summary>
+/// Reads the state of a running migration and prevents a Redis or Valkey target from resynchronizing with a restarted source.
+/// </summary>
 internal sealed class MigrationReader(MigrationOptions options, MigrationSide source, MigrationSide target)
 {
-    /// <summary>The last state in which the target followed the source, or null.</summary>
+    /// <summary>The last state in which the target was replicating from the source, or null if it is not replicating.</summary>
     private MigrationState? _following;
 
-    /// <summary>Whether this process has started a switch whose outcome it has not confirmed.</summary>
+    /// <summary>Gets or sets whether this process has started a switchover whose outcome is not yet confirmed.</summary>
     public bool IsSwitching { get; set; }
 
-    /// <summary>A side may be down for as long as the link may be, which leaves it time to restart.</summary>
+    /// <summary>Gets how long to wait for an unavailable source or target. The link timeout leaves enough time for a restart.</summary>
     private TimeSpan Timeout => options.LinkTimeout;
 
-    /// <summary>Reads the state without changing a server.</summary>
+    /// <summary>Reads the migration state without modifying any server.</summary>
     public async Task<MigrationState> ReadAsync(CancellationToken cancellationToken)
     {
         var from = await source.HeadAsync(cancellationToken).ConfigureAwait(false);
@@ -21,7 +23,9 @@ internal sealed class MigrationReader(MigrationOptions options, MigrationSide so
         return state;
     }
 
-    /// <summary>Reads the state, and waits for a side that is restarting.</summary>
+    /// <summary>
+    /// Reads the migration state, waiting for a side that is restarting. Detaches an unprotected target if the source may have restarted.
+    /// </summary>
     public async Task<MigrationState> WatchAsync(CancellationToken cancellationToken)
     {
         var from = await source.InspectAsync(cancellationToken).ConfigureAwait(false);
@@ -40,7 +44,10 @@ internal sealed class MigrationReader(MigrationOptions options, MigrationSide so
 
     private MigrationState StateOf(ServerState from, ServerState to) => new(options, from, to) { WasFollowing = IsSwitching };
 
-    /// <summary>Redis and Valkey copy whatever comes back at their master's address, so the target follows nothing meanwhile.</summary>
+    /// <summary>
+    /// Detaches the target from the source until the source's data is verified. Otherwise, Redis and Valkey would resynchronize with any
+    /// server that starts at the master's address.
+    /// </summary>
     private async Task DetachUntilVerifiedAsync(ServerState before, CancellationToken cancellationToken)
     {
         if (await target.InspectAsync(cancellationToken).ConfigureAwait(false) is not { HasCopy: true, IsRetired: false })

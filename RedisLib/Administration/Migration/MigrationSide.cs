@@ -3,7 +3,7 @@ using RedisLib.Resp;
 
 namespace RedisLib.Administration.Migration;
 
-/// <summary>The servers of one side of a migration. Its head is the master or leader, which gets the commands.</summary>
+/// <summary>Represents the servers of a migration's source or target. Commands are sent to the current master or Raft leader.</summary>
 internal sealed class MigrationSide(RedisOptions options) : IAsyncDisposable
 {
     private static readonly RedisCommand[] ReplicationInfo = [RedisCommand.Create("INFO", "replication")];
@@ -17,24 +17,29 @@ internal sealed class MigrationSide(RedisOptions options) : IAsyncDisposable
 
     public RedisOptions Options => options;
 
-    /// <summary>The reason why the last look found no head.</summary>
+    /// <summary>Gets the reason why the last query found no master or leader.</summary>
     public string Problem { get; private set; } = "";
 
-    /// <summary>Whether the last look failed for the user or its rights, which waiting does not change.</summary>
+    /// <summary>Gets whether the last query failed with an authentication or permission error, which retrying won't fix.</summary>
     public bool IsRefused { get; private set; }
 
     public static RedisCommand Follow(RedisEndpoint master) => RedisCommand.Create("REPLICAOF", master.Host, master.Port);
 
-    /// <summary>Returns the state of the head, or null. The last head is asked first, so a silent member adds nothing to a pause.</summary>
+    /// <summary>
+    /// Returns the replication state of the master or leader, or null if none is found. The last known master is queried first so that an
+    /// unresponsive node doesn't prolong a write pause.
+    /// </summary>
     public Task<ServerState?> LookAsync(CancellationToken cancellationToken) => LookAsync(ReplicationInfo, cancellationToken);
 
-    /// <summary>Returns the state of the head with its details, or null.</summary>
+    /// <summary>Returns the detailed state of the master or leader, or null if none is found.</summary>
     public Task<ServerState?> InspectAsync(CancellationToken cancellationToken) => LookAsync(FullInfo, cancellationToken);
 
-    /// <summary>Returns the state of the head with its details, and waits for an election if need be.</summary>
+    /// <summary>Returns the detailed state of the master or leader, waiting for an election if necessary.</summary>
     public Task<ServerState> HeadAsync(CancellationToken cancellationToken) => HeadAsync(TimeSpan.Zero, cancellationToken);
 
-    /// <summary>Returns the state of the head with its details. It waits for the given time, or the operation timeout if longer.</summary>
+    /// <summary>
+    /// Returns the detailed state of the master or leader, waiting up to the given timeout or the operation timeout, whichever is longer.
+    /// </summary>
     public async Task<ServerState> HeadAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         ServerState? head = null;
@@ -48,7 +53,9 @@ internal sealed class MigrationSide(RedisOptions options) : IAsyncDisposable
         return head!;
     }
 
-    /// <summary>Opens a connection that never reconnects, so that CLIENT KILL prevents every later command on it.</summary>
+    /// <summary>
+    /// Opens a connection that doesn't reconnect, so that <c>CLIENT KILL</c> reliably prevents any further commands on it.
+    /// </summary>
     public async Task<NodeConnection> ConnectOnceAsync(RedisEndpoint server, CancellationToken cancellationToken)
     {
         var connection = new NodeConnection(NodeOptions(options, server) with
@@ -68,7 +75,10 @@ internal sealed class MigrationSide(RedisOptions options) : IAsyncDisposable
         }
     }
 
-    /// <summary>Makes the side follow a master, or none, through elections and lost replies.</summary>
+    /// <summary>
+    /// Makes this side replicate from the given master, or promotes it if the master is null. Retries during elections and after lost
+    /// replies.
+    /// </summary>
     public Task SetMasterAsync(RedisEndpoint? master, CancellationToken cancellationToken) => AdministeredNodes.UntilAsync(
         async token =>
         {
@@ -86,28 +96,30 @@ internal sealed class MigrationSide(RedisOptions options) : IAsyncDisposable
         $"REPLICAOF on {options.Name}",
         cancellationToken);
 
-    /// <summary>Makes the head's role outlast a restart. Returns false where it has no configuration file that it can write.</summary>
+    /// <summary>
+    /// Persists the server's replication role across restarts. Returns false if the server has no writable configuration file.
+    /// </summary>
     public async Task<bool> SaveRoleAsync(ServerState head) => head.IsInGroup
         || (await AskAsync(head.Endpoint, RedisCommand.Create("CONFIG", "REWRITE"), default).ConfigureAwait(false)).Problem is null;
 
     public Task PauseAsync(ServerState head, TimeSpan time, CancellationToken cancellationToken) =>
         RunAsync(head.Endpoint, RedisCommand.Create("CLIENT", "PAUSE", (long)time.TotalMilliseconds, "WRITE"), cancellationToken);
 
-    /// <summary>Ends a pause early. A failure does no harm, since the pause ends by itself.</summary>
+    /// <summary>Ends the write pause early. Failures are ignored because the pause expires on its own.</summary>
     public Task UnpauseAsync(ServerState head) => AskAsync(head.Endpoint, RedisCommand.Create("CLIENT", "UNPAUSE"), default);
 
-    /// <summary>Returns the value of a setting, or null where the server does not tell it.</summary>
+    /// <summary>Returns the value of a configuration parameter, or null if the server doesn't return it.</summary>
     public async Task<string?> SettingAsync(RedisEndpoint server, string name, CancellationToken cancellationToken) =>
         await AskAsync(server, RedisCommand.Create("CONFIG", "GET", name), cancellationToken).ConfigureAwait(false)
             is { Problem: null, Replies: [var reply] } && reply.AsMap().TryGetValue(name, out var value)
             ? value.AsString()
             : null;
 
-    /// <summary>Sends a command whose failure is an answer too.</summary>
+    /// <summary>Sends a command and returns the reply or error without throwing on failure.</summary>
     public Task<NodeAnswer> AskAsync(RedisEndpoint server, RedisCommand command, CancellationToken cancellationToken) =>
         NodeQuery.AskAsync(_nodes.Get(server), [command], options.CommandTimeout, cancellationToken);
 
-    /// <summary>Sends a command that must succeed.</summary>
+    /// <summary>Sends a command and throws if it fails.</summary>
     public Task<RespValue> RunAsync(RedisEndpoint server, RedisCommand command, CancellationToken cancellationToken) =>
         AdministeredNodes.RunAsync(_nodes.Get(server), command, cancellationToken);
 

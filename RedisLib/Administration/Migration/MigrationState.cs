@@ -1,9 +1,9 @@
 namespace RedisLib.Administration.Migration;
 
-/// <summary>The state of both sides at one point in time, and the phase that follows from it. Pure.</summary>
+/// <summary>An immutable snapshot of the source and target states, from which the migration phase is derived.</summary>
 internal sealed record MigrationState(MigrationOptions Options, ServerState From, ServerState To)
 {
-    /// <summary>Whether this process saw the target as a replica and has not seen it promoted since.</summary>
+    /// <summary>Gets whether this process last saw the target as a replica and has not yet seen it promoted.</summary>
     public bool WasFollowing { get; init; }
 
     public MigrationPhase Phase =>
@@ -19,23 +19,26 @@ internal sealed record MigrationState(MigrationOptions Options, ServerState From
 
     public bool IsPointed => Phase is MigrationPhase.Connecting or MigrationPhase.Copying or MigrationPhase.Following;
 
-    /// <summary>The address by which the target reaches the source's current master or leader.</summary>
+    /// <summary>Gets the address that the target uses to reach the source's current master or leader.</summary>
     public RedisEndpoint SourceAddress => Options.AddressForTarget(From.Endpoint);
 
-    /// <summary>Whether the target follows any server of the source.</summary>
+    /// <summary>Gets whether the target is configured to replicate from one of the source's servers.</summary>
     public bool IsFollowingSource => Options.Source.Endpoints.Any(server => Options.AddressForTarget(server) == To.Followed);
 
     private string? Loss => Lineage.FindLoss(From, To, WasFollowing);
 
-    /// <summary>RaftNode judges the master that it follows. It can't judge a retired one, or one that it is about to be given.</summary>
+    /// <summary>
+    /// Gets whether the source has restarted with older data. A RaftNode target detects this itself for its current master. If the source
+    /// is retired or is not the target's master, the replication histories are compared instead.
+    /// </summary>
     private bool HasSourceRestarted => To.Followed == SourceAddress && !From.IsRetired
         ? To.IsProtectingData
         : Lineage.IsSourceOlder(From, To) && !To.HasAllOf(From);
 
-    /// <summary>Whether newer states of the two sides show an interrupted switch.</summary>
+    /// <summary>Returns whether the given source and target states indicate an interrupted switchover.</summary>
     public bool IsInterrupted(ServerState from, ServerState to) => (this with { From = from, To = to }).Phase == MigrationPhase.Interrupted;
 
-    /// <summary>Throws if one side may have lost data, so that only an operator can decide how to go on.</summary>
+    /// <summary>Throws if either side may have lost data, in which case an operator must decide how to proceed.</summary>
     public void RequireIntactData()
     {
         var (source, target) = (Options.Source.Name, Options.Target.Name);

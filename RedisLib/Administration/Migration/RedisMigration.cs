@@ -5,19 +5,24 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace RedisLib.Administration.Migration;
 
 /// <summary>
-/// Moves live data and its writers from one side to another: point, wait until caught up, switch. The way back is a migration with the
-/// sides exchanged. Applications follow by <see cref="RedisOptions.MigrationTarget"/>.
+/// Migrates live data from one Redis deployment to another. The target replicates from the source, catches up, and is then promoted in a
+/// switchover.
 /// </summary>
 /// <remarks>
-/// The phase is in the servers, so another process can continue a migration. Run one step at a time. A step that fails throws
-/// <see cref="RedisAdministrationException"/> with the cause and the remedy.
+/// <para>Apps follow the switchover if <see cref="RedisOptions.MigrationTarget"/> is set. To migrate back, run a migration with the source
+/// and target swapped.</para>
+/// <para>The phase is derived from the servers' state, so another process can resume a migration. Run only one step at a time. A step that
+/// fails throws a <see cref="RedisAdministrationException"/> that describes the cause and how to fix it.</para>
 /// </remarks>
 public sealed class RedisMigration : IAsyncDisposable
 {
-    /// <summary>One attempt may meet an election or a restart. Several failures in a row have a cause that needs an operator.</summary>
+    /// <summary>
+    /// The maximum number of migration attempts. A single attempt can fail because of an election or restart, but repeated failures need an
+    /// operator's attention.
+    /// </summary>
     private const int Attempts = 3;
 
-    /// <summary>The time between attempts, in which the calls that waited during a failed switch get through.</summary>
+    /// <summary>The delay between attempts, which lets calls that were paused during a failed switchover complete.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
 
     private readonly MigrationOptions _options;
@@ -28,10 +33,12 @@ public sealed class RedisMigration : IAsyncDisposable
     private readonly SwitchRecovery _recovery;
     private readonly ILogger _logger;
 
-    /// <summary>Prepares a migration, and changes nothing yet.</summary>
-    /// <param name="options">The sides and the limits.</param>
-    /// <param name="logger">The log of the phases and the progress, or null for none.</param>
-    /// <exception cref="RedisConfigurationException">An option is wrong, or a side is a cluster or has sentinels.</exception>
+    /// <summary>Initializes a new instance of the <see cref="RedisMigration"/> class. No server is modified until a step is run.</summary>
+    /// <param name="options">The migration options.</param>
+    /// <param name="logger">The logger for phase changes and progress, or <see langword="null"/> to disable logging.</param>
+    /// <exception cref="RedisConfigurationException">
+    /// An option is invalid, or the source or target uses Cluster or Sentinel mode.
+    /// </exception>
     public RedisMigration(MigrationOptions options, ILogger? logger = null)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -47,7 +54,10 @@ public sealed class RedisMigration : IAsyncDisposable
         _logger = logger ?? NullLogger.Instance;
     }
 
-    /// <summary>Makes a side read-only and keeps its data, as a switch does. Use it for an old side that restarted as a master.</summary>
+    /// <summary>
+    /// Makes a deployment read-only while keeping its data, as a switchover does to the source. Use this method if a former source has
+    /// restarted as a master.
+    /// </summary>
     public static async Task RetireAsync(RedisOptions options, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -57,8 +67,8 @@ public sealed class RedisMigration : IAsyncDisposable
     }
 
     /// <summary>
-    /// Runs the steps that remain, also after an earlier process was interrupted. It makes up to three attempts if a switch is given up or
-    /// the target restarts.
+    /// Runs all remaining steps of the migration, resuming an interrupted migration if there is one. Makes up to three attempts if the
+    /// switchover is aborted or the target restarts.
     /// </summary>
     /// <inheritdoc cref="PointAsync" path="/param"/>
     public async Task<SwitchResult> RunAsync(bool overwrite = false, CancellationToken cancellationToken = default)
@@ -95,16 +105,20 @@ public sealed class RedisMigration : IAsyncDisposable
         }
     }
 
-    /// <summary>Asks both sides for the phase.</summary>
+    /// <summary>Queries the source and target and returns the current phase of the migration.</summary>
     public async Task<MigrationPhase> ReadPhaseAsync(CancellationToken cancellationToken = default) =>
         (await _reader.ReadAsync(cancellationToken).ConfigureAwait(false)).Phase;
 
-    /// <summary>Makes the target follow the source. The target refuses writes from now on; the source goes on serving.</summary>
+    /// <summary>
+    /// Configures the target to replicate from the source. The target becomes read-only, and the source continues to serve requests.
+    /// </summary>
     /// <param name="overwrite">
-    /// Whether data of the target may be replaced. Otherwise a target with keys or functions is refused. It doesn't apply in the phase
-    /// <see cref="MigrationPhase.SourceRestarted"/>.
+    /// Whether to overwrite existing data on the target. If <see langword="false"/>, the method throws if the target has keys or functions.
+    /// Has no effect in the <see cref="MigrationPhase.SourceRestarted"/> phase.
     /// </param>
-    /// <param name="cancellationToken">Ends the wait. A target that follows goes on until <see cref="CancelAsync"/>.</param>
+    /// <param name="cancellationToken">
+    /// A token to cancel the wait. Replication that has already started continues until <see cref="CancelAsync"/> is called.
+    /// </param>
     public async Task PointAsync(bool overwrite = false, CancellationToken cancellationToken = default)
     {
         await MigrationChecks.CheckSidesAsync(_source, _target, cancellationToken).ConfigureAwait(false);
@@ -116,7 +130,7 @@ public sealed class RedisMigration : IAsyncDisposable
         {
             if (!overwrite && !state.IsPointed)
             {
-                // A write between the check and REPLICAOF would be acknowledged and then replaced.
+                // Pause writes. Otherwise, a write between the check and REPLICAOF would be acknowledged and then lost.
                 await _target.PauseAsync(state.To, _target.Options.OperationTimeout, cancellationToken).ConfigureAwait(false);
                 var paused = await _target.HeadAsync(cancellationToken).ConfigureAwait(false);
                 if (!Lineage.IsUnusedCopy(state.From, paused))
@@ -134,16 +148,19 @@ public sealed class RedisMigration : IAsyncDisposable
     }
 
     /// <summary>
-    /// Waits until the target is at most 200 ms behind, and reports to <see cref="MigrationOptions.Progress"/>. After a failover of either
-    /// side it points the target again.
+    /// Waits until the target's replication lag is at most 200 milliseconds, reporting progress to <see cref="MigrationOptions.Progress"/>.
+    /// If either side fails over, replication is reconfigured automatically.
     /// </summary>
     public Task WaitUntilCaughtUpAsync(CancellationToken cancellationToken = default) =>
         TryCatchUpAsync(mayRestart: false, cancellationToken);
 
     /// <summary>
-    /// Pauses the writes, retires the source, and promotes the target once it has every write. If the target does not get there within
-    /// <see cref="MigrationOptions.MaxPause"/>, the source keeps the writes and the target goes on following.
+    /// Performs the switchover: pauses writes, retires the source, and promotes the target once it has received every write.
     /// </summary>
+    /// <remarks>
+    /// If the target doesn't catch up within <see cref="MigrationOptions.MaxPause"/>, the switchover is aborted. The source resumes
+    /// accepting writes, and the target continues to replicate.
+    /// </remarks>
     public async Task<SwitchResult> SwitchAsync(CancellationToken cancellationToken = default)
     {
         var state = await _reader.WatchAsync(cancellationToken).ConfigureAwait(false);
@@ -168,7 +185,7 @@ public sealed class RedisMigration : IAsyncDisposable
         }
         catch (Exception failure) when (hadCredentials && failure is (RedisException or OperationCanceledException))
         {
-            // A target that goes on following must be able to reconnect. A failure here must not hide the one of the switch.
+            // Reapply the credentials so that the target can reconnect. Suppress errors so that they don't hide the switchover failure.
             if (await _source.LookAsync(CancellationToken.None).ConfigureAwait(false) is { IsWritable: true })
             {
                 await _settings.ApplyAsync(state.To, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -179,8 +196,8 @@ public sealed class RedisMigration : IAsyncDisposable
     }
 
     /// <summary>
-    /// Switches to the target's copy after the source has restarted, without comparing the two. The source is retired with its data. Writes
-    /// that it has accepted since its restart don't reach the target.
+    /// Promotes the target after the source has restarted, without comparing their data. The source is retired and keeps its data. Writes
+    /// that the source accepted after its restart are not copied to the target.
     /// </summary>
     public async Task<SwitchResult> KeepTargetAsync(CancellationToken cancellationToken = default)
     {
@@ -195,8 +212,8 @@ public sealed class RedisMigration : IAsyncDisposable
     }
 
     /// <summary>
-    /// Ends a migration before its switch, or one whose target has lost its data. The source takes the writes, and the target is retired
-    /// with the data that it has.
+    /// Cancels a migration that has not switched over, or whose target has lost its data. The source accepts writes afterward, and the
+    /// target is retired and keeps its current data.
     /// </summary>
     public async Task CancelAsync(CancellationToken cancellationToken = default)
     {
@@ -212,14 +229,16 @@ public sealed class RedisMigration : IAsyncDisposable
         await _settings.RestoreAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Closes the connections. The servers stay in their phase.</summary>
+    /// <summary>Closes the connections to the servers. The migration remains in its current phase.</summary>
     public async ValueTask DisposeAsync()
     {
         await _source.DisposeAsync().ConfigureAwait(false);
         await _target.DisposeAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Returns false if the target has restarted as a master and <paramref name="mayRestart"/> allows that.</summary>
+    /// <summary>
+    /// Waits for the target to catch up. Returns false if <paramref name="mayRestart"/> is true and the target has restarted as a master.
+    /// </summary>
     private async Task<bool> TryCatchUpAsync(bool mayRestart, CancellationToken cancellationToken)
     {
         var catchUp = new CatchUp(_options, _logger);
@@ -238,7 +257,7 @@ public sealed class RedisMigration : IAsyncDisposable
 
             if (catchUp.RepeatedFailure is { } cause)
             {
-                // Each further attempt would cost the source a snapshot.
+                // Stop replicating, because every further attempt makes the source write another snapshot.
                 await CancelAsync(cancellationToken).ConfigureAwait(false);
                 throw new RedisAdministrationException(
                     $"The migration from {_source.Options.Name} to {_target.Options.Name} was canceled after {cause}");

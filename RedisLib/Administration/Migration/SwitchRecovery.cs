@@ -1,26 +1,33 @@
 namespace RedisLib.Administration.Migration;
 
-/// <summary>Completes or rolls back a switch that was interrupted after the source was retired.</summary>
+/// <summary>Completes or rolls back a switchover that was interrupted after the source was retired.</summary>
 /// <remarks>
-/// Migrators and applications may do this at the same time. Each opens a promotion connection first, then checks that the target still
-/// follows, and then promotes it. A rollback retires the target, closes those connections, and checks that no promotion came first. So
-/// the two sides never both accept writes.
+/// Migration tools and apps can run recovery concurrently. Each opens a dedicated connection, verifies that the target is still a replica,
+/// and promotes it over that connection. A rollback retires the target, kills those connections, and verifies that no promotion happened
+/// first. This ensures that the source and target never accept writes at the same time.
 /// </remarks>
 internal sealed class SwitchRecovery(MigrationSide source, MigrationSide target)
 {
-    /// <summary>The time for which a switch must be stuck before applications recover it. It is well within their calls' 15 s.</summary>
+    /// <summary>
+    /// The time that a switchover must remain interrupted before apps recover it. This is well below the default operation timeout of 15
+    /// seconds.
+    /// </summary>
     public static readonly TimeSpan ApplicationDelay = TimeSpan.FromSeconds(5);
 
     private static readonly RedisCommand CloseConnections = RedisCommand.Create("CLIENT", "KILL", "TYPE", "normal");
 
-    /// <summary>Whether the source is retired and the target is still its replica.</summary>
+    /// <summary>Returns whether the source is retired while the target is still its replica.</summary>
     public bool IsInterrupted(ServerState from, ServerState to) => from.IsRetired && to.Followed is { } followed
         && (to.IsCopyOf(from) || source.Options.Endpoints.Contains(followed)
             || (!to.IsRetired && to.HasCopy && to.CopyId == from.FormerId));
 
-    /// <summary>Promotes a target that has every write, and otherwise rolls back. Does nothing if the source may have lost data.</summary>
-    /// <param name="isInterrupted">Recognizes an interrupted switch by the states of the source and the target.</param>
-    /// <param name="cancellationToken">Cancels the operation before it changes a server.</param>
+    /// <summary>
+    /// Promotes the target if it has every write, and otherwise rolls back the switchover. Does nothing if the source may have lost data.
+    /// </summary>
+    /// <param name="isInterrupted">
+    /// A function that determines from the source and target states whether the switchover is interrupted.
+    /// </param>
+    /// <param name="cancellationToken">A token to cancel the operation. It has no effect once servers are being modified.</param>
     public async Task RecoverAsync(Func<ServerState, ServerState, bool> isInterrupted, CancellationToken cancellationToken)
     {
         var head = await target.HeadAsync(cancellationToken).ConfigureAwait(false);
@@ -46,20 +53,22 @@ internal sealed class SwitchRecovery(MigrationSide source, MigrationSide target)
         }
     }
 
-    /// <summary>Retires the target and gives the writes back to the source.</summary>
-    /// <exception cref="RedisAdministrationException">A side is unreachable, or the target was promoted in the meantime.</exception>
+    /// <summary>Retires the target and makes the source writable again.</summary>
+    /// <exception cref="RedisAdministrationException">
+    /// The source or target is unreachable, or the target was promoted concurrently.
+    /// </exception>
     public async Task RollBackAsync(ServerState from, ServerState to)
     {
         await target.SetMasterAsync(ServerState.Nowhere, CancellationToken.None).ConfigureAwait(false);
         await Task.WhenAll(target.Options.Endpoints.Select(server => target.AskAsync(server, CloseConnections, CancellationToken.None)))
             .ConfigureAwait(false);
 
-        // The second retirement comes after every promotion that was under way, also in the log of a group.
+        // Retire the target again. This command is ordered after any in-flight promotion, including in a Raft log.
         await target.SetMasterAsync(ServerState.Nowhere, CancellationToken.None).ConfigureAwait(false);
         var retired = await target.HeadAsync(CancellationToken.None).ConfigureAwait(false);
 
-        // A promotion changes a server's replication ID, and removes a group's. If this rollback was delayed, the promotion may belong
-        // to a later switch, from which the source has another ID.
+        // Promotion changes a standalone server's replication ID and clears a Raft group's. If this rollback was delayed, the
+        // promotion could be from a later switchover, so also compare with the source's latest replication ID.
         var latest = await source.HeadAsync(CancellationToken.None).ConfigureAwait(false);
         var wasPromoted = retired.FormerId == from.StreamId || retired.FormerId == latest.StreamId;
         var hasChanged = retired.CopyId != to.CopyId && !retired.IsCopyOf(from) && !retired.IsCopying;

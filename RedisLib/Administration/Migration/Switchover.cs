@@ -2,28 +2,35 @@ using RedisLib.Connections;
 
 namespace RedisLib.Administration.Migration;
 
-/// <summary>
-/// One attempt to move the writes. The source is retired before the target is promoted, so both never take writes. The proof that the
-/// target has all of them is read in between, so it does not depend on the pause, which only spares clients errors.
-/// </summary>
+/// <summary>Performs one attempt to switch writes from the source to the target.</summary>
+/// <remarks>
+/// The source is retired before the target is promoted, so they never accept writes at the same time. The target's offset is verified
+/// between those two steps. Correctness therefore doesn't depend on the write pause, which only keeps clients from seeing errors.
+/// </remarks>
 internal sealed class Switchover(MigrationSide source, MigrationSide target, TimeSpan maxPause)
 {
-    /// <summary>The shortest wait there is: each one adds to the pause.</summary>
+    /// <summary>The polling interval. It is as short as possible because every delay extends the write pause.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>The time after the retirement in which the source can simply be made writable again: no application recovers yet.</summary>
+    /// <summary>
+    /// The time after the source is retired during which it can safely be made writable again, because apps have not yet started recovery.
+    /// </summary>
     private static readonly TimeSpan UndoWindow = SwitchRecovery.ApplicationDelay * 0.7;
 
-    /// <summary>The longest wait for the target once the source is retired. It leaves half of the window for the undo.</summary>
+    /// <summary>
+    /// The maximum time to wait for the target after the source is retired. The other half of the undo window is reserved for the rollback.
+    /// </summary>
     private static readonly TimeSpan VerificationTimeout = UndoWindow / 2;
 
     private readonly Deadline _deadline = new(TimeProvider.System, maxPause);
     private readonly SwitchRecovery _recovery = new(source, target);
 
-    /// <summary>Switches, and returns the new master. A failure gives the writes back to the source wherever that is safe.</summary>
-    /// <param name="state">The state before the switch.</param>
-    /// <param name="promotion">A connection to the target that never reconnects. See <see cref="SwitchRecovery"/>.</param>
-    /// <param name="cancellationToken">Gives the switch up, unless the promotion has been sent.</param>
+    /// <summary>
+    /// Performs the switchover and returns the state of the new master. On failure, the source is made writable again if that is safe.
+    /// </summary>
+    /// <param name="state">The migration state before the switchover.</param>
+    /// <param name="promotion">A connection to the target that doesn't reconnect. See <see cref="SwitchRecovery"/>.</param>
+    /// <param name="cancellationToken">A token to abort the switchover. It has no effect after the promotion command is sent.</param>
     public async Task<ServerState> RunAsync(MigrationState state, NodeConnection promotion, CancellationToken cancellationToken)
     {
         var from = state.From;
@@ -36,7 +43,7 @@ internal sealed class Switchover(MigrationSide source, MigrationSide target, Tim
             await source.RunAsync(from.Endpoint, MigrationSide.Follow(ServerState.Nowhere), default).ConfigureAwait(false);
             var to = await VerifyAsync(cancellationToken).ConfigureAwait(false);
 
-            // A source that crashes from here on must not come back as a master. If it has crashed already, it will.
+            // Persist the retired role so that the source can't restart as a master. Abort if it has already crashed or restarted.
             if (!await source.SaveRoleAsync(from).ConfigureAwait(false)
                 && await source.LookAsync(cancellationToken).ConfigureAwait(false) is not { IsRetired: true })
             {
@@ -50,13 +57,13 @@ internal sealed class Switchover(MigrationSide source, MigrationSide target, Tim
         }
         catch (Exception failure) when (failure is RedisException or OperationCanceledException)
         {
-            // Applications may already use a target that has restarted as a master.
+            // Don't roll back blindly if the target is writable. It may have restarted as a master, and apps may be using it.
             if (undo is not null && await IsTargetWritableAsync().ConfigureAwait(false))
             {
                 return await SettleAsync(state).ConfigureAwait(false);
             }
 
-            // If the source was retired before, the promotion of an earlier attempt may still arrive.
+            // Don't roll back if an earlier attempt retired the source, because that attempt's promotion may still arrive.
             if (from.IsRetired || (undo is { } window && !await TryUndoAsync(window).ConfigureAwait(false)))
             {
                 throw Interrupted(failure);
@@ -67,14 +74,14 @@ internal sealed class Switchover(MigrationSide source, MigrationSide target, Tim
         }
         finally
         {
-            // The pause ends last, so that the writes that it holds never meet the READONLY of a switch that is given up.
+            // Unpause last, so that paused writes don't fail with READONLY when the switchover is aborted.
             await source.UnpauseAsync(from).ConfigureAwait(false);
         }
 
         return await SettleAsync(state).ConfigureAwait(false);
     }
 
-    /// <summary>Returns false where the outcome is unknown, and throws where the target certainly was not promoted.</summary>
+    /// <summary>Promotes the target. Returns false if the outcome is unknown, and throws if the promotion definitely failed.</summary>
     private static async Task<bool> TryPromoteAsync(NodeConnection promotion)
     {
         try
@@ -111,7 +118,7 @@ internal sealed class Switchover(MigrationSide source, MigrationSide target, Tim
             var from = await source.LookAsync(cancellationToken).ConfigureAwait(false);
             var to = await target.LookAsync(cancellationToken).ConfigureAwait(false);
 
-            // A writable target beside a retired source was promoted or has restarted. A retired target is being rolled back.
+            // If the source is retired, a writable target was promoted or restarted. A retired target means a rollback is in progress.
             if (from is not null && to is { IsRetired: false }
                 && (to.IsWritable ? from.IsRetired : (from.IsRetired || !mustBeRetired) && to.HasAllOf(from)))
             {
@@ -142,7 +149,7 @@ internal sealed class Switchover(MigrationSide source, MigrationSide target, Tim
         }
     }
 
-    /// <summary>Makes the source writable again. Returns false if that did not succeed in time.</summary>
+    /// <summary>Makes the source writable again. Returns false if that doesn't succeed before the deadline.</summary>
     private async Task<bool> TryUndoAsync(Deadline window)
     {
         while (!window.HasPassed)
@@ -160,7 +167,10 @@ internal sealed class Switchover(MigrationSide source, MigrationSide target, Tim
         return false;
     }
 
-    /// <summary>Finds out whether the target was promoted with its data. It may have taken writes by now.</summary>
+    /// <summary>
+    /// Resolves an uncertain switchover by checking whether the target was promoted with its data intact. The target may already have
+    /// accepted writes.
+    /// </summary>
     private async Task<ServerState> SettleAsync(MigrationState before)
     {
         MigrationState state;

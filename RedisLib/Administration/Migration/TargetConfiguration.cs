@@ -3,7 +3,7 @@ using System.Text;
 
 namespace RedisLib.Administration.Migration;
 
-/// <summary>Saves the configuration of a promoted target without the source's credentials, which another process may have set.</summary>
+/// <summary>Saves a promoted target's configuration after removing the source's credentials, which another process may have set.</summary>
 internal static class TargetConfiguration
 {
     public static async Task SaveAsync(MigrationSide source, ServerState from, MigrationSide target, ServerState to)
@@ -15,7 +15,7 @@ internal static class TargetConfiguration
 
         if (await target.SettingAsync(to.Endpoint, "masterauth", default).ConfigureAwait(false) is { Length: > 0 } password)
         {
-            // Credentials that both sides accept stay, because the target needs them for its own failovers.
+            // Keep credentials that the target also accepts, because it needs them for its own failovers.
             var user = await target.SettingAsync(to.Endpoint, "masteruser", default).ConfigureAwait(false) is { Length: > 0 } name
                 ? name
                 : "default";
@@ -31,7 +31,10 @@ internal static class TargetConfiguration
         await target.SaveRoleAsync(to).ConfigureAwait(false);
     }
 
-    /// <summary>Returns whether a user of a side has a password, or null if the side doesn't say. It sends no password.</summary>
+    /// <summary>
+    /// Returns whether an ACL user has the given password, or null if the server doesn't say. Hashes are compared locally, so the password
+    /// is not sent.
+    /// </summary>
     private static async Task<bool?> HasPasswordAsync(MigrationSide side, ServerState head, string user, string password)
     {
         var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(password)));

@@ -1,20 +1,23 @@
 namespace RedisLib.Administration.Replication;
 
-/// <summary>The answer of a data node to the question for its role.</summary>
-/// <param name="Endpoint">The address at which it was asked.</param>
-/// <param name="Role">The node's role, or null when it did not answer.</param>
-/// <param name="Problem">The reason why it did not answer, or null.</param>
+/// <summary>The result of querying a data node for its role.</summary>
+/// <param name="Endpoint">The endpoint at which the node was queried.</param>
+/// <param name="Role">The node's role, or null if the query failed.</param>
+/// <param name="Problem">The reason why the query failed, or null if it succeeded.</param>
 internal sealed record DataNodeReport(RedisEndpoint Endpoint, RoleReply? Role, string? Problem)
 {
-    /// <summary>Whether it answers and does not tell its role to this user.</summary>
+    /// <summary>Gets whether the node is reachable but doesn't allow this user to query its role.</summary>
     public bool HidesRole { get; init; }
 
-    /// <summary>The data of a replica that has lost its master; null for other nodes, and when it has not said.</summary>
+    /// <summary>
+    /// Gets the offset and key count of a replica that is disconnected from its master. Null for other nodes, or if the replica didn't
+    /// report them.
+    /// </summary>
     public StaleCopy? Copy { get; init; }
 
-    /// <summary>Whether it is a replica that has its master's data and gets new writes.</summary>
+    /// <summary>Gets whether the node is a replica that is synchronized with its master.</summary>
     public bool IsInSync => Role is { Role: NodeRole.Replica, IsLinkUp: true };
 
-    /// <summary>Whether it is a replica that has lost its master and still has its copy.</summary>
+    /// <summary>Gets whether the node is a replica that is disconnected from its master but still has the replicated data.</summary>
     public bool HasStaleCopy => Role is { HasStaleCopy: true };
 }

@@ -2,24 +2,24 @@ using System.Globalization;
 
 namespace RedisLib.Administration.Replication;
 
-/// <summary>The numbers of keys of several nodes that are all masters, such as those that have just come back from their disks.</summary>
+/// <summary>Compares the key counts of nodes that all report the master role, such as after they restart from disk.</summary>
 /// <remarks>
-/// The replication offset would be the better measure, but an append-only file does not hold it: a server that restarts from one begins a
-/// new history at offset 0.
+/// Replication offsets would be more accurate, but an append-only file doesn't store the offset. A server that restarts from one begins a
+/// new replication history at offset 0.
 /// </remarks>
 internal sealed class KeyCounts(IReadOnlyList<(RedisEndpoint Node, long Keys)> counts)
 {
     private const string CountStart = "keys=";
 
-    /// <summary>The command that asks a node for its databases.</summary>
+    /// <summary>Gets the command that returns the key count of each database.</summary>
     public static RedisCommand Command { get; } = RedisCommand.Create("INFO", "keyspace");
 
-    /// <summary>The nodes that have keys.</summary>
+    /// <summary>Gets the nodes that have at least one key.</summary>
     public IReadOnlyList<RedisEndpoint> Holders { get; } = [.. counts.Where(count => count.Keys > 0).Select(count => count.Node)];
 
     /// <summary>
-    /// The advice where <see cref="Best"/> finds none. Only the user can judge which of several has the newest data, so none is
-    /// recommended.
+    /// Gets the error message for when <see cref="Best"/> finds no suitable node. The message doesn't recommend one of several nodes,
+    /// because only the user can tell which has the newest data.
     /// </summary>
     public string NoneIsCurrent
     {
@@ -36,12 +36,12 @@ internal sealed class KeyCounts(IReadOnlyList<(RedisEndpoint Node, long Keys)> c
         }
     }
 
-    /// <summary>
-    /// The node to continue from, among nodes that once had the same data; null when only lagging nodes have keys. It is the last master,
-    /// which has every acknowledged write. That holds even with fewer keys, since absent nodes keep expired and deleted ones. If the last
-    /// master is empty, it is the fullest node that did not lag.
-    /// </summary>
-    /// <param name="lastMaster">The node that took the writes last.</param>
+    /// <summary>Chooses the new master among nodes that were previously in sync. Returns null if only lagging nodes have keys.</summary>
+    /// <remarks>
+    /// The last master is preferred because it has every acknowledged write. This applies even if it has fewer keys, since nodes that were
+    /// offline still have expired and deleted keys. If the last master is empty, the up-to-date node with the most keys is chosen.
+    /// </remarks>
+    /// <param name="lastMaster">The node that most recently accepted writes.</param>
     /// <param name="current">The nodes that were in sync when the master was last seen, or null if unknown.</param>
     public RedisEndpoint? Best(RedisEndpoint lastMaster, IReadOnlyCollection<RedisEndpoint>? current)
     {
@@ -51,7 +51,7 @@ internal sealed class KeyCounts(IReadOnlyList<(RedisEndpoint Node, long Keys)> c
             : null;
     }
 
-    /// <summary>Counts the keys of all databases from the lines <c>db0:keys=1,expires=0,avg_ttl=0</c>.</summary>
+    /// <summary>Sums the key counts of all databases from <c>INFO</c> lines such as <c>db0:keys=1,expires=0,avg_ttl=0</c>.</summary>
     public static long Parse(string info) => InfoReply.Parse(info)
         .Where(
             field => field.Key.StartsWith("db", StringComparison.Ordinal) && field.Value.StartsWith(CountStart, StringComparison.Ordinal))

@@ -1,15 +1,17 @@
 namespace RedisLib.Administration.Replication;
 
-/// <summary>Decides which replica may take the place of a master, from the reports of all nodes.</summary>
+/// <summary>Selects the replica to promote in a failover, based on the roles and offsets that the nodes report.</summary>
 internal static class ReplicaSelection
 {
     private const string HeirRemedy = "start the master again, or run REPLICAOF NO ONE on the node to go on from.";
 
-    /// <summary>The replica that a master can hand over to: the one asked for, else the one that has most of the data.</summary>
-    /// <param name="reports">The answers of all nodes.</param>
-    /// <param name="wanted">The replica asked for, or null.</param>
-    /// <param name="neverPromoted">The replicas with a replica-priority of 0, which are promoted only when they are asked for.</param>
-    /// <exception cref="RedisAdministrationException">There is none, or it must not be promoted.</exception>
+    /// <summary>
+    /// Selects the replica to promote in a planned failover: the requested replica or, by default, the most up-to-date one.
+    /// </summary>
+    /// <param name="reports">The role reports of all nodes.</param>
+    /// <param name="wanted">The requested replica, or null to select one automatically.</param>
+    /// <param name="neverPromoted">The replicas with a <c>replica-priority</c> of 0, which are promoted only on explicit request.</param>
+    /// <exception cref="RedisAdministrationException">No replica is eligible, or the requested replica can't be promoted.</exception>
     public static RedisEndpoint Choose(
         IReadOnlyList<DataNodeReport> reports, RedisEndpoint? wanted, IReadOnlySet<RedisEndpoint>? neverPromoted = null)
     {
@@ -31,11 +33,11 @@ internal static class ReplicaSelection
     }
 
     /// <summary>
-    /// The replica with most of the data of a master that has ended. A requested replica with less is refused, since no master is left to
-    /// send it the rest.
+    /// Selects the most up-to-date replica to replace a master that has exited. A requested replica that lags behind is rejected because it
+    /// can no longer catch up.
     /// </summary>
     /// <inheritdoc cref="Choose" path="/param"/>
-    /// <exception cref="RedisAdministrationException">There is none, or it must not be promoted.</exception>
+    /// <exception cref="RedisAdministrationException">No replica is eligible, or the requested replica can't be promoted.</exception>
     public static RedisEndpoint ChooseHeir(
         IReadOnlyList<DataNodeReport> reports, RedisEndpoint? wanted, IReadOnlySet<RedisEndpoint>? neverPromoted = null)
     {

@@ -2,25 +2,26 @@ using System.Collections.Immutable;
 
 namespace RedisLib.Administration.Replication;
 
-/// <summary>Makes data nodes a master with replicas.</summary>
+/// <summary>Configures data nodes as one master and its replicas.</summary>
 internal sealed class ReplicationFormation(TopologySpecification specification, AdministeredNodes nodes)
 {
     private const string Remedy = "run REPLICAOF on those that are to follow, which drops their data.";
 
     /// <summary>
-    /// The data nodes that have been in sync in this topology, in the last run or since the administrator was made. One of them that comes
-    /// back as a master with data has what it had as a part of this topology. A look and a repair may change them at the same time.
+    /// The data nodes that have been in sync with this topology, during the previous run or the current one. If one of them restarts as a
+    /// master, its data is known to come from this topology.
     /// </summary>
+    /// <remarks>Health checks and repairs can update the set concurrently.</remarks>
     private ImmutableHashSet<RedisEndpoint> _members = [.. specification.LastInSync];
 
-    /// <summary>The members that had all that the master had when the topology was in sync last; null if unknown.</summary>
+    /// <summary>The nodes that were up to date with the master when the topology was last in sync, or null if unknown.</summary>
     private ImmutableHashSet<RedisEndpoint>? _current = specification.LastCurrent?.ToImmutableHashSet();
 
     /// <summary>
-    /// The node that is to be the master: the one that others follow, else the one that holds data, else the first. Of copies of the same
-    /// data it is the best.
+    /// Chooses the master. A master that already has replicas is preferred, followed by a node that holds data, and then the first node.
+    /// Among copies of the same dataset, the most up-to-date one is chosen.
     /// </summary>
-    /// <exception cref="RedisAdministrationException">Several nodes hold data of their own and none follows another.</exception>
+    /// <exception cref="RedisAdministrationException">Multiple masters hold unrelated data.</exception>
     public async Task<RedisEndpoint> ChooseMasterAsync(
         RedisEndpoint? lastMaster, CancellationToken cancellationToken)
     {
@@ -55,12 +56,12 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
                 $"{holders} are masters with data of their own, and to follow one of them would wipe the others: {Remedy}");
         }
 
-        // The last master supersedes lagging copies. If it has lost its data, only those old copies are left.
+        // Prefer the last master over lagging copies. Fail if it has lost its data and only lagging copies remain.
         return copies.Best(lastMaster: nodes.DataNodes[0], _current) ?? throw new RedisAdministrationException(copies.NoneIsCurrent);
     }
 
-    /// <summary>Makes every node follow the master that does not do so yet. A node that does not answer is left out.</summary>
-    /// <exception cref="RedisAdministrationException">A node has data that would be lost; then no node has been changed.</exception>
+    /// <summary>Promotes the given node if necessary and makes all other reachable nodes its replicas.</summary>
+    /// <exception cref="RedisAdministrationException">A node would lose data. In that case, no node is modified.</exception>
     public async Task FollowAsync(RedisEndpoint master, CancellationToken cancellationToken)
     {
         var others = (await nodes.ReadRolesAsync(cancellationToken).ConfigureAwait(false))
@@ -91,7 +92,7 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
         }
     }
 
-    /// <summary>Waits until every node that answers follows the master and has its data.</summary>
+    /// <summary>Waits until every reachable node is synchronized with the master.</summary>
     public Task WaitUntilSyncedAsync(
         RedisEndpoint master, TimeSpan timeout, CancellationToken cancellationToken) => AdministeredNodes.UntilAsync(
             async token =>
@@ -112,8 +113,8 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
             cancellationToken);
 
     /// <summary>
-    /// Counts a node no longer as a member that is a master beside the master and has served writes: once it is started again it looks
-    /// like one that has nothing but old data.
+    /// Stops treating a node as in sync if it acts as a second master and has accepted writes. Otherwise, after a restart it would be
+    /// mistaken for a node that only has stale data.
     /// </summary>
     public async Task ForgetStrayedAsync(TopologyDescription seen, CancellationToken cancellationToken)
     {
@@ -129,12 +130,12 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
             }
             catch (RedisAdministrationException)
             {
-                // It has ended or hangs since it was seen; the next description asks again.
+                // The node has exited or stopped responding. It is checked again the next time the topology is described.
             }
         }
     }
 
-    /// <summary>Refuses to give a master to a topology whose writes a migration has moved elsewhere.</summary>
+    /// <summary>Throws if a migration has retired any node, so that a retired topology is not made writable again by accident.</summary>
     /// <exception cref="RedisAdministrationException">A node is retired.</exception>
     public static void RefuseRetired(IReadOnlyList<DataNodeReport> reports)
     {
@@ -145,8 +146,8 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
         }
     }
 
-    /// <summary>The node that says it is the master, or null when none does.</summary>
-    /// <exception cref="RedisAdministrationException">Several nodes report that role.</exception>
+    /// <summary>Returns the only node that reports the master role, or null if there is none.</summary>
+    /// <exception cref="RedisAdministrationException">Multiple nodes report the master role.</exception>
     public static DataNodeReport? OnlyMaster(IReadOnlyList<DataNodeReport> reports)
     {
         var masters = reports.Where(report => report.Role?.Role == NodeRole.Master).ToList();
@@ -155,8 +156,8 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
             + $"can hand over: {Remedy}");
     }
 
-    /// <summary>A node that is made a replica drops all it has, so it must have nothing that is not the master's.</summary>
-    /// <exception cref="RedisAdministrationException">A node has data that the master lacks.</exception>
+    /// <summary>Throws if any node would lose data by becoming a replica of the master. A new replica discards its own dataset.</summary>
+    /// <exception cref="RedisAdministrationException">A node has data that the master doesn't have.</exception>
     public async Task RefuseToWipeAsync(
         RedisEndpoint master, IReadOnlyList<DataNodeReport> reports, CancellationToken cancellationToken)
     {
@@ -184,8 +185,11 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
         }
     }
 
-    /// <summary>Asks the data nodes for their roles until all have answered at the same time: a node left out may be the master.</summary>
-    /// <exception cref="RedisAdministrationException">A node does not answer.</exception>
+    /// <summary>
+    /// Queries the roles of the data nodes, retrying until all of them respond to the same query. Any unresponsive node could be the
+    /// master.
+    /// </summary>
+    /// <exception cref="RedisAdministrationException">A node didn't respond in time.</exception>
     private async Task<DataNodeReport[]> ReadAllRolesAsync(CancellationToken cancellationToken)
     {
         DataNodeReport[] reports = [];
@@ -206,13 +210,13 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
         (node, KeyCounts.Parse((await nodes.RunAsync(node, KeyCounts.Command, cancellationToken).ConfigureAwait(false)).AsString()));
 
     /// <summary>
-    /// Whether a master of this topology has been started again from its disk and nothing has happened to it since. It forgot its history,
-    /// for an append-only file has none, but has nothing newer than the data that the others continued from.
+    /// Returns whether a known node of this topology has restarted from disk and has not been modified since. Such a node has lost its
+    /// replication history, but its data is no newer than the current master's.
     /// </summary>
     private async Task<bool> IsBackFromDiskAsync(RedisEndpoint node, CancellationToken cancellationToken) =>
         _members.Contains(node) && !await ServedCommands.HaveChangedAsync(nodes, node, cancellationToken).ConfigureAwait(false);
 
-    /// <summary>The master that most others name as theirs, provided that it says so itself.</summary>
+    /// <summary>Returns the master that has the most replicas, or null if no master has any.</summary>
     private static RedisEndpoint? FollowedMaster(IReadOnlyList<DataNodeReport> reports) => reports
         .Where(report => report.Role?.Role == NodeRole.Master)
         .Select(master => (master.Endpoint, Followers: reports.Count(report => report.Role?.Master == master.Endpoint)))

@@ -1,11 +1,11 @@
 namespace RedisLib.Administration.Replication;
 
-/// <summary>Judges a master with replicas by the reports of its data nodes.</summary>
+/// <summary>Evaluates the health of a master and its replicas from the roles that the data nodes report.</summary>
 internal static class ReplicationJudge
 {
     /// <summary>
-    /// The node that is the master: of those that say so the one with the most followers, then the preferred one, then the first.
-    /// A former master that came back has no followers.
+    /// Returns the node to treat as the master. If several nodes report that role, the one with the most replicas wins, then the preferred
+    /// one, then the first. A former master that has restarted has no replicas.
     /// </summary>
     public static DataNodeReport? FindMaster(IReadOnlyList<DataNodeReport> reports, RedisEndpoint? preferred = null) => reports
         .Where(report => report.Role?.Role == NodeRole.Master)
@@ -37,8 +37,8 @@ internal static class ReplicationJudge
     }
 
     /// <summary>
-    /// Whether a replica copies another node that says it is a master too, so that its data is not that of this one. An address that
-    /// differs is no sign of that: the same master may be known by a name.
+    /// Returns whether a replica replicates from a different node that also reports the master role. A different master address alone is
+    /// not enough, because the same master can be known by both a host name and an IP address.
     /// </summary>
     public static bool FollowsAnother(DataNodeReport replica, RedisEndpoint? master, IReadOnlyList<DataNodeReport> reports) =>
         master is not null

@@ -6,14 +6,16 @@ using RedisLib.Resp;
 namespace RedisLib.Administration.Replication;
 
 /// <summary>
-/// Asks data nodes for their roles, each by the first command that it lets this user run: managed services leave out ROLE, and
-/// administrators often keep it and INFO for themselves.
+/// Queries data nodes for their roles, using the first of <c>ROLE</c>, <c>INFO</c>, and <c>HELLO</c> that the user is allowed to run.
+/// Managed services and ACL rules often block the first two.
 /// </summary>
-/// <param name="topology">The name of the topology, for the log.</param>
-/// <param name="logger">The log, which gets one line for each withheld command.</param>
+/// <param name="topology">The topology name, for logging.</param>
+/// <param name="logger">The logger, which receives one message for each blocked command.</param>
 internal sealed class RoleReader(string topology, ILogger logger)
 {
-    /// <summary>The best first, and last the one that no user can be denied.</summary>
+    /// <summary>
+    /// The commands that report a node's role, in order of preference. The last one, <c>HELLO</c>, can't be denied by an ACL.
+    /// </summary>
     private static readonly Question[] Questions =
     [
         new(RoleReply.Command, RoleReply.Parse, "INFO replication is asked instead"),
@@ -24,18 +26,18 @@ internal sealed class RoleReader(string topology, ILogger logger)
         new(RedisCommand.Create("HELLO", (int)RespVersion.Resp3), RoleReply.ParseHello, "its role is not known"),
     ];
 
-    /// <summary>The place in <see cref="Questions"/> of the question that a node answers, by node.</summary>
+    /// <summary>For each node, the index in <see cref="Questions"/> of the first command that the node has not rejected.</summary>
     private readonly ConcurrentDictionary<RedisEndpoint, int> _answered = new();
 
     private readonly ConcurrentDictionary<string, bool> _told = new(StringComparer.Ordinal);
 
     /// <summary>
-    /// Asks data nodes, all at the same time. ROLE has no offset for a replica that has lost its master, so those are asked for it in a
-    /// second step.
+    /// Queries the roles of data nodes in parallel. <c>ROLE</c> doesn't report the offset of a disconnected replica, so those offsets are
+    /// read in a second step.
     /// </summary>
-    /// <param name="nodes">The nodes.</param>
-    /// <param name="timeout">The time that each has.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <param name="nodes">The nodes to query.</param>
+    /// <param name="timeout">The timeout for each node.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     public async Task<DataNodeReport[]> ReadAsync(IEnumerable<NodeConnection> nodes, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var asked = nodes.ToArray();
@@ -51,10 +53,10 @@ internal sealed class RoleReader(string topology, ILogger logger)
             : report)];
     }
 
-    /// <summary>Logs once that nodes do not let this user run a command.</summary>
-    /// <param name="node">The first of them.</param>
-    /// <param name="command">The name of the command.</param>
-    /// <param name="consequence">A description of the feature that is lost without it.</param>
+    /// <summary>Logs that the user is not allowed to run a command. Each command is logged only once.</summary>
+    /// <param name="node">The node that rejected the command.</param>
+    /// <param name="command">The command name.</param>
+    /// <param name="consequence">A description of what doesn't work without the command.</param>
     public void TellWithheld(RedisEndpoint node, string command, string consequence)
     {
         if (_told.TryAdd(command, true))
@@ -63,10 +65,10 @@ internal sealed class RoleReader(string topology, ILogger logger)
         }
     }
 
-    /// <summary>Asks one node, and not for the offset of a replica that has lost its master.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="timeout">The time that it has, for the text of the problem.</param>
-    /// <param name="limit">Ends with that time.</param>
+    /// <summary>Queries the role of a single node, without reading the offset of a disconnected replica.</summary>
+    /// <param name="node">The node to query.</param>
+    /// <param name="timeout">The timeout to report in the error message.</param>
+    /// <param name="limit">A token that is canceled when the timeout elapses.</param>
     public async Task<DataNodeReport> AskAsync(NodeConnection node, TimeSpan timeout, CancellationToken limit)
     {
         for (var index = _answered.GetValueOrDefault(node.Endpoint); index < Questions.Length; index++)
@@ -90,15 +92,15 @@ internal sealed class RoleReader(string topology, ILogger logger)
             _answered[node.Endpoint] = index + 1;
         }
 
-        // Rights may be given at any time, so the next look begins anew.
+        // Permissions can be granted at any time, so start the next query from the first command again.
         _answered.TryRemove(node.Endpoint, out _);
         return new DataNodeReport(
             node.Endpoint, null, $"{node.Endpoint}: does not tell its role: let this user run ROLE or INFO") { HidesRole = true };
     }
 
-    /// <summary>A way to ask a node for its role.</summary>
-    /// <param name="Command">The command.</param>
-    /// <param name="Parse">Reads the reply; null when it does not tell.</param>
-    /// <param name="WithoutIt">A description of the consequence when a node withholds it.</param>
+    /// <summary>Describes a command that reports a node's role.</summary>
+    /// <param name="Command">The command to send.</param>
+    /// <param name="Parse">Parses the reply, returning null if it doesn't contain a role.</param>
+    /// <param name="WithoutIt">A description of the consequence if a node rejects the command.</param>
     private sealed record Question(RedisCommand Command, Func<RespValue, RoleReply?> Parse, string WithoutIt);
 }

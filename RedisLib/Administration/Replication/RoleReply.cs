@@ -4,39 +4,40 @@ using RedisLib.Resp;
 namespace RedisLib.Administration.Replication;
 
 /// <summary>
-/// The role of a data node, as ROLE tells it (https://redis.io/docs/latest/commands/role/), or INFO or HELLO where that is withheld.
+/// Represents a data node's role, as reported by <c>ROLE</c> (https://redis.io/docs/latest/commands/role/), or by <c>INFO</c> or
+/// <c>HELLO</c> if <c>ROLE</c> is not allowed.
 /// </summary>
 /// <param name="Role">The node's role.</param>
-/// <param name="Master">A replica's master.</param>
-/// <param name="IsLinkUp">Whether a replica is in sync with its master.</param>
-/// <param name="IsCopying">Whether a replica is in a full synchronization, so that its data may be incomplete.</param>
+/// <param name="Master">The master, if the node is a replica.</param>
+/// <param name="IsLinkUp">Whether the replica is in sync with its master.</param>
+/// <param name="IsCopying">Whether the replica is performing a full resynchronization, so its data may be incomplete.</param>
 /// <param name="Offset">
-/// The number of bytes of the replication stream that it has; 0 for a replica that has copied nothing since its start, and in the reply
-/// itself -1 for one that has lost its master.
+/// The replication offset. It is 0 for a replica that has not synchronized since it started. <c>ROLE</c> reports -1 for a replica that is
+/// disconnected from its master.
 /// </param>
-/// <param name="Followers">A master's connected replicas, as they announce themselves.</param>
+/// <param name="Followers">The announced endpoints of the master's connected replicas.</param>
 internal sealed record RoleReply(
     NodeRole Role, RedisEndpoint? Master, bool IsLinkUp, bool IsCopying, long Offset, IReadOnlyList<RedisEndpoint> Followers)
 {
     public static RedisCommand Command { get; } = RedisCommand.Create("ROLE");
 
-    /// <summary>A master of which nothing else is known.</summary>
+    /// <summary>Gets a reply that represents a master whose offset and replicas are unknown.</summary>
     public static RoleReply LoneMaster { get; } = new(NodeRole.Master, null, IsLinkUp: true, IsCopying: false, 0, []);
 
-    /// <summary>Whether <see cref="IsLinkUp"/> is reported by the node, and not assumed.</summary>
+    /// <summary>Gets whether <see cref="IsLinkUp"/> was reported by the node rather than assumed.</summary>
     public bool IsLinkKnown { get; init; } = true;
 
-    /// <summary>Whether it is a replica that has lost its master or has not got its data yet.</summary>
+    /// <summary>Gets whether the node is a replica that is disconnected from its master or has not finished synchronizing.</summary>
     public bool IsCutOff => Role == NodeRole.Replica && !IsLinkUp;
 
     /// <summary>
-    /// Whether a replica without its master still has its copy. One that was started since may be empty, and one that is just copying all
-    /// may have little yet: both would answer that a key does not exist.
+    /// Gets whether a disconnected replica still has its replicated data. A replica that has restarted or is in a full resynchronization
+    /// doesn't qualify, because it could report existing keys as missing.
     /// </summary>
     public bool HasStaleCopy => IsCutOff && !IsCopying && Offset > 0;
 
     /// <summary>
-    /// Reads <c>["master", offset, [[host, port, offset], ...]]</c>, <c>["slave", host, port, state, offset]</c> or
+    /// Parses a <c>ROLE</c> reply: <c>["master", offset, [[host, port, offset], ...]]</c>, <c>["slave", host, port, state, offset]</c>, or
     /// <c>["sentinel", [name, ...]]</c>.
     /// </summary>
     public static RoleReply Parse(RespValue reply)
@@ -64,11 +65,8 @@ internal sealed record RoleReply(
         };
     }
 
-    /// <summary>
-    /// Reads INFO replication: <c>role:master</c> with <c>slave0:ip=10.0.0.2,port=6379,state=online,offset=14,lag=0</c>, or
-    /// <c>role:slave</c> with <c>master_host</c>, <c>master_port</c>, <c>master_link_status</c>, <c>master_sync_in_progress</c> and
-    /// <c>slave_repl_offset</c>. Null when there is no role.
-    /// </summary>
+    /// <summary>Parses an <c>INFO replication</c> reply. Returns null if the reply doesn't contain a role.</summary>
+    /// <remarks>A master lists its replicas in lines such as <c>slave0:ip=10.0.0.2,port=6379,state=online,offset=14,lag=0</c>.</remarks>
     public static RoleReply? ParseInfo(string text)
     {
         var fields = InfoReply.Parse(text);
@@ -93,7 +91,8 @@ internal sealed record RoleReply(
     }
 
     /// <summary>
-    /// Reads the fields <c>role</c> and <c>mode</c> of HELLO, which has nothing else of a replica. Null when there is no role.
+    /// Parses the <c>role</c> and <c>mode</c> fields of a <c>HELLO</c> reply, which has no other replication details. Returns null if the
+    /// reply doesn't contain a role.
     /// </summary>
     public static RoleReply? ParseHello(RespValue reply)
     {

@@ -2,16 +2,18 @@ using RedisLib.Resp;
 
 namespace RedisLib.Administration.Replication;
 
-/// <summary>The commands that a server has served since its start, as INFO commandstats counts them.</summary>
+/// <summary>Inspects <c>INFO commandstats</c> to find out which commands a server has run since it started.</summary>
 internal static class ServedCommands
 {
-    /// <summary>The commands that are not flagged as writes, but change the server's master or reset its statistics.</summary>
+    /// <summary>
+    /// The commands that are not flagged as writes but that change the server's replication role or reset its statistics.
+    /// </summary>
     private static readonly string[] ChangesOfPlace = ["replicaof", "slaveof", "failover", "config|resetstat"];
 
     private static readonly RedisCommand Command = RedisCommand.Create("INFO", "commandstats");
 
-    /// <summary>Asks a node whether any of them has changed its data or its place in the topology.</summary>
-    /// <exception cref="RedisAdministrationException">The node does not answer.</exception>
+    /// <summary>Returns whether a node has run any command that may have changed its data or replication role since it started.</summary>
+    /// <exception cref="RedisAdministrationException">The node didn't respond.</exception>
     public static async Task<bool> HaveChangedAsync(AdministeredNodes nodes, RedisEndpoint node, CancellationToken cancellationToken)
     {
         var served = Parse((await nodes.RunAsync(node, Command, cancellationToken).ConfigureAwait(false)).AsString());
@@ -25,7 +27,7 @@ internal static class ServedCommands
     }
 
     /// <summary>
-    /// Reads the names of lines such as <c>cmdstat_get:calls=21,usec=175,...</c> and <c>cmdstat_config|set:calls=1,...</c>.
+    /// Extracts the command names from lines such as <c>cmdstat_get:calls=21,usec=175,...</c> and <c>cmdstat_config|set:calls=1,...</c>.
     /// </summary>
     private static List<string> Parse(string statistics)
     {
@@ -39,7 +41,7 @@ internal static class ServedCommands
     }
 
     /// <summary>
-    /// Reads <c>[[name, arity, [flag, ...], ...], ...]</c>. A command that the server does not know any more is null and may have been a
+    /// Returns whether a <c>COMMAND INFO</c> reply includes a write command. A command that the server no longer recognizes is treated as a
     /// write.
     /// </summary>
     private static bool AnyWrites(RespValue kinds) =>

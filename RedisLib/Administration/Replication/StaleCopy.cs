@@ -2,19 +2,21 @@ using RedisLib.Connections;
 
 namespace RedisLib.Administration.Replication;
 
-/// <summary>The data that a replica still has of a master that it has lost.</summary>
-/// <param name="Offset">The bytes that it has of the replication stream; 0 when it has copied nothing since its start.</param>
-/// <param name="Keys">The number of its keys.</param>
+/// <summary>Describes the data held by a replica that is disconnected from its master.</summary>
+/// <param name="Offset">The replication offset, or 0 if the replica has not synchronized since it started.</param>
+/// <param name="Keys">The number of keys on the replica.</param>
 internal readonly record struct StaleCopy(long Offset, long Keys)
 {
-    /// <summary>ROLE has no offset without a master, so INFO is asked.</summary>
+    /// <summary>
+    /// The commands that read a replica's offset and key count. <c>ROLE</c> doesn't report an offset while the replica is disconnected.
+    /// </summary>
     private static readonly RedisCommand[] Questions = [RedisCommand.Create("INFO", "replication"), KeyCounts.Command];
 
-    /// <summary>Asks replicas, all at the same time. Those that do not answer are left out.</summary>
-    /// <param name="nodes">The nodes.</param>
-    /// <param name="onWithheld">Logs the replicas that withhold INFO from this user.</param>
-    /// <param name="timeout">The time that each has.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>Queries replicas in parallel. Replicas that don't respond are omitted from the result.</summary>
+    /// <param name="nodes">The replicas to query.</param>
+    /// <param name="onWithheld">A callback for each replica that doesn't allow this user to run <c>INFO</c>.</param>
+    /// <param name="timeout">The timeout for each replica.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     public static async Task<Dictionary<RedisEndpoint, StaleCopy>> ReadAsync(
         IEnumerable<NodeConnection> nodes, Action<RedisEndpoint> onWithheld, TimeSpan timeout, CancellationToken cancellationToken)
     {
@@ -29,10 +31,11 @@ internal readonly record struct StaleCopy(long Offset, long Keys)
             .ToDictionary(one => one.endpoint, one => Parse(one.answer.Replies[0].AsString(), one.answer.Replies[1].AsString()));
     }
 
-    /// <summary>
-    /// Reads the lines <c>master_repl_offset:14</c> and <c>master_link_down_since_seconds:3</c>, which is -1 when the link was never
-    /// up. A replica that was in sync before its master sent anything counts as at 1, so that 0 says that it has no offset.
-    /// </summary>
+    /// <summary>Parses the replication and keyspace sections of <c>INFO</c>.</summary>
+    /// <remarks>
+    /// <c>master_link_down_since_seconds</c> is -1 if the link was never up. A replica that synchronized but received no writes is given
+    /// offset 1, so that 0 means that the offset is unknown.
+    /// </remarks>
     public static StaleCopy Parse(string replication, string keyspace)
     {
         var fields = InfoReply.Parse(replication);
@@ -40,10 +43,11 @@ internal readonly record struct StaleCopy(long Offset, long Keys)
         return new StaleCopy(Math.Max(fields.Number("master_repl_offset", absent: -1), wasInSync ? 1 : 0), KeyCounts.Parse(keyspace));
     }
 
-    /// <summary>
-    /// Whether this copy may have data that the best copy lacks. The best has the highest offset, or else the most keys. Only offsets prove
-    /// age: a server that restarted from its append-only file has none, and fewer keys do not make a copy older.
-    /// </summary>
+    /// <summary>Returns whether this replica may have data that the best replica (by offset, then by key count) doesn't have.</summary>
+    /// <remarks>
+    /// Only offsets prove which data is newer. A server that restarted from its append-only file has no offset, and having fewer keys
+    /// doesn't make its data older.
+    /// </remarks>
     public bool MayHaveMoreThan(StaleCopy best) =>
         Offset == 0 && Keys > 0 && (best.Offset > 0 ? Keys > best.Keys : Keys != best.Keys);
 }

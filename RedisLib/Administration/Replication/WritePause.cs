@@ -2,19 +2,22 @@ using RedisLib.Connections;
 
 namespace RedisLib.Administration.Replication;
 
-/// <summary>
-/// Pauses client writes on masters that are to become replicas, until it is disposed of. A write acknowledged between the check of such a
-/// node and its REPLICAOF would be wiped. The new replica refuses paused writes with READONLY, which means that nothing was applied.
-/// Replicas are not paused: they take no writes, and would lose their place in the replication stream.
-/// </summary>
+/// <summary>Pauses client writes on masters that are about to become replicas, until this object is disposed.</summary>
+/// <remarks>
+/// Without the pause, a write acknowledged between the data loss check and <c>REPLICAOF</c> would be lost. Paused writes later fail with
+/// <c>READONLY</c> and are not applied. Replicas are not paused, because they don't accept writes and would lose their position in the
+/// replication stream.
+/// </remarks>
 internal sealed class WritePause : IAsyncDisposable
 {
-    /// <summary>The time that the looks and the changes may take in all: with nodes that answer it is some milliseconds.</summary>
+    /// <summary>
+    /// The total time allowed for checking and reconfiguring the nodes. With responsive nodes, this takes a few milliseconds.
+    /// </summary>
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// The time for which writes are held beyond that, for a REPLICAOF that was sent at the limit; then nodes let them through by
-    /// themselves.
+    /// The extra pause time that covers a <c>REPLICAOF</c> command sent just before the time limit. After that, the pause expires on its
+    /// own.
     /// </summary>
     private static readonly TimeSpan Margin = AdministeredNodes.CommandTimeout;
 
@@ -24,8 +27,8 @@ internal sealed class WritePause : IAsyncDisposable
 
     private WritePause(AdministeredNodes nodes) => _nodes = nodes;
 
-    /// <summary>Returns when the masters take no writes.</summary>
-    /// <exception cref="RedisAdministrationException">A node does not answer, or is older than Redis 6.2.</exception>
+    /// <summary>Pauses writes on the given masters.</summary>
+    /// <exception cref="RedisAdministrationException">A node didn't respond or is older than Redis 6.2.</exception>
     public static async Task<WritePause> BeginAsync(
         AdministeredNodes nodes, IEnumerable<RedisEndpoint> masters, CancellationToken cancellationToken)
     {
@@ -48,8 +51,8 @@ internal sealed class WritePause : IAsyncDisposable
         }
     }
 
-    /// <summary>Makes sure that no write can have been acknowledged since the node was looked at.</summary>
-    /// <exception cref="RedisAdministrationException">A write may have been acknowledged: check the node again.</exception>
+    /// <summary>Throws unless writes on the master have been paused continuously since it was checked.</summary>
+    /// <exception cref="RedisAdministrationException">The master may have accepted writes and must be checked again.</exception>
     public void RefuseUnlessHeld(RedisEndpoint master)
     {
         if (!_held.Contains(master) || _deadline.HasPassed)
@@ -70,7 +73,7 @@ internal sealed class WritePause : IAsyncDisposable
             }
             catch (RedisAdministrationException)
             {
-                // The pause ends by itself.
+                // Ignore the failure. The pause expires on its own.
             }
         }
     }

@@ -1,18 +1,23 @@
 namespace RedisLib.Caching.Hybrid;
 
-/// <summary>
-/// The lock on the computation of an entry. It is stored in the entry's own key, and its id is the fencing token: the value is stored
-/// only in place of this very claim. So a removal, a replacement and the end of the lease each void a computation that is under way.
-/// </summary>
+/// <summary>A distributed lock on computing a cache entry.</summary>
+/// <remarks>
+/// The claim is stored in the entry's own key, and its ID acts as a fencing token: the computed value is stored only if the key still holds
+/// this claim. Removing or replacing the key, or letting the lease expire, therefore discards the computation in progress.
+/// </remarks>
 internal sealed class Claim(EntryStore entries, string key, TimeProvider clock) : IAsyncDisposable
 {
-    /// <summary>The time for which a claim is renewed: a computation that hangs must not block its key for ever.</summary>
+    /// <summary>The maximum time for which a claim is renewed, so that a hung computation can't block its key indefinitely.</summary>
     public static readonly TimeSpan MaxComputation = TimeSpan.FromMinutes(5);
 
-    /// <summary>The time for which other instances wait for a dead owner. It outlasts a failover.</summary>
+    /// <summary>
+    /// The lease duration, which is how long other instances wait if the claim's owner crashes. It is long enough to survive a failover.
+    /// </summary>
     public static readonly TimeSpan Lease = TimeSpan.FromSeconds(10);
 
-    /// <summary>Leaves most of the lease for a renewal that has to wait for a master.</summary>
+    /// <summary>
+    /// The interval between lease renewals. It leaves most of the lease available in case a renewal has to wait for a failover.
+    /// </summary>
     private static readonly TimeSpan RenewalInterval = Lease / 5;
 
     private readonly Entry _claim = Entry.NewClaim();
@@ -20,7 +25,10 @@ internal sealed class Claim(EntryStore entries, string key, TimeProvider clock) 
 
     public bool IsTaken { get; private set; }
 
-    /// <summary>Takes the place of an entry, unless that has changed. It cannot be cancelled, which would leave a claim behind.</summary>
+    /// <summary>
+    /// Tries to acquire the claim by replacing the entry that has the expected ID. The call can't be canceled, because that could leave an
+    /// orphaned claim.
+    /// </summary>
     public async Task<bool> TryTakeAsync(string expectedId)
     {
         IsTaken = await entries.ReplaceAsync(key, expectedId, _claim, Lease, CancellationToken.None).ConfigureAwait(false);
@@ -33,7 +41,7 @@ internal sealed class Claim(EntryStore entries, string key, TimeProvider clock) 
         return IsTaken;
     }
 
-    /// <summary>Stores the computed value, unless the claim is void.</summary>
+    /// <summary>Stores the computed value if the key still holds this claim.</summary>
     public Task FulfilAsync(Entry entry, TimeSpan life)
     {
         IsTaken = false;
@@ -66,7 +74,7 @@ internal sealed class Claim(EntryStore entries, string key, TimeProvider clock) 
         }
         catch (Exception exception) when (exception is RedisException or ObjectDisposedException)
         {
-            // The lease ends by itself.
+            // Ignore the failure. The lease expires on its own.
         }
     }
 }

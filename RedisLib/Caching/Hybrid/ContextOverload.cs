@@ -6,18 +6,22 @@ using Microsoft.Extensions.Caching.Hybrid;
 namespace RedisLib.Caching.Hybrid;
 
 /// <summary>
-/// Overrides the <c>GetOrCreateAsync</c> overload of version 11, whose factory takes a <c>HybridCacheEntryContext</c>. The inherited
-/// implementation calls <c>SetAsync</c> after the factory, which can overwrite a newer value. C# can't override a method that it
-/// doesn't see at compile time (see <see cref="Version11"/>), so this class emits a subclass with that one method.
+/// Overrides the <c>GetOrCreateAsync</c> overload added in .NET 11, whose factory takes a <c>HybridCacheEntryContext</c>.
 /// </summary>
+/// <remarks>
+/// The inherited implementation calls <c>SetAsync</c> after the factory, which can overwrite a newer value. The overload is not visible at
+/// compile time (see <see cref="Version11"/>), so this class emits a subclass that overrides it at run time.
+/// </remarks>
 internal static class ContextOverload
 {
-    /// <summary>RedisLib.csproj makes the internal base class visible to this assembly.</summary>
+    /// <summary>The name of the dynamic assembly. RedisLib.csproj grants this assembly access to the internal base class.</summary>
     private const string EmittedAssembly = "RedisLib.HybridCache11";
 
     private static readonly Lazy<Type> Subclass = new(() => Emit(Version11.ContextType!));
 
-    /// <summary>Creates the cache, with the override if the app uses version 11 and can generate code.</summary>
+    /// <summary>
+    /// Creates the cache. The emitted subclass is used if the .NET 11 API is available and the runtime supports dynamic code.
+    /// </summary>
     public static RedisHybridCache CreateCache(
         IRedisConnection connection, string instanceName, TimeProvider clock, IServiceProvider services) =>
         Version11.ContextType is not null && RuntimeFeature.IsDynamicCodeSupported
@@ -39,7 +43,7 @@ internal static class ContextOverload
         constructor.Emit(OpCodes.Call, parentConstructor);
         constructor.Emit(OpCodes.Ret);
 
-        // A virtual method overrides the inherited method that has the same name and signature.
+        // No explicit override is needed. A virtual method overrides the inherited method with the same name and signature.
         var method = type.DefineMethod(
             nameof(HybridCache.GetOrCreateAsync), MethodAttributes.Public | MethodAttributes.Virtual | MethodAttributes.HideBySig);
         var generics = method.DefineGenericParameters("TState", "T");
@@ -59,7 +63,7 @@ internal static class ContextOverload
         return type.CreateType();
     }
 
-    /// <summary>Pushes <c>this</c> and all parameters.</summary>
+    /// <summary>Emits IL that loads <c>this</c> and all parameters onto the stack.</summary>
     private static void LoadArguments(ILGenerator code, int parameterCount)
     {
         for (byte index = 0; index <= parameterCount; index++)

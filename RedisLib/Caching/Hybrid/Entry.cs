@@ -3,22 +3,26 @@ using RedisLib.Resp;
 
 namespace RedisLib.Caching.Hybrid;
 
-/// <summary>The content of a key of the hybrid cache: a value, or the claim of the instance that computes it.</summary>
-/// <param name="id">Is new for each value and each claim, and empty for a missing key.</param>
-/// <param name="kind">The kind, with the version of its format. An unknown kind counts as a missing value.</param>
-/// <param name="tags">The versions that the value's tags had before it was computed.</param>
+/// <summary>
+/// Represents the contents of a hybrid cache key: either a value, or the claim of the instance that is computing the value.
+/// </summary>
+/// <param name="id">A unique ID for the value or claim, or an empty string if the key doesn't exist.</param>
+/// <param name="kind">The entry kind, including its format version. An unknown kind is treated as a cache miss.</param>
+/// <param name="tags">The versions of the entry's tags, read before the value was computed.</param>
 /// <param name="data">The serialized value.</param>
-/// <param name="sliding">The time for which the entry outlives a read; zero if reads do not prolong it.</param>
+/// <param name="sliding">The sliding expiration, or zero if there is none.</param>
 internal sealed class Entry(string id, string kind, TagVersion[] tags, byte[] data, TimeSpan sliding = default)
 {
-    /// <summary>The fields of the hash that stores an entry.</summary>
+    /// <summary>The field names of the Redis hash that stores an entry.</summary>
     public static readonly string[] Fields = ["id", "kind", "tags", "data", "sliding"];
 
     private const string ClaimKind = "claim";
     private const string ValueKind = "value1";
     private const string NullKind = "null1";
 
-    /// <summary>The kind of a private entry that has only <see cref="SharedValue"/>. It is never stored in Redis.</summary>
+    /// <summary>
+    /// The kind of a local-only entry that has a <see cref="SharedValue"/> but no serialized data. Such an entry is never stored in Redis.
+    /// </summary>
     private const string ObjectKind = "object";
 
     public string Id => id;
@@ -37,16 +41,18 @@ internal sealed class Entry(string id, string kind, TagVersion[] tags, byte[] da
 
     public bool IsNull => kind == NullKind;
 
-    /// <summary>The original or deserialized value, if its type lets all callers share one object.</summary>
+    /// <summary>
+    /// Gets or sets the original or deserialized value, if its type is immutable and one instance can be shared by all callers.
+    /// </summary>
     public object? SharedValue { get; set; }
 
-    /// <summary>Whether this near cache copy has been passed to <see cref="HeldEntries"/>.</summary>
+    /// <summary>Gets or sets whether this near cache entry has been recorded in <see cref="HeldEntries"/>.</summary>
     public bool IsHeld { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
-    /// <summary>The timestamp at which a server last answered with this entry.</summary>
+    /// <summary>Gets or sets the timestamp at which this entry was last read from the server.</summary>
     public long ReadAt { get; set; }
 
-    /// <summary>The timestamp from which a read has to renew the sliding time.</summary>
+    /// <summary>Gets or sets the timestamp after which a read must renew the sliding expiration.</summary>
     public long RenewAt { get; set; }
 
     public static string NewId() => Guid.NewGuid().ToString("N");
@@ -57,7 +63,7 @@ internal sealed class Entry(string id, string kind, TagVersion[] tags, byte[] da
 
     public static Entry NewObject() => new(NewId(), ObjectKind, [], []);
 
-    /// <summary>Reads the values of <see cref="Fields"/>.</summary>
+    /// <summary>Parses an entry from the values of the hash fields listed in <see cref="Fields"/>.</summary>
     public static Entry Read(IReadOnlyList<RespValue> fields) =>
         !fields.Any(value => value.IsNull) && TagVersion.Parse(fields[2].AsString()) is { } tags
         && TimeSpan.TryParse(fields[4].AsString(), CultureInfo.InvariantCulture, out var sliding)

@@ -3,21 +3,25 @@ using static Microsoft.Extensions.Caching.Hybrid.HybridCacheEntryFlags;
 
 namespace RedisLib.Caching.Hybrid;
 
-/// <summary>The times and flags of one call, completed from the defaults as the framework does.</summary>
-/// <remarks>A sliding time of zero stands for none.</remarks>
+/// <summary>
+/// The effective expirations and flags for one cache call, with defaults applied the same way as in the built-in HybridCache.
+/// </summary>
+/// <remarks>A sliding expiration of zero means that there is none.</remarks>
 internal readonly record struct EntryPolicy(
     TimeSpan Expiration, TimeSpan LocalExpiration, TimeSpan Sliding, HybridCacheEntryFlags Flags, long? LocalSize)
 {
-    /// <summary>The flags that a factory can still change, because they apply after it returns.</summary>
+    /// <summary>The flags that a factory is allowed to change, because they take effect after it returns.</summary>
     private const HybridCacheEntryFlags WriteFlags = DisableLocalCacheWrite | DisableDistributedCacheWrite;
 
-    /// <summary>The framework's default.</summary>
+    /// <summary>The default expiration, which matches the built-in HybridCache.</summary>
     private static readonly TimeSpan DefaultExpiration = TimeSpan.FromMinutes(5);
 
-    /// <summary>A century stands for longer times, such as <see cref="TimeSpan.MaxValue"/>, so that sums do not overflow.</summary>
+    /// <summary>
+    /// The maximum expiration, 100 years. Longer values such as <see cref="TimeSpan.MaxValue"/> are clamped to prevent overflow.
+    /// </summary>
     private static readonly TimeSpan MaxExpiration = TimeSpan.FromDays(36_525);
 
-    /// <summary>Whether the call must do without shared entries, regardless of its flags.</summary>
+    /// <summary>Gets whether the call must bypass the distributed cache, regardless of its flags.</summary>
     public bool IsOffline { get; init; }
 
     public bool ReadsLocal => Allows(DisableLocalCacheRead);
@@ -26,20 +30,23 @@ internal readonly record struct EntryPolicy(
 
     public bool ReadsShared => Allows(DisableDistributedCacheRead) && !IsOffline;
 
-    /// <summary>A read through the near cache also fills it, so either local flag forbids it.</summary>
+    /// <summary>
+    /// Gets whether the call can read through the near cache. Such a read also populates the cache, so local reads and writes must both be
+    /// enabled.
+    /// </summary>
     public bool ReadsNear => ReadsLocal && WritesLocal;
 
     public bool WritesShared => Allows(DisableDistributedCacheWrite) && !IsOffline;
 
-    /// <summary>Whether the value is stored only in this process, in <see cref="PrivateEntries"/>.</summary>
+    /// <summary>Gets whether the value is stored only in this process, in <see cref="PrivateEntries"/>.</summary>
     public bool WritesPrivate => Allows(DisableLocalCacheWrite) && !Allows(DisableDistributedCacheWrite);
 
     public bool Computes => Allows(DisableUnderlyingData);
 
-    /// <summary>The time for which the tags of an entry must last, from before its computation.</summary>
+    /// <summary>Gets the minimum TTL for an entry's tags, which covers both the computation and the entry's lifetime.</summary>
     public TimeSpan TagLife => Claim.MaxComputation + Claim.Lease + (WritesPrivate ? LocalExpiration : Expiration);
 
-    /// <summary>Combines the options of a call with the default options.</summary>
+    /// <summary>Combines a call's options with the default options.</summary>
     /// <exception cref="ArgumentException"><c>LocalSize</c> is negative.</exception>
     public static EntryPolicy Of(HybridCacheEntryOptions? options, HybridCacheEntryOptions? defaults)
     {
@@ -52,7 +59,7 @@ internal readonly record struct EntryPolicy(
             : new(expiration, local, Clamp(sliding, MaxExpiration), options?.Flags ?? defaults?.Flags ?? None, size);
     }
 
-    /// <summary>Returns this policy with the times, size and write flags that a factory has chosen.</summary>
+    /// <summary>Returns a copy of this policy with the expirations, size, and write flags that the factory set.</summary>
     public EntryPolicy ChangedTo(EntryPolicy chosen) =>
         chosen with { Sliding = Sliding, Flags = (Flags & ~WriteFlags) | (chosen.Flags & WriteFlags), IsOffline = IsOffline };
 

@@ -3,15 +3,17 @@ using RedisLib.Resp;
 
 namespace RedisLib.Caching.Hybrid;
 
-/// <summary>The entries that all instances share, each a hash on the topology.</summary>
+/// <summary>Reads and writes the hybrid cache entries that all app instances share. Each entry is a Redis hash.</summary>
 internal sealed class EntryStore(IRedisConnection connection, string instanceName, TimeProvider clock)
 {
-    /// <summary>The expected id of a write that replaces any entry.</summary>
+    /// <summary>The expected ID to pass for an unconditional write.</summary>
     public const string AnyId = "*";
 
     private const string KeyPrefix = "hybrid:";
 
-    /// <summary>A repeated write finds its own id, and succeeds again.</summary>
+    /// <summary>
+    /// The Lua script that replaces an entry if it has the expected ID. A retried write finds its own ID and succeeds again.
+    /// </summary>
     private const string ReplaceScript = $"""
         local id = redis.call('HGET', KEYS[1], 'id') or ''
         if ARGV[1] ~= '{AnyId}' and id ~= ARGV[1] and id ~= ARGV[2] then return 0 end
@@ -20,10 +22,11 @@ internal sealed class EntryStore(IRedisConnection connection, string instanceNam
         return 1
         """;
 
-    /// <summary>
-    /// Raises the time to live. The field <c>spare</c> has the rest of the entry's whole life, so no clock has to be compared. An entry
-    /// without a rest slides no more.
-    /// </summary>
+    /// <summary>The Lua script that extends an entry's TTL for sliding expiration.</summary>
+    /// <remarks>
+    /// The <c>spare</c> field holds the lifetime that remains beyond the current TTL, so no clocks need to be compared. Once it is used up,
+    /// the entry is no longer renewed.
+    /// </remarks>
     private const string RenewScript = """
         local entry = redis.call('HMGET', KEYS[1], 'id', 'spare')
         if entry[1] ~= ARGV[1] then return end
@@ -35,15 +38,24 @@ internal sealed class EntryStore(IRedisConnection connection, string instanceNam
         redis.call('PEXPIRE', KEYS[1], left + more)
         """;
 
-    /// <summary>An entry gets more than its sliding time. Reads in the extra time need no renewal, which drops all copies.</summary>
+    /// <summary>
+    /// The factor by which an entry's TTL exceeds its sliding expiration. The margin lets most reads skip renewal, which would invalidate
+    /// the entry in every near cache.
+    /// </summary>
     private const double SlidingMargin = 1.25;
 
     private readonly BackgroundRenewals _renewals = new();
 
-    /// <summary>The near cache returns the same list until the key changes, so a parsed entry lives as long as its copy there.</summary>
+    /// <summary>
+    /// The parsed entries, keyed by the near cache's field list. The near cache returns the same list until the key changes, so each entry
+    /// is parsed only once.
+    /// </summary>
     private readonly ConditionalWeakTable<IReadOnlyList<RespValue>, Entry> _parsed = [];
 
-    /// <summary>A script that changes nothing, and shows whether the user may run scripts. A blank key never has an entry.</summary>
+    /// <summary>
+    /// Creates a no-op script command that tests whether the user is allowed to run scripts. It uses the empty cache key, which never holds
+    /// an entry.
+    /// </summary>
     public static RedisCommand ScriptProbe(string instanceName) => RedisCommand.Create("EVAL", "return 1", 1, instanceName + KeyPrefix);
 
     /// <summary>Reads an entry through the near cache.</summary>
@@ -60,14 +72,16 @@ internal sealed class EntryStore(IRedisConnection connection, string instanceNam
         return entry;
     }
 
-    /// <summary>Reads an entry at the server.</summary>
+    /// <summary>Reads an entry from the server, bypassing the near cache.</summary>
     public async ValueTask<Entry> ReadAsync(string key, CancellationToken token)
     {
         var reply = await connection.QueryAsync(RedisCommand.Create("HMGET", [KeyOf(key), .. Entry.Fields]), token).ConfigureAwait(false);
         return Entry.Read(reply.AsArray());
     }
 
-    /// <summary>Stores an entry if the key still has the expected one, and returns whether it had. A life of zero removes it.</summary>
+    /// <summary>
+    /// Stores an entry if the key's current entry has the expected ID, and returns whether it was stored. A TTL of zero deletes the key.
+    /// </summary>
     public async Task<bool> ReplaceAsync(string key, string expectedId, Entry entry, TimeSpan life, CancellationToken token)
     {
         var whole = Milliseconds(life);
@@ -81,7 +95,7 @@ internal sealed class EntryStore(IRedisConnection connection, string instanceNam
     public Task RemoveAsync(string key, CancellationToken token) =>
         connection.ExecuteRepeatableAsync(RedisCommand.Create("UNLINK", KeyOf(key)), token);
 
-    /// <summary>Has an entry outlive this read by its sliding time, in the background.</summary>
+    /// <summary>Renews an entry's sliding expiration in the background if a renewal is due.</summary>
     public void Slide(string key, Entry entry)
     {
         if (entry.Sliding > TimeSpan.Zero && clock.GetTimestamp() >= entry.RenewAt)
@@ -101,7 +115,7 @@ internal sealed class EntryStore(IRedisConnection connection, string instanceNam
         entry.RenewAt = long.MaxValue;
         try
         {
-            // A script drops this connection's copy even if it changes nothing, so a read comes first.
+            // Check the TTL first, because running a script invalidates this connection's near cache entry even if nothing changes.
             var left = (await connection.QueryAsync(RedisCommand.Create("PTTL", storedKey)).ConfigureAwait(false)).AsInt64();
             extra = Math.Max(left - Milliseconds(entry.Sliding), 0);
             if (extra == 0)

@@ -4,20 +4,24 @@ using Microsoft.Extensions.Internal;
 
 namespace RedisLib.Caching.Hybrid;
 
-/// <summary>
-/// Records which shared entries count as being in this instance's local cache: those that it has written or read. For an immutable value
-/// that it has written, it also keeps the original object, which may have state that serialization loses.
-/// </summary>
-/// <remarks>A record never proves that an entry is valid. Only Redis or the near cache does.</remarks>
+/// <summary>Tracks which shared entries this instance has read or written and therefore considers locally cached.</summary>
+/// <remarks>
+/// For an immutable value that this instance wrote, the original object is also kept, because it may have state that serialization loses.
+/// Tracking an entry doesn't make it valid. Validity is always checked against Redis or the near cache.
+/// </remarks>
 internal sealed class HeldEntries(ISystemClock? clock) : IDisposable
 {
-    /// <summary>The size limit of the keys, enough for about 50,000. It is separate, so that reads can't evict originals.</summary>
+    /// <summary>
+    /// The size limit for tracked keys, in bytes (about 50,000 keys). Keys have their own limit so that reads can't evict original objects.
+    /// </summary>
     private const long MaxKeyBytes = 16 * 1024 * 1024;
 
-    /// <summary>The size limit of the originals, equal to the near cache's default. An object counts with its serialized size.</summary>
+    /// <summary>
+    /// The size limit for original objects, in bytes, measured by their serialized size. It equals the default near cache size.
+    /// </summary>
     private const long MaxOriginalBytes = 64 * 1024 * 1024;
 
-    /// <summary>The approximate size of a record without its key and object.</summary>
+    /// <summary>The approximate overhead of a tracked entry, in bytes, excluding its key and value.</summary>
     private const int RecordBytes = 256;
 
     private readonly MemoryCache _keys = new(new MemoryCacheOptions { SizeLimit = MaxKeyBytes, Clock = clock });
@@ -28,7 +32,7 @@ internal sealed class HeldEntries(ISystemClock? clock) : IDisposable
 
     public Original? OriginalOf(string key) => _originals.Get<Original>(key);
 
-    /// <summary>Records a read entry, and restores its original object if this instance wrote it.</summary>
+    /// <summary>Records that an entry was read. If this instance wrote the entry, its original object is attached to it.</summary>
     public void NoteRead(string key, Entry entry, EntryPolicy policy)
     {
         if (policy.ReadsLocal && OriginalOf(key) is { } original && original.EntryId == entry.Id)
@@ -41,7 +45,7 @@ internal sealed class HeldEntries(ISystemClock? clock) : IDisposable
         }
     }
 
-    /// <summary>Records an entry as <see cref="NoteWrite"/> does, unless a newer original has replaced the expected one.</summary>
+    /// <summary>Records a write like <see cref="NoteWrite"/>, unless a newer original object has replaced the expected one.</summary>
     public void NoteWriteIfUnchanged(string key, Original? expected, Entry entry, EntryPolicy policy)
     {
         lock (_lock)
@@ -53,7 +57,9 @@ internal sealed class HeldEntries(ISystemClock? clock) : IDisposable
         }
     }
 
-    /// <summary>Records an entry. Call this before writing the entry, so that its first reader already finds the original.</summary>
+    /// <summary>
+    /// Records that an entry is being written. Call this before the write so that the first reader finds the original object.
+    /// </summary>
     public void NoteWrite(string key, Entry entry, EntryPolicy policy)
     {
         if (!policy.WritesLocal)
@@ -61,7 +67,7 @@ internal sealed class HeldEntries(ISystemClock? clock) : IDisposable
             return;
         }
 
-        // A string survives serialization, so the near cache's copy is enough.
+        // Strings lose nothing in serialization, so there is no need to keep the original object.
         if (entry.SharedValue is null or StrongBox<string>)
         {
             _keys.Set(key, key, OptionsOf(key, policy, valueBytes: 0));
@@ -92,6 +98,6 @@ internal sealed class HeldEntries(ISystemClock? clock) : IDisposable
         Size = RecordBytes + (key.Length * sizeof(char)) + valueBytes,
     };
 
-    /// <summary>The <see cref="Entry.SharedValue"/> of an entry that this instance wrote.</summary>
+    /// <summary>The original object (<see cref="Entry.SharedValue"/>) of an entry that this instance wrote.</summary>
     internal sealed record Original(string EntryId, object Value);
 }

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace RedisLib.Caching.Hybrid;
 
-/// <summary>The log of the hybrid cache. It names no keys, which may be secret.</summary>
+/// <summary>Defines the log messages for the hybrid cache. Keys are not logged because they may contain sensitive data.</summary>
 internal static partial class HybridCacheLog
 {
     [LoggerMessage(450, LogLevel.Warning, "{Topology}: HybridCache answers a call without the cache. {Reason}")]

@@ -1,12 +1,12 @@
 namespace RedisLib.Caching.Hybrid;
 
 /// <summary>
-/// Tracks the tag removals of this process, so that they invalidate private entries even while Redis is down. A tag is tracked only
-/// while an entry or a computation references it. Not thread-safe.
+/// Tracks tag removals in this process so that they invalidate local-only entries even while Redis is down. A tag is tracked only while an
+/// entry or computation references it. This class is not thread-safe.
 /// </summary>
 internal sealed class LocalTags
 {
-    /// <summary>The count below which it isn't worth pruning unreferenced tags.</summary>
+    /// <summary>The minimum number of tracked tags at which unreferenced tags are pruned.</summary>
     private const int MinPruneCount = 1024;
 
     private readonly Dictionary<string, WeakReference<LocalTag>> _tags = [];
@@ -42,7 +42,7 @@ internal sealed class LocalTags
     }
 }
 
-/// <summary>A tag from its first use until its next removal in this process.</summary>
+/// <summary>Represents a tag in this process, from its first use until it is removed.</summary>
 internal sealed class LocalTag
 {
     public bool IsRemoved { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }

@@ -3,19 +3,19 @@ using Microsoft.Extensions.Logging;
 namespace RedisLib.Caching.Hybrid;
 
 /// <summary>
-/// A circuit breaker for the Redis calls that local-only entries can do without. After a call fails or is late, callers stop waiting
-/// until a background probe gets a reply.
+/// A circuit breaker for Redis calls that are optional for local-only entries. After a call fails or times out, callers stop waiting for
+/// Redis until a background probe gets a reply.
 /// </summary>
-/// <param name="connection">The topology.</param>
-/// <param name="probe">A command that the cache's user may run and that changes nothing.</param>
-/// <param name="timeout">The longest wait for a call.</param>
-/// <param name="logger">The cache's log.</param>
+/// <param name="connection">The Redis connection.</param>
+/// <param name="probe">A command without side effects that the cache's ACL user is allowed to run.</param>
+/// <param name="timeout">The maximum time to wait for a call.</param>
+/// <param name="logger">The logger.</param>
 internal sealed class OptionalCalls(IRedisConnection connection, RedisCommand probe, TimeSpan timeout, ILogger logger)
 {
-    /// <summary>The maximum number of calls that wait in the background during an outage.</summary>
+    /// <summary>The maximum number of calls that can be pending in the background during an outage.</summary>
     private const int MaxPending = 1024;
 
-    /// <summary>The pause after a failed probe. The probe itself waits for a master, so a short pause causes little load.</summary>
+    /// <summary>The delay after a failed probe. A short delay causes little load because each probe already waits for a master.</summary>
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(100);
 
     private int _pending;
@@ -23,7 +23,7 @@ internal sealed class OptionalCalls(IRedisConnection connection, RedisCommand pr
 
     public bool IsServerDown => Volatile.Read(ref _isServerDown);
 
-    /// <summary>Starts a call. The result is missing if Redis fails, or if too many calls are pending during an outage.</summary>
+    /// <summary>Starts a call. Returns an empty result if the call fails or if too many calls are pending during an outage.</summary>
     public async Task<Lookup<T>> StartAsync<T>(Func<Task<T>> call)
     {
         try
@@ -39,7 +39,7 @@ internal sealed class OptionalCalls(IRedisConnection connection, RedisCommand pr
         }
         catch (Exception exception) when (exception is RedisException or ObjectDisposedException)
         {
-            // The connection logs a rejected command and reports it to the health check.
+            // The connection already logs rejected commands and reports them to the health check.
             return default;
         }
         finally
@@ -48,12 +48,15 @@ internal sealed class OptionalCalls(IRedisConnection connection, RedisCommand pr
         }
     }
 
-    /// <summary>Waits for a started call, up to the timeout and only while Redis is up. A late call continues in the background.</summary>
+    /// <summary>
+    /// Waits for a call to complete, up to the timeout. Doesn't wait while Redis is down. A call that times out continues in the
+    /// background.
+    /// </summary>
     public async ValueTask<Lookup<T>> WaitAsync<T>(Task<Lookup<T>> call, CancellationToken token)
     {
         try
         {
-            // This is a network deadline, so it ignores the app's TimeProvider, which a test may have stopped.
+            // Use real time for this network timeout. The app's TimeProvider could be a fake clock in tests.
             return call.IsCompleted || !IsServerDown ? await call.WaitAsync(timeout, token).ConfigureAwait(false) : default;
         }
         catch (TimeoutException)
@@ -63,7 +66,7 @@ internal sealed class OptionalCalls(IRedisConnection connection, RedisCommand pr
         }
     }
 
-    /// <summary>Waits for a read that is already in progress. A read that the near cache has served allocates nothing.</summary>
+    /// <summary>Waits for a read that is already in progress. Doesn't allocate if the near cache served the read synchronously.</summary>
     public ValueTask<Lookup<T>> WaitAsync<T>(ValueTask<T> read, CancellationToken token) =>
         read.IsCompletedSuccessfully ? new(new Lookup<T>(IsFound: true, read.Result)) : WaitAsync(StartAsync(read.AsTask), token);
 
@@ -91,7 +94,7 @@ internal sealed class OptionalCalls(IRedisConnection connection, RedisCommand pr
             }
             catch (Exception exception) when (exception is RedisException or ObjectDisposedException)
             {
-                // An error is a reply too, and a closed connection needs no more probes.
+                // Stop probing. An error reply means that the server is up, and a disposed connection can't be probed.
                 break;
             }
         }
@@ -100,9 +103,12 @@ internal sealed class OptionalCalls(IRedisConnection connection, RedisCommand pr
     }
 }
 
-/// <summary>The settings of <see cref="OptionalCalls"/>, which tests change.</summary>
+/// <summary>Options for <see cref="OptionalCalls"/> that tests can override.</summary>
 internal sealed class OptionalCallOptions
 {
-    /// <summary>The longest wait: far above a normal round trip, and short enough for a caller that has opted out of Redis.</summary>
+    /// <summary>
+    /// Gets or sets the maximum time to wait for an optional call. The default is well above a normal round trip but short enough for
+    /// callers that opted out of the distributed cache.
+    /// </summary>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromMilliseconds(250);
 }

@@ -3,18 +3,18 @@ using Microsoft.Extensions.Caching.Memory;
 namespace RedisLib.Caching.Hybrid;
 
 /// <summary>
-/// The entries written with <c>DisableDistributedCacheWrite</c>, stored in the app's memory cache. Changes by other instances invalidate
-/// them through tags in Redis. While Redis is down, they are served without that check.
+/// Stores local-only entries (those written with <c>DisableDistributedCacheWrite</c>) in the app's memory cache. Changes from other
+/// instances invalidate them through tags in Redis. While Redis is down, entries are served without that check.
 /// </summary>
 internal sealed class PrivateEntries(IMemoryCache memory, TagStore tags, OptionalCalls server)
 {
     private readonly Lock _lock = new();
     private readonly LocalTags _localTags = new();
 
-    /// <summary>Whether this cache has ever needed a private entry. Most apps have none, and skip the lookup.</summary>
+    /// <summary>Gets whether this cache has ever used a local-only entry. Most apps don't, so they can skip the lookup.</summary>
     public bool IsUsed { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
-    /// <summary>Records the state of a key and its tags. Call this before computing the value.</summary>
+    /// <summary>Captures the current state of a key and its tags. Call this before computing the value.</summary>
     public Snapshot TakeSnapshot(string key, string[] tagKeys, TimeSpan tagLife)
     {
         string[] keys = [.. tagKeys, tags.PrivateKeyOf(key)];
@@ -28,7 +28,7 @@ internal sealed class PrivateEntries(IMemoryCache memory, TagStore tags, Optiona
         return new(keys, local[..^1], local[^1], server.StartAsync(() => tags.KeepAsync(keys, tagLife, CancellationToken.None)));
     }
 
-    /// <summary>Returns the entry of a key, or null if it is missing or invalid.</summary>
+    /// <summary>Returns the entry for a key, or null if it is missing or has been invalidated.</summary>
     public async ValueTask<Entry?> FindAsync(string key, bool mayBeLocal, CancellationToken token)
     {
         if (!IsUsed || memory.Get<Stored>((this, key)) is not { } stored)
@@ -44,7 +44,7 @@ internal sealed class PrivateEntries(IMemoryCache memory, TagStore tags, Optiona
 
         lock (_lock)
         {
-            // Otherwise the invalid entry would be served again during an outage.
+            // Remove the invalidated entry so that it isn't served again during an outage.
             if (ReferenceEquals(memory.Get((this, key)), stored))
             {
                 memory.Remove((this, key));
@@ -54,7 +54,7 @@ internal sealed class PrivateEntries(IMemoryCache memory, TagStore tags, Optiona
         return null;
     }
 
-    /// <summary>Stores a computed entry, unless this process has set or removed the key since the snapshot.</summary>
+    /// <summary>Stores a computed entry, unless this process has set or removed the key since the snapshot was taken.</summary>
     public bool TrySet(string key, Entry entry, Snapshot snapshot, EntryPolicy policy)
     {
         lock (_lock)
@@ -86,7 +86,7 @@ internal sealed class PrivateEntries(IMemoryCache memory, TagStore tags, Optiona
         }
     }
 
-    /// <summary>Removes the entry of a key in this process, and discards the results of its computations in progress.</summary>
+    /// <summary>Removes a key's entry from this process and discards the results of any in-progress computations for the key.</summary>
     public void Remove(string key)
     {
         if (IsUsed)
@@ -99,7 +99,7 @@ internal sealed class PrivateEntries(IMemoryCache memory, TagStore tags, Optiona
         }
     }
 
-    /// <summary>Invalidates the entries of a tag in this process.</summary>
+    /// <summary>Invalidates all entries in this process that have the given tag.</summary>
     public void RemoveTag(string tagKey)
     {
         lock (_lock)
@@ -115,16 +115,16 @@ internal sealed class PrivateEntries(IMemoryCache memory, TagStore tags, Optiona
             return await tags.AreCurrentAsync(versions, mayBeLocal, CancellationToken.None).ConfigureAwait(false);
         }
 
-        // The entry was stored without versions, so it may have missed changes. Replace it once Redis accepts tags again.
+        // The entry was stored without tag versions, so it may have missed changes. Invalidate it once Redis accepts tags again.
         await tags.KeepAsync(snapshot.TagKeys, Claim.Lease, CancellationToken.None).ConfigureAwait(false);
         return false;
     }
 
-    /// <summary>The state of a key and its tags before a computation.</summary>
-    /// <param name="TagKeys">The Redis keys of the tags, including the tag that each change of the key removes.</param>
-    /// <param name="Tags">The tags in this process.</param>
-    /// <param name="Key">The tag that each change of the key in this process removes.</param>
-    /// <param name="Versions">The versions of the tags in Redis. The result is missing if Redis didn't provide them.</param>
+    /// <summary>The state of a key and its tags before a value is computed.</summary>
+    /// <param name="TagKeys">The Redis keys of the tags, including the per-key tag that is removed whenever the key changes.</param>
+    /// <param name="Tags">The in-process state of the tags.</param>
+    /// <param name="Key">The in-process tag that is removed whenever this process changes the key.</param>
+    /// <param name="Versions">The tag versions in Redis. The result is empty if they couldn't be read.</param>
     internal sealed record Snapshot(string[] TagKeys, LocalTag[] Tags, LocalTag Key, Task<Lookup<TagVersion[]>> Versions)
     {
         public bool HasRemovedTag => Array.Exists(Tags, static tag => tag.IsRemoved);

@@ -2,16 +2,18 @@ using Microsoft.Extensions.Caching.Hybrid;
 
 namespace RedisLib.Caching.Hybrid;
 
-/// <summary>The computation of a missing value: one caller of each instance asks for the claim, and one instance gets it.</summary>
+/// <summary>Computes missing values. One caller per app instance tries to acquire the claim, and only one instance gets it.</summary>
 internal partial class RedisHybridCache
 {
     /// <summary>
-    /// The computations of other instances that a caller waits for, before it computes for itself. Claims are not fair, and a value
-    /// that is never stored would keep a caller waiting for ever.
+    /// The maximum number of other instances' computations to wait for before computing the value locally. Claims are not fair, so a value
+    /// that is never stored could otherwise starve a caller.
     /// </summary>
     private const int MaxAwaitedClaims = 3;
 
-    /// <summary>The pause between two looks at another instance's claim: short beside a computation that is worth caching.</summary>
+    /// <summary>
+    /// The polling interval while another instance holds the claim. It is short compared to any computation worth caching.
+    /// </summary>
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly SharedCalls<(string Key, HybridCacheEntryFlags Flags, bool IsOffline)> _calls = new();
@@ -43,14 +45,14 @@ internal partial class RedisHybridCache
                 return found;
             }
 
-            // The versions are from before the computation, so the removal of a tag during it invalidates the value.
+            // Read the tag versions before computing, so that removing a tag during the computation invalidates the value.
             if (claim.IsTaken)
             {
                 versions = await _tags.KeepAsync(tagKeys, policy.TagLife, token).ConfigureAwait(false);
             }
             else if (isRefresh)
             {
-                // The old value stays readable during a refresh, so the key's own tag detects changes in place of a claim.
+                // A refresh takes no claim, so that the old value stays readable. Use the per-key tag to detect concurrent changes.
                 await RemovePrivateAsync(key, token).ConfigureAwait(false);
                 versions = await _tags.KeepAsync([.. tagKeys, _tags.PrivateKeyOf(key)], policy.TagLife, token).ConfigureAwait(false);
             }
@@ -60,7 +62,7 @@ internal partial class RedisHybridCache
             HybridCacheLog.Bypassed(_logger, _topology, failure.Message);
         }
 
-        // A factory with a context can still choose either kind of entry.
+        // A factory that takes a context can still switch to a local-only entry, so it needs a snapshot too.
         var snapshot = policy.WritesPrivate || context is not null ? _private.TakeSnapshot(key, tagKeys, policy.TagLife) : null;
         if (snapshot is not null && await _optional.WaitAsync(snapshot.Versions, token).ConfigureAwait(false) is (true, var taken)
             && !policy.WritesShared)
@@ -94,7 +96,7 @@ internal partial class RedisHybridCache
         return (value, entry);
     }
 
-    /// <summary>Stores a computed value in Redis, unless its key or one of its tags has changed since the computation began.</summary>
+    /// <summary>Stores a computed value in Redis, unless its key or one of its tags has changed since the computation started.</summary>
     private async Task ShareAsync(Request request, Entry entry, TagVersion[] versions, Claim claim, bool outlivesTags)
     {
         var (key, tagKeys, policy, _) = request;
@@ -105,7 +107,8 @@ internal partial class RedisHybridCache
                 await _tags.KeepAsync(tagKeys, policy.TagLife, CancellationToken.None).ConfigureAwait(false);
             }
 
-            // Without an earlier claim, the first check protects a newer value, and the second covers the time until the claim.
+            // If no claim is held yet, check the tags twice: before claiming, to avoid overwriting a newer value, and after, to
+            // detect changes made in between.
             if (claim.IsTaken || (await AreCurrentAsync().ConfigureAwait(false)
                 && await claim.TryTakeAsync(EntryStore.AnyId).ConfigureAwait(false)
                 && await AreCurrentAsync().ConfigureAwait(false)))
@@ -122,7 +125,9 @@ internal partial class RedisHybridCache
         ValueTask<bool> AreCurrentAsync() => _tags.AreCurrentAsync(versions, mayBeLocal: false, CancellationToken.None);
     }
 
-    /// <summary>Returns the value that another caller has computed, or null when this one has to, with the claim or without.</summary>
+    /// <summary>
+    /// Returns a value that another caller computed, or null if this caller must compute it. The claim may or may not be held in that case.
+    /// </summary>
     private async Task<(T Value, Entry? Entry)?> FindOrClaimAsync<T>(string key, EntryPolicy policy, Claim claim, CancellationToken token)
     {
         if (policy.ReadsLocal && await _private.FindAsync(key, mayBeLocal: false, token).ConfigureAwait(false) is { } own
@@ -159,6 +164,6 @@ internal partial class RedisHybridCache
         return null;
     }
 
-    /// <summary>A call that has missed the cache.</summary>
+    /// <summary>Describes a call that missed the cache.</summary>
     private sealed record Request(string Key, string[] TagKeys, EntryPolicy Policy, FactoryContext? Context);
 }

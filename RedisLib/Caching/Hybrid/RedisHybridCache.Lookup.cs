@@ -1,9 +1,9 @@
 namespace RedisLib.Caching.Hybrid;
 
-/// <summary>The lookup of a valid value: first among the private entries, then in the near cache, then in Redis.</summary>
+/// <summary>Looks up cached values, checking local-only entries first, then the near cache, and then Redis.</summary>
 internal partial class RedisHybridCache
 {
-    /// <summary>Looks for a valid value. It completes synchronously if the entry and its tags are in memory.</summary>
+    /// <summary>Looks up a valid value. Completes synchronously if the entry and its tags are in memory.</summary>
     private ValueTask<Lookup<T>> FindAsync<T>(string key, EntryPolicy policy, CancellationToken token) =>
         policy.ReadsShared && !(policy.ReadsLocal && _private.IsUsed)
             ? FindSharedAsync<T>(key, policy, token)
@@ -25,7 +25,9 @@ internal partial class RedisHybridCache
     private ValueTask<Lookup<T>> FindHeldAsync<T>(string key, EntryPolicy policy, CancellationToken token) =>
         ReadHeldAsync(key, policy, () => FindSharedAsync<T>(key, policy, token), token);
 
-    /// <summary>Reads a shared entry for a call that may use only the local cache, provided that this instance holds the key.</summary>
+    /// <summary>
+    /// Reads a shared entry for a call that is restricted to the local cache, but only if this instance has the key cached locally.
+    /// </summary>
     private async ValueTask<TResult?> ReadHeldAsync<TResult>(
         string key, EntryPolicy policy, Func<ValueTask<TResult>> read, CancellationToken token)
     {
@@ -81,13 +83,18 @@ internal partial class RedisHybridCache
         return (lookup, entry);
     }
 
-    /// <summary>The tags are read after the entry. A version that is current now was current then, so no snapshot is needed.</summary>
+    /// <summary>
+    /// Returns the entry's value if its tags are still current. The reads don't need to be atomic, because a tag version that is current
+    /// now was also current when the entry was read.
+    /// </summary>
     private async ValueTask<Lookup<T>> ValueAsync<T>(Entry entry, bool mayBeLocal, CancellationToken token) =>
         entry.HasValue && await _tags.AreCurrentAsync(entry.Tags, mayBeLocal, token).ConfigureAwait(false)
             ? _serializers.Read<T>(entry)
             : default;
 
-    /// <summary>A call that writes the local cache without reading it replaces the private entry with the shared one.</summary>
+    /// <summary>
+    /// Removes the local-only entry when a call writes to the local cache without reading it, so that the shared entry takes its place.
+    /// </summary>
     private void DropBypassedPrivateEntry(string key, EntryPolicy policy)
     {
         if (policy.WritesLocal && !policy.ReadsLocal)

@@ -9,8 +9,10 @@ using Microsoft.Extensions.Options;
 
 namespace RedisLib.Caching.Hybrid;
 
-/// <summary>A HybridCache whose first level is the near cache of a connection, so that it is as fresh as that one.</summary>
-/// <remarks>Create it with <see cref="ContextOverload.CreateCache"/>, which derives from this class for version 11.</remarks>
+/// <summary>
+/// A <see cref="HybridCache"/> that uses the connection's near cache as its primary cache and has the same consistency guarantees.
+/// </summary>
+/// <remarks>Create instances with <see cref="ContextOverload.CreateCache"/>, which subclasses this type for .NET 11.</remarks>
 internal partial class RedisHybridCache : HybridCache
 {
     private readonly string _topology;
@@ -48,7 +50,9 @@ internal partial class RedisHybridCache : HybridCache
         CancellationToken cancellationToken = default) =>
         GetOrComputeAsync(key, state, factory, options, tags, context: null, cancellationToken);
 
-    /// <summary>Implements the overload of version 11. <typeparamref name="TContext"/> is <c>HybridCacheEntryContext</c>.</summary>
+    /// <summary>
+    /// Implements the <c>GetOrCreateAsync</c> overload added in .NET 11. <typeparamref name="TContext"/> is <c>HybridCacheEntryContext</c>.
+    /// </summary>
     public ValueTask<T> GetOrCreateWithContextAsync<TState, TContext, T>(
         string key,
         TState state,
@@ -86,7 +90,7 @@ internal partial class RedisHybridCache : HybridCache
         var tagKeys = _tags.KeysOf(tags);
         if (!Accepts(key) || _serializers.Write(value, policy) is not { } entry || !Accepts(entry, policy))
         {
-            // The old value must not outlive its replacement.
+            // The new value can't be cached, so remove the old value to avoid serving stale data.
             _private.Remove(key);
             _held.Remove(key);
             if (policy.WritesShared)
@@ -118,7 +122,8 @@ internal partial class RedisHybridCache : HybridCache
 
         return new(RemoveInOrderAsync());
 
-        // The key's tag goes first, as in SetAsync: a refresh in progress checks it after taking the key. It may be on another shard.
+        // Remove the per-key tag before the entry, as SetAsync does. A concurrent refresh checks the tag after claiming the key.
+        // The tag may be on another shard, so the two removals can't be atomic.
         async Task RemoveInOrderAsync()
         {
             await RemovePrivateAsync(key, cancellationToken).ConfigureAwait(false);
@@ -138,7 +143,10 @@ internal partial class RedisHybridCache : HybridCache
         return new(_tags.RemoveAsync(tagKey, cancellationToken));
     }
 
-    /// <summary>Whether the text has no unpaired surrogate. UTF-8 replaces those, so different keys would share one Redis key.</summary>
+    /// <summary>
+    /// Returns whether the text is free of unpaired surrogates. UTF-8 encoding replaces them, so different keys could map to the same Redis
+    /// key.
+    /// </summary>
     private static bool IsValidUnicode(ReadOnlySpan<char> text)
     {
         while (text.IndexOfAnyInRange('\uD800', '\uDFFF') is >= 0 and var index)
@@ -201,7 +209,7 @@ internal partial class RedisHybridCache : HybridCache
         return policy with { IsOffline = true, Flags = policy.Flags | HybridCacheEntryFlags.DisableDistributedCache };
     }
 
-    /// <summary>Invalidates the private entries of a key on all instances.</summary>
+    /// <summary>Invalidates a key's local-only entries on all app instances.</summary>
     private Task RemovePrivateAsync(string key, CancellationToken token)
     {
         _private.Remove(key);
@@ -219,7 +227,10 @@ internal partial class RedisHybridCache : HybridCache
         return true;
     }
 
-    /// <summary>Checks the size limit. It doesn't apply to a private immutable value, which is stored as an object.</summary>
+    /// <summary>
+    /// Returns whether an entry is within the payload size limit. The limit doesn't apply to local-only immutable values, which are stored
+    /// as objects.
+    /// </summary>
     private bool Accepts(Entry entry, EntryPolicy policy)
     {
         if (entry.Data.Length > _options.MaximumPayloadBytes && (policy.WritesShared || entry.SharedValue is null))

@@ -2,10 +2,13 @@ using RedisLib.Resp;
 
 namespace RedisLib.Caching.Hybrid;
 
-/// <summary>Writes that go on to the next master when their reply is lost.</summary>
+/// <summary>Provides retries for idempotent writes whose reply is lost during a failover.</summary>
 internal static class RepeatedWrites
 {
-    /// <summary>Unlike a repeatable transaction, this write has a number in a Raft group, so a failover applies it once there.</summary>
+    /// <summary>
+    /// Executes an idempotent write and retries it once if the outcome is unknown. Unlike a repeatable transaction, a single command is
+    /// deduplicated by a Raft group, so it is applied only once during a failover.
+    /// </summary>
     public static async Task<RespValue> ExecuteRepeatableAsync(
         this IRedisConnection connection, RedisCommand command, CancellationToken token)
     {

@@ -9,12 +9,15 @@ using Microsoft.Extensions.Logging;
 
 namespace RedisLib.Caching.Hybrid;
 
-/// <summary>Turns values into entries and back, with the serializers that are registered for the framework's HybridCache.</summary>
+/// <summary>Serializes and deserializes cache entries, using the serializers registered for HybridCache.</summary>
 internal sealed class Serializers(IServiceProvider services, ILogger logger)
 {
     private readonly ConcurrentDictionary<Type, object> _byType = new();
 
-    /// <summary>Returns the entry of a value, or logs why it has none. The entry of an immutable value keeps the object itself.</summary>
+    /// <summary>
+    /// Creates an entry for a value. Logs an error and returns null if serialization fails. An entry for an immutable value also keeps the
+    /// original object.
+    /// </summary>
     public Entry? Write<T>(T value, EntryPolicy policy)
     {
         if (value is null)
@@ -27,7 +30,7 @@ internal sealed class Serializers(IServiceProvider services, ILogger logger)
             return Serialize(value, isRequired: true);
         }
 
-        // An immutable value that stays in this process is serialized only to measure it for the memory cache.
+        // A local-only immutable value is serialized only to measure its size for the memory cache.
         var entry = policy.WritesShared
             ? Serialize(value, isRequired: true)
             : (policy is { WritesPrivate: true, LocalSize: null } ? Serialize(value, isRequired: false) : null) ?? Entry.NewObject();
@@ -35,7 +38,10 @@ internal sealed class Serializers(IServiceProvider services, ILogger logger)
         return entry;
     }
 
-    /// <summary>Reads the value of an entry. Another version of the application may have written it with another type.</summary>
+    /// <summary>
+    /// Deserializes an entry's value. Failure is treated as a cache miss, because another version of the app may have stored a different
+    /// type.
+    /// </summary>
     public Lookup<T> Read<T>(Entry entry)
     {
         if (entry.IsNull)
@@ -55,7 +61,7 @@ internal sealed class Serializers(IServiceProvider services, ILogger logger)
 
         try
         {
-            // The framework's serializer of byte[] may return the array that it is given, which belongs to the near cache.
+            // Copy the data for byte[] values. The built-in serializer can return its input array, which the near cache owns.
             var value = Of<T>().Deserialize(new ReadOnlySequence<byte>(typeof(T) == typeof(byte[]) ? [.. entry.Data] : entry.Data));
             if (Traits<T>.IsImmutable)
             {
@@ -71,7 +77,10 @@ internal sealed class Serializers(IServiceProvider services, ILogger logger)
         }
     }
 
-    /// <summary>A serializer of the type itself comes first, then the factories, the last registered first.</summary>
+    /// <summary>
+    /// Finds the serializer for a type. A serializer registered for the type takes precedence, followed by the factories in reverse
+    /// registration order.
+    /// </summary>
     private static IHybridCacheSerializer<T> Find<T>(IServiceProvider services) =>
         services.GetService<IHybridCacheSerializer<T>>() ?? services.GetServices<IHybridCacheSerializerFactory>().Reverse()
             .Select(factory => factory.TryCreateSerializer<T>(out var serializer) ? serializer : null)
@@ -108,5 +117,7 @@ internal sealed class Serializers(IServiceProvider services, ILogger logger)
     }
 }
 
-/// <summary>A value, which may be null, or with <see langword="default"/> the lack of one.</summary>
+/// <summary>
+/// The result of a cache lookup. The value can be null even if it was found. The <see langword="default"/> instance represents a miss.
+/// </summary>
 internal readonly record struct Lookup<T>(bool IsFound, T Value);

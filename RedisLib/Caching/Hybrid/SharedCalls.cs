@@ -1,16 +1,22 @@
 namespace RedisLib.Caching.Hybrid;
 
-/// <summary>Lets the concurrent callers of one process share the work for a key. No caller gets a result older than its call.</summary>
+/// <summary>
+/// Coalesces concurrent calls for the same key within a process. A caller never receives a result whose computation started before its
+/// call.
+/// </summary>
 internal sealed class SharedCalls<TKey>
     where TKey : notnull
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<(TKey, Type), Run> _runs = [];
 
-    /// <summary>Runs the work or shares a run, and its failure too. The work is cancelled once all its callers have cancelled.</summary>
+    /// <summary>
+    /// Runs the work or joins a run that is in progress, sharing its result or exception. The work is canceled once all its callers have
+    /// canceled.
+    /// </summary>
     public async Task<T> RunAsync<T>(TKey key, Func<CancellationToken, Task<T>> work, CancellationToken token)
     {
-        // A run that was under way may have begun before a removal that this caller knows of. The next run begins after the call.
+        // A run already in progress may predate a removal that this caller has seen. Discard its result and use the next run.
         var (result, isOwn) = await JoinAsync((key, typeof(T)), work, token).ConfigureAwait(false);
         return isOwn ? result : (await JoinAsync((key, typeof(T)), work, token).ConfigureAwait(false)).Result;
     }

@@ -1,12 +1,16 @@
 namespace RedisLib.Caching.Hybrid;
 
 /// <summary>
-/// The tags of the hybrid cache. A tag is a key with a random version, and an entry is valid while its tags have the versions that it
-/// names. A version never comes back, so a tag that is removed, evicted or expired ends its entries on all shards, without a clock.
+/// Stores hybrid cache tags in Redis. Each tag is a key that holds a random version, and an entry is valid while all its tags still have
+/// the versions that it recorded.
 /// </summary>
+/// <remarks>
+/// Versions are never reused. Removing, evicting, or expiring a tag therefore invalidates its entries on all shards without relying on
+/// clocks.
+/// </remarks>
 internal sealed class TagStore(IRedisConnection connection, string instanceName)
 {
-    /// <summary>The framework's tag that every entry has.</summary>
+    /// <summary>The HybridCache wildcard tag, which implicitly applies to every entry.</summary>
     private const string Wildcard = "*";
 
     private const string VersionField = "version";
@@ -19,18 +23,23 @@ internal sealed class TagStore(IRedisConnection connection, string instanceName)
 
     private static readonly string[] Fields = [VersionField];
 
-    /// <summary>A cheap read that shows whether Redis responds.</summary>
+    /// <summary>Gets an inexpensive read command that is used to check whether Redis is responding.</summary>
     public RedisCommand ReadWildcard => ReadVersion(KeyOf(Wildcard));
 
     public string KeyOf(string tag) => $"{instanceName}hybrid-tag:{tag}";
 
-    /// <summary>The keys of an entry's tags, the wildcard included.</summary>
+    /// <summary>Returns the Redis keys for an entry's tags, including the wildcard tag.</summary>
     public string[] KeysOf(IEnumerable<string>? tags) => [.. (tags ?? []).Append(Wildcard).Select(KeyOf).Distinct()];
 
-    /// <summary>The key of the tag that all <see cref="PrivateEntries"/> of a key have. Each replacement and removal removes it.</summary>
+    /// <summary>
+    /// Returns the Redis key of the per-key tag that all <see cref="PrivateEntries"/> for a cache key share. Setting or removing the shared
+    /// entry removes this tag.
+    /// </summary>
     public string PrivateKeyOf(string key) => $"{instanceName}hybrid-private:{key}";
 
-    /// <summary>Returns the present versions, and makes the tags last for the given time at least.</summary>
+    /// <summary>
+    /// Returns the current tag versions, creating the tags or extending their TTL so that they last at least the given time.
+    /// </summary>
     public Task<TagVersion[]> KeepAsync(string[] keys, TimeSpan time, CancellationToken token) =>
         Task.WhenAll(keys.Select(key => KeepAsync(key, (long)time.TotalMilliseconds, token)));
 
@@ -65,7 +74,7 @@ internal sealed class TagStore(IRedisConnection connection, string instanceName)
             return new(key, replies[0].AsBytes());
         }
 
-        // A new expiry drops the tag from all near caches. Twice the time makes that rare.
+        // Changing the TTL invalidates the tag in every near cache, so double the TTL to make that rare.
         var keep = RedisCommand.Create("EVAL", KeepScript, 1, key, Entry.NewId(), 2 * milliseconds);
         return new(key, (await connection.ExecuteRepeatableAsync(keep, token).ConfigureAwait(false)).AsBytes());
     }

@@ -2,14 +2,14 @@ using System.Text;
 
 namespace RedisLib.Caching.Hybrid;
 
-/// <summary>The key of a tag, and the random version that it had at some moment.</summary>
+/// <summary>A tag's Redis key and the random version that the tag had when it was read.</summary>
 internal readonly record struct TagVersion(string Key, byte[] Version)
 {
-    /// <summary>Writes <c>key=version&amp;key=version</c>, with the keys escaped as in a URL.</summary>
+    /// <summary>Formats tags as <c>key=version&amp;key=version</c>, with URL-encoded keys.</summary>
     public static string Format(TagVersion[] tags) =>
         string.Join('&', tags.Select(tag => $"{Uri.EscapeDataString(tag.Key)}={Encoding.UTF8.GetString(tag.Version)}"));
 
-    /// <summary>Reads the text of <see cref="Format"/>; returns null for any other text.</summary>
+    /// <summary>Parses the output of <see cref="Format"/>. Returns null if the text is malformed.</summary>
     public static TagVersion[]? Parse(string text)
     {
         var pairs = Array.ConvertAll(text.Split('&', StringSplitOptions.RemoveEmptyEntries), pair => pair.Split('='));

@@ -3,8 +3,8 @@ using Microsoft.Extensions.Caching.Hybrid;
 namespace RedisLib.Caching.Hybrid;
 
 /// <summary>
-/// The members that version 11 of Microsoft.Extensions.Caching.Abstractions adds. They are bound at run time, because a reference to
-/// version 11 would force every app to upgrade.
+/// Provides access to the APIs added in version 11 of Microsoft.Extensions.Caching.Abstractions. They are bound at run time because
+/// referencing that version would force every app to upgrade.
 /// </summary>
 internal static class Version11
 {
@@ -16,13 +16,13 @@ internal static class Version11
     private static readonly Action<HybridCacheEntryOptions, long?>? SetLocalSize =
         typeof(HybridCacheEntryOptions).GetProperty(LocalSize)?.SetMethod!.CreateDelegate<Action<HybridCacheEntryOptions, long?>>();
 
-    /// <summary>The type <c>HybridCacheEntryContext</c>, or null if the app uses an earlier version.</summary>
+    /// <summary>Gets the <c>HybridCacheEntryContext</c> type, or null if the app uses a version earlier than 11.</summary>
     public static Type? ContextType { get; } =
         Type.GetType("Microsoft.Extensions.Caching.Hybrid.HybridCacheEntryContext, Microsoft.Extensions.Caching.Abstractions");
 
     public static long? LocalSizeOf(HybridCacheEntryOptions? options) => options is null ? null : GetLocalSize?.Invoke(options);
 
-    /// <summary>Creates options. Earlier versions ignore <paramref name="localSize"/>.</summary>
+    /// <summary>Creates entry options. <paramref name="localSize"/> is ignored in versions earlier than 11.</summary>
     public static HybridCacheEntryOptions CreateOptions(
         TimeSpan? expiration, TimeSpan? localExpiration, HybridCacheEntryFlags? flags, long? localSize)
     {
@@ -31,10 +31,10 @@ internal static class Version11
         return options;
     }
 
-    /// <summary>Creates a <c>HybridCacheEntryContext</c> with the values of the options.</summary>
+    /// <summary>Creates a <c>HybridCacheEntryContext</c> initialized from the given options.</summary>
     public static object CreateContext(HybridCacheEntryOptions? options) => Activator.CreateInstance(ContextType!, [options])!;
 
-    /// <summary>Returns the current values of a <c>HybridCacheEntryContext</c>.</summary>
+    /// <summary>Returns the current values of a <c>HybridCacheEntryContext</c> as entry options.</summary>
     public static HybridCacheEntryOptions OptionsOf(object context)
     {
         return CreateOptions(
