@@ -28,7 +28,8 @@ public sealed record RedisOptions
     public string? Password { get; init; }
 
     /// <summary>
-    /// Gets the ACL user for the sentinels. If <see langword="null"/>, the default user is tried first, followed by <see cref="User"/>.
+    /// Gets the ACL user for the sentinels, or <see langword="null"/> to use their default user. If neither this property nor
+    /// <see cref="SentinelPassword"/> is set and the default user is rejected, <see cref="User"/> is tried next.
     /// </summary>
     public string? SentinelUser { get; init; }
 

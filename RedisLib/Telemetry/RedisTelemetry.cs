@@ -51,7 +51,7 @@ public static class RedisTelemetry
 
     internal static bool IsObserved => Source.HasListeners() || OperationDuration.Enabled;
 
-    /// <summary>Increments the counter of cluster redirections that were followed.</summary>
+    /// <summary>Increments the counter of redirections that the client has followed.</summary>
     /// <param name="topology">The topology name.</param>
     /// <param name="kind">The redirection type, <c>MOVED</c> or <c>ASK</c>.</param>
     internal static void CountRedirection(string topology, string kind) =>

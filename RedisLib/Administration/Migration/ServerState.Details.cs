@@ -3,7 +3,7 @@ using RedisLib.Administration.Replication;
 
 namespace RedisLib.Administration.Migration;
 
-/// <summary><content>Contains the properties that are read from INFO sections other than replication.</content></summary>
+/// <summary>Contains the properties that are read from <c>INFO</c> sections other than replication.</summary>
 internal sealed partial class ServerState
 {
     public string? RunId => Text("run_id");
