@@ -16,7 +16,7 @@ internal static class ConnectionOption
     };
 
     /// <summary>The placeholder that error messages use for a part of the connection string that might be a password.</summary>
-    public const string Hidden = "a part that is not shown here, since it may be a password,";
+    public const string Hidden = "A value (hidden because it might be a password)";
 
     private const string Password = "password";
 
@@ -50,7 +50,7 @@ internal static class ConnectionOption
     {
         _ when !IsPassword(name) && value.Contains($"{Password}=", StringComparison.OrdinalIgnoreCase) =>
             throw new RedisConfigurationException(
-                setting, "a password stands within another option: write a comma before password=."),
+                setting, "The password appears inside another option's value. Add a comma before password=."),
         "SERVICENAME" => options with { ServiceName = value },
         "USER" => options with { User = NullWhenEmpty(value) },
         "PASSWORD" => options with { Password = NullWhenEmpty(value) },
@@ -67,22 +67,22 @@ internal static class ConnectionOption
             options with { Tls = tls with { ChecksRevocation = Flag(name, value, setting) } },
         "SSLHOST" or "CHECKCERTIFICATEREVOCATION" => options,
         "DEFAULTDATABASE" when Number(value) != 0 => throw new RedisConfigurationException(
-            setting, $"{name}: this client uses database 0, the only one that Redis Cluster has: leave the option out."),
+            setting, $"This client supports only database 0, as Redis Cluster does. Remove the {name} option."),
         "PROXY" when Number(value) != 0 && !string.Equals(value, "None", StringComparison.OrdinalIgnoreCase) =>
             throw new RedisConfigurationException(
-                setting, $"{name}: this client speaks to the servers themselves: leave the option out."),
+                setting, $"This client doesn't support proxies. Remove the {name} option."),
         "TUNNEL" when value.Length > 0 => throw new RedisConfigurationException(
-            setting, "tunnel: this client connects to the servers themselves: leave the option out."),
+            setting, "This client doesn't support tunnels. Remove the tunnel option."),
         "DEFAULTDATABASE" or "PROXY" or "TUNNEL" => options,
 
         // "$command=" marks a command as unavailable. Ignore it, because this client already handles missing optional commands.
         ['$', .. var command] when value.Length == 0 || value.Equals(command, StringComparison.OrdinalIgnoreCase) => options,
         ['$', ..] when shown is null => throw new RedisConfigurationException(
-            setting, $"{Quoted(name)}: this client sends commands under their own names: leave the option out."),
+            setting, $"{Quoted(name)} renames a command, which this client doesn't support. Remove the option."),
         _ when Ignored.Contains(name) => options,
         _ => throw new RedisConfigurationException(
             setting,
-            $"{shown ?? Quoted(name)} is not an option of a Redis connection string: known ones are serviceName, user, password, "
+            $"{shown ?? Quoted(name)} is not a valid connection string option. Valid options include serviceName, user, password, "
             + "sentinelPassword, name, ssl, sslHost, connectTimeout and syncTimeout."),
     };
 
@@ -92,12 +92,13 @@ internal static class ConnectionOption
     private static string? NullWhenEmpty(string value) => value.Length == 0 ? null : value;
 
     private static bool Flag(string name, string value, string setting) =>
-        SettingText.Flag(value) ?? throw new RedisConfigurationException(setting, $"{name}: write true or false.");
+        SettingText.Flag(value) ?? throw new RedisConfigurationException(setting, $"The {name} option must be true or false.");
 
     private static int? Number(string value) => int.TryParse(value, CultureInfo.InvariantCulture, out var number) ? number : null;
 
     private static TimeSpan Milliseconds(string name, string value, string setting) =>
         Number(value) is > 0 and var milliseconds
             ? TimeSpan.FromMilliseconds(milliseconds)
-            : throw new RedisConfigurationException(setting, $"{name}: write a whole number of milliseconds above 0 and under a day.");
+            : throw new RedisConfigurationException(
+                setting, $"The {name} option must be a whole number of milliseconds, greater than 0 and less than one day.");
 }

@@ -118,7 +118,7 @@ public interface IRedisConnection : IAsyncDisposable
     /// <exception cref="NotSupportedException">The underlying client doesn't support transactions.</exception>
     ValueTask<IReadOnlyList<RespValue>> ExecuteTransactionAsync(
         IReadOnlyList<RedisCommand> commands, bool isRepeatable = false, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException($"{GetType().Name} has no transactions.");
+        throw new NotSupportedException($"{GetType().Name} doesn't support transactions.");
 
     /// <summary>
     /// Queries every node for its role and state and returns a description of the topology. Unresponsive nodes don't cause an exception.

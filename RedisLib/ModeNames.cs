@@ -13,7 +13,7 @@ public static class ModeNames
 
     /// <summary>Returns the name of a mode, such as <c>master-replica</c>.</summary>
     public static string Of(RedisMode mode) => TopologyModes.Find(mode)?.Name
-        ?? throw new ArgumentOutOfRangeException(nameof(mode), mode, "There is no such mode.");
+        ?? throw new ArgumentOutOfRangeException(nameof(mode), mode, "The value is not a valid Redis mode.");
 
     /// <summary>
     /// Tries to parse a mode name such as <c>master-replica</c>, or an enum name such as <c>MasterReplica</c>, ignoring case.

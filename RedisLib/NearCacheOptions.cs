@@ -38,8 +38,8 @@ public sealed record NearCacheOptions
         return isNumber && unit is not null && number <= long.MaxValue / unit
             ? new() { MaxBytes = number * unit.Value }
             : throw new RedisConfigurationException(setting, digits > 0 && (digits == text.Length || unit is not null)
-                ? $"'{text}' is too large: write at most {int.MaxValue} entries, or a size that fits in memory (64MB)."
-                : $"'{text}' is not a limit: write a number of entries (10000), a size in B, KB, MB or GB (64MB), or off.");
+                ? $"'{text}' is too large. Specify at most {int.MaxValue} entries, or a size that fits in memory, such as 64MB."
+                : $"'{text}' is not a valid limit. Specify a number of entries (10000), a size in B, KB, MB or GB (64MB), or off.");
     }
 
     /// <summary>

@@ -105,7 +105,8 @@ public sealed class RedisCommand
         ArgumentException.ThrowIfNullOrEmpty(name);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(name.Length, MaxNameLength);
         return name.AsSpan().ContainsAnyExceptInRange('!', '~')
-            ? throw new ArgumentException($"'{name}' is not a command's name: write one word, and subcommands as arguments.", nameof(name))
+            ? throw new ArgumentException(
+                $"'{name}' is not a valid command name. Use a single word, and pass subcommands as arguments.", nameof(name))
             : name.ToUpperInvariant();
     }
 

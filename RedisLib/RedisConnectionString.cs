@@ -48,8 +48,10 @@ public static class RedisConnectionString
         }
 
         var encrypted = Endpoints(TopologyModes.Get(mode).DefaultTlsPort);
-        var portAdvice = encrypted.SequenceEqual(endpoints) ? null : $" With TLS a missing port is 6380: for 6379, write it in {setting}.";
-        var hostAdvice = AzureHosts.ExpectTls(endpoints) ? $" TLS is on for this host unless {setting} has ssl=false." : null;
+        var portAdvice = encrypted.SequenceEqual(endpoints)
+            ? null
+            : $" With TLS, the default port is 6380. To use 6379, specify the port in {setting}.";
+        var hostAdvice = AzureHosts.ExpectTls(endpoints) ? $" TLS is enabled for this host unless {setting} includes ssl=false." : null;
         return options with { Endpoints = encrypted, ImpliedTlsAdvice = portAdvice ?? hostAdvice };
 
         RedisEndpoint[] Endpoints(int port) =>
@@ -63,7 +65,7 @@ public static class RedisConnectionString
         string? Shown(int index) =>
             secret < 0 || index <= secret
                 ? null
-                : $"part {(index + 1).ToString(CultureInfo.InvariantCulture)}, which is not shown here since it follows the password,";
+                : $"Part {(index + 1).ToString(CultureInfo.InvariantCulture)} (hidden because it follows the password)";
     }
 
     /// <summary>Parses <c>host:port</c>, <c>host</c>, <c>!path</c>, or an IPv6 address with or without brackets.</summary>
@@ -81,7 +83,8 @@ public static class RedisConnectionString
         RedisConfigurationException.ThrowUnless(
             !text.StartsWith('!'),
             setting,
-            $"an endpoint that begins with ! is a Unix socket: write its full path, of at most {RedisEndpoint.MaxSocketPathBytes} bytes.");
+            $"An endpoint that starts with ! is a Unix socket. "
+            + $"Specify an absolute path of at most {RedisEndpoint.MaxSocketPathBytes} bytes.");
         if (IPAddress.TryParse(text, out var address) && address.AddressFamily == AddressFamily.InterNetworkV6 && !text.StartsWith('['))
         {
             return new RedisEndpoint(text, defaultPort);
@@ -93,7 +96,7 @@ public static class RedisConnectionString
             ? endpoint
             : throw new RedisConfigurationException(
                 setting,
-                $"{shown ?? Quoted(text)} is not an endpoint: {RedisEndpoint.AdviceFor(complete)}, such as localhost:{defaultPort}.");
+                $"{shown ?? Quoted(text)} is not a valid endpoint. {RedisEndpoint.AdviceFor(complete)}, such as localhost:{defaultPort}.");
     }
 
     /// <summary>
@@ -123,8 +126,8 @@ public static class RedisConnectionString
             {
                 throw new RedisConfigurationException(
                     setting,
-                    "a comma ends the password, and what follows it is no server with a port: "
-                    + "set a password that has a comma in Redis:Password, and leave it out here.");
+                    "The password appears to contain a comma, because the text after it is not a host:port endpoint. "
+                    + "Remove the password from the connection string and set it in Redis:Password instead.");
             }
         }
     }

@@ -23,12 +23,12 @@ public readonly record struct RedisEndpoint(string Host, int Port)
     /// </summary>
     internal string? Problem => this switch
     {
-        _ when string.IsNullOrWhiteSpace(Host) => "has an empty host: write host:port.",
+        _ when string.IsNullOrWhiteSpace(Host) => "has an empty host. Use the format host:port.",
         { Port: >= 1 and <= 65535 } or { SocketPath: not null } => null,
         { Port: 0, Host: ['!', .. var path] } => Path.IsPathRooted(path)
-            ? $"has a Unix socket path that is longer than {MaxSocketPathBytes} bytes: move the socket to a shorter path."
-            : "has a relative Unix socket path: write the full path after the !.",
-        _ => "has no valid port: write one from 1 to 65535.",
+            ? $"has a Unix socket path that is longer than {MaxSocketPathBytes} bytes. Move the socket to a shorter path."
+            : "has a relative Unix socket path. Specify an absolute path after the '!'.",
+        _ => "has an invalid port. Specify a port from 1 to 65535.",
     };
 
     /// <summary>
@@ -43,12 +43,12 @@ public readonly record struct RedisEndpoint(string Host, int Port)
     /// <exception cref="FormatException">The format is invalid, the host is empty, or the port is not between 1 and 65,535.</exception>
     public static RedisEndpoint Parse(string text) => TryParse(text, out var endpoint)
         ? endpoint
-        : throw new FormatException($"'{text}' is not an endpoint: {AdviceFor(text)}, such as localhost:6379.");
+        : throw new FormatException($"'{text}' is not a valid endpoint. {AdviceFor(text)}, such as localhost:6379.");
 
     /// <summary>Returns a hint on how to fix text that <see cref="TryParse"/> rejected. The hint doesn't include the text itself.</summary>
     internal static string AdviceFor(string? text) => text?.LastIndexOf(':') is > 0 and var colon && TryParse($"host{text[colon..]}", out _)
-        ? "its host must be a name without spaces or URL punctuation, an IPv4 address, or an IPv6 address in brackets"
-        : "write host:port with a port from 1 to 65535";
+        ? "The host must be a name without spaces or URL punctuation, an IPv4 address, or an IPv6 address in brackets"
+        : "Use the format host:port with a port from 1 to 65535";
 
     /// <summary>Tries to parse an endpoint in the format that <see cref="Parse"/> accepts, and returns whether parsing succeeded.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out RedisEndpoint endpoint)

@@ -117,19 +117,21 @@ public sealed record RedisOptions
         ThrowUnless(Endpoints is { Count: > 0 }, "Redis:ConnectionString", mode.MissingEndpoints);
         foreach (var endpoint in Endpoints!)
         {
-            ThrowUnless(endpoint.Problem is null, "Redis:ConnectionString", $"the endpoint '{endpoint}' {endpoint.Problem}");
+            ThrowUnless(endpoint.Problem is null, "Redis:ConnectionString", $"The endpoint '{endpoint}' {endpoint.Problem}");
         }
 
         mode.Validate(this);
         ThrowUnless(
-            User is null || Password is not null, "Redis:Password", "a user without a password cannot log in: write the password too.");
+            User is null || Password is not null, "Redis:Password", "A password is required when a user is specified.");
         ThrowUnless(
             SentinelUser is null || (SentinelPassword ?? Password) is { Length: > 0 },
             "Redis:SentinelPassword",
-            "a user without a password cannot log in: write the password too.");
+            "A password is required when a user is specified.");
         Tls?.Validate();
         ThrowUnless(
-            NearCache is null or { MaxEntries: >= 0, MaxBytes: >= 0 }, "Redis:NearCache", "a limit is negative: write 0 to turn it off.");
+            NearCache is null or { MaxEntries: >= 0, MaxBytes: >= 0 },
+            "Redis:NearCache",
+            "The limits must not be negative. Use 0 to disable the near cache.");
         RequirePositive(ConnectTimeout, "Redis:ConnectTimeout");
         RequirePositive(CommandTimeout, "Redis:CommandTimeout");
         RequirePositive(OperationTimeout, "Redis:OperationTimeout");
@@ -159,5 +161,5 @@ public sealed record RedisOptions
     internal static void RequireTimeout(double milliseconds, string text, string setting) => ThrowUnless(
         milliseconds is > 0 and < TimeSpan.MillisecondsPerDay,
         setting,
-        $"'{text}' is not a time-out: write a time above zero and under a day, such as 00:00:00.500 or 500 (milliseconds).");
+        $"'{text}' is not a valid timeout. It must be greater than zero and less than one day, such as 00:00:00.500 or 500 (ms).");
 }

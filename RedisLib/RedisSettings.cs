@@ -89,7 +89,9 @@ public static class RedisSettings
     {
         var setting = $"{Section}:{options.Name}:MigrationTarget";
         RedisConfigurationException.ThrowUnless(
-            string.IsNullOrEmpty(configuration["Redis:MigrationTarget"]), "Redis:MigrationTarget", $"name the connection: {setting}.");
+            string.IsNullOrEmpty(configuration["Redis:MigrationTarget"]),
+            "Redis:MigrationTarget",
+            $"The migration target must be set for a specific connection. Use {setting} instead.");
         if (SettingText.Clean(configuration[setting]) is not { Length: > 0 } target)
         {
             return options;
@@ -97,7 +99,7 @@ public static class RedisSettings
 
         // Don't include the value in the error message, because it could be a connection string with a password.
         RedisConfigurationException.ThrowUnless(
-            configuration.GetConnectionString(target) is not null, setting, "write the name of an entry of ConnectionStrings.");
+            configuration.GetConnectionString(target) is not null, setting, "The value must be the name of an entry in ConnectionStrings.");
         return options.ValidatedForMigration(setting) with
         {
             MigrationTarget = ReadNamed(configuration, target).ValidatedForMigration(setting),
@@ -119,8 +121,8 @@ public static class RedisSettings
     private static RedisMode ParseMode(string? text, string setting) => ModeNames.TryParse(SettingText.Clean(text), out var mode)
         ? mode
         : throw new RedisConfigurationException(setting, string.IsNullOrEmpty(text)
-            ? $"it is missing: write one of {string.Join(", ", ModeNames.All)}."
-            : $"'{text}' is not a mode: write one of {string.Join(", ", ModeNames.All)}.");
+            ? $"The setting is missing. Specify one of {string.Join(", ", ModeNames.All)}."
+            : $"'{text}' is not a valid mode. Specify one of {string.Join(", ", ModeNames.All)}.");
 
     private static (string Text, string Setting) ConnectionString(IConfiguration configuration, string name)
     {
@@ -129,7 +131,7 @@ public static class RedisSettings
             ? (text, setting)
             : throw new RedisConfigurationException(
                 setting,
-                "it is missing: refer to the topology in the AppHost (WithReference), or write the endpoints, "
+                "The connection string is missing. Reference the topology in the AppHost (WithReference), or specify the endpoints, "
                 + "such as localhost:6379,localhost:6380,password=secret.");
     }
 
@@ -190,7 +192,7 @@ public static class RedisSettings
         var (value, setting) = Find(sections, key);
         return string.IsNullOrEmpty(value)
             ? null
-            : SettingText.Flag(value) ?? throw new RedisConfigurationException(setting, $"'{value}' is neither true nor false.");
+            : SettingText.Flag(value) ?? throw new RedisConfigurationException(setting, $"'{value}' is not valid. Specify true or false.");
     }
 
     private static RedisTls Tls(IConfigurationSection[] sections, RedisTls tls, string? authority)
@@ -221,7 +223,8 @@ public static class RedisSettings
             ? number
             : TimeSpan.TryParse(value, CultureInfo.InvariantCulture, out var time)
                 ? time.TotalMilliseconds
-                : throw new RedisConfigurationException(setting, $"'{value}' is not a time: write 00:00:00.500 or 500 (milliseconds).");
+                : throw new RedisConfigurationException(
+                    setting, $"'{value}' is not a valid duration. Use a format such as 00:00:00.500 or 500 (milliseconds).");
         RedisOptions.RequireTimeout(milliseconds, value, setting);
         return TimeSpan.FromMilliseconds(milliseconds);
     }
@@ -237,7 +240,8 @@ public static class RedisSettings
         // Reject only nested keys that look like limits. Other keys could belong to a connection named "NearCache".
         return sections.SelectMany(section => section.GetSection("NearCache").GetChildren())
             .FirstOrDefault(child => child.Key.StartsWith("Max", StringComparison.OrdinalIgnoreCase)) is { } nested
-            ? throw new RedisConfigurationException(nested.Path, "NearCache is one value: write a number of entries or a size (64MB).")
+            ? throw new RedisConfigurationException(
+                nested.Path, "NearCache takes a single value, not a section. Specify a number of entries or a size (64MB).")
             : null;
     }
 
@@ -251,6 +255,6 @@ public static class RedisSettings
 
         return Enum.TryParse<ReadPreference>(value, ignoreCase: true, out var preference) && Enum.IsDefined(preference)
             ? preference
-            : throw new RedisConfigurationException(setting, $"'{value}' is not a place to read from: write Replica or Master.");
+            : throw new RedisConfigurationException(setting, $"'{value}' is not a valid read preference. Specify Replica or Master.");
     }
 }

@@ -138,7 +138,7 @@ public sealed record RedisTls
         var trusted = CertificateReader.Read(file, skipsDamaged: true).FindAll(entry => entry.TrustsServers);
         return trusted.Count > 0
             ? [.. trusted.Select(entry => entry.Certificate)]
-            : throw file.Problem("has only certificates whose trust settings exclude TLS servers");
+            : throw file.Problem("contains only certificates that are not trusted for TLS server authentication");
     }
 
     private static bool IsAddress(string host) => System.Net.IPAddress.TryParse(host, out _);

@@ -34,7 +34,7 @@ internal sealed partial record RedisUrl(
         if (!isEncrypted && !Plain.Contains(scheme, StringComparer.OrdinalIgnoreCase))
         {
             throw new RedisConfigurationException(
-                setting, $"'{scheme}://' is not a URL of Redis: write redis://, rediss:// for TLS, or host:port.");
+                setting, $"'{scheme}://' is not a supported URL scheme. Use redis://, rediss:// for TLS, or host:port.");
         }
 
         var rest = text[(end + 3)..];
@@ -61,7 +61,7 @@ internal sealed partial record RedisUrl(
             Endpoints =
             [
                 .. Hosts.DefaultIfEmpty("localhost")
-                    .Select(host => RedisConnectionString.ParseEndpoint(host, defaultPort, Setting, "what stands for the host of the URL")),
+                    .Select(host => RedisConnectionString.ParseEndpoint(host, defaultPort, Setting, "The host part of the URL")),
             ],
             User = User,
             Password = Password,

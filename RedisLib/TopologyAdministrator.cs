@@ -22,8 +22,8 @@ public static class TopologyAdministrator
         ArgumentNullException.ThrowIfNull(specification);
         var mode = TopologyModes.Get(specification.Mode, nameof(specification.Mode));
         var nodes = specification.DataNodes;
-        ThrowUnless(nodes.Count > 0, nameof(specification.DataNodes), "there is none: name at least one.");
-        ThrowUnless(nodes.Distinct().Count() == nodes.Count, nameof(specification.DataNodes), "a node is named twice.");
+        ThrowUnless(nodes.Count > 0, nameof(specification.DataNodes), "At least one data node is required.");
+        ThrowUnless(nodes.Distinct().Count() == nodes.Count, nameof(specification.DataNodes), "The same node is listed more than once.");
         mode.Validate(specification);
         return mode.CreateAdministrator(specification, new AdministeredNodes(specification, loggerFactory ?? NullLoggerFactory.Instance));
     }

@@ -117,11 +117,11 @@ internal sealed class AdministeredNodes : IAsyncDisposable
         }
         catch (RedisServerException exception)
         {
-            throw new RedisAdministrationException($"{node.Endpoint} refused {StepName(command)}: {exception.ServerMessage}", exception);
+            throw new RedisAdministrationException($"{node.Endpoint} rejected {StepName(command)}: {exception.ServerMessage}", exception);
         }
         catch (RedisConnectionException exception)
         {
-            throw new RedisAdministrationException($"{StepName(command)} did not get through: {exception.Message}", exception);
+            throw new RedisAdministrationException($"{StepName(command)} failed with a connection error: {exception.Message}", exception);
         }
     }
 
@@ -167,7 +167,7 @@ internal sealed class AdministeredNodes : IAsyncDisposable
         {
             if (deadline.HasPassed)
             {
-                throw new RedisAdministrationException($"{step}: after {timeout.TotalSeconds:F0} s still: {problem}");
+                throw new RedisAdministrationException($"Timed out after {timeout.TotalSeconds:F0} s ({step}): {problem}");
             }
 
             await Task.Delay(PollInterval, cancellationToken).ConfigureAwait(false);

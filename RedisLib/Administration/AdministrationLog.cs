@@ -9,27 +9,27 @@ internal static partial class AdministrationLog
     [LoggerMessage(2001, LogLevel.Debug, "{Node}: {Step}")]
     public static partial void Step(this ILogger logger, RedisEndpoint node, string step);
 
-    [LoggerMessage(2002, LogLevel.Information, "The {Topology} topology is formed: master {Masters}")]
+    [LoggerMessage(2002, LogLevel.Information, "The {Topology} topology is ready. Masters: {Masters}")]
     public static partial void Formed(this ILogger logger, string topology, string masters);
 
     [LoggerMessage(2003, LogLevel.Information, "The {Topology} topology failed over from {OldMaster} to {NewMaster}")]
     public static partial void FailedOver(this ILogger logger, string topology, RedisEndpoint oldMaster, RedisEndpoint newMaster);
 
-    [LoggerMessage(2004, LogLevel.Warning, "{Node}: its configuration file still has the old role: {Reason}")]
+    [LoggerMessage(2004, LogLevel.Warning, "Failed to save the new role of {Node} to its configuration file: {Reason}")]
     public static partial void ConfigurationNotSaved(this ILogger logger, RedisEndpoint node, string reason);
 
-    [LoggerMessage(2005, LogLevel.Warning, "{Node} may still refuse writes, until it is certain that none would be lost: {Reason}")]
+    [LoggerMessage(2005, LogLevel.Warning, "{Node} may continue to reject writes until it is safe to accept them: {Reason}")]
     public static partial void WritesStayRefused(this ILogger logger, RedisEndpoint node, string reason);
 
-    [LoggerMessage(2006, LogLevel.Warning, "{Node} may keep another replica-priority than it had: {Reason}")]
+    [LoggerMessage(2006, LogLevel.Warning, "Failed to restore the original replica-priority of {Node}: {Reason}")]
     public static partial void PriorityNotRestored(this ILogger logger, RedisEndpoint node, string reason);
 
-    [LoggerMessage(2007, LogLevel.Information, "{Node} no longer refuses writes")]
+    [LoggerMessage(2007, LogLevel.Information, "{Node} is accepting writes again")]
     public static partial void WritesAreTakenAgain(this ILogger logger, RedisEndpoint node);
 
     [LoggerMessage(2008, LogLevel.Information, "Migration from {Source} to {Target}: {Phase}")]
     public static partial void MigrationReached(this ILogger logger, string source, string target, MigrationPhase phase);
 
-    [LoggerMessage(2009, LogLevel.Warning, "The switch is tried again: {Reason}")]
+    [LoggerMessage(2009, LogLevel.Warning, "The switchover failed and will be retried: {Reason}")]
     public static partial void SwitchFailed(this ILogger logger, string reason);
 }

@@ -62,7 +62,7 @@ internal sealed class LockClaim
                 if (_keys.Count == 0)
                 {
                     const string Advice =
-                        "A user of one prefix needs it as the instance name of its locks: AddRedisLocks(name, \"shop:\").";
+                        "If the user is limited to a key prefix, pass that prefix as the instance name: AddRedisLocks(name, \"shop:\").";
                     throw new RedisServerException(refusal.Code, $"{refusal.ServerMessage}. {Advice}", refusal.Endpoint);
                 }
             }

@@ -8,7 +8,7 @@ internal static partial class LocksLog
     [LoggerMessage(
         EventId = 400,
         Level = LogLevel.Warning,
-        Message = "{Topology}: this user may use only a prefix of the keys, so its locks do not exclude applications without that instance "
-            + "name. Give the instance name to AddRedisLocks in every application that shares these locks.")]
+        Message = "{Topology}: the ACL user is limited to a key prefix, so its locks don't block apps that don't use that instance "
+            + "name. Pass the instance name to AddRedisLocks in every app that shares these locks.")]
     public static partial void HeldWithinPrefixOnly(ILogger logger, string topology);
 }

@@ -16,7 +16,7 @@ internal sealed class CallGate(TopologyConnection first)
     private readonly SortedDictionary<long, (bool IsRead, Action Start)> _held = [];
     private volatile TopologyConnection _connection = first;
     private TaskCompletionSource? _drained;
-    private string? _whyClosed = "its servers have not said yet whether they are retired";
+    private string? _whyClosed = "the migration state of the servers is not known yet";
     private bool _passesReads;
     private long _calls;
     private int _running;
@@ -74,7 +74,7 @@ internal sealed class CallGate(TopologyConnection first)
         Task drained;
         lock (_lock)
         {
-            (_whyClosed, _passesReads) = ("earlier calls still wait for the retired servers", false);
+            (_whyClosed, _passesReads) = ("earlier calls to the retired servers are still pending", false);
             _drained = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             drained = _running == 0 ? Task.CompletedTask : _drained.Task;
         }

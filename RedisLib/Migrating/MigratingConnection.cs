@@ -53,7 +53,7 @@ internal sealed class MigratingConnection : IRedisConnection
 
     public NearCacheStatistics? NearCacheStatistics => _gate.Connection.NearCacheStatistics;
 
-    private string WhyRetired => $"{_present.Options} is retired by a migration, and {_other.Options} does not answer as a master";
+    private string WhyRetired => $"{_present.Options} was retired by a migration, and {_other.Options} has no reachable master";
 
     public ValueTask<ReadResult> ReadAsync(string key, CancellationToken cancellationToken = default) =>
         _gate.RunAsync(isRead: true, side => side.ReadAsync(key, cancellationToken), cancellationToken);
@@ -171,7 +171,7 @@ internal sealed class MigratingConnection : IRedisConnection
         var isRecoveryDue = retirement.ObserveInterrupted();
         var isOlder = Lineage.IsSourceOlder(present, other);
         var reason = isOlder
-            ? $"{_present.Options} restarted during a migration, and may have older data than {_other.Options}"
+            ? $"{_present.Options} restarted during a migration and may have older data than {_other.Options}"
             : WhyRetired;
         await HoldWritesAsync(present, reason, passesReads: retirement.MayRead && !isOlder).ConfigureAwait(false);
         if (isRecoveryDue)
@@ -205,8 +205,8 @@ internal sealed class MigratingConnection : IRedisConnection
             return TimeSpan.Zero;
         }
 
-        var reason = $"{_present.Options} is retired by a migration, and {_other.Options} lacks its data: {loss}. "
-            + "Cancel the migration to go on with the retired side, or make the other side the only connection string";
+        var reason = $"{_present.Options} was retired by a migration, and {_other.Options} is missing its data: {loss}. "
+            + "Cancel the migration to continue with the retired side, or configure only the other side's connection string";
         if (!retirement.IsLossLogged)
         {
             retirement.IsLossLogged = true;

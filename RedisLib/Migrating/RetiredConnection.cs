@@ -16,7 +16,7 @@ internal sealed class RetiredConnection : SingleMasterConnection
         : base(options with { NearCache = null }, loggerFactory)
     {
         _head = head;
-        Absence = $"{head} is retired by a migration, and doesn't respond";
+        Absence = $"{head} was retired by a migration and is not responding";
         Serving = ReplicationView.Of(head, [], Nodes);
         StartRefresh();
     }
@@ -24,7 +24,7 @@ internal sealed class RetiredConnection : SingleMasterConnection
     protected override bool MayReplicasLag => false;
 
     public override ValueTask<TopologyDescription> DescribeAsync(CancellationToken cancellationToken = default) => new(
-        new TopologyDescription(Mode, TopologyHealth.Unhealthy, [$"{_head} is retired by a migration, and serves only reads"], [], [], []));
+        new TopologyDescription(Mode, TopologyHealth.Unhealthy, [$"{_head} was retired by a migration and is read-only"], [], [], []));
 
     protected override Task<TimeSpan> RefreshAsync(CancellationToken cancellationToken) => Task.FromResult(RefreshIntervals.Settled);
 }

@@ -24,7 +24,7 @@ internal sealed partial class RejectedCommands(string topology, TimeProvider clo
     /// <summary>Records a rejection and logs it, unless the same operation was rejected recently.</summary>
     public void Add(string feature, string operation, string commands, RedisServerException error)
     {
-        var advice = IsDenied(error) ? " Grant the Redis user these commands and their keys." : "";
+        var advice = IsDenied(error) ? " Grant the Redis user access to these commands and their keys." : "";
         var text = $"{feature} can't run {commands}: {error.Message.TrimEnd('.')}.{advice}";
         var isNew = !_rejections.TryGetValue((feature, operation), out var last) || !IsRecent(last.Timestamp);
         _rejections[(feature, operation)] = (text, clock.GetTimestamp());

@@ -33,21 +33,21 @@ public static class RedisTelemetry
     private static readonly ConcurrentDictionary<NodeTelemetry, Func<int>> PendingCounts = new();
 
     static RedisTelemetry() => Meter.CreateObservableUpDownCounter(
-        "redis.client.pending_commands", ObservePending, "{command}", "Commands sent whose replies have not come.");
+        "redis.client.pending_commands", ObservePending, "{command}", "The number of commands that are waiting for a reply.");
 
     internal static ActivitySource Source { get; } = new(ActivitySourceName);
 
     internal static Histogram<double> OperationDuration { get; } = Meter.CreateHistogram(
-        "db.client.operation.duration", "s", "How long a command took, from the call to its reply.", tags: null, DurationBuckets);
+        "db.client.operation.duration", "s", "The duration of database client operations.", tags: null, DurationBuckets);
 
     internal static Counter<long> Reconnects { get; } = Meter.CreateCounter<long>(
-        "redis.client.reconnects", "{connection}", "Connections made anew after they broke.");
+        "redis.client.reconnects", "{connection}", "The number of reconnections after a lost connection.");
 
     internal static Counter<long> Redirections { get; } = Meter.CreateCounter<long>(
-        "redis.client.redirections", "{redirection}", "MOVED and ASK replies followed.");
+        "redis.client.redirections", "{redirection}", "The number of MOVED and ASK redirections followed.");
 
     internal static Counter<long> Retries { get; } = Meter.CreateCounter<long>(
-        "redis.client.retries", "{retry}", "Commands sent again, which cannot apply them twice.");
+        "redis.client.retries", "{retry}", "The number of commands that were safely retried.");
 
     internal static bool IsObserved => Source.HasListeners() || OperationDuration.Enabled;
 

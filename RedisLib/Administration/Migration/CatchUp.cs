@@ -37,10 +37,10 @@ internal sealed class CatchUp(MigrationOptions options, ILogger logger)
     {
         var to = state.To;
         state.RequireIntactData();
-        state.Require(state.IsPointed, "Point the target at a source that takes writes first.");
+        state.Require(state.IsPointed, "Configure the target to replicate from a writable source first.");
 
         // A target that stopped replicating to protect its data from a restarted master can still resume from a promoted replica.
-        state.Require(!to.HasStopped || to.IsProtectingData, $"{to.Endpoint} has stopped following: {to.LinkError}");
+        state.Require(!to.HasStopped || to.IsProtectingData, $"{to.Endpoint} has stopped replicating: {to.LinkError}");
         _syncs.Observe(state);
         Report(state);
         _mark = _mark is { Due.HasPassed: false } ? _mark : (state.From, new Deadline(TimeProvider.System, MaxLag));
@@ -55,9 +55,11 @@ internal sealed class CatchUp(MigrationOptions options, ILogger logger)
             _unlinked.Start();
             state.Require(
                 _unlinked.Elapsed < options.LinkTimeout,
-                $"{to.Endpoint} had no link to {to.Followed} for {options.LinkTimeout.TotalSeconds:0.#} s (LinkTimeout): "
-                + (_syncs.Count > 1 || _syncs.Rejection is not null ? $"{_syncs.Cause}." : $"{to.LinkError ?? "its log has the cause"}. "
-                    + "Check that it reaches this address, trusts the certificate, and that the user may run PSYNC and REPLCONF."));
+                $"{to.Endpoint} could not connect to {to.Followed} for {options.LinkTimeout.TotalSeconds:0.#} s (LinkTimeout): "
+                + (_syncs.Count > 1 || _syncs.Rejection is not null ? $"{_syncs.Cause}."
+                    : $"{to.LinkError ?? "see its log for the cause"}. "
+                    + "Check that the target can reach this address and trusts the certificate, "
+                    + "and that the user can run PSYNC and REPLCONF."));
         }
 
         return false;

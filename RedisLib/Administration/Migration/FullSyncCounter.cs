@@ -25,12 +25,13 @@ internal sealed class FullSyncCounter
     public string Cause => _last switch
     {
         _ when Rejection is { } reason => reason,
-        _ when _hasOverflowed => "the source disconnects the target during the copy. Raise client-output-buffer-limit replica there",
-        { From.HasFailedToSave: true } => "the source can't write a snapshot. Its log has the cause, such as a full disk",
+        _ when _hasOverflowed =>
+            "the source disconnects the target during the transfer. Increase client-output-buffer-limit replica on the source",
+        { From.HasFailedToSave: true } => "the source can't write a snapshot. Check its log for the cause, such as a full disk",
         _ when _linkError is not null => _linkError,
-        _ => $"the target ({_last?.To.Product}) doesn't load or keep the snapshot of the source ({_last?.From.Product}). "
-            + "Its log has the cause: usually an RDB version or data type that it doesn't support, or a lack of disk space. "
-            + "If it only loses the link, raise client-output-buffer-limit replica on the source",
+        _ => $"the target ({_last?.To.Product}) failed to load or keep the snapshot from the source ({_last?.From.Product}). "
+            + "Check the target's log. The usual causes are an unsupported RDB version or data type, or insufficient disk space. "
+            + "If the log shows only a lost connection, increase client-output-buffer-limit replica on the source",
     };
 
     public void Observe(MigrationState state)

@@ -46,7 +46,7 @@ internal static class Lineage
             { IsInGroup: true, FormerId: not null } => null,
             { Keys: 0 } => "it is empty",
             { FormerId: null } when target.Keys < source.Keys && (target.HasNeverCopied || (wasFollowing && !target.IsInGroup)) =>
-                $"it was not promoted from a complete copy, and has {target.Keys} of {source.Keys} keys",
+                $"it was not promoted from a complete copy, and has only {target.Keys} of {source.Keys} keys",
             _ => null,
         };
     }

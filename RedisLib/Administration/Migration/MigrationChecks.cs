@@ -5,18 +5,19 @@ namespace RedisLib.Administration.Migration;
 /// <summary>Runs preflight checks that reject a migration that would fail or lose data, before any server is modified.</summary>
 internal static class MigrationChecks
 {
-    public const string OfCluster = "a cluster has a stream of writes for each shard, and a migration follows only one. "
-        + "Stop the writers and copy the keys with DUMP and RESTORE.";
+    public const string OfCluster = "Redis Cluster is not supported, because each shard has its own replication stream. "
+        + "Stop all writes and copy the keys with DUMP and RESTORE.";
 
-    public const string OfSentinels = "sentinels would replace the retired master, and both sides would take writes. "
-        + "Give the application the addresses of the data nodes, run SENTINEL REMOVE on each sentinel, and migrate as master-replica.";
+    public const string OfSentinels =
+        "Sentinel is not supported, because it would fail over the retired master and both sides would accept writes. "
+        + "Connect the app directly to the data nodes, run SENTINEL REMOVE on each sentinel, and migrate as master-replica.";
 
     /// <summary>Checks that both sides support migration and that the source and target are different servers.</summary>
     public static async Task CheckSidesAsync(MigrationSide source, MigrationSide target, CancellationToken cancellationToken)
     {
         var sourceId = await CheckKindAsync(source, cancellationToken).ConfigureAwait(false);
         var targetId = await CheckKindAsync(target, cancellationToken).ConfigureAwait(false);
-        Require(sourceId is null || sourceId != targetId, target, "it is the source itself. Name another target.");
+        Require(sourceId is null || sourceId != targetId, target, "It is the same server as the source. Specify a different target.");
     }
 
     /// <summary>
@@ -24,7 +25,8 @@ internal static class MigrationChecks
     /// </summary>
     public static async Task CheckSourceAsync(MigrationSide source, ServerState head, CancellationToken cancellationToken)
     {
-        Require(head.IsWritable, source, $"{head.Endpoint} follows {head.Followed}. Name the side that takes the writes as the source.");
+        Require(
+            head.IsWritable, source, $"{head.Endpoint} is a replica of {head.Followed}. The source must be the side that accepts writes.");
         (string Name, RedisCommand Command)[] probes =
         [
             ("PSYNC", RedisCommand.Create("PSYNC")),
@@ -48,15 +50,15 @@ internal static class MigrationChecks
     public static async Task CheckEmptyAsync(MigrationSide target, ServerState head, CancellationToken cancellationToken)
     {
         var info = (await target.RunAsync(head.Endpoint, RedisCommand.Create("INFO"), cancellationToken).ConfigureAwait(false)).AsString();
-        Require(InfoReply.Parse(info).Number("loading") == 0, target, "it is loading its data. Try again when it has finished.");
+        Require(InfoReply.Parse(info).Number("loading") == 0, target, "It is loading its data. Try again when loading has finished.");
         var listed = await target.AskAsync(head.Endpoint, RedisCommand.Create("FUNCTION", "LIST"), cancellationToken).ConfigureAwait(false);
         var (keys, libraries) = (KeyCounts.Parse(info), listed.Problem is null ? listed.Replies[0].AsArray().Count : 0);
         Require(
             keys + libraries == 0,
             target,
-            $"it holds data that the copy would replace (keys: {keys}, function libraries: {libraries}). "
-            + "Empty it with FLUSHALL and FUNCTION FLUSH, or ask RedisMigration to overwrite it. "
-            + "If it holds the writes made since an earlier switch, retire the source instead.");
+            $"It contains data that the migration would overwrite (keys: {keys}, function libraries: {libraries}). "
+            + "Empty it with FLUSHALL and FUNCTION FLUSH, or run the migration with overwrite enabled. "
+            + "If it contains writes made after an earlier switchover, retire the source instead.");
     }
 
     /// <summary>
@@ -70,7 +72,7 @@ internal static class MigrationChecks
         Require(
             limit == 0 || used <= limit || info.GetValueOrDefault("maxmemory_policy") != "noeviction",
             target,
-            $"the copy takes {used} bytes and its maxmemory is {limit}, so it would refuse writes. Raise maxmemory.");
+            $"The data uses {used} bytes but maxmemory is {limit}, so the server would reject writes. Increase maxmemory.");
     }
 
     /// <summary>Checks that one side supports migration, and returns the run ID of its master or leader.</summary>
@@ -82,7 +84,7 @@ internal static class MigrationChecks
         if (!head.IsInGroup)
         {
             var raft = await side.AskAsync(head.Endpoint, RedisCommand.Create("RAFT.INFO"), cancellationToken).ConfigureAwait(false);
-            Require(raft.Problem is not null, side, "its release of RaftNode has no replication. Upgrade all members first.");
+            Require(raft.Problem is not null, side, "Its RaftNode version doesn't support replication. Upgrade all nodes first.");
             var hello = RedisCommand.Create("PUBSUB", "NUMSUB", "__sentinel__:hello");
             var watchers = await side.AskAsync(head.Endpoint, hello, cancellationToken).ConfigureAwait(false);
             var isWatched = watchers.Problem is null && watchers.Replies[0].AsMap().Values.Any(count => count.AsInt64() > 0);
@@ -91,21 +93,21 @@ internal static class MigrationChecks
             Require(
                 await side.SettingAsync(head.Endpoint, "replica-read-only", cancellationToken).ConfigureAwait(false) != "no",
                 side,
-                $"{head.Endpoint} would take writes as a replica. Run CONFIG SET replica-read-only yes on it.");
+                $"{head.Endpoint} would accept writes as a replica. Run CONFIG SET replica-read-only yes on it.");
         }
 
         return info.GetValueOrDefault("run_id");
     }
 
     private static string Forbids(string command) =>
-        $"it does not allow {command}. A source needs Redis 6.2 or later, and a user with the rights +@admin +info. "
-        + "Managed services withhold these commands: stop the writers, export an RDB file, and migrate from a server that has loaded it.";
+        $"It does not allow {command}. The source requires Redis 6.2 or later and a user with the +@admin +info permissions. "
+        + "If a managed service blocks these commands, stop all writes, export an RDB file, and migrate from a server that loads it.";
 
     private static void Require(bool condition, MigrationSide side, string problem)
     {
         if (!condition)
         {
-            throw new RedisAdministrationException($"{side.Options.Name} cannot take part in the migration: {problem}");
+            throw new RedisAdministrationException($"{side.Options.Name} cannot be used in the migration. {problem}");
         }
     }
 }

@@ -63,9 +63,9 @@ internal sealed class MigrationReader(MigrationOptions options, MigrationSide so
         var hasAllWrites = from.FormerId == to.CopyId ? from.FormerOffset >= to.CopyOffset : to.HasAllOf(from) && from.IsRetired;
         state.Require(
             from.RunId == before.RunId || isPromotedReplica || hasAllWrites,
-            $"{options.Source.Name} (keys: {from.Keys}) has restarted, and may have older data than the copy in {options.Target.Name} "
-            + $"(keys: {to.Keys}), which no longer follows it. To go on with the copy, keep the target. "
-            + $"To go on with the data of {options.Source.Name}, cancel the migration, and migrate again with overwrite.");
+            $"{options.Source.Name} (keys: {from.Keys}) has restarted and may have older data than the copy in {options.Target.Name} "
+            + $"(keys: {to.Keys}). Replication was stopped. To continue with the copy, keep the target. "
+            + $"To continue with the data in {options.Source.Name}, cancel the migration and run it again with overwrite.");
         await target.SetMasterAsync(state.SourceAddress, cancellationToken).ConfigureAwait(false);
     }
 }

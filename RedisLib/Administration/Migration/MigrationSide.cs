@@ -89,11 +89,11 @@ internal sealed class MigrationSide(RedisOptions options) : IAsyncDisposable
 
             var answer = await AskAsync(head.Endpoint, master is { } other ? Follow(other) : Promote, token).ConfigureAwait(false);
             return answer.Replies is [{ IsError: true, ErrorCode: "ERR" or "NOPERM" }]
-                ? throw new RedisAdministrationException($"REPLICAOF was refused by {answer.Problem}")
+                ? throw new RedisAdministrationException($"REPLICAOF was rejected by {answer.Problem}")
                 : answer.Problem;
         },
         options.OperationTimeout,
-        $"REPLICAOF on {options.Name}",
+        $"running REPLICAOF on {options.Name}",
         cancellationToken);
 
     /// <summary>
@@ -162,7 +162,7 @@ internal sealed class MigrationSide(RedisOptions options) : IAsyncDisposable
         if (head is null)
         {
             Problem = answers.Select(one => one.answer.Problem).FirstOrDefault(problem => problem is not null)
-                ?? $"not exactly one of {string.Join(", ", servers)} is the master or leader: name all servers of {options.Name}";
+                ?? $"expected exactly one master or leader among {string.Join(", ", servers)}. Specify all servers of {options.Name}";
         }
         else if (head.IsStarting)
         {

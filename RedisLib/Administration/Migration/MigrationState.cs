@@ -45,12 +45,12 @@ internal sealed record MigrationState(MigrationOptions Options, ServerState From
         Require(
             Phase != MigrationPhase.SourceRestarted,
             $"{source} (keys: {From.Keys}) has restarted or was replaced, and may have older data than the copy in {target} "
-            + $"(keys: {To.Keys}). Neither was changed. To go on with the copy, keep the target. To go on with the data of {source}, "
-            + "cancel the migration, and migrate again with overwrite.");
+            + $"(keys: {To.Keys}). Neither was changed. To continue with the copy, keep the target. "
+            + $"To continue with the data in {source}, cancel the migration and run it again with overwrite.");
         if (Phase == MigrationPhase.TargetLostData)
         {
             throw Failure(
-                $"{source} is retired, and {target} lacks its data: {Loss}. If no other server has newer data, "
+                $"{source} is retired, and {target} is missing its data: {Loss}. If no other server has newer data, "
                 + $"cancel the migration or run REPLICAOF NO ONE on {source}, and migrate again.");
         }
     }
@@ -64,5 +64,5 @@ internal sealed record MigrationState(MigrationOptions Options, ServerState From
     }
 
     public RedisAdministrationException Failure(string advice) =>
-        new($"The migration from {Options.Source.Name} to {Options.Target.Name} is in the phase {Phase}. {advice}");
+        new($"The migration from {Options.Source.Name} to {Options.Target.Name} is in the {Phase} phase. {advice}");
 }

@@ -44,7 +44,7 @@ public sealed class RedisMigration : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(options);
         RedisOptions.RequirePositive(options.MaxPause, nameof(options.MaxPause));
         RedisOptions.RequirePositive(options.LinkTimeout, nameof(options.LinkTimeout));
-        RedisConfigurationException.ThrowUnless(options.MaxFullSyncs > 0, nameof(options.MaxFullSyncs), "it must be at least 1.");
+        RedisConfigurationException.ThrowUnless(options.MaxFullSyncs > 0, nameof(options.MaxFullSyncs), "The value must be at least 1.");
         _source = new MigrationSide(options.Source.ValidatedForMigration(nameof(options.Source)));
         _target = new MigrationSide(options.Target.ValidatedForMigration(nameof(options.Target)));
         _options = options with { Source = _source.Options, Target = _target.Options };
@@ -170,7 +170,9 @@ public sealed class RedisMigration : IAsyncDisposable
             return await CompleteAsync(state, TimeSpan.Zero).ConfigureAwait(false);
         }
 
-        state.Require(state.Phase is MigrationPhase.Following or MigrationPhase.Interrupted, "Point the target and let it catch up first.");
+        state.Require(
+            state.Phase is MigrationPhase.Following or MigrationPhase.Interrupted,
+            "Start replication to the target and wait for it to catch up first.");
         await MigrationChecks.CheckRoomAsync(_target, state.To, cancellationToken).ConfigureAwait(false);
         var promotion = await _target.ConnectOnceAsync(state.To.Endpoint, cancellationToken).ConfigureAwait(false);
         await using var closing = promotion.ConfigureAwait(false);
@@ -204,7 +206,7 @@ public sealed class RedisMigration : IAsyncDisposable
         var state = await _reader.ReadAsync(cancellationToken).ConfigureAwait(false);
         state.Require(
             state is { Phase: MigrationPhase.SourceRestarted, To.HasCopy: true },
-            "Only a target whose source has restarted can be kept. Run the migration instead.");
+            "The target can be kept only after the source has restarted. Run the migration instead.");
         var start = Stopwatch.GetTimestamp();
         await _source.SetMasterAsync(ServerState.Nowhere, cancellationToken).ConfigureAwait(false);
         await _target.SetMasterAsync(master: null, CancellationToken.None).ConfigureAwait(false);
@@ -218,7 +220,7 @@ public sealed class RedisMigration : IAsyncDisposable
     public async Task CancelAsync(CancellationToken cancellationToken = default)
     {
         var state = await _reader.ReadAsync(cancellationToken).ConfigureAwait(false);
-        state.Require(state.Phase != MigrationPhase.Switched, "The target may have newer data: migrate back instead.");
+        state.Require(state.Phase != MigrationPhase.Switched, "The target may have newer data. Migrate back instead.");
         if (state.Phase is not (MigrationPhase.Apart or MigrationPhase.TargetRetired))
         {
             await (state.From.IsRetired

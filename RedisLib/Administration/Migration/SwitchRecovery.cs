@@ -76,7 +76,7 @@ internal sealed class SwitchRecovery(MigrationSide source, MigrationSide target)
         {
             await target.SetMasterAsync(master: null, CancellationToken.None).ConfigureAwait(false);
             throw new RedisAdministrationException(
-                $"{target.Options.Name} was promoted in the meantime, and may have newer data. Migrate back instead.");
+                $"{target.Options.Name} was promoted in the meantime and may have newer data. Migrate back instead.");
         }
 
         await source.SetMasterAsync(master: null, CancellationToken.None).ConfigureAwait(false);

@@ -47,7 +47,7 @@ internal sealed class Switchover(MigrationSide source, MigrationSide target, Tim
             if (!await source.SaveRoleAsync(from).ConfigureAwait(false)
                 && await source.LookAsync(cancellationToken).ConfigureAwait(false) is not { IsRetired: true })
             {
-                throw new RedisAdministrationException($"{from.Endpoint} stopped or restarted during the switch.");
+                throw new RedisAdministrationException($"{from.Endpoint} stopped or restarted during the switchover.");
             }
 
             if (!to.IsWritable && await TryPromoteAsync(promotion).ConfigureAwait(false))
@@ -107,7 +107,7 @@ internal sealed class Switchover(MigrationSide source, MigrationSide target, Tim
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             throw new RedisAdministrationException(
-                $"The sides did not confirm the last writes within {VerificationTimeout.TotalMilliseconds:F0} ms. Try again.");
+                $"The source and target did not confirm the last writes within {VerificationTimeout.TotalMilliseconds:F0} ms. Try again.");
         }
     }
 
@@ -129,7 +129,7 @@ internal sealed class Switchover(MigrationSide source, MigrationSide target, Tim
             {
                 throw new RedisAdministrationException(from is null ? source.Problem
                     : to is null ? target.Problem
-                    : $"{to.Endpoint} did not have the last writes within {maxPause.TotalMilliseconds:F0} ms (MaxPause). Try again.");
+                    : $"{to.Endpoint} did not receive the last writes within {maxPause.TotalMilliseconds:F0} ms (MaxPause). Try again.");
             }
 
             await Task.Delay(PollInterval, cancellationToken).ConfigureAwait(false);
@@ -200,10 +200,10 @@ internal sealed class Switchover(MigrationSide source, MigrationSide target, Tim
     }
 
     private RedisAdministrationException GivenUp(string cause, Exception? failure = null) =>
-        new($"The switch was given up. {source.Options.Name} keeps the writes. {cause}", failure);
+        new($"The switchover was aborted. {source.Options.Name} continues to accept writes. {cause}", failure);
 
     private RedisAdministrationException Interrupted(Exception failure) => new(
-        "The switch is interrupted, and possibly neither side takes writes. Run the migration again or cancel it when both answer. "
-        + $"If {target.Options.Name} is gone for good, run REPLICAOF NO ONE on {source.Options.Name}. {failure.Message}",
+        "The switchover was interrupted, and both sides may be read-only. When both are reachable, rerun or cancel the migration. "
+        + $"If {target.Options.Name} is permanently lost, run REPLICAOF NO ONE on {source.Options.Name}. {failure.Message}",
         failure);
 }

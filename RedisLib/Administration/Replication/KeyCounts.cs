@@ -29,10 +29,11 @@ internal sealed class KeyCounts(IReadOnlyList<(RedisEndpoint Node, long Keys)> c
             var sizes = counts.Where(count => count.Keys > 0).Select(count => $"{count.Node} (keys: {count.Keys})");
             var (holders, remedy) = Holders is [var only]
                 ? ($"{only} holds", $"REPLICAOF {only.Host} {only.Port} on all others")
-                : ($"{string.Join(" and ", sizes)} hold", "REPLICAOF on all but the one to go on from, with the address of that one");
-            return $"Only {holders} data, and had fallen behind the master when that was last seen, "
-                + "so that the newest writes are missing there. Restore the data of the others; "
-                + $"or, to go on from what is left, run {remedy}; or, if the data was deleted on purpose, run FLUSHALL on {names}.";
+                : ($"{string.Join(" and ", sizes)} hold", "REPLICAOF with the address of the node to keep on all others");
+            return $"Only {holders} data, but that data was behind the master when the master was last seen, "
+                + "so the latest writes are missing. Restore the data of the other nodes. "
+                + $"To continue with the remaining data instead, run {remedy}. "
+                + $"If the data was deleted on purpose, run FLUSHALL on {names}.";
         }
     }
 

@@ -3,7 +3,7 @@ namespace RedisLib.Administration.Replication;
 /// <summary>Selects the replica to promote in a failover, based on the roles and offsets that the nodes report.</summary>
 internal static class ReplicaSelection
 {
-    private const string HeirRemedy = "start the master again, or run REPLICAOF NO ONE on the node to go on from.";
+    private const string HeirRemedy = "Restart the master, or run REPLICAOF NO ONE on the node that should become the master.";
 
     /// <summary>
     /// Selects the replica to promote in a planned failover: the requested replica or, by default, the most up-to-date one.
@@ -24,11 +24,11 @@ internal static class ReplicaSelection
         {
             null when candidates.Find(candidate => neverPromoted?.Contains(candidate) != true) is { Port: > 0 } best => best,
             null when candidates.Count > 0 => throw new RedisAdministrationException(
-                $"{string.Join(" and ", candidates)} have a replica-priority of 0 and are promoted only when they are asked for: "
-                + "name one, or give it another priority."),
-            null => throw new RedisAdministrationException("No replica is in sync with its master, so none can take over."),
+                $"Every in-sync replica ({string.Join(", ", candidates)}) has a replica-priority of 0. "
+                + "Specify the replica to promote, or change its priority."),
+            null => throw new RedisAdministrationException("No replica is in sync with its master, so none can be promoted."),
             { } endpoint when candidates.Contains(endpoint) => endpoint,
-            _ => throw new RedisAdministrationException($"{wanted} is not a replica in sync with its master, so it cannot take over."),
+            _ => throw new RedisAdministrationException($"{wanted} cannot be promoted because it is not an in-sync replica."),
         };
     }
 
@@ -47,7 +47,7 @@ internal static class ReplicaSelection
             .ToList();
         if (candidates.Count == 0)
         {
-            throw new RedisAdministrationException($"No replica certainly has the data of its master, so none can take over: {HeirRemedy}");
+            throw new RedisAdministrationException($"No replica is known to have the master's data, so none can be promoted. {HeirRemedy}");
         }
 
         var best = candidates.MaxBy(report => report.Role!.Offset)!;
@@ -57,14 +57,15 @@ internal static class ReplicaSelection
         }
 
         var role = reports.FirstOrDefault(report => report.Endpoint == wanted)?.Role;
-        var problem = role is not { Role: NodeRole.Replica } ? "is not a replica that answers"
-            : role.IsCopying ? "was just copying its master's data and may have little of it"
+        var problem = role is not { Role: NodeRole.Replica } ? "is not a reachable replica"
+            : role.IsCopying ? "was in the middle of a full resynchronization and may have incomplete data"
             : candidates.TrueForAll(candidate => candidate.Endpoint != wanted)
-                ? "has copied nothing since its start and may have old data or none"
-            : role.Offset < best.Role!.Offset ? $"lacks {best.Role.Offset - role.Offset} bytes of changes that {best.Endpoint} has"
+                ? "has not synchronized since it started and may be stale or empty"
+            : role.Offset < best.Role!.Offset ? $"is {best.Role.Offset - role.Offset} bytes behind {best.Endpoint}"
             : null;
         return problem is null
             ? wanted.Value
-            : throw new RedisAdministrationException($"{wanted} {problem}, so it cannot take over: fail over to {best.Endpoint}.");
+            : throw new RedisAdministrationException(
+                $"{wanted} {problem}, so it cannot be promoted. Fail over to {best.Endpoint} instead.");
     }
 }

@@ -5,7 +5,7 @@ namespace RedisLib.Administration.Replication;
 /// <summary>Configures data nodes as one master and its replicas.</summary>
 internal sealed class ReplicationFormation(TopologySpecification specification, AdministeredNodes nodes)
 {
-    private const string Remedy = "run REPLICAOF on those that are to follow, which drops their data.";
+    private const string Remedy = "Run REPLICAOF on the nodes that should become replicas. This discards their data.";
 
     /// <summary>
     /// The data nodes that have been in sync with this topology, during the previous run or the current one. If one of them restarts as a
@@ -53,7 +53,7 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
         if (copies.Holders.Count > 1 && !copies.Holders.All(_members.Contains))
         {
             throw new RedisAdministrationException(
-                $"{holders} are masters with data of their own, and to follow one of them would wipe the others: {Remedy}");
+                $"{holders} are masters with separate data, so replicating from one of them would erase the others. {Remedy}");
         }
 
         // Prefer the last master over lagging copies. Fail if it has lost its data and only lagging copies remain.
@@ -142,7 +142,8 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
         if (reports.FirstOrDefault(report => report.Role?.Master is { Port: 0 }) is { } retired)
         {
             throw new RedisAdministrationException(
-                $"{retired.Endpoint} is retired by a migration. Migrate back, or run REPLICAOF NO ONE on it to go on from its old data.");
+                $"{retired.Endpoint} was retired by a migration. "
+                + "Migrate back, or run REPLICAOF NO ONE on it to continue with its old data.");
         }
     }
 
@@ -152,8 +153,8 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
     {
         var masters = reports.Where(report => report.Role?.Role == NodeRole.Master).ToList();
         return masters.Count <= 1 ? masters.FirstOrDefault() : throw new RedisAdministrationException(
-            $"{string.Join(" and ", masters.Select(master => master.Endpoint))} are masters, so there is not one that "
-            + $"can hand over: {Remedy}");
+            $"{string.Join(" and ", masters.Select(master => master.Endpoint))} are masters, but a failover requires "
+            + $"exactly one master. {Remedy}");
     }
 
     /// <summary>Throws if any node would lose data by becoming a replica of the master. A new replica discards its own dataset.</summary>
@@ -178,9 +179,9 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
                 && !(isMaster && await IsBackFromDiskAsync(node, cancellationToken).ConfigureAwait(false)))
             {
                 throw new RedisAdministrationException(
-                    $"{node} holds data that {master} does not have, so it is not made to follow it. To drop the data of {node}, "
-                    + $"run REPLICAOF {master.Host} {master.Port} on {node}; "
-                    + $"to drop that of {master} instead, run REPLICAOF {node.Host} {node.Port} on {master}.");
+                    $"{node} holds data that {master} does not have, so it was not made a replica. To discard the data on {node}, "
+                    + $"run REPLICAOF {master.Host} {master.Port} on {node}. "
+                    + $"To discard the data on {master} instead, run REPLICAOF {node.Host} {node.Port} on {master}.");
             }
         }
     }
@@ -200,7 +201,7 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
                 return Array.Find(reports, report => report.Role is null)?.Problem;
             },
             AdministeredNodes.StepTimeout,
-            "asking for the roles",
+            "querying the node roles",
             cancellationToken).ConfigureAwait(false);
         return reports;
     }
@@ -227,7 +228,7 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
 
     private static string? SyncProblem(DataNodeReport report, RedisEndpoint master) => report.Endpoint == master
         ? (report.Role!.Role == NodeRole.Master ? null : $"{master} is not a master")
-        : report.Role!.Master != master ? $"{report.Endpoint} does not follow {master}"
+        : report.Role!.Master != master ? $"{report.Endpoint} is not a replica of {master}"
         : report.Role.IsLinkUp ? null
-        : $"{report.Endpoint} has not got the data of {master} yet";
+        : $"{report.Endpoint} has not finished synchronizing with {master}";
 }

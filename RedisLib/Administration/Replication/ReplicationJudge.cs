@@ -20,7 +20,7 @@ internal static class ReplicationJudge
         var problems = nodes.Where(node => node.Problem is not null).Select(node => node.Problem!).ToList();
         if (master is null)
         {
-            problems.Insert(0, "no node is a master: writes cannot be served");
+            problems.Insert(0, "no node is a master, so writes cannot be served");
         }
 
         var replicas = reports
@@ -29,7 +29,7 @@ internal static class ReplicationJudge
             .ToList();
         if (reports.Count > 1 && replicas.Count == 0)
         {
-            problems.Add("there is no replica: the data is on one node only");
+            problems.Add("there is no replica, so the data is on only one node");
         }
 
         var health = master is null ? TopologyHealth.Unhealthy : problems.Count > 0 ? TopologyHealth.Degraded : TopologyHealth.Healthy;
@@ -50,15 +50,16 @@ internal static class ReplicationJudge
     {
         var problem = report switch
         {
-            { Role: null } => report.Problem ?? $"{report.Endpoint}: does not answer",
+            { Role: null } => report.Problem ?? $"{report.Endpoint}: not responding",
             { Role.Role: NodeRole.Master } when report.Endpoint != master =>
-                $"{report.Endpoint}: says that it is a master, as {master} does: unless it soon follows by itself, "
-                + "run REPLICAOF on the one whose data is to be dropped",
+                $"{report.Endpoint}: reports the master role, but so does {master}. If this persists, "
+                + "run REPLICAOF on the node whose data should be discarded",
             { Role.Role: NodeRole.Replica } when FollowsAnother(report, master, reports) =>
-                $"{report.Endpoint}: follows {report.Role.Master}, which is a master beside {master}",
+                $"{report.Endpoint}: replicates from a second master, {report.Role.Master}, instead of {master}",
             { Role: { Role: NodeRole.Replica, IsLinkUp: false } } =>
                 $"{report.Endpoint}: its link to the master {report.Role.Master} is down",
-            { Role.Role: NodeRole.Sentinel or NodeRole.Unknown } => $"{report.Endpoint}: is not a data node but a {report.Role.Role}",
+            { Role.Role: NodeRole.Sentinel or NodeRole.Unknown } =>
+                $"{report.Endpoint}: expected a data node, but its role is {report.Role.Role}",
             _ => null,
         };
         return new NodeDescription(report.Endpoint, report.Role?.Role ?? NodeRole.Unknown, report.Role?.Master, [], problem);

@@ -18,12 +18,12 @@ internal sealed class RoleReader(string topology, ILogger logger)
     /// </summary>
     private static readonly Question[] Questions =
     [
-        new(RoleReply.Command, RoleReply.Parse, "INFO replication is asked instead"),
+        new(RoleReply.Command, RoleReply.Parse, "using INFO replication instead"),
         new(
             RedisCommand.Create("INFO", "replication"),
             reply => RoleReply.ParseInfo(reply.AsString()),
-            "replicas that have lost their master, or copy it, are not distinguished from others"),
-        new(RedisCommand.Create("HELLO", (int)RespVersion.Resp3), RoleReply.ParseHello, "its role is not known"),
+            "disconnected or resynchronizing replicas can't be detected"),
+        new(RedisCommand.Create("HELLO", (int)RespVersion.Resp3), RoleReply.ParseHello, "the node's role can't be determined"),
     ];
 
     /// <summary>For each node, the index in <see cref="Questions"/> of the first command that the node has not rejected.</summary>
@@ -45,7 +45,7 @@ internal sealed class RoleReader(string topology, ILogger logger)
             .ConfigureAwait(false);
         var copies = await StaleCopy.ReadAsync(
             asked.Where((_, index) => reports[index].Role is { IsCutOff: true }),
-            node => TellWithheld(node, "INFO", "replicas that have lost their master are not read from"),
+            node => TellWithheld(node, "INFO", "replicas that are disconnected from their master won't be used for reads"),
             timeout,
             cancellationToken).ConfigureAwait(false);
         return [.. reports.Select(report => copies.TryGetValue(report.Endpoint, out var copy)
@@ -95,7 +95,7 @@ internal sealed class RoleReader(string topology, ILogger logger)
         // Permissions can be granted at any time, so start the next query from the first command again.
         _answered.TryRemove(node.Endpoint, out _);
         return new DataNodeReport(
-            node.Endpoint, null, $"{node.Endpoint}: does not tell its role: let this user run ROLE or INFO") { HidesRole = true };
+            node.Endpoint, null, $"{node.Endpoint}: role unknown. Allow this user to run ROLE or INFO") { HidesRole = true };
     }
 
     /// <summary>Describes a command that reports a node's role.</summary>

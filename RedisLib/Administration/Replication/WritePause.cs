@@ -58,8 +58,8 @@ internal sealed class WritePause : IAsyncDisposable
         if (!_held.Contains(master) || _deadline.HasPassed)
         {
             throw new RedisAdministrationException(
-                $"{master} may have taken writes since it was looked at, so it is not made a replica now: it became a master meanwhile, "
-                + "or nodes answer slowly. Try again.");
+                $"{master} was not made a replica because it may have accepted writes since it was checked. "
+                + "Either it just became a master, or the nodes are responding slowly. Try again.");
         }
     }
 
