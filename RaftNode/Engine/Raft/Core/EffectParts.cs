@@ -2,47 +2,53 @@ using RaftNode.Raft.Core.Log;
 
 namespace RaftNode.Raft.Core;
 
-/// <summary>A read is decided.</summary>
-/// <param name="Token">The number of the read.</param>
-/// <param name="IsConfirmed">Whether the read may be answered; if not, its client retries.</param>
-/// <param name="Index">The index that has to be applied before the read is answered.</param>
+/// <summary>Represents the result of a linearizable read request.</summary>
+/// <param name="Token">The caller's identifier for the read.</param>
+/// <param name="IsConfirmed">Whether the read can be served. If it can't, the client retries.</param>
+/// <param name="Index">The log index that must be applied before the read is served.</param>
 internal readonly record struct ReadOutcome(long Token, bool IsConfirmed, long Index);
 
-/// <summary>A part of this member's own snapshot is to be sent.</summary>
-/// <param name="To">The receiver's id.</param>
-/// <param name="Position">The snapshot that was the latest when the transfer began. It is needed until the transfer ends.</param>
-/// <param name="Offset">The position of the part in the snapshot, in bytes.</param>
-/// <param name="MaxBytes">The greatest length of the part, in bytes.</param>
+/// <summary>Represents a request for the host to read a chunk of a local snapshot so that the chunk can be sent to another node.</summary>
+/// <param name="To">The ID of the receiving node.</param>
+/// <param name="Position">
+/// The position of the snapshot that was the latest when the transfer started. The host must keep this snapshot until the transfer
+/// completes.
+/// </param>
+/// <param name="Offset">The byte offset of the chunk in the snapshot.</param>
+/// <param name="MaxBytes">The maximum size of the chunk, in bytes.</param>
 internal readonly record struct SnapshotPartWanted(ulong To, LogPosition Position, long Offset, int MaxBytes);
 
-/// <summary>A part of this member's own snapshot.</summary>
-/// <param name="To">The receiver's id.</param>
-/// <param name="Position">The position of the snapshot.</param>
-/// <param name="Offset">The position of the part in the snapshot, in bytes.</param>
-/// <param name="Total">The length of the whole snapshot.</param>
-/// <param name="Data">The bytes of the part.</param>
+/// <summary>Represents a chunk of a local snapshot that is ready to be sent to another node.</summary>
+/// <param name="To">The ID of the receiving node.</param>
+/// <param name="Position">The log position of the snapshot.</param>
+/// <param name="Offset">The byte offset of the chunk in the snapshot.</param>
+/// <param name="Total">The total size of the snapshot, in bytes.</param>
+/// <param name="Data">The contents of the chunk.</param>
 internal readonly record struct SnapshotPart(ulong To, LogPosition Position, long Offset, long Total, ReadOnlyMemory<byte> Data);
 
-/// <summary>A received part of a snapshot. Offset 0 begins a new snapshot, and drops the parts of an earlier one.</summary>
-/// <param name="Content">The position and members of the snapshot.</param>
-/// <param name="Offset">The position of the part in the snapshot, in bytes; it is where the last one ended.</param>
-/// <param name="Total">The length of the whole snapshot.</param>
-/// <param name="Data">The bytes of the part.</param>
+/// <summary>
+/// Represents a snapshot chunk received from the leader. A chunk at offset 0 starts a new snapshot and discards any earlier chunks.
+/// </summary>
+/// <param name="Content">The log position and membership of the snapshot.</param>
+/// <param name="Offset">The byte offset of the chunk in the snapshot. Each chunk starts where the previous chunk ended.</param>
+/// <param name="Total">The total size of the snapshot, in bytes.</param>
+/// <param name="Data">The contents of the chunk.</param>
 internal readonly record struct SnapshotPartReceived(SnapshotContent Content, long Offset, long Total, ReadOnlyMemory<byte> Data)
 {
-    /// <summary>
-    /// Then the snapshot is complete: it is to be brought to disk and loaded, and <see cref="RaftMember.SnapshotInstalled"/> or
-    /// <see cref="RaftMember.SnapshotFailed"/> is to be called. The member takes no entries until then.
-    /// </summary>
+    /// <summary>Gets a value indicating whether this chunk completes the snapshot.</summary>
+    /// <remarks>
+    /// After the last chunk, the host must persist and load the snapshot, and then call <see cref="RaftMember.SnapshotInstalled"/> or
+    /// <see cref="RaftMember.SnapshotFailed"/>. The node accepts no log entries until then.
+    /// </remarks>
     public bool IsLast => Offset + Data.Length == Total;
 }
 
-/// <summary>The outcome of a transfer, as far as the old leader can know.</summary>
+/// <summary>Specifies the result of a leadership transfer, as seen by the leader that started the transfer.</summary>
 internal enum TransferEnd
 {
-    /// <summary>The transfer took too long, or the target is gone; this member leads on.</summary>
+    /// <summary>The transfer timed out or the target is no longer a voter. This node remains the leader.</summary>
     Aborted,
 
-    /// <summary>This member no longer leads. The next leader is known soon.</summary>
+    /// <summary>This node stepped down. The new leader isn't necessarily known yet.</summary>
     SteppedDown,
 }

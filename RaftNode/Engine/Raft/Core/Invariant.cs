@@ -3,15 +3,15 @@ using System.Diagnostics.CodeAnalysis;
 namespace RaftNode.Raft.Core;
 
 /// <summary>
-/// The conditions that must hold whatever other members send. The checks stay on, so that a broken member ends before it spreads the damage
-/// (F4).
+/// Checks invariants that must hold regardless of the messages that other nodes send. The checks are also enabled in release builds, so
+/// that a corrupted node stops before it can corrupt other nodes.
 /// </summary>
 internal static class Invariant
 {
-    /// <summary>Ends the member unless the condition holds.</summary>
-    /// <param name="holds">The condition.</param>
-    /// <param name="which">The invariant, as a sentence.</param>
-    /// <exception cref="InvariantException">The condition does not hold.</exception>
+    /// <summary>Throws an exception if an invariant is violated.</summary>
+    /// <param name="holds">The condition that must be true.</param>
+    /// <param name="which">A description of the invariant.</param>
+    /// <exception cref="InvariantException">The condition is false.</exception>
     public static void Holds([DoesNotReturnIf(false)] bool holds, string which)
     {
         if (!holds)

@@ -1,4 +1,6 @@
 namespace RaftNode.Raft.Core;
 
-/// <summary>An invariant of Raft is broken. The member's memory or disk is corrupt, and the node has to end.</summary>
+/// <summary>
+/// Thrown when a Raft invariant is violated. The node's state in memory or on disk is corrupt, and the node must shut down.
+/// </summary>
 internal sealed class InvariantException(string which) : Exception($"An invariant of the consensus does not hold: {which}");

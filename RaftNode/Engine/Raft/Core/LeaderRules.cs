@@ -2,27 +2,29 @@ using RaftNode.Raft.Core.Membership;
 
 namespace RaftNode.Raft.Core;
 
-/// <summary>The conditions for a leader's decisions. Each keeps two majorities from deciding different things.</summary>
-/// <remarks>Production has one set of rules. The simulation plants wrong ones, to check that it finds them.</remarks>
+/// <summary>Defines the safety rules that a leader checks before it commits an entry or changes the membership.</summary>
+/// <remarks>
+/// Production code uses only the standard rules. The simulation substitutes faulty rules to verify that it detects the resulting bugs.
+/// </remarks>
 internal class LeaderRules
 {
-    /// <summary>The rules of Raft.</summary>
+    /// <summary>Gets the standard Raft rules.</summary>
     public static LeaderRules Raft { get; } = new();
 
     /// <summary>
-    /// Whether an entry that a majority has is committed. An entry of an earlier term is not: a member without it may still be elected and
-    /// replace it (Raft paper 5.4.2).
+    /// Determines whether an entry can be committed because a majority has stored it. An entry from an earlier term can't be committed this
+    /// way, because a node without the entry could still be elected and overwrite it (Raft paper 5.4.2).
     /// </summary>
     /// <param name="entryTerm">The term of the entry.</param>
-    /// <param name="term">The term of the leader.</param>
+    /// <param name="term">The leader's current term.</param>
     public virtual bool IsCommittedByCount(long entryTerm, long term) => entryTerm == term;
 
     /// <summary>
-    /// Whether the members may change now: one change after the other, and none before an entry of the leader's term is committed. Else two
-    /// changes could each be decided, by majorities that do not overlap (B1).
+    /// Checks whether a membership change can start. The previous change and an entry from the leader's term must both be committed first.
+    /// Otherwise, two changes could be committed by majorities that don't overlap.
     /// </summary>
-    /// <param name="isEstablished">Whether an entry of the leader's term is committed.</param>
-    /// <param name="areMembersCommitted">Whether the last change is.</param>
+    /// <param name="isEstablished">Whether an entry from the leader's term is committed.</param>
+    /// <param name="areMembersCommitted">Whether the previous membership change is committed.</param>
     public virtual ChangeRefusal JudgeChange(bool isEstablished, bool areMembersCommitted) =>
         !isEstablished ? ChangeRefusal.NotReady
         : !areMembersCommitted ? ChangeRefusal.InProgress

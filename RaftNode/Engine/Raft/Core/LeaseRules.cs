@@ -1,26 +1,37 @@
 namespace RaftNode.Raft.Core;
 
-/// <summary>The conditions for the leases that a leader gives to clients. The numbers are those of docs/design/near-cache.md.</summary>
-/// <remarks>There is one set of rules. The simulation has others, to see that it finds what goes wrong without them.</remarks>
+/// <summary>Defines the safety rules for the near cache leases that a leader grants to clients. See docs/design/near-cache.md.</summary>
+/// <remarks>
+/// Production code uses only the standard rules. The simulation substitutes faulty rules to verify that it detects the resulting bugs.
+/// </remarks>
 internal class LeaseRules
 {
-    /// <summary>The leader's clock may run this much faster than a client's.</summary>
+    /// <summary>The maximum tolerated ratio of the leader's clock speed to a client's clock speed.</summary>
     private const double ClockRatio = 1.2;
 
     public static LeaseRules Exact { get; } = new();
 
-    /// <summary>Returns the length of a promise: it ends with the leader's own lease, since the next leader knows no client (6).</summary>
+    /// <summary>
+    /// Returns the duration of a client lease, capped at the remaining time of the leader lease. The cap is needed because the next leader
+    /// doesn't know about this leader's clients.
+    /// </summary>
     public virtual TimeSpan LengthOfPromise(TimeSpan wanted, TimeSpan ownLease) => wanted < ownLease ? wanted : ownLease;
 
-    /// <summary>Returns the part of a promise that a client may count on, by its own clock (6).</summary>
+    /// <summary>Returns the lease duration to report to the client, shortened to allow for clock drift.</summary>
     public virtual TimeSpan ShareOfClient(TimeSpan promise) => promise / ClockRatio;
 
-    /// <summary>Whether a client gets a new lease. It would revive the entries whose invalidations the client has missed (6).</summary>
+    /// <summary>
+    /// Determines whether a client's lease can be renewed. Renewing it while invalidations are unacknowledged could make stale cache
+    /// entries usable again.
+    /// </summary>
     public virtual bool MayRenew(long unacknowledged) => unacknowledged == 0;
 
-    /// <summary>Whether a leader may let another member take over (8).</summary>
+    /// <summary>Determines whether the leader can give up leadership. It must wait until all client leases have expired.</summary>
     public virtual bool MayYield(bool hasPromise) => !hasPromise;
 
-    /// <summary>Whether a leader may promise. A request to campaign may arrive at any time, even after an aborted transfer (8).</summary>
+    /// <summary>
+    /// Determines whether the leader can grant client leases. It can't after it has sent a TimeoutNow request, because the request can
+    /// still arrive and start an election after the transfer is aborted.
+    /// </summary>
     public virtual bool MayPromise(bool hasAskedToCampaign) => !hasAskedToCampaign;
 }

@@ -2,12 +2,12 @@ using RaftNode.Raft.Core.Log;
 
 namespace RaftNode.Raft.Core;
 
-/// <summary>The outcome of a proposal.</summary>
+/// <summary>Represents the result of proposing a log entry.</summary>
 /// <param name="Position">
-/// The proposal's position in the log. It took effect if an entry at this position is committed, and did not if another entry is committed
-/// at its index.
+/// The position of the new entry in the log. The proposal takes effect if the entry at this position is committed. It is lost if a
+/// different entry is committed at the same index.
 /// </param>
-/// <param name="Refusal">The reason why it is not in the log.</param>
+/// <param name="Refusal">The reason the proposal was rejected, if any.</param>
 internal readonly record struct Proposal(LogPosition Position, ProposalRefusal Refusal)
 {
     public bool IsAccepted => Refusal == ProposalRefusal.None;

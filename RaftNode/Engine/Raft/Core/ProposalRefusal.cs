@@ -1,16 +1,16 @@
 namespace RaftNode.Raft.Core;
 
-/// <summary>Why a proposal did not get into the log. Nothing has happened then.</summary>
+/// <summary>Specifies why a proposal was rejected. A rejected proposal isn't added to the log and has no effect.</summary>
 internal enum ProposalRefusal
 {
     None,
 
-    /// <summary>Only the leader takes proposals.</summary>
+    /// <summary>This node isn't the leader.</summary>
     NotLeader,
 
-    /// <summary>The leader is handing over, and new entries would delay that.</summary>
+    /// <summary>A leadership transfer is in progress, and new entries would delay it.</summary>
     Transferring,
 
-    /// <summary>More is waiting to be committed than <see cref="RaftSettings.UncommittedBytes"/>.</summary>
+    /// <summary>The total size of the uncommitted entries would exceed <see cref="RaftSettings.UncommittedBytes"/>.</summary>
     TooMuchInFlight,
 }

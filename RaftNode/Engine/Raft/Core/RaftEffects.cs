@@ -3,57 +3,69 @@ using RaftNode.Raft.Core.Messages;
 
 namespace RaftNode.Raft.Core;
 
-/// <summary>The work that a member's owner has to carry out. Only <see cref="Write"/> prescribes an order.</summary>
-/// <remarks>It is valid until the next <see cref="RaftMember.TakeEffects"/>: the lists are used again.</remarks>
+/// <summary>
+/// Contains the work that the host must perform for the Raft core, like the <c>Ready</c> struct in etcd. Only the disk operations described
+/// by <see cref="Write"/> have a required order.
+/// </summary>
+/// <remarks>The instance is reused, so it is valid only until the next call to <see cref="RaftMember.TakeEffects"/>.</remarks>
 internal sealed class RaftEffects
 {
-    /// <summary>
-    /// The number of the write; 0 for none. The owner writes <see cref="Reset"/>, <see cref="TruncateFrom"/>, <see cref="Entries"/> and
-    /// <see cref="HardState"/>, in this order and after all earlier writes. Once they are on disk, it passes the number to
-    /// <see cref="RaftMember.Persisted"/>, which releases the messages that depend on them.
-    /// </summary>
+    /// <summary>Gets the sequence number of the disk write, or 0 if there is nothing to write.</summary>
+    /// <remarks>
+    /// The host persists <see cref="Reset"/>, <see cref="TruncateFrom"/>, <see cref="Entries"/> and <see cref="HardState"/> in that order,
+    /// after all earlier writes. It then passes the sequence number to <see cref="RaftMember.Persisted"/>, which releases the messages that
+    /// were waiting for the write.
+    /// </remarks>
     public long Write { get; internal set; }
 
-    /// <summary>The log on disk is to be dropped as a whole; it begins anew after this position, which a snapshot on disk has.</summary>
+    /// <summary>
+    /// Gets the position of a persisted snapshot that replaces the entire log, or null. If it is set, the host discards the log on disk and
+    /// starts a new log after this position.
+    /// </summary>
     public LogPosition? Reset { get; internal set; }
 
-    /// <summary>The entry at this index and all that follow are to be dropped.</summary>
+    /// <summary>Gets the index of the first entry to remove from the end of the log, or null if no truncation is needed.</summary>
     public long? TruncateFrom { get; internal set; }
 
-    /// <summary>To be appended to the log, after truncation.</summary>
+    /// <summary>Gets the entries to append to the log after any truncation.</summary>
     public List<LogEntry> Entries { get; } = [];
 
-    /// <summary>To be written when it is there.</summary>
+    /// <summary>Gets the hard state to persist, or null if it hasn't changed.</summary>
     public HardState? HardState { get; internal set; }
 
-    /// <summary>To be sent at once.</summary>
+    /// <summary>Gets the messages to send immediately.</summary>
     public List<RaftMessage> Messages { get; } = [];
 
-    /// <summary>Committed entries, each once and in order. They are applied now, unless the leader has executed them already.</summary>
+    /// <summary>
+    /// Gets the newly committed entries in log order. The host applies each entry unless this node already executed it as the leader.
+    /// </summary>
     public List<LogEntry> Committed { get; } = [];
 
-    /// <summary>Reads that are decided.</summary>
+    /// <summary>Gets the read requests that have been confirmed or rejected.</summary>
     public List<ReadOutcome> Reads { get; } = [];
 
-    /// <summary>Parts of this member's snapshots that are to be handed to <see cref="RaftMember.SendSnapshotPart"/>.</summary>
+    /// <summary>Gets the snapshot chunks that the host must read and pass to <see cref="RaftMember.SendSnapshotPart"/>.</summary>
     public List<SnapshotPartWanted> SnapshotPartsWanted { get; } = [];
 
-    /// <summary>Parts of a snapshot that came, in order and without gaps.</summary>
+    /// <summary>Gets the snapshot chunks received from the leader, in order and without gaps.</summary>
     public List<SnapshotPartReceived> SnapshotPartsReceived { get; } = [];
 
-    /// <summary>A member lacks entries that cannot be read any more, and no snapshot has them: a new one should be taken.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the host should take a new snapshot. This happens when a follower needs entries that can't be read
+    /// from disk and aren't covered by the latest snapshot.
+    /// </summary>
     public bool IsSnapshotWanted { get; internal set; }
 
-    /// <summary>Whether role, term or known leader are others than before.</summary>
+    /// <summary>Gets a value indicating whether the role, the term or the known leader has changed.</summary>
     public bool HasNewRole { get; internal set; }
 
-    /// <summary>Whether <see cref="RaftMember.Members"/> are others than before.</summary>
+    /// <summary>Gets a value indicating whether <see cref="RaftMember.Members"/> has changed.</summary>
     public bool HasNewMembers { get; internal set; }
 
-    /// <summary>The outcome of a transfer that was asked for.</summary>
+    /// <summary>Gets the result of a leadership transfer that has just finished, or null if there is none.</summary>
     public TransferEnd? Transfer { get; internal set; }
 
-    /// <summary>Whether there is nothing to do.</summary>
+    /// <summary>Gets a value indicating whether there is no work to perform.</summary>
     public bool IsEmpty =>
         Write == 0 && Messages.Count == 0 && Committed.Count == 0 && Reads.Count == 0 && SnapshotPartsWanted.Count == 0
         && SnapshotPartsReceived.Count == 0 && !IsSnapshotWanted && !HasNewRole && !HasNewMembers && Transfer is null;

@@ -7,12 +7,12 @@ using RaftNode.Raft.Core.Roles;
 namespace RaftNode.Raft.Core;
 
 /// <summary>
-/// A member of a Raft group as a pure state machine, without a clock, thread, file or socket. Its owner passes in events and the time,
-/// takes the effects after one input or many, and carries them out. One thread uses it at a time.
+/// Implements the Raft algorithm for one node as a pure state machine that uses no clock, threads or I/O. The host passes in events and the
+/// current time, and then performs the resulting effects. This class isn't thread-safe.
 /// </summary>
 /// <remarks>
-/// Times are those of a clock that never goes back, that goes on while the process is stopped, and best also while the machine sleeps:
-/// leases depend on it.
+/// Leases depend on the clock that the host uses. The clock must be monotonic and must keep running while the process is paused. Ideally,
+/// it also runs while the machine is suspended.
 /// </remarks>
 internal sealed class RaftMember
 {
@@ -22,13 +22,15 @@ internal sealed class RaftMember
     private readonly Following _following;
     private readonly SnapshotReceiver _receiver;
 
-    /// <summary>Starts a member.</summary>
-    /// <param name="id">The member's id.</param>
-    /// <param name="settings">Times and limits.</param>
-    /// <param name="random">Spreads elections; two members, or two runs of one, must not have the same seed.</param>
-    /// <param name="disk">Reads entries that have left memory.</param>
-    /// <param name="recovered">The state that the member had on disk.</param>
-    /// <param name="now">The time.</param>
+    /// <summary>Initializes a node from its recovered state.</summary>
+    /// <param name="id">The node ID.</param>
+    /// <param name="settings">The timeouts and limits.</param>
+    /// <param name="random">
+    /// The source of randomness for election timeouts. The seed must be different for each node and after each restart.
+    /// </param>
+    /// <param name="disk">The reader for log entries that are no longer in memory.</param>
+    /// <param name="recovered">The state recovered from disk.</param>
+    /// <param name="now">The current time.</param>
     public RaftMember(ulong id, RaftSettings settings, Random random, ILogReader disk, RecoveredState recovered, TimeSpan now)
     {
         ArgumentOutOfRangeException.ThrowIfZero(id);
@@ -46,100 +48,112 @@ internal sealed class RaftMember
 
     public long Term => _state.Term;
 
-    /// <summary>The id of the leader as far as this member knows; 0 is unknown.</summary>
+    /// <summary>Gets the ID of the current leader, or 0 if no leader is known.</summary>
     public ulong Leader => _state.Leader;
 
     /// <summary>
-    /// Whether it leads and has committed an entry of its term. Only then do its applied entries include all that were ever committed.
+    /// Gets a value indicating whether this node is the leader and has committed an entry in its term. Before that, its commit index may
+    /// not cover all entries that earlier leaders committed.
     /// </summary>
     public bool IsEstablishedLeader => _roles.Leadership?.IsEstablished == true;
 
-    /// <summary>Whether the leader, this member or another one, is known to have committed an entry of its term.</summary>
+    /// <summary>Gets a value indicating whether the current leader is known to have committed an entry in its term.</summary>
     public bool HasEstablishedLeader => Leader != 0 && Has(new LogPosition(Term, Commit));
 
-    /// <summary>
-    /// Whether it leads, and no other member can have been elected up to the time of the last input. That time is past, so a read has to
-    /// use <see cref="Read(long, bool, TimeSpan)"/>.
-    /// </summary>
+    /// <summary>Gets a value indicating whether this node held a valid leader lease at the time of the last input.</summary>
+    /// <remarks>The lease may have expired since then, so reads must use <see cref="Read(long, bool, TimeSpan)"/> instead.</remarks>
     public bool HasLease => _roles.Leadership?.HasLease == true;
 
-    /// <summary>Whether it leads, and may not hand over yet because of a <see cref="Promise"/>.</summary>
+    /// <summary>
+    /// Gets a value indicating whether this node is the leader and must wait for client leases to expire before it can transfer leadership.
+    /// See <see cref="Promise"/>.
+    /// </summary>
     public bool IsBoundByPromise => _roles.Leadership is { MayYield: false };
 
-    /// <summary>The time of the last message from a leader.</summary>
+    /// <summary>Gets the time when this node last received a message from a leader.</summary>
     public TimeSpan LeaderContact => _state.LeaderContact;
 
     /// <summary>
-    /// The last time at which this member had committed as much as the leader; null if unknown since the start. It has no meaning on a
-    /// leader.
+    /// Gets the last time when this follower had caught up with the leader's commit index, or null if it hasn't caught up since startup.
+    /// The value has no meaning on a leader.
     /// </summary>
     public TimeSpan? CaughtUpAt => _state.CaughtUpAt;
 
-    /// <summary>The id of the member to which it is handing over; 0 for none.</summary>
+    /// <summary>Gets the ID of the target of the current leadership transfer, or 0 if no transfer is in progress.</summary>
     public ulong TransferTarget => _roles.Leadership?.TransferTarget ?? 0;
 
-    /// <summary>The members that count now, committed or not.</summary>
+    /// <summary>Gets the latest membership in the log. A membership takes effect before it is committed.</summary>
     public MemberSet Members => _state.Members;
 
     public bool AreMembersCommitted => _state.AreMembersCommitted;
 
-    /// <summary>The ids of former members whose removal is committed, ordered.</summary>
+    /// <summary>Gets the sorted IDs of the nodes whose removal has been committed.</summary>
     public ImmutableArray<ulong> Removed => _state.Removed;
 
     public long Commit => _state.Commit;
 
     public long Applied => _state.Applied;
 
-    /// <summary>The end of the log, on disk or not.</summary>
+    /// <summary>Gets the position of the last log entry, including entries that aren't persisted yet.</summary>
     public LogPosition Last => _state.Log.Last;
 
-    /// <summary>The size of the entries of the log that are in memory, in bytes.</summary>
+    /// <summary>Gets the total size of the log entries held in memory, in bytes.</summary>
     public long CachedBytes => _state.Log.CachedBytes;
 
-    /// <summary>The position before the first entry of the log.</summary>
+    /// <summary>Gets the position immediately before the first entry in the log.</summary>
     public LogPosition LogStart => _state.Log.Start;
 
-    /// <summary>The content of the latest snapshot.</summary>
+    /// <summary>Gets the metadata of the latest snapshot.</summary>
     public SnapshotContent Snapshot => _state.Snapshot;
 
-    /// <summary>The position of the entry at this index, or null when the log does not have it.</summary>
+    /// <summary>Returns the position of the entry at the specified index, or null if the index is outside the log.</summary>
     public LogPosition? PositionOf(long index) =>
         index >= _state.Log.Start.Index && index <= _state.Log.Last.Index ? _state.Log.PositionOf(index) : null;
 
-    /// <summary>The index up to which the log is on disk.</summary>
+    /// <summary>Gets the index of the last log entry that has been persisted to disk.</summary>
     public long PersistedIndex => _state.Outbox.PersistedIndex;
 
-    /// <summary>Whether damage took entries that it had acknowledged, so that it neither votes nor campaigns.</summary>
+    /// <summary>
+    /// Gets a value indicating whether this node has lost entries that it had acknowledged. The node doesn't vote or start elections until
+    /// it has recovered them.
+    /// </summary>
     public bool IsRepairing => _state.IsRepairing;
 
     /// <inheritdoc cref="MemberState.HasDiverged"/>
     public bool HasDiverged => _state.HasDiverged;
 
-    /// <summary>Whether a snapshot is complete and waits for <see cref="SnapshotInstalled"/> or <see cref="SnapshotFailed"/>.</summary>
+    /// <summary>
+    /// Gets a value indicating whether a snapshot has been fully received and the host hasn't yet called <see cref="SnapshotInstalled"/> or
+    /// <see cref="SnapshotFailed"/>.
+    /// </summary>
     public bool IsLoading => _state.IsLoading;
 
-    /// <summary>The progress of the other members as the leader knows it; empty elsewhere.</summary>
+    /// <summary>Gets the replication progress of the other nodes. The list is empty if this node isn't the leader.</summary>
     public IReadOnlyList<Progress> Progress => _roles.Leadership?.Others ?? [];
 
-    /// <summary>Messages for another member that came here (J11).</summary>
+    /// <summary>
+    /// Gets the number of messages that were dropped because they were addressed to another node or had this node's ID as the sender.
+    /// </summary>
     public long MisdirectedMessages { get; private set; }
 
-    /// <summary>The latest time at which <see cref="Tick"/> is to be called.</summary>
+    /// <summary>Gets the time by which the host must next call <see cref="Tick"/>.</summary>
     public TimeSpan NextDeadline => _roles.Leadership?.Deadline ?? _state.ElectionDeadline;
 
-    /// <summary>Whether the log has an entry at this very position, or begins right after it.</summary>
+    /// <summary>
+    /// Determines whether the log contains an entry with the specified term and index, or starts immediately after that position.
+    /// </summary>
     public bool Has(LogPosition position) => _state.Log.Has(position);
 
-    /// <summary>Entries of the log that follow each other, committed or not, from memory or from the disk.</summary>
-    /// <param name="first">The index of the first, which the log has.</param>
-    /// <param name="maxBytes">The most bytes of entries: it ends before the entry that would exceed them, but not before the first.</param>
-    /// <returns>Null when the disk should have the first and does not give it.</returns>
+    /// <summary>Reads consecutive log entries from memory or disk, including uncommitted entries.</summary>
+    /// <param name="first">The index of the first entry to read. The index must be in the log.</param>
+    /// <param name="maxBytes">The maximum total size of the entries, in bytes. The first entry is returned even if it is larger.</param>
+    /// <returns>The entries, or null if the first entry can't be read from disk.</returns>
     public LogEntry[]? Read(long first, long maxBytes) => _state.Log.Read(first, maxBytes);
 
-    /// <summary>Returns the content of a snapshot that is taken after the entry at an index of the log.</summary>
+    /// <summary>Returns the metadata for a snapshot whose last included entry is at the specified index.</summary>
     public SnapshotContent ContentAt(long index) => _state.ContentAt(index);
 
-    /// <summary>Handles the timers that are due.</summary>
+    /// <summary>Advances the clock and handles any expired timers.</summary>
     public void Tick(TimeSpan now)
     {
         _state.Now = Later(now);
@@ -156,11 +170,11 @@ internal sealed class RaftMember
         }
     }
 
-    /// <summary>A message came.</summary>
+    /// <summary>Handles a message from another node.</summary>
     /// <param name="message">The message.</param>
     /// <param name="now">
-    /// The time, taken after the message was read from its socket: an earlier one would let this member help another leader before the
-    /// lease of the sender has ended.
+    /// The current time, measured after the message was read from the socket. An earlier time could let this node vote for a new leader
+    /// before the sender's lease has expired.
     /// </param>
     public void Receive(RaftMessage message, TimeSpan now)
     {
@@ -215,32 +229,41 @@ internal sealed class RaftMember
         }
     }
 
-    /// <summary>Sends the present log to all members without delay, spare voters included, so that they execute it soon.</summary>
+    /// <summary>
+    /// Replicates the current log to all nodes immediately, skipping the batching delay for voters that aren't needed for a quorum.
+    /// </summary>
     public void HastenAll() => _roles.Leadership?.HastenAll();
 
-    /// <summary>Proposes an entry.</summary>
-    /// <param name="payload">The bytes of the entry. The caller must not change them afterwards.</param>
+    /// <summary>Proposes a new log entry.</summary>
+    /// <param name="payload">The contents of the entry. The caller must not modify the buffer afterward.</param>
     public Proposal Propose(ReadOnlyMemory<byte> payload) =>
         _roles.Leadership?.Propose(payload) ?? new Proposal(default, ProposalRefusal.NotLeader);
 
-    /// <summary>Proposes a change of members, which is done when its entry commits. A new member is promoted automatically.</summary>
+    /// <summary>
+    /// Proposes a membership change, which completes when its log entry is committed. A new node joins as a learner and is promoted
+    /// automatically.
+    /// </summary>
     public ChangeRefusal ChangeMembers(MembersChange change, out LogPosition position)
     {
         position = default;
         return _roles.Leadership?.Change(change, out position) ?? ChangeRefusal.NotLeader;
     }
 
-    /// <summary>Hands the leadership over.</summary>
+    /// <summary>Starts a leadership transfer to the specified node.</summary>
     public TransferRefusal TransferTo(ulong target, TimeSpan now)
     {
         _state.Now = Later(now);
         return _roles.Leadership?.Transfer(target) ?? TransferRefusal.NotLeader;
     }
 
-    /// <summary>Begins a linearizable read. Its outcome appears in <see cref="RaftEffects.Reads"/>, at once under a lease.</summary>
-    /// <param name="token">The caller's number for it.</param>
-    /// <param name="mayUseLease">Whether the clocks of the group may be trusted to run about equally fast.</param>
-    /// <param name="now">The time, taken after the state was read: under a lease it is the time for which the read is right.</param>
+    /// <summary>
+    /// Starts a linearizable read. The result is reported in <see cref="RaftEffects.Reads"/>, immediately if the leader lease can be used.
+    /// </summary>
+    /// <param name="token">The caller's identifier for the read.</param>
+    /// <param name="mayUseLease">
+    /// Whether the read can use the leader lease. Leases require that all clocks in the group run at about the same rate.
+    /// </param>
+    /// <param name="now">The current time, measured after the data was read. The lease must be valid at this time.</param>
     public void Read(long token, bool mayUseLease, TimeSpan now)
     {
         _state.Now = Later(now);
@@ -254,18 +277,24 @@ internal sealed class RaftMember
         }
     }
 
-    /// <summary>Promises that no other member leads for a while. Transfers and this member's removal wait until that is over.</summary>
-    /// <returns>The promised time: at most the wanted one, and zero if this member cannot promise anything now.</returns>
+    /// <summary>
+    /// Grants a lease that guarantees that no other node becomes the leader for a period of time. Leadership transfers and the removal of
+    /// this node wait until the lease expires.
+    /// </summary>
+    /// <returns>The granted duration, which can be shorter than requested, or zero if this node can't grant a lease now.</returns>
     public TimeSpan Promise(TimeSpan wanted, TimeSpan now)
     {
         _state.Now = Later(now);
         return _roles.Leadership?.Promise(wanted) ?? TimeSpan.Zero;
     }
 
-    /// <summary>Commits no entry after an index, until the limit is raised or the term ends. Entries are replicated as ever.</summary>
+    /// <summary>
+    /// Prevents the commit index from advancing past the specified index until the limit is raised or the term ends. Replication isn't
+    /// affected.
+    /// </summary>
     public void LimitCommit(long index) => _roles.Leadership?.LimitCommit(index);
 
-    /// <summary>A write, <see cref="RaftEffects.Write"/>, and all before it are on disk.</summary>
+    /// <summary>Reports that the specified <see cref="RaftEffects.Write"/> and all earlier writes have been persisted.</summary>
     public void Persisted(long write)
     {
         _state.Outbox.Persisted(write);
@@ -274,35 +303,40 @@ internal sealed class RaftMember
         _roles.Leadership?.AdvanceCommit();
     }
 
-    /// <summary>Changes <see cref="RaftSettings.CachedBytes"/>.</summary>
+    /// <summary>Overrides the log cache size limit, <see cref="RaftSettings.CachedBytes"/>.</summary>
     public void LimitCache(long bytes) => _state.CacheLimit = bytes;
 
-    /// <summary>The committed entries up to this index are applied.</summary>
+    /// <summary>Reports that the committed entries up to the specified index have been applied.</summary>
     public void NoteApplied(long index) => _state.NoteApplied(index);
 
-    /// <summary>This member's own snapshot of the state after this entry is on disk.</summary>
+    /// <summary>Reports that this node has persisted a snapshot that includes the entries up to the specified index.</summary>
     public void SnapshotTaken(long index) => _state.NoteSnapshot(index);
 
-    /// <summary>Lets entries up to this one go, as far as the snapshot has them and they are on disk.</summary>
-    /// <returns>The index up to which the caller may drop the log from the disk.</returns>
+    /// <summary>Compacts the log up to the specified index. Entries that aren't yet persisted or covered by a snapshot are kept.</summary>
+    /// <returns>The index up to which the caller can delete the log from disk.</returns>
     public long Compact(long index) => _state.Compact(index);
 
-    /// <summary>Sends a part of a snapshot that was wanted.</summary>
+    /// <summary>Sends a snapshot chunk that the host has read in response to a request from the core.</summary>
     public void SendSnapshotPart(SnapshotPart part) => _roles.Leadership?.Send(part);
 
-    /// <summary>Reports that a wanted part cannot be read. The leader decides again what to send to that member.</summary>
+    /// <summary>
+    /// Reports that a requested snapshot chunk can't be read. The leader probes the follower again to decide what to send.
+    /// </summary>
     public void SnapshotUnavailable(ulong to) => _roles.Leadership?.SnapshotUnavailable(to);
 
-    /// <summary>Reports that the received snapshot is on disk and loaded.</summary>
+    /// <summary>Reports that the received snapshot has been persisted and loaded.</summary>
     public void SnapshotInstalled(LogPosition position) => _receiver.Installed(position);
 
-    /// <summary>Reports that a received snapshot could not be stored or loaded. The state is unchanged.</summary>
+    /// <summary>Reports that a received snapshot couldn't be stored or loaded. The node keeps its previous state.</summary>
     public void SnapshotFailed(LogPosition position) => _receiver.Failed(position);
 
-    /// <summary>Messages to a member were dropped, or its connection broke.</summary>
+    /// <summary>Reports that messages to a node were dropped or that the connection to the node was lost.</summary>
     public void Unreachable(ulong id) => _roles.Leadership?.Unreachable(id);
 
-    /// <summary>Reports that a member's process has ended, as its closed port shows. Followers need not wait for such a leader.</summary>
+    /// <summary>
+    /// Reports that a node's port is closed, which indicates that its process has exited. If the node was the leader, this follower
+    /// shortens its election timeout.
+    /// </summary>
     public void Gone(ulong id)
     {
         if (Role == RaftRole.Follower && id == Leader)
@@ -311,7 +345,7 @@ internal sealed class RaftMember
         }
     }
 
-    /// <summary>Returns the work that is to be done now, after any number of inputs. It is valid until the next call.</summary>
+    /// <summary>Returns the work that has accumulated since the previous call. The result is valid until the next call.</summary>
     public RaftEffects TakeEffects()
     {
         _roles.Leadership?.Flush();
@@ -321,10 +355,13 @@ internal sealed class RaftMember
     private TimeSpan Later(TimeSpan now) => now > _state.Now ? now : _state.Now;
 
     /// <summary>
-    /// Whether a sole voter hears from a leader that it has never known. No node can join without it, so its disk must be a copy from
-    /// before the group grew, and it may have committed entries that the group doesn't have. The commit index can't rule that out, because
-    /// a restart resets it.
+    /// Determines whether a message shows that this node was restored from an outdated disk. This is the case when the only voter in a
+    /// group receives a message from an unknown leader.
     /// </summary>
+    /// <remarks>
+    /// No node can join without the only voter, so the disk must be a copy from before the group grew. This node may then have committed
+    /// entries that the group doesn't have. The commit index can't rule that out, because a restart resets it.
+    /// </remarks>
     private bool RevealsOutdatedDisk(RaftMessage message) =>
         message is HeartbeatRequest or AppendRequest or SnapshotRequest && Members.VoterCount == 1 && Members.IsVoter(Id)
         && !Members.IsTaken(message.From) && (Role == RaftRole.Leader || (Leader == 0 && !IsRepairing));
@@ -345,7 +382,7 @@ internal sealed class RaftMember
     {
         if (reply.Term > Term)
         {
-            // A former member's term is none of this group's (B2).
+            // Ignore the higher term if the reply comes from a node that has been removed from the group.
             if (Members.Contains(reply.From))
             {
                 _roles.LearnTerm(reply.Term);

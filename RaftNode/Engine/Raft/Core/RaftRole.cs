@@ -1,17 +1,17 @@
 namespace RaftNode.Raft.Core;
 
-/// <summary>The current role of a member.</summary>
+/// <summary>Specifies the role of a Raft node.</summary>
 internal enum RaftRole
 {
-    /// <summary>The member follows a leader, or waits until there is one.</summary>
+    /// <summary>The node follows a leader or waits for a leader to be elected.</summary>
     Follower,
 
-    /// <summary>The member asks whether it would be elected (Raft thesis 9.6).</summary>
+    /// <summary>The node is running a pre-vote to find out whether it could win an election (Raft thesis 9.6).</summary>
     PreCandidate,
 
-    /// <summary>The member asks for votes.</summary>
+    /// <summary>The node has started an election and is requesting votes.</summary>
     Candidate,
 
-    /// <summary>The member was elected in its term.</summary>
+    /// <summary>The node won the election for the current term.</summary>
     Leader,
 }

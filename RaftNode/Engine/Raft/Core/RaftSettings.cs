@@ -1,86 +1,112 @@
 namespace RaftNode.Raft.Core;
 
-/// <summary>The times and limits of a member. They should be the same on all members; leases require equal times.</summary>
+/// <summary>
+/// Defines the timeouts and limits of a Raft node. All nodes should use the same settings, and leases are only safe if the timeouts match.
+/// </summary>
 internal sealed record RaftSettings
 {
     /// <summary>
-    /// The time after a leader's last message in which a member helps no other candidate, whatever it receives. Leases depend on it. It
-    /// spans several heartbeats, so that a member that returns from a partition gets no votes (B2).
+    /// Gets the leader stickiness period: how long a node rejects vote requests from other candidates after it last heard from the leader.
     /// </summary>
+    /// <remarks>
+    /// Leases depend on this period. It spans several heartbeats, so that a node that rejoins after a network partition can't disrupt a
+    /// healthy leader.
+    /// </remarks>
     public TimeSpan LoyaltyTime { get; init; } = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>
-    /// The time after a leader's last message in which no follower campaigns, unless the leader's process is known to have ended. Silence
-    /// proves little, so it is much longer than a garbage collection, a slow write and a busy machine take together.
-    /// </summary>
+    /// <summary>Gets the minimum time that a follower waits without hearing from the leader before it starts an election.</summary>
+    /// <remarks>
+    /// The value is large enough that garbage collection pauses, slow writes and CPU load don't trigger elections. A follower waits less if
+    /// it knows that the leader's process has exited.
+    /// </remarks>
     public TimeSpan ElectionTimeoutMinimum { get; init; } = TimeSpan.FromMilliseconds(600);
 
     /// <summary>
-    /// The upper bound of the random election timeout (Raft paper 5.2). A leader without contact to a quorum for this long steps down.
+    /// Gets the upper bound of the randomized election timeout (Raft paper 5.2). A leader steps down if it doesn't hear from a quorum for
+    /// this long.
     /// </summary>
     public TimeSpan ElectionTimeoutMaximum { get; init; } = TimeSpan.FromMilliseconds(1200);
 
-    /// <summary>Several fit into the shortest election timeout, so that one lost heartbeat is no reason for an election.</summary>
+    /// <summary>
+    /// Gets the interval between heartbeats. It is a fraction of the minimum election timeout, so that a single lost heartbeat doesn't
+    /// trigger an election.
+    /// </summary>
     public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromMilliseconds(60);
 
     /// <summary>
-    /// The longest delay of uncommitted entries for voters that a majority does not need: many rounds of a fast disk. When a needed voter
-    /// fails, a write takes this much longer, since the spare voters get it only then.
+    /// Gets the maximum time that the leader delays sending uncommitted entries to voters that aren't needed for a quorum.
     /// </summary>
+    /// <remarks>If a voter in the quorum fails, this delay is added to the latency of a write.</remarks>
     public TimeSpan SpareVoterDelay { get; init; } = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>
-    /// The same delay for entries that are already committed, which affects only immediate reads at a spare voter. It saves messages: each
-    /// costs a member, and a shared disk, as much as ten entries.
-    /// </summary>
+    /// <summary>Gets the maximum time that the leader delays sending committed entries to voters that aren't needed for a quorum.</summary>
+    /// <remarks>
+    /// The delay affects only how soon those voters can serve the new data. Batching is worthwhile because each message costs about as much
+    /// as ten entries.
+    /// </remarks>
     public TimeSpan CommittedDelay { get; init; } = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>The time by which a lease is shorter than <see cref="LoyaltyTime"/>, to allow for clock drift (B5).</summary>
+    /// <summary>
+    /// Gets the safety margin for clock drift. The leader lease is shorter than <see cref="LoyaltyTime"/> by this amount.
+    /// </summary>
     public TimeSpan LeaseDriftMargin { get; init; } = TimeSpan.FromMilliseconds(60);
 
-    /// <summary>The most bytes under way to a member that has not acknowledged them: enough for a fast network's delay.</summary>
+    /// <summary>Gets the maximum number of unacknowledged bytes in flight to a follower.</summary>
     public long WindowBytes { get; init; } = 8 * 1024 * 1024;
 
-    /// <summary>The most messages with entries that are under way to a member.</summary>
+    /// <summary>Gets the maximum number of unacknowledged AppendEntries messages in flight to a follower.</summary>
     public int WindowMessages { get; init; } = 64;
 
-    /// <summary>The bytes of entries in a message; a larger entry goes alone.</summary>
+    /// <summary>
+    /// Gets the maximum total size of the entries in one AppendEntries message, in bytes. A larger entry is sent in its own message.
+    /// </summary>
     public int AppendBytes { get; init; } = 256 * 1024;
 
-    /// <summary>The most uncommitted bytes on a leader. It refuses more, so that a lost quorum does not fill its memory (B21).</summary>
+    /// <summary>
+    /// Gets the maximum total size of the uncommitted entries on a leader, in bytes. Further proposals are rejected so that a leader
+    /// without a quorum doesn't run out of memory.
+    /// </summary>
     public long UncommittedBytes { get; init; } = 256 * 1024 * 1024;
 
-    /// <summary>Entries that are committed and on disk are kept in memory up to this, for members that lag a little.</summary>
+    /// <summary>
+    /// Gets the maximum size of the in-memory log cache, in bytes. The cache keeps committed, persisted entries for followers that are
+    /// slightly behind.
+    /// </summary>
     public long CachedBytes { get; init; } = 64 * 1024 * 1024;
 
-    /// <summary>The part of <see cref="CachedBytes"/> that is used while no member lags.</summary>
+    /// <summary>Gets the size to which the in-memory log cache shrinks when no node is behind, in bytes.</summary>
     public long IdleCachedBytes { get; init; } = 512 * 1024;
 
-    /// <summary>The bytes of a snapshot in a message: as many as an append's, so that neither holds up the other.</summary>
+    /// <summary>
+    /// Gets the maximum size of a snapshot chunk, in bytes. It matches the size of an AppendEntries message so that neither kind of message
+    /// blocks the other.
+    /// </summary>
     public int SnapshotPartBytes { get; init; } = 256 * 1024;
 
-    /// <summary>
-    /// Reads that wait to be confirmed; more are refused. A server asks once a round of its loop, so that only a lost quorum fills it.
-    /// </summary>
+    /// <summary>Gets the maximum number of reads that can wait for confirmation. Additional reads are rejected.</summary>
+    /// <remarks>A server requests one read per event loop iteration, so the limit is reached only when the quorum is lost.</remarks>
     public int MaxWaitingReads { get; init; } = 16 * 1024;
 
-    /// <summary>The most heartbeat rounds in flight for reads: enough for a slow network, and few messages on a fast one.</summary>
+    /// <summary>
+    /// Gets the maximum number of unconfirmed heartbeat rounds for reads. The limit allows pipelining on a slow network without flooding a
+    /// fast network.
+    /// </summary>
     public int MaxReadRounds { get; init; } = 4;
 
-    /// <summary>The rules for the decisions of a leader. No setting of a server changes them.</summary>
+    /// <summary>Gets the safety rules for commits and membership changes. They can't be changed through server configuration.</summary>
     public LeaderRules Rules { get; init; } = LeaderRules.Raft;
 
-    /// <summary>The rules for the leases of clients. No setting of a server changes them.</summary>
+    /// <summary>Gets the safety rules for client leases. They can't be changed through server configuration.</summary>
     public LeaseRules Leases { get; init; } = LeaseRules.Exact;
 
     /// <summary>
-    /// The length of a lease. Once a quorum has answered a round of heartbeats, no other leader can be elected for this long after the
-    /// round was sent.
+    /// Gets the duration of the leader lease. After a quorum acknowledges a heartbeat round, no other leader can be elected for this long,
+    /// measured from when the round was sent.
     /// </summary>
     public TimeSpan LeaseDuration => LoyaltyTime - LeaseDriftMargin;
 
-    /// <summary>Checks that the settings make sense together.</summary>
-    /// <exception cref="ArgumentException">A setting is invalid or contradicts another; the message says which.</exception>
+    /// <summary>Validates the settings.</summary>
+    /// <exception cref="ArgumentException">A setting is invalid or conflicts with another setting.</exception>
     public void Validate()
     {
         Require(HeartbeatInterval > TimeSpan.Zero, "heartbeats have no interval");

@@ -3,31 +3,39 @@ using RaftNode.Raft.Core.Membership;
 
 namespace RaftNode.Raft.Core;
 
-/// <summary>The state that a member had on disk when it was started.</summary>
-/// <param name="HardState">The term, the vote, and the position to reach after damage.</param>
-/// <param name="Snapshot">The content of the latest snapshot; its position is <see cref="LogPosition.Origin"/> when there is none.</param>
+/// <summary>Represents the state that a node recovered from disk at startup.</summary>
+/// <param name="HardState">The persisted term, vote and repair target.</param>
+/// <param name="Snapshot">
+/// The metadata of the latest snapshot. Its position is <see cref="LogPosition.Origin"/> if there is no snapshot.
+/// </param>
 /// <param name="Start">
-/// The position before the first of the entries: that of the snapshot, or a lower one when entries below it were kept for others.
+/// The position immediately before the first log entry. This is the snapshot position, or an earlier position if older entries were
+/// retained for followers.
 /// </param>
 /// <param name="Entries">
-/// The consecutive entries after <paramref name="Start"/> and <see cref="Outline"/>. The log ends at the snapshot or above it.
+/// The consecutive entries that follow <paramref name="Start"/> and <see cref="Outline"/>. The log ends at or after the snapshot position.
 /// </param>
 internal sealed record RecoveredState(HardState HardState, SnapshotContent Snapshot, LogPosition Start, IReadOnlyList<LogEntry> Entries)
 {
-    /// <summary>The term of a group's first entry. It has no leader: the first election begins the next one.</summary>
+    /// <summary>
+    /// The term of the bootstrap entry in a new Raft group. This term has no leader, because the first election starts the next term.
+    /// </summary>
     public const long FoundingTerm = 1;
 
     /// <summary>
-    /// A summary of the entries that don't fit in memory: the first one of each term, each membership change, and the last one.
+    /// Gets a summary of the older entries that weren't loaded into memory. It contains the first entry of each term, every membership
+    /// change, and the last of those older entries.
     /// </summary>
     public IReadOnlyList<LogEntry> Outline { get; init; } = [];
 
-    /// <summary>The state of a joining member. It knows no members and waits for a leader's message.</summary>
+    /// <summary>
+    /// Gets the initial state of a node that joins an existing group. The node has no membership and waits to be contacted by the leader.
+    /// </summary>
     public static RecoveredState Empty { get; } = new(default, SnapshotContent.None, LogPosition.Origin, []);
 
     /// <summary>
-    /// The first start of a new cluster: all its first members begin with the same entry, which names them. So members that join
-    /// later learn of the first ones through the log alone.
+    /// Creates the bootstrap state for a new Raft group. All initial nodes start with the same log entry, which lists the initial
+    /// membership. Nodes that join later learn that membership from the log.
     /// </summary>
     public static RecoveredState Founding(MemberSet members) => new(
         new HardState(FoundingTerm, Vote: 0, LogPosition.Origin),

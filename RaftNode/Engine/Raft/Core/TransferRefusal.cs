@@ -1,16 +1,16 @@
 namespace RaftNode.Raft.Core;
 
-/// <summary>Why the leadership is not handed over. Nothing has happened then.</summary>
+/// <summary>Specifies why a leadership transfer request was rejected. A rejected request has no effect.</summary>
 internal enum TransferRefusal
 {
     None,
 
-    /// <summary>Only the leader hands over.</summary>
+    /// <summary>This node isn't the leader.</summary>
     NotLeader,
 
-    /// <summary>The target is this member itself, a learner, or no member.</summary>
+    /// <summary>The target is this node, a learner, or a node that isn't in the group.</summary>
     NoOtherVoter,
 
-    /// <summary>Another transfer is under way.</summary>
+    /// <summary>Another leadership transfer is in progress.</summary>
     InProgress,
 }

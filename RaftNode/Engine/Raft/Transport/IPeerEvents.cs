@@ -2,15 +2,17 @@ using RaftNode.Raft.Core.Messages;
 
 namespace RaftNode.Raft.Transport;
 
-/// <summary>The events of the transport, raised within <see cref="IPeers.Ready"/> and <see cref="IPeers.Advance"/>.</summary>
+/// <summary>
+/// Receives events from the peer transport. The events are raised during <see cref="IPeers.Ready"/> and <see cref="IPeers.Advance"/>.
+/// </summary>
 internal interface IPeerEvents
 {
-    /// <summary>A message for this member has arrived from an authenticated sender.</summary>
+    /// <summary>Called when a message for this node arrives from an authenticated peer.</summary>
     void Received(RaftMessage message);
 
-    /// <summary>Entries or parts of a snapshot that were sent to this member are lost.</summary>
+    /// <summary>Called when log entries or snapshot chunks that were sent to a peer may have been lost.</summary>
     void Unreachable(ulong id);
 
-    /// <summary>A member's process has ended: its machine refuses connections.</summary>
+    /// <summary>Called when a peer's host refuses connections, which indicates that the peer's process has exited.</summary>
     void Gone(ulong id);
 }

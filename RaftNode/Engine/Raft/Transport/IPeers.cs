@@ -5,49 +5,59 @@ using RaftNode.Raft.Transport.Handshakes;
 
 namespace RaftNode.Raft.Transport;
 
-/// <summary>
-/// The connections to the other members. No call blocks, and any message may be lost. A round calls <see cref="Ready"/>,
-/// <see cref="Advance"/>, <see cref="Send"/> and <see cref="Flush"/>, with times of one monotonic clock.
-/// </summary>
+/// <summary>Provides nonblocking, best-effort message delivery to the other nodes in the Raft group.</summary>
+/// <remarks>
+/// Each event loop iteration calls <see cref="Ready"/>, <see cref="Advance"/>, <see cref="Send"/> and <see cref="Flush"/>. All times must
+/// come from the same monotonic clock.
+/// </remarks>
 internal interface IPeers : IDisposable
 {
-    /// <summary>The time at which <see cref="Advance"/> is due; null for never.</summary>
+    /// <summary>Gets the time by which <see cref="Advance"/> must next be called, or null if no timer is pending.</summary>
     TimeSpan? NextDeadline { get; }
 
     IReadOnlyList<PeerStatistics> Statistics { get; }
 
-    /// <summary>The oldest protocol version among the members' last handshakes.</summary>
+    /// <summary>Gets the lowest protocol version that was negotiated in any peer's most recent handshake.</summary>
     int OldestVersion { get; }
 
-    /// <summary>Whether every member has completed a handshake since this node started.</summary>
+    /// <summary>Gets a value indicating whether every peer has completed a handshake since this node started.</summary>
     bool AreAllVersionsKnown => true;
 
-    /// <summary>The lasting reason why this member is connected to no other one, or null.</summary>
+    /// <summary>
+    /// Gets the permanent handshake error that keeps this node from connecting to its peers, or null if it has a connection or there is no
+    /// such error.
+    /// </summary>
     string? Exclusion { get; }
 
-    /// <summary>Refuses handshakes of older protocol versions from now on.</summary>
+    /// <summary>Rejects future handshakes that use a protocol version older than the specified version.</summary>
     void RequireVersion(int version);
 
     bool IsConnected(ulong id);
 
-    /// <summary>Returns the ports for clients that a member has told last.</summary>
+    /// <summary>Returns the client ports that a peer most recently announced.</summary>
     ClientPorts PortsOf(ulong id) => default;
 
     /// <summary>
-    /// Sets the members. Strangers are refused only if these are the latest: a member that lags may not know the leader yet. Former members
-    /// get a moment to take their last messages.
+    /// Updates the group membership. Connections to removed nodes stay open briefly so that their last messages can be delivered.
     /// </summary>
+    /// <remarks>
+    /// Unknown nodes are rejected only if the membership is known to be current, because a lagging node may not know the leader yet.
+    /// </remarks>
     void SetMembers(MemberSet members, bool areLatest);
 
-    /// <summary>Dials a member at a second address too, in turns, since it may have moved.</summary>
+    /// <summary>
+    /// Adds an alternate address for a peer that may have moved. Connection attempts alternate between the two addresses.
+    /// </summary>
     void MayBeAt(ulong id, HostAndPort address);
 
-    /// <summary>Queues a message for the next <see cref="Flush"/>. A message to an unknown member is dropped.</summary>
+    /// <summary>Queues a message for the next <see cref="Flush"/>. Messages to unknown nodes are dropped.</summary>
     void Send(RaftMessage message);
 
     void Ready(int token, Readiness readiness, TimeSpan now);
 
-    /// <summary>Handles timeouts. It follows <see cref="Ready"/>, so that a member with unread bytes does not count as silent.</summary>
+    /// <summary>
+    /// Handles timeouts. Call this method after <see cref="Ready"/> so that a peer with unread data isn't considered unresponsive.
+    /// </summary>
     void Advance(TimeSpan now);
 
     void Flush(TimeSpan now);

@@ -1,4 +1,4 @@
 namespace RaftNode.Raft.Transport;
 
-/// <summary>The other end has broken the protocol between members. Only its connection is closed.</summary>
+/// <summary>Thrown when a peer violates the node-to-node protocol. Only the connection to that peer is closed.</summary>
 internal sealed class PeerProtocolException(string message, Exception? inner = null) : Exception(message, inner);

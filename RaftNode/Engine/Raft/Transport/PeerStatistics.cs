@@ -1,6 +1,6 @@
 namespace RaftNode.Raft.Transport;
 
-/// <summary>The state of the connection with a member. <c>Connecting</c> includes the handshake.</summary>
+/// <summary>Specifies the state of the connection to a peer. <c>Connecting</c> includes the handshake.</summary>
 internal enum PeerState
 {
     Disconnected,
@@ -9,5 +9,7 @@ internal enum PeerState
     Connected,
 }
 
-/// <summary>The figures of a member for INFO and metrics. <c>Errors</c> counts connections that broke or could not be made.</summary>
+/// <summary>
+/// Contains the connection statistics of a peer for INFO and metrics. <c>Errors</c> counts failed connection attempts and lost connections.
+/// </summary>
 internal sealed record PeerStatistics(ulong Id, PeerState State, long Connects, long Errors, long WaitingBytes);

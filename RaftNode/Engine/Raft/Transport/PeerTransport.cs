@@ -9,10 +9,13 @@ using RaftNode.Raft.Transport.Handshakes;
 
 namespace RaftNode.Raft.Transport;
 
-/// <summary>The connections to the other members over TCP, on the thread and the poller of the event loop.</summary>
+/// <summary>Implements the TCP transport between Raft nodes. It runs on the event loop thread and uses the event loop's poller.</summary>
 internal sealed class PeerTransport : IPeers
 {
-    /// <summary>The first poller token. Clients and forwarding have lower ones, and the server's listeners higher ones.</summary>
+    /// <summary>
+    /// The first poller token reserved for the peer transport. Client and forwarding connections use lower tokens, and the server's
+    /// listeners use higher tokens.
+    /// </summary>
     public const int FirstToken = 1 << 29;
 
     public const int TokenCount = 1 << 20;
@@ -24,7 +27,7 @@ internal sealed class PeerTransport : IPeers
 
     public PeerTransport(TransportSettings settings, INetwork network, IPoller poller, IPeerEvents events, ILogger log)
     {
-        // Every other member would refuse the handshake.
+        // Validate the identity now, because peers would reject an invalid identity in every handshake.
         ArgumentOutOfRangeException.ThrowIfZero(settings.Id);
         ArgumentException.ThrowIfNullOrEmpty(settings.Cluster);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(Encoding.UTF8.GetByteCount(settings.Cluster), Hello.MaxClusterBytes);
@@ -105,7 +108,7 @@ internal sealed class PeerTransport : IPeers
     }
 
     /// <inheritdoc/>
-    /// <exception cref="ArgumentException">The message is too long, or its entries do not follow each other.</exception>
+    /// <exception cref="ArgumentException">The message is too large, or its entries aren't consecutive.</exception>
     public void Send(RaftMessage message)
     {
         var (outgoing, limit) = (MessageCodec.Encode(message), _context.Settings.MaxMessageBytes);
@@ -186,7 +189,8 @@ internal sealed class PeerTransport : IPeers
 
     private void EndLeaving(Peer peer, TimeSpan now)
     {
-        // The last messages may still wait for this member's disk, and a removed leader needs that acknowledgement.
+        // Keep the connection open until the linger time ends. A removed leader may need an acknowledgment that is still waiting for an
+        // fsync.
         if (peer.LeavesAt is not { } leavesAt || (peer.Active is not null && now < leavesAt))
         {
             return;

@@ -4,57 +4,76 @@ using RaftNode.Raft.Transport.Sending;
 
 namespace RaftNode.Raft.Transport;
 
-/// <summary>The identity of this member for the others, and the limits of its connections with them.</summary>
+/// <summary>Defines this node's identity and the limits and timeouts for its peer connections.</summary>
 internal sealed record TransportSettings
 {
-    /// <summary>The cluster's id, 1 to 64 bytes in UTF-8: members of another one are refused.</summary>
+    /// <summary>Gets the cluster ID, which must be 1 to 64 bytes in UTF-8. Nodes with a different cluster ID are rejected.</summary>
     public required string Cluster { get; init; }
 
     public required ulong Id { get; init; }
 
-    /// <summary>The secret that all members know. It proves nothing when it can be guessed: 32 random bytes are right.</summary>
+    /// <summary>
+    /// Gets the shared secret that authenticates the nodes. It must be hard to guess, so 32 random bytes are recommended.
+    /// </summary>
     public required ReadOnlyMemory<byte> Secret { get; init; }
 
-    /// <summary>Returns the certificates of the moment, or null.</summary>
+    /// <summary>Gets a function that returns the current TLS configuration, or null if TLS is disabled.</summary>
     public Func<TlsContext?> Tls { get; init; } = static () => null;
 
-    /// <summary>Returns this member's ports for clients of the moment.</summary>
+    /// <summary>Gets a function that returns this node's current client ports.</summary>
     public Func<ClientPorts> Ports { get; init; } = static () => default;
 
-    /// <summary>Tells this process from another one that calls itself the same member.</summary>
+    /// <summary>Gets a random ID that distinguishes this process from another process with the same node ID.</summary>
     public Guid Instance { get; init; } = Guid.NewGuid();
 
     public PeerIdentity Identity => new(Id, Instance);
 
-    /// <summary>The longest message: an entry with a transaction of a gigabyte, and its head.</summary>
+    /// <summary>Gets the maximum message size, in bytes. The default allows for a log entry with a 1 GB transaction plus headers.</summary>
     public int MaxMessageBytes { get; init; } = (1024 + 1) * 1024 * 1024;
 
     public SendLimits Limits { get; init; } = new();
 
-    /// <summary>The first delay before dialing again: short enough that a heartbeat is late, not missing.</summary>
+    /// <summary>
+    /// Gets the initial reconnect delay. It is shorter than the heartbeat interval, so a quick reconnect doesn't miss a heartbeat.
+    /// </summary>
     public TimeSpan MinRedial { get; init; } = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>The longest delay before dialing again: a member that is back is reached within an election timeout.</summary>
+    /// <summary>
+    /// Gets the maximum reconnect delay. It is short enough that a restarted node is reached within one election timeout.
+    /// </summary>
     public TimeSpan MaxRedial { get; init; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The time for connecting and the handshake. A lost first packet is sent again after a second.</summary>
+    /// <summary>
+    /// Gets the timeout for connecting and completing the handshake. It allows time for TCP to retransmit a lost SYN packet.
+    /// </summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>The idle time after which a keep-alive is sent.</summary>
+    /// <summary>Gets how long a connection can be idle before a keep-alive is sent.</summary>
     public TimeSpan PingInterval { get; init; } = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>The silence after which a connection is replaced. TCP itself would wait for minutes after a broken network.</summary>
+    /// <summary>
+    /// Gets how long a connection can go without receiving data before it is closed. TCP alone would take minutes to detect a network
+    /// failure.
+    /// </summary>
     public TimeSpan IdleTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>The time that a refused or removed peer has to take its last messages.</summary>
+    /// <summary>Gets how long the connection to a rejected or removed peer stays open so that the last messages can be delivered.</summary>
     public TimeSpan LingerTime { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The most unauthenticated connections; beyond it the oldest is closed. A group has fewer members.</summary>
+    /// <summary>
+    /// Gets the maximum number of unauthenticated inbound connections. When the limit is reached, the oldest one is closed.
+    /// </summary>
     public int MaxUnproven { get; init; } = 64;
 
-    /// <summary>The most bytes to or from one member in a round, so that other members and clients have their turn.</summary>
+    /// <summary>
+    /// Gets the maximum number of bytes sent to or received from one peer per event loop iteration. The limit keeps one peer from starving
+    /// other peers and clients.
+    /// </summary>
     public int MaxRoundBytes { get; init; } = 1024 * 1024;
 
-    /// <summary>The unsent bytes in the kernel. Urgent messages wait behind these and a <see cref="SendBuffer"/> at most.</summary>
+    /// <summary>
+    /// Gets the maximum number of unsent bytes in the kernel's socket buffer. Together with the size of <see cref="SendBuffer"/>, it limits
+    /// how long bulk data can delay urgent messages.
+    /// </summary>
     public int MaxUnsentBytes { get; init; } = 128 * 1024;
 }

@@ -2,23 +2,24 @@ using RaftNode.Raft.Wal.Disks;
 
 namespace RaftNode.Raft.Wal;
 
-/// <summary>
-/// The file with a member's configured addresses, as last announced to its group. The group may know the member by another address, such as
-/// a mapped port, so only a change since then is announced.
-/// </summary>
+/// <summary>Stores the configured addresses that this node last announced to its Raft group.</summary>
+/// <remarks>
+/// The group may know the node by a different address, such as a mapped port. The node therefore announces its addresses again only when
+/// the configuration changes.
+/// </remarks>
 internal static class AddressFile
 {
-    /// <summary>The name of the file. The log of the first version has no such file.</summary>
+    /// <summary>The file name. Data directories created by the first release don't contain this file.</summary>
     public const string Name = "address";
 
-    /// <summary>Two addresses with their ports; the system has no longer names.</summary>
+    /// <summary>The maximum file size in bytes, which is enough for two host names and ports.</summary>
     private const int MaxBytes = 1024;
 
-    /// <summary>Returns the addresses that <see cref="Write"/> wrote last, or null.</summary>
-    /// <exception cref="DiskException">The address file cannot be read.</exception>
+    /// <summary>Returns the addresses that were last saved by <see cref="Write"/>, or null if there are none.</summary>
+    /// <exception cref="DiskException">The address file can't be read.</exception>
     public static string? Read(IDisk disk) => NoteFile.Read(disk, Name, MaxBytes);
 
-    /// <summary>Notes where a member is, and returns when that is on the disk.</summary>
-    /// <exception cref="DiskException">The address file cannot be written.</exception>
+    /// <summary>Saves the node's addresses and waits until they are durable.</summary>
+    /// <exception cref="DiskException">The address file can't be written.</exception>
     public static void Write(IDisk disk, string addresses) => NoteFile.Write(disk, Name, addresses);
 }

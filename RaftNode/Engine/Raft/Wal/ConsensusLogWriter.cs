@@ -4,10 +4,12 @@ using RaftNode.Raft.Wal.Writing;
 namespace RaftNode.Raft.Wal;
 
 /// <summary>
-/// The thread that writes the log. Writes posted during a sync become one write and one sync, so a slow disk makes batches longer and not
-/// the queue.
+/// Writes the WAL on a dedicated thread. Writes that are queued during an fsync are combined into a single write and fsync (group commit).
 /// </summary>
-/// <remarks>Any thread may post. A failed disk is not used again, and the sync is not retried: it would falsely report success.</remarks>
+/// <remarks>
+/// Any thread can queue writes. After a disk failure, the writer stops. A failed fsync isn't retried, because the retry could falsely
+/// report success.
+/// </remarks>
 internal sealed class ConsensusLogWriter : IDisposable
 {
     private readonly DurableLog _log;
@@ -22,7 +24,7 @@ internal sealed class ConsensusLogWriter : IDisposable
     private long? _compaction;
     private bool _isClosing;
 
-    /// <summary>Whether some thread uses the log.</summary>
+    /// <summary>Indicates whether a thread is currently using the log.</summary>
     private bool _isBusy;
     private volatile DiskException? _problem;
 
@@ -35,15 +37,17 @@ internal sealed class ConsensusLogWriter : IDisposable
         _thread.UnsafeStart();
     }
 
-    /// <summary>The failure of the disk, or null. After a failure nothing is written or reported.</summary>
+    /// <summary>
+    /// Gets the disk error that stopped the writer, or null if there is none. Nothing more is written or acknowledged after an error.
+    /// </summary>
     public DiskException? Problem => _problem;
 
-    /// <summary>The number of bytes that were posted and are not on the disk.</summary>
+    /// <summary>Gets the number of queued bytes that haven't been persisted yet.</summary>
     public long PendingBytes => Interlocked.Read(ref _pendingBytes);
 
     public LogStatistics Statistics => _log.Statistics();
 
-    /// <summary>Queues a write. It is ignored after a disk failure or after disposal.</summary>
+    /// <summary>Queues a write. The write is ignored after a disk failure or after disposal.</summary>
     public void Post(LogWrite write)
     {
         lock (_lock)
@@ -60,21 +64,25 @@ internal sealed class ConsensusLogWriter : IDisposable
     }
 
     /// <summary>
-    /// Writes on the caller's thread if the writer thread is idle. A handover costs two thread switches, as long as a fast disk takes.
+    /// Persists the writes on the calling thread if the writer thread is idle. This avoids two context switches, which can take as long as
+    /// a write to a fast disk.
     /// </summary>
-    /// <returns>Whether all is on the disk; else nothing has happened, or the disk has failed, which <see cref="Problem"/> says.</returns>
+    /// <returns>
+    /// True if the writes are durable. False if nothing was written or the disk failed, in which case <see cref="Problem"/> is set.
+    /// </returns>
     public bool TryWrite(IReadOnlyList<LogWrite> writes) => TryUse(() => _log.Write(writes));
 
     /// <summary>
-    /// Marks the last write on the caller's thread if the writer thread is idle. Otherwise another write follows, or the caller can retry.
+    /// Writes the sync marker for the last write on the calling thread if the writer thread is idle. Otherwise, the caller can retry later.
     /// </summary>
-    /// <returns>Whether the last write is marked.</returns>
+    /// <returns>True if the last write has a sync marker.</returns>
     public bool TryMark() => TryUse(_log.Mark);
 
-    /// <summary>
-    /// Drops entries up to an index that a snapshot on the disk covers. Entries that share a file with later ones stay. Removing files is
-    /// slow, so it is done when the writer is idle, or soon after.
-    /// </summary>
+    /// <summary>Queues the removal of the entries up to the specified index, which must be covered by a persisted snapshot.</summary>
+    /// <remarks>
+    /// Entries that share a segment with later entries are kept. Deleting files is slow, so it happens on the writer thread after the
+    /// pending writes.
+    /// </remarks>
     public void PostCompact(long index)
     {
         lock (_lock)
@@ -87,7 +95,7 @@ internal sealed class ConsensusLogWriter : IDisposable
         }
     }
 
-    /// <summary>Completes the posted writes, and closes all files.</summary>
+    /// <summary>Completes the queued writes and closes all files.</summary>
     public void Dispose()
     {
         lock (_lock)
@@ -148,7 +156,7 @@ internal sealed class ConsensusLogWriter : IDisposable
                 }
             }
 
-            // After a failure a mark could be untrue.
+            // Don't write a sync marker after a disk failure, because the last write may not be durable.
             if (_problem is null)
             {
                 _log.Mark();
@@ -182,8 +190,8 @@ internal sealed class ConsensusLogWriter : IDisposable
         }
     }
 
-    /// <summary>Waits for something to do.</summary>
-    /// <returns>False when nothing is left and nothing more will come.</returns>
+    /// <summary>Waits for queued writes or a compaction request.</summary>
+    /// <returns>False if the writer is closing and there is no more work.</returns>
     private bool TryTake(out long? compaction)
     {
         while (true)

@@ -5,12 +5,10 @@ using RaftNode.Raft.Wal.Format;
 
 namespace RaftNode.Raft.Wal;
 
-/// <summary>
-/// The file that names the member that owns a folder. A folder without it belongs to a new node, which joins under an unused id: a member
-/// that has lost its votes and acknowledged entries must not act under its old id.
-/// </summary>
+/// <summary>Reads and writes the file that identifies which node owns a data directory.</summary>
 /// <remarks>
-/// The file is text, so that operators can read it:
+/// A directory without this file belongs to a new node, which must join with an unused ID. A node that has lost its votes and acknowledged
+/// entries must not reuse its old ID. The file is plain text so that operators can read it:
 /// <code>
 /// raftnode-log 1
 /// cluster 0123456789abcdef0123456789abcdef
@@ -26,12 +24,12 @@ internal static class IdentityFile
 
     private const string Form = "raftnode-log";
 
-    /// <summary>Such a file has about a hundred bytes.</summary>
+    /// <summary>The maximum number of bytes to read. A valid identity file has about 100 bytes.</summary>
     private const int MaxBytes = 4096;
 
-    /// <summary>Returns the identity of the member that the folder belongs to; null for the folder of a new node.</summary>
-    /// <exception cref="LogException">The file is not one that this version reads, or is damaged.</exception>
-    /// <exception cref="DiskException">The file cannot be read.</exception>
+    /// <summary>Returns the identity of the node that owns the directory, or null if the directory has no identity file.</summary>
+    /// <exception cref="LogException">The file is corrupt or has an unsupported version.</exception>
+    /// <exception cref="DiskException">The file can't be read.</exception>
     public static LogIdentity? Read(IDisk disk)
     {
         if (!disk.List().Contains(Name))
@@ -44,7 +42,7 @@ internal static class IdentityFile
         return Parse(Encoding.Latin1.GetString(bytes, 0, file.Read(bytes, 0)));
     }
 
-    /// <summary>Writes the file under a temporary name. It takes effect when it is renamed.</summary>
+    /// <summary>Writes the identity file under a temporary name. The identity takes effect when the file is renamed.</summary>
     internal static void Prepare(IDisk disk, LogIdentity identity)
     {
         var text = $"{Form} {LogFormat.Version}\ncluster {identity.Cluster}\nmember {identity.MemberId}\n";

@@ -1,15 +1,15 @@
 namespace RaftNode.Raft.Wal;
 
-/// <summary>Keeps the latest bytes of the log from compaction, however often snapshots are taken.</summary>
+/// <summary>Protects a minimum number of recent log bytes from compaction, regardless of how often snapshots are taken.</summary>
 internal sealed class LogBacklog(long keptBytes)
 {
     private readonly Queue<(long Index, long Total)> _snapshots = new();
     private long _total;
 
-    /// <summary>The index up to which entries may go.</summary>
+    /// <summary>Gets the highest log index that can be compacted.</summary>
     public long Expendable { get; private set; } = keptBytes == 0 ? long.MaxValue : 0;
 
-    /// <summary>Notes a snapshot, with the size of the entries since the one before it.</summary>
+    /// <summary>Records a snapshot and the number of log bytes written since the previous snapshot.</summary>
     public void Add(long index, long bytes)
     {
         _total += bytes;

@@ -2,7 +2,7 @@ using RaftNode.Raft.Core.Log;
 
 namespace RaftNode.Raft.Wal;
 
-/// <summary>The part of the log that has come to the disk.</summary>
-/// <param name="Number">All writes up to the one with this number.</param>
-/// <param name="Last">The position at which the log ends with them.</param>
+/// <summary>Describes how much of the WAL has been persisted.</summary>
+/// <param name="Number">The sequence number of the last durable write.</param>
+/// <param name="Last">The position of the last log entry after that write.</param>
 internal readonly record struct LogDurable(long Number, LogPosition Last);

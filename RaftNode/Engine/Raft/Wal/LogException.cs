@@ -1,7 +1,8 @@
 namespace RaftNode.Raft.Wal;
 
 /// <summary>
-/// The log of consensus cannot be used, and this member must not take part with it. The message says what is wrong and what helps.
+/// Thrown when the WAL is unusable and the node must not use it to participate in the Raft group. The message describes the problem and how
+/// to fix it.
 /// </summary>
 internal sealed class LogException : Exception
 {

@@ -3,17 +3,16 @@ using System.Buffers.Binary;
 namespace RaftNode.Raft.Wal;
 
 /// <summary>
-/// The identity of the owner of a log. All checksums start from it, so that no record of another member or cluster is ever taken for one's
-/// own.
+/// Identifies the node that owns a WAL. The identity seeds all checksums, so that records from another node or cluster fail validation.
 /// </summary>
-/// <param name="ClusterId">Drawn when the cluster was formed.</param>
-/// <param name="MemberId">Which no other member of this cluster has or had.</param>
+/// <param name="ClusterId">The random ID that was generated when the cluster was created.</param>
+/// <param name="MemberId">The node ID, which is never reused within the cluster.</param>
 internal readonly record struct LogIdentity(UInt128 ClusterId, ulong MemberId)
 {
-    /// <summary>The length of the identity in files, in bytes.</summary>
+    /// <summary>The size of a serialized identity, in bytes.</summary>
     internal const int Length = 24;
 
-    /// <summary>The cluster as text, of 32 digits.</summary>
+    /// <summary>Gets the cluster ID as 32 hexadecimal digits.</summary>
     public string Cluster => $"{ClusterId:x32}";
 
     public override string ToString() => $"member {MemberId} of cluster {Cluster}";
@@ -28,10 +27,10 @@ internal readonly record struct LogIdentity(UInt128 ClusterId, ulong MemberId)
     }
 
     /// <summary>
-    /// Returns the seed for the checksums of a file. Different numbers give different seeds, up to 4 billion segments of a member, and
-    /// different seeds give different CRCs of the same bytes. So data written under one number is never intact under another.
+    /// Returns the checksum seed for a file. Each file number produces a different seed (for up to 4 billion segments), so data that was
+    /// written for one file fails validation in another.
     /// </summary>
-    /// <param name="file">The file's number, so that one file is not taken for another.</param>
+    /// <param name="file">The file number.</param>
     internal uint Seed(ulong file)
     {
         Span<byte> bytes = stackalloc byte[Length + sizeof(ulong)];

@@ -1,28 +1,28 @@
 namespace RaftNode.Raft.Wal;
 
-/// <summary>The limits of the log.</summary>
+/// <summary>Defines the size limits of the WAL.</summary>
 internal sealed record LogLimits
 {
     public static LogLimits Default { get; } = new();
 
-    /// <summary>
-    /// The length at which a segment is full, in bytes. Compaction removes whole segments, so at most this much of a snapshot's entries
-    /// stays. Smaller segments would need more folder syncs.
-    /// </summary>
+    /// <summary>Gets the size at which a WAL segment is considered full, in bytes.</summary>
+    /// <remarks>
+    /// Compaction deletes only whole segments, so smaller segments free disk space sooner but require more directory fsyncs.
+    /// </remarks>
     public long SegmentBytes { get; init; } = 64 * 1024 * 1024;
 
-    /// <summary>
-    /// The bytes of the last segment that are preallocated; 0 for none. At most one in a thousand small batches waits for that, and no
-    /// member wastes more disk space than this.
-    /// </summary>
+    /// <summary>Gets the number of bytes to preallocate at the end of the active segment, or 0 to disable preallocation.</summary>
+    /// <remarks>With the default value, about one in a thousand small batches has to wait for preallocation.</remarks>
     public long PreparedBytes { get; init; } = 1024 * 1024;
 
-    /// <summary>
-    /// The bytes of a segment between two places that are kept in memory. Finding an entry takes one read of at most this size, and a log
-    /// of 1 GB has 16,000 places.
-    /// </summary>
+    /// <summary>Gets the spacing of the entries in the in-memory sparse index of a segment, in bytes.</summary>
+    /// <remarks>
+    /// Locating a log entry takes one read of at most this size. With the default value, a 1 GB log has about 16,000 index entries.
+    /// </remarks>
     public int PlaceBytes { get; init; } = 64 * 1024;
 
-    /// <summary>The size of the latest entries that stay in memory after recovery. Earlier ones are read again when needed.</summary>
+    /// <summary>
+    /// Gets the total size of the most recent entries that recovery keeps in memory, in bytes. Older entries are read from disk on demand.
+    /// </summary>
     public long RecoveredBytes { get; init; } = 1024 * 1024;
 }

@@ -5,11 +5,11 @@ using RaftNode.Raft.Wal.Segments;
 
 namespace RaftNode.Raft.Wal;
 
-/// <summary>Reads entries that are on the disk, also while the log is written and compacted by another thread.</summary>
+/// <summary>Reads persisted log entries, even while another thread appends to or compacts the WAL.</summary>
 /// <remarks>
-/// One thread uses it. Synced bytes of a segment never change. A removed segment stays readable through an open handle, or its file is
-/// reused and no checksum fits the old number. An entry that is read was on the disk, and no other entry has its position. The caller must
-/// not ask for entries that it has truncated, since the truncation may not be on the disk yet.
+/// This class isn't thread-safe. Concurrent writes are safe because the synced bytes of a segment never change. A deleted segment stays
+/// readable through an open handle, and a recycled segment fails checksum validation. The caller must not request entries that it has
+/// truncated, because the truncation may not be persisted yet.
 /// </remarks>
 internal sealed class LogReader : ILogReader, IDisposable
 {
@@ -43,7 +43,7 @@ internal sealed class LogReader : ILogReader, IDisposable
         }
         catch (DiskException)
         {
-            // The segment was just removed, or the disk fails. The caller sees that from the entries it gets.
+            // The segment was just deleted or the disk failed. Return the entries that were read so far.
             Close();
         }
 
@@ -52,8 +52,8 @@ internal sealed class LogReader : ILogReader, IDisposable
 
     public void Dispose() => Close();
 
-    /// <summary>Reads entries from a place on that follow each other.</summary>
-    /// <returns>Whether all were read, and there may be more.</returns>
+    /// <summary>Reads consecutive entries, starting the scan at a location from the sparse index.</summary>
+    /// <returns>True if the whole range was read and the caller can continue with the next range.</returns>
     private bool TryReadRun(EntryPlace place, long first, long last, ref long budget, int start, List<LogEntry> entries)
     {
         var cursor = new SegmentCursor(Open(place.Segment), place.Offset, _places.Spacing);

@@ -9,21 +9,28 @@ using RaftNode.Raft.Wal.Writing;
 
 namespace RaftNode.Raft.Wal;
 
-/// <summary>Opens the log of a member at its start, as a kill, a loss of power or a damaged disk left it.</summary>
+/// <summary>Opens the WAL at startup and recovers it after a crash, a power loss or disk corruption.</summary>
 internal static class LogRecovery
 {
-    /// <summary>
-    /// Opens the log, or creates that of a new member. A tail torn by a power loss is cut off. A loss of synced data is reported in
-    /// <see cref="RecoveredLog.Damage"/> and as <see cref="HardState.MustReach"/>, and the log then ends before the loss.
-    /// </summary>
-    /// <param name="disk">The member's folder.</param>
-    /// <param name="identity">The identity of the member; for one that is not new, as <see cref="IdentityFile.Read"/> says.</param>
-    /// <param name="snapshot">The content of the latest snapshot on the disk that is intact.</param>
-    /// <param name="limits">The limits of the log.</param>
-    /// <param name="time">Measures how long the disk is waited for.</param>
-    /// <param name="founding">The state with which the log of a new member begins; null for one that is sent all of it.</param>
-    /// <exception cref="LogException">The member must not take part: it cannot know what it has promised.</exception>
-    /// <exception cref="DiskException">The disk fails; another attempt may succeed.</exception>
+    /// <summary>Opens an existing WAL, or creates a WAL for a new node.</summary>
+    /// <remarks>
+    /// A torn write at the end of the log is truncated. If synced data was lost, the log is truncated before the loss, and the loss is
+    /// reported in <see cref="RecoveredLog.Damage"/> and <see cref="HardState.MustReach"/>.
+    /// </remarks>
+    /// <param name="disk">The node's data directory.</param>
+    /// <param name="identity">
+    /// The node's identity. For an existing node, it must match the result of <see cref="IdentityFile.Read"/>.
+    /// </param>
+    /// <param name="snapshot">The metadata of the latest valid snapshot on disk.</param>
+    /// <param name="limits">The size limits of the WAL.</param>
+    /// <param name="time">The time provider used to measure fsync latency.</param>
+    /// <param name="founding">
+    /// The bootstrap state for a node in a new group, or null for a node that receives its log from a leader.
+    /// </param>
+    /// <exception cref="LogException">
+    /// The node's persistent state can't be recovered, so the node must not participate in the group.
+    /// </exception>
+    /// <exception cref="DiskException">A disk operation failed. A retry may succeed.</exception>
     public static RecoveredLog Open(
         IDisk disk, LogIdentity identity, SnapshotContent snapshot, LogLimits limits, TimeProvider time, RecoveredState? founding = null)
     {
@@ -34,7 +41,8 @@ internal static class LogRecovery
         }
         else
         {
-            // A killed process may have left these names unsynced, and no segment may be on the disk without them.
+            // A crash may have left the identity and term files' directory entries unsynced. They must be durable before any new segment
+            // is.
             disk.SyncFolder();
         }
 
@@ -69,10 +77,11 @@ internal static class LogRecovery
             : true;
     }
 
-    /// <summary>
-    /// The identity file is renamed into place last, when the log has its initial content. So a folder with it has all that a member needs,
-    /// unless that was lost later. Until then the member is unannounced, and the leftovers of an attempt are removed.
-    /// </summary>
+    /// <summary>Creates the files for a new node and deletes any segments left by an interrupted attempt.</summary>
+    /// <remarks>
+    /// The identity file keeps its temporary name until the initial log is written, so a directory that has an identity file is fully
+    /// initialized.
+    /// </remarks>
     private static void Prepare(IDisk disk, LogIdentity identity)
     {
         foreach (var name in disk.List().Where(name => SegmentName.TryParse(name, out _)))
@@ -99,7 +108,7 @@ internal static class LogRecovery
         var fit = SnapshotFit.Of(scanned, terms.HardState, snapshot.Position);
         if (fit.HardState != terms.HardState)
         {
-            // This comes before the evidence is cut off.
+            // Persist the repair target before truncating the log, because truncation destroys the evidence of the data loss.
             terms.Write(fit.HardState);
         }
 

@@ -2,15 +2,15 @@ using RaftNode.Raft.Core.Log;
 
 namespace RaftNode.Raft.Wal;
 
-/// <summary>Statistics of the log.</summary>
-/// <param name="Segments">The number of files.</param>
-/// <param name="Bytes">The bytes in use in these files, without preallocated space.</param>
-/// <param name="Base">The position before the first entry that the disk still has.</param>
-/// <param name="Last">The position of the last entry on the disk.</param>
-/// <param name="Syncs">The number of waits for the disk.</param>
-/// <param name="LongestSync">The longest wait for the disk.</param>
-/// <param name="TotalSync">The time of all waits for the disk together.</param>
-/// <param name="Entries">The number of entries that were written.</param>
+/// <summary>Contains statistics about the WAL.</summary>
+/// <param name="Segments">The number of segment files.</param>
+/// <param name="Bytes">The number of bytes used in the segments, excluding preallocated space.</param>
+/// <param name="Base">The position immediately before the first entry on disk.</param>
+/// <param name="Last">The position of the last entry on disk.</param>
+/// <param name="Syncs">The number of fsync calls.</param>
+/// <param name="LongestSync">The duration of the slowest fsync.</param>
+/// <param name="TotalSync">The total duration of all fsync calls.</param>
+/// <param name="Entries">The number of entries written.</param>
 internal sealed record LogStatistics(
     int Segments, long Bytes, LogPosition Base, LogPosition Last, long Syncs, TimeSpan LongestSync, TimeSpan TotalSync, long Entries)
 {

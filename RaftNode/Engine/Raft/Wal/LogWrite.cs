@@ -3,28 +3,32 @@ using RaftNode.Raft.Core.Log;
 
 namespace RaftNode.Raft.Wal;
 
-/// <summary>The write of one round of the core. It comes to the disk as a whole, before any write that is posted later.</summary>
+/// <summary>
+/// Contains one batch of changes that the Raft core needs persisted. Writes are persisted in the order in which they are queued.
+/// </summary>
 internal sealed record LogWrite
 {
-    /// <summary>The number that the writer reports once the write is on the disk (<see cref="RaftEffects.Write"/>).</summary>
+    /// <summary>Gets the sequence number that the writer reports when the write is durable. See <see cref="RaftEffects.Write"/>.</summary>
     public required long Number { get; init; }
 
-    /// <summary>The log is to be empty and to begin after this position, which a snapshot on the disk has; null if not.</summary>
+    /// <summary>Gets the position of a persisted snapshot after which the log restarts empty, or null to keep the log.</summary>
     public LogPosition? Reset { get; init; }
 
-    /// <summary>The index from which on all entries that were written before are void; null for none.</summary>
+    /// <summary>Gets the index of the first existing entry to discard, or null if no truncation is needed.</summary>
     public long? TruncateFrom { get; init; }
 
-    /// <summary>Entries that follow the last one.</summary>
+    /// <summary>Gets the entries to append to the log.</summary>
     public IReadOnlyList<LogEntry> Entries { get; init; } = [];
 
-    /// <summary>Term, vote and the position to reach; null leaves them unchanged.</summary>
+    /// <summary>Gets the hard state to persist, or null if it hasn't changed.</summary>
     public HardState? HardState { get; init; }
 
-    /// <summary>The approximate size of the write, in bytes.</summary>
+    /// <summary>Gets the approximate size of the write, in bytes.</summary>
     internal long Size => LogEntry.OverheadBytes + Entries.Sum(entry => (long)entry.Size);
 
-    /// <summary>Copies the write that a round of the core wants, since the core may change its effects afterwards.</summary>
+    /// <summary>
+    /// Creates a write from the effects of the Raft core. The entry list is copied because the core reuses the effects object.
+    /// </summary>
     public static LogWrite Of(RaftEffects effects) => new()
     {
         Number = effects.Write,

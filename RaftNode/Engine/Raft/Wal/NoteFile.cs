@@ -3,10 +3,12 @@ using RaftNode.Raft.Wal.Disks;
 
 namespace RaftNode.Raft.Wal;
 
-/// <summary>A text file beside the log that is replaced as a whole. Failures are a <see cref="DiskException"/>.</summary>
+/// <summary>
+/// Reads and atomically replaces small text files in the WAL directory. I/O errors are thrown as <see cref="DiskException"/>.
+/// </summary>
 internal static class NoteFile
 {
-    /// <summary>Returns the text that <see cref="Write"/> wrote last, or null.</summary>
+    /// <summary>Returns the text of the file, or null if the file doesn't exist.</summary>
     public static string? Read(IDisk disk, string name, int maxBytes)
     {
         if (!disk.List().Contains(name))
@@ -19,7 +21,7 @@ internal static class NoteFile
         return Encoding.UTF8.GetString(bytes, 0, file.Read(bytes, 0)).TrimEnd('\n');
     }
 
-    /// <summary>Returns when the text is on the disk.</summary>
+    /// <summary>Atomically replaces the file and waits until the new text is durable.</summary>
     public static void Write(IDisk disk, string name, string text)
     {
         using (var file = disk.Create($"{name}.new"))

@@ -4,7 +4,7 @@ using RaftNode.Raft.Wal.Writing;
 
 namespace RaftNode.Raft.Wal;
 
-/// <summary>A log that was opened.</summary>
+/// <summary>Contains the result of opening and recovering the WAL.</summary>
 internal sealed class RecoveredLog : IDisposable
 {
     private readonly DurableLog _log;
@@ -12,28 +12,28 @@ internal sealed class RecoveredLog : IDisposable
 
     internal RecoveredLog(DurableLog log) => _log = log;
 
-    /// <summary>The state that the core begins with.</summary>
+    /// <summary>Gets the initial state for the Raft core.</summary>
     public required RecoveredState State { get; init; }
 
-    /// <summary>The loss of data on the disk, described for the operator; null when the disk kept all that was entrusted to it.</summary>
+    /// <summary>Gets a description of the detected data loss for the operator, or null if no data was lost.</summary>
     public required string? Damage { get; init; }
 
-    /// <summary>Reads entries that are on the disk. The caller disposes of it.</summary>
+    /// <summary>Gets the reader for persisted entries. The caller is responsible for disposing of it.</summary>
     public required LogReader Reader { get; init; }
 
-    /// <summary>The log itself, until a writer has it.</summary>
+    /// <summary>Gets the underlying log. It must not be used after the writer has started.</summary>
     internal DurableLog Log => _log;
 
-    /// <summary>Starts the writer thread, which owns the files from now on.</summary>
-    /// <param name="durable">Called on that thread with the part of the log that is on the disk.</param>
-    /// <param name="failed">Called on that thread, once, when the disk has failed. Nothing is written afterwards.</param>
+    /// <summary>Starts the writer thread and transfers ownership of the files to it.</summary>
+    /// <param name="durable">The callback that is invoked on the writer thread when writes become durable.</param>
+    /// <param name="failed">The callback that is invoked once if the disk fails. Nothing is written after a failure.</param>
     public ConsensusLogWriter StartWriter(Action<LogDurable> durable, Action<DiskException> failed)
     {
         _hasWriter = true;
         return new ConsensusLogWriter(_log, durable, failed);
     }
 
-    /// <summary>Closes all files, unless there is a writer.</summary>
+    /// <summary>Closes all files, unless the writer has been started and owns them.</summary>
     public void Dispose()
     {
         if (!_hasWriter)

@@ -1,14 +1,18 @@
 namespace RaftNode.Raft.Core.Log;
 
-/// <summary>The purpose of an entry. The numbers stand in files and on the wire and never change.</summary>
+/// <summary>
+/// Specifies the type of a log entry. The numeric values are stored on disk and sent over the network, so they must not change.
+/// </summary>
 internal enum EntryKind : byte
 {
-    /// <summary>The payload is the state machine's; Raft does not look into it.</summary>
+    /// <summary>The entry contains state machine data that is opaque to Raft.</summary>
     Data = 1,
 
-    /// <summary>The no-op by which a new leader commits the entries of earlier terms (Raft paper 8). The payload is empty.</summary>
+    /// <summary>The empty no-op entry that a new leader appends in order to commit the entries from earlier terms (Raft paper 8).</summary>
     TermStart = 2,
 
-    /// <summary>The payload is a <see cref="Membership.MemberSet"/>, in force as soon as it stands in the log (Raft thesis 4.1).</summary>
+    /// <summary>
+    /// The entry contains a new <see cref="Membership.MemberSet"/>, which takes effect as soon as the entry is appended (Raft thesis 4.1).
+    /// </summary>
     Members = 3,
 }

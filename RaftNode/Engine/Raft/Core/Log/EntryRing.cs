@@ -2,7 +2,9 @@ using System.Numerics;
 
 namespace RaftNode.Raft.Core.Log;
 
-/// <summary>Entries in a ring: taken in at the end, given up at both ends, each found by its place at once.</summary>
+/// <summary>
+/// A growable ring buffer of log entries. It supports appending, removing from either end, and constant-time access by index.
+/// </summary>
 internal sealed class EntryRing
 {
     private const int InitialCapacity = 64;
@@ -12,7 +14,7 @@ internal sealed class EntryRing
 
     public int Count { get; private set; }
 
-    /// <summary>The entry at a place; 0 is the first.</summary>
+    /// <summary>Gets the entry at the specified zero-based offset from the start of the buffer.</summary>
     public LogEntry this[int place] => _entries[(_first + place) & (_entries.Length - 1)]!;
 
     public void Add(LogEntry entry)

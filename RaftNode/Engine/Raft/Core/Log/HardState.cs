@@ -1,14 +1,17 @@
 namespace RaftNode.Raft.Core.Log;
 
-/// <summary>The durable state beside the log (Raft paper, figure 2). It is on disk before a message that depends on it is sent.</summary>
-/// <param name="Term">The latest term that the member has seen; it never goes back.</param>
-/// <param name="Vote">The member that it voted for in that term; 0 for none.</param>
+/// <summary>
+/// Represents the persistent state of a node, apart from its log (Raft paper, figure 2). It must be persisted before any message that
+/// depends on it is sent.
+/// </summary>
+/// <param name="Term">The latest term that the node has seen. The term never decreases.</param>
+/// <param name="Vote">The ID of the candidate that the node voted for in that term, or 0 if it hasn't voted.</param>
 /// <param name="MustReach">
-/// The last acknowledged position that was lost to damage, or <see cref="LogPosition.Origin"/>. The member neither votes nor campaigns
-/// until its log reaches it again, since it may lack committed entries.
+/// The last acknowledged position that was lost to disk corruption, or <see cref="LogPosition.Origin"/> if nothing was lost. The node may
+/// be missing committed entries, so it doesn't vote or start elections until its log reaches this position again.
 /// </param>
 internal readonly record struct HardState(long Term, ulong Vote, LogPosition MustReach)
 {
-    /// <summary>The <see cref="MustReach"/> of a node that must never take part in its group again.</summary>
+    /// <summary>Gets the <see cref="MustReach"/> value that permanently prevents a node from participating in its group.</summary>
     public static LogPosition Unreachable => new(long.MaxValue, 0);
 }

@@ -1,15 +1,17 @@
 namespace RaftNode.Raft.Core.Log;
 
-/// <summary>Reads entries that only the disk still has, for members that lag behind.</summary>
+/// <summary>Reads log entries that are no longer in memory, such as the entries that a lagging follower needs.</summary>
 internal interface ILogReader
 {
-    /// <summary>Reads entries that follow each other.</summary>
-    /// <param name="first">The index of the first.</param>
-    /// <param name="last">The index of the last that is wanted.</param>
+    /// <summary>Reads consecutive log entries from disk.</summary>
+    /// <param name="first">The index of the first entry to read.</param>
+    /// <param name="last">The index of the last entry to read.</param>
     /// <param name="maxBytes">
-    /// The limit for the sum of <see cref="LogEntry.Size"/>. The first entry is returned even if it is larger.
+    /// The maximum total <see cref="LogEntry.Size"/> of the entries. The first entry is returned even if it is larger.
     /// </param>
-    /// <param name="entries">The list that the entries are added to, at its end.</param>
-    /// <returns>Whether the first was there; when not, or when the disk fails, the member that lags is sent a snapshot.</returns>
+    /// <param name="entries">The list to append the entries to.</param>
+    /// <returns>
+    /// True if the first entry was read. False if it is missing or the read failed, in which case the leader sends a snapshot instead.
+    /// </returns>
     bool TryRead(long first, long last, long maxBytes, List<LogEntry> entries);
 }

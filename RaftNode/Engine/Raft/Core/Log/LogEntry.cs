@@ -1,22 +1,27 @@
 namespace RaftNode.Raft.Core.Log;
 
-/// <summary>An entry of the log. It is never changed, so that log, disk and messages can share it.</summary>
-/// <param name="Position">The position of the entry in the log.</param>
-/// <param name="Kind">The purpose of the entry.</param>
-/// <param name="Payload">The entry's bytes. The caller must not change them afterwards.</param>
+/// <summary>
+/// Represents a Raft log entry. Entries are immutable, so the in-memory log, the disk writer and messages can share them.
+/// </summary>
+/// <param name="Position">The term and index of the entry.</param>
+/// <param name="Kind">The type of the entry.</param>
+/// <param name="Payload">The contents of the entry. The caller must not modify the buffer afterward.</param>
 internal sealed record LogEntry(LogPosition Position, EntryKind Kind, ReadOnlyMemory<byte> Payload)
 {
-    /// <summary>An entry's approximate overhead in memory, in messages and on disk, so that limits count empty entries too.</summary>
+    /// <summary>
+    /// The approximate overhead of an entry in memory, in messages and on disk, in bytes. It ensures that empty entries also count toward
+    /// size limits.
+    /// </summary>
     public const int OverheadBytes = 64;
 
     public long Term => Position.Term;
 
     public long Index => Position.Index;
 
-    /// <summary>The size of the entry for limits in bytes.</summary>
+    /// <summary>Gets the number of bytes that this entry counts toward size limits.</summary>
     public int Size => Payload.Length + OverheadBytes;
 
-    /// <summary>Entries are equal when their bytes are.</summary>
+    /// <summary>Determines whether two entries have the same position, kind and payload bytes.</summary>
     public bool Equals(LogEntry? other) =>
         other is not null && Position == other.Position && Kind == other.Kind && Payload.Span.SequenceEqual(other.Payload.Span);
 

@@ -1,26 +1,28 @@
 namespace RaftNode.Raft.Core.Log;
 
-/// <summary>The log of a member: positions of all entries above <see cref="Start"/>, and in memory those that were added last.</summary>
-/// <param name="disk">Reads the entries that have left memory.</param>
+/// <summary>
+/// Represents a node's Raft log. It tracks the term of every entry after <see cref="Start"/> and caches the most recent entries in memory.
+/// </summary>
+/// <param name="disk">The reader for entries that are no longer in memory.</param>
 internal sealed class RaftLog(ILogReader disk)
 {
     private readonly TermTable _terms = new();
     private readonly EntryRing _entries = new();
     private readonly List<LogEntry> _read = [];
 
-    /// <summary>The position before the first entry.</summary>
+    /// <summary>Gets the position immediately before the first entry in the log.</summary>
     public LogPosition Start { get; private set; }
 
-    /// <summary>The position of the last entry; <see cref="Start"/> when there is none.</summary>
+    /// <summary>Gets the position of the last entry, or <see cref="Start"/> if the log is empty.</summary>
     public LogPosition Last { get; private set; }
 
-    /// <summary>The size of the entries in memory, by <see cref="LogEntry.Size"/>.</summary>
+    /// <summary>Gets the total <see cref="LogEntry.Size"/> of the entries held in memory.</summary>
     public long CachedBytes { get; private set; }
 
-    /// <summary>The index of the first entry in memory.</summary>
+    /// <summary>Gets the index of the first entry held in memory.</summary>
     public long FirstCached => Last.Index - _entries.Count + 1;
 
-    /// <summary>Begins anew without entries.</summary>
+    /// <summary>Removes all entries and restarts the log after the specified position.</summary>
     public void Reset(LogPosition start)
     {
         Start = Last = start;
@@ -29,11 +31,13 @@ internal sealed class RaftLog(ILogReader disk)
         _terms.Reset(start);
     }
 
-    /// <summary>Whether there is an entry, or <see cref="Start"/>, at this very position.</summary>
+    /// <summary>Determines whether the specified term and index match a log entry or <see cref="Start"/>.</summary>
     public bool Has(LogPosition position) =>
         position.Index >= Start.Index && position.Index <= Last.Index && _terms.TermAt(position.Index) == position.Term;
 
-    /// <summary>The position of an index from <see cref="Start"/> to <see cref="Last"/>.</summary>
+    /// <summary>
+    /// Returns the term and index of an entry. The index must be between <see cref="Start"/> and <see cref="Last"/>, inclusive.
+    /// </summary>
     public LogPosition PositionOf(long index)
     {
         Invariant.Holds(index >= Start.Index && index <= Last.Index, "the term of an entry that the log does not have is not asked for");
@@ -41,15 +45,15 @@ internal sealed class RaftLog(ILogReader disk)
     }
 
     /// <summary>
-    /// The highest position up to which this log and one that has the position given can be the same (Raft paper 5.3, the back-up by
-    /// terms).
+    /// Finds the highest position at which this log could match another log that contains the specified position. This lets the leader skip
+    /// whole terms when it resolves a log conflict (Raft paper 5.3).
     /// </summary>
-    /// <returns>A position before <see cref="Start"/> if no remaining entry of this log can match.</returns>
+    /// <returns>The position, which is before <see cref="Start"/> if no remaining entry can match.</returns>
     public LogPosition HighestCommon(LogPosition position) => position.Index < Start.Index
         ? position
         : _terms.LastUpTo(Math.Min(position.Index, Last.Index), position.Term);
 
-    /// <summary>Takes the next entry.</summary>
+    /// <summary>Appends an entry to the end of the log.</summary>
     public void Append(LogEntry entry)
     {
         Invariant.Holds(entry.Index == Last.Index + 1, "entries follow each other");
@@ -59,7 +63,10 @@ internal sealed class RaftLog(ILogReader disk)
         CachedBytes += entry.Size;
     }
 
-    /// <summary>Extends the log with entries that are on disk only. All but the last have the term of <see cref="Last"/>.</summary>
+    /// <summary>
+    /// Extends the log to the specified position without loading the entries into memory. All skipped entries before that position must
+    /// have the same term as <see cref="Last"/>.
+    /// </summary>
     public void SkipTo(LogPosition position)
     {
         Invariant.Holds(_entries.Count == 0 && position.Index > Last.Index, "entries on disk precede those in memory");
@@ -67,7 +74,7 @@ internal sealed class RaftLog(ILogReader disk)
         Last = position;
     }
 
-    /// <summary>Drops the entry at this index and all that follow.</summary>
+    /// <summary>Removes the entry at the specified index and all later entries.</summary>
     public void TruncateFrom(long index)
     {
         Invariant.Holds(index > Start.Index && index <= Last.Index, "only entries that are there are truncated");
@@ -82,7 +89,7 @@ internal sealed class RaftLog(ILogReader disk)
         Last = new LogPosition(_terms.TermAt(index - 1), index - 1);
     }
 
-    /// <summary>Gives up the entries up to this index: a snapshot has their effect.</summary>
+    /// <summary>Discards the entries up to and including the specified index, which must be covered by a snapshot.</summary>
     public void Compact(long index)
     {
         var start = PositionOf(index);
@@ -95,9 +102,9 @@ internal sealed class RaftLog(ILogReader disk)
         Start = start;
     }
 
-    /// <summary>Lets entries leave memory from the oldest on while they take too much; the disk has them.</summary>
-    /// <param name="upTo">The highest index that may leave memory.</param>
-    /// <param name="maxBytes">The most bytes that may stay.</param>
+    /// <summary>Evicts the oldest persisted entries from memory until the cache is within the size limit.</summary>
+    /// <param name="upTo">The highest index that can be evicted.</param>
+    /// <param name="maxBytes">The cache size limit, in bytes.</param>
     public void Release(long upTo, long maxBytes)
     {
         while (CachedBytes > maxBytes && _entries.Count > 0 && FirstCached <= upTo)
@@ -106,17 +113,17 @@ internal sealed class RaftLog(ILogReader disk)
         }
     }
 
-    /// <summary>An entry that is in memory.</summary>
+    /// <summary>Returns the entry at the specified index, which must be in memory.</summary>
     public LogEntry Cached(long index)
     {
         Invariant.Holds(index >= FirstCached && index <= Last.Index, "an entry that is still needed is in memory");
         return _entries[(int)(index - FirstCached)];
     }
 
-    /// <summary>Entries that follow each other, from memory or from the disk.</summary>
-    /// <param name="first">The index of the first, which the log has.</param>
-    /// <param name="maxBytes">The most bytes of entries: it ends before the entry that would exceed them, but not before the first.</param>
-    /// <returns>Null when the disk should have the first and does not give it.</returns>
+    /// <summary>Reads consecutive entries from memory or disk.</summary>
+    /// <param name="first">The index of the first entry to read. The index must be in the log.</param>
+    /// <param name="maxBytes">The maximum total size of the entries, in bytes. The first entry is returned even if it is larger.</param>
+    /// <returns>The entries, or null if the first entry can't be read from disk.</returns>
     public LogEntry[]? Read(long first, long maxBytes) => first >= FirstCached ? ReadCached(first, maxBytes) : ReadDisk(first, maxBytes);
 
     private LogEntry[] ReadCached(long first, long maxBytes)

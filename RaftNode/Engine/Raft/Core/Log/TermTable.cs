@@ -1,14 +1,15 @@
 namespace RaftNode.Raft.Core.Log;
 
 /// <summary>
-/// The term of each entry, even after its payload has left memory. One row for each term is enough, since terms only rise along the log.
+/// Maps log indexes to terms, including for entries that are no longer in memory. Terms never decrease along the log, so the table stores
+/// only the first index of each term.
 /// </summary>
 internal sealed class TermTable
 {
     private readonly List<(long First, long Term)> _runs = [];
     private int _start;
 
-    /// <summary>Begins anew with the position before the first entry.</summary>
+    /// <summary>Clears the table and restarts it at the position immediately before the first entry.</summary>
     public void Reset(LogPosition start)
     {
         _runs.Clear();
@@ -16,7 +17,7 @@ internal sealed class TermTable
         _runs.Add((start.Index, start.Term));
     }
 
-    /// <summary>Takes the next entry.</summary>
+    /// <summary>Records the term of a newly appended entry.</summary>
     public void Append(LogPosition position)
     {
         Invariant.Holds(position.Term >= _runs[^1].Term, "terms rise along the log");
@@ -26,7 +27,7 @@ internal sealed class TermTable
         }
     }
 
-    /// <summary>Forgets the entry at this index and all that follow.</summary>
+    /// <summary>Removes the terms of the entry at the specified index and all later entries.</summary>
     public void TruncateFrom(long index)
     {
         while (_runs.Count > _start + 1 && _runs[^1].First >= index)
@@ -35,7 +36,7 @@ internal sealed class TermTable
         }
     }
 
-    /// <summary>Forgets the terms of entries below this one.</summary>
+    /// <summary>Removes the terms of the entries before the specified index.</summary>
     public void Compact(long index)
     {
         var run = RunOf(index);
@@ -48,10 +49,13 @@ internal sealed class TermTable
         }
     }
 
-    /// <summary>The term at an index that the log has.</summary>
+    /// <summary>Returns the term of the entry at the specified index, which must be in the log.</summary>
     public long TermAt(long index) => _runs[RunOf(index)].Term;
 
-    /// <summary>The last entry up to an index with at most the given term; else a position before all known entries.</summary>
+    /// <summary>
+    /// Finds the last entry whose index and term don't exceed the specified values. If there is no such entry, returns a position before
+    /// the start of the log.
+    /// </summary>
     public LogPosition LastUpTo(long index, long term)
     {
         for (var run = RunOf(index); run >= _start; run--)
@@ -67,7 +71,10 @@ internal sealed class TermTable
         return new LogPosition(0, index);
     }
 
-    /// <summary>Nearly always the last one or the one before it is asked for.</summary>
+    /// <summary>
+    /// Finds the run of same-term entries that contains the specified index. The search goes backward because most lookups are for the last
+    /// two terms.
+    /// </summary>
     private int RunOf(long index)
     {
         var run = _runs.Count - 1;

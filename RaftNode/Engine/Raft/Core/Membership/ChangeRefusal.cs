@@ -1,34 +1,36 @@
 namespace RaftNode.Raft.Core.Membership;
 
-/// <summary>Why the members are not changed. Nothing has happened then.</summary>
+/// <summary>Specifies why a membership change was rejected. A rejected change has no effect.</summary>
 internal enum ChangeRefusal
 {
     None,
 
-    /// <summary>Only the leader changes members.</summary>
+    /// <summary>This node isn't the leader.</summary>
     NotLeader,
 
-    /// <summary>The leader has not committed an entry of its term yet. Until then two majorities could decide a change (B1).</summary>
+    /// <summary>
+    /// The leader hasn't yet committed an entry in its term. Changing the membership before then could create two disjoint majorities.
+    /// </summary>
     NotReady,
 
-    /// <summary>Another change is not committed yet.</summary>
+    /// <summary>The previous membership change hasn't been committed yet.</summary>
     InProgress,
 
-    /// <summary>The leader is about to hand over.</summary>
+    /// <summary>A leadership transfer is in progress.</summary>
     Transferring,
 
-    /// <summary>There is no such member, or it is no learner.</summary>
+    /// <summary>The node isn't in the group, or the node to promote isn't a learner.</summary>
     UnknownMember,
 
-    /// <summary>Some member has the id, or had it.</summary>
+    /// <summary>The node ID is 0, is already in use, or belonged to a removed node.</summary>
     IdTaken,
 
-    /// <summary>There are as many as there can be.</summary>
+    /// <summary>The group has reached the maximum number of current or removed nodes.</summary>
     TooMany,
 
-    /// <summary>The group could decide nothing without this voter.</summary>
+    /// <summary>The node is the only voter and can't be removed.</summary>
     LastVoter,
 
-    /// <summary>See <see cref="ProposalRefusal.TooMuchInFlight"/>.</summary>
+    /// <summary>The leader has too much uncommitted data. See <see cref="ProposalRefusal.TooMuchInFlight"/>.</summary>
     TooMuchInFlight,
 }

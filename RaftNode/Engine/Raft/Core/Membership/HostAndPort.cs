@@ -2,18 +2,20 @@ using System.Globalization;
 
 namespace RaftNode.Raft.Core.Membership;
 
-/// <summary>The address of a listener.</summary>
-/// <param name="Host">A name or an address.</param>
-/// <param name="Port">A TCP port.</param>
+/// <summary>Represents a network address as a host and a port.</summary>
+/// <param name="Host">The host name or IP address.</param>
+/// <param name="Port">The TCP port.</param>
 internal readonly record struct HostAndPort(string Host, int Port)
 {
-    /// <summary>The longest name that DNS has.</summary>
+    /// <summary>The maximum length of a DNS name.</summary>
     public const int MaxHostLength = 255;
 
-    /// <summary>The address as Redis writes it, without brackets around an IPv6 address.</summary>
+    /// <summary>Gets the address in the <c>host:port</c> format that Redis uses, with no brackets around an IPv6 address.</summary>
     public string Unbracketed => $"{Host}:{Port}";
 
-    /// <summary>Reads <c>host:port</c>, with or without brackets around an IPv6 address. Returns null for any other text.</summary>
+    /// <summary>
+    /// Parses a <c>host:port</c> string. Brackets around an IPv6 address are optional. Returns null if the string is invalid.
+    /// </summary>
     public static HostAndPort? Parse(string text)
     {
         var colon = text.LastIndexOf(':');

@@ -1,11 +1,16 @@
 namespace RaftNode.Raft.Core.Membership;
 
-/// <summary>Whether a member counts. The numbers stand in files and on the wire and never change.</summary>
+/// <summary>
+/// Specifies whether a node is a voter or a learner. The numeric values are stored on disk and sent over the network, so they must not
+/// change.
+/// </summary>
 internal enum MemberRole : byte
 {
-    /// <summary>Votes, may lead, and counts for commits.</summary>
+    /// <summary>The node votes in elections, counts toward the quorum, and can become the leader.</summary>
     Voter = 1,
 
-    /// <summary>Only receives the log; the leader makes it a voter once it has caught up (Raft thesis 4.2.1).</summary>
+    /// <summary>
+    /// The node receives log entries but doesn't vote. The leader promotes it to a voter after it has caught up (Raft thesis 4.2.1).
+    /// </summary>
     Learner = 2,
 }

@@ -2,14 +2,15 @@ using System.Collections.Immutable;
 
 namespace RaftNode.Raft.Core.Membership;
 
-/// <summary>The immutable set of members at one position of the log, with the ids of former members.</summary>
+/// <summary>Represents the immutable membership of a Raft group at one log position, including the IDs of removed nodes.</summary>
 internal sealed class MemberSet : IEquatable<MemberSet>
 {
-    /// <summary>More members would slow every commit and add no safety. The limit also bounds the buffers on the stack.</summary>
+    /// <summary>The maximum number of nodes in a group. The limit also bounds the size of stack-allocated buffers.</summary>
     public const int MaxMembers = 64;
 
     /// <summary>
-    /// Each retired id adds eight bytes to every change of members. At one replacement a day, the limit outlasts the machines.
+    /// The maximum number of removed node IDs. Each ID adds eight bytes to every membership entry. The limit allows one node replacement
+    /// per day for more than 40 years.
     /// </summary>
     public const int MaxRetired = 16 * 1024;
 
@@ -20,23 +21,23 @@ internal sealed class MemberSet : IEquatable<MemberSet>
         VoterCount = members.Count(member => member.Role == MemberRole.Voter);
     }
 
-    /// <summary>The empty set, with which a joining member starts.</summary>
+    /// <summary>Gets the empty membership that a joining node starts with.</summary>
     public static MemberSet Empty { get; } = new([], []);
 
-    /// <summary>Ordered by id.</summary>
+    /// <summary>Gets the nodes in the group, sorted by ID.</summary>
     public ImmutableArray<Member> Members { get; }
 
-    /// <summary>The ids of former members, ordered: they are never given again, so that a member that was removed stays so.</summary>
+    /// <summary>Gets the sorted IDs of removed nodes. These IDs are never reused, so a removed node can't rejoin the group.</summary>
     public ImmutableArray<ulong> Retired { get; }
 
-    /// <summary>The number of members that are voters.</summary>
+    /// <summary>Gets the number of voters.</summary>
     public int VoterCount { get; }
 
-    /// <summary>The number of voters that have to agree.</summary>
+    /// <summary>Gets the number of voters that make up a majority.</summary>
     public int Quorum => (VoterCount / 2) + 1;
 
-    /// <summary>Makes a set.</summary>
-    /// <exception cref="ArgumentException">An id is 0, occurs twice or is retired, or there are too many ids.</exception>
+    /// <summary>Creates a membership from a list of nodes and the IDs of removed nodes.</summary>
+    /// <exception cref="ArgumentException">An ID is 0, is duplicated or belongs to a removed node, or there are too many IDs.</exception>
     public static MemberSet Of(IEnumerable<Member> members, IEnumerable<ulong>? retired = null)
     {
         ImmutableArray<Member> ordered = [.. members.OrderBy(member => member.Id)];
@@ -56,7 +57,7 @@ internal sealed class MemberSet : IEquatable<MemberSet>
             : new MemberSet(ordered, former);
     }
 
-    /// <summary>The member with this id, or null.</summary>
+    /// <summary>Returns the node with the specified ID, or null if it isn't in the group.</summary>
     public Member? Find(ulong id)
     {
         foreach (var member in Members)
@@ -74,7 +75,7 @@ internal sealed class MemberSet : IEquatable<MemberSet>
 
     public bool IsVoter(ulong id) => Find(id)?.Role == MemberRole.Voter;
 
-    /// <summary>Whether a present or former member has this id, so that a new member cannot get it.</summary>
+    /// <summary>Determines whether the ID belongs to a current or removed node and therefore can't be assigned to a new node.</summary>
     public bool IsTaken(ulong id) => Contains(id) || Retired.BinarySearch(id) >= 0;
 
     public bool Equals(MemberSet? other) =>

@@ -3,23 +3,23 @@ using System.Text;
 
 namespace RaftNode.Raft.Core.Membership;
 
-/// <summary>Members as bytes: in entries of the log, in snapshots and in messages.</summary>
+/// <summary>Serializes the group membership for log entries, snapshots and messages.</summary>
 /// <remarks>
-/// All numbers are little-endian:
+/// All integers are little-endian. The format is:
 /// <code>
-/// version:u8=1 members:u16 { id:u64 role:u8 peer client } retired:u16 { id:u64 }
-/// peer, client = length:u16 host:utf8 port:u16
+/// version:u8=1  members:u16  { id:u64  role:u8  peer  client }  retired:u16  { id:u64 }
+/// peer, client = length:u16  host:utf8  port:u16
 /// </code>
 /// </remarks>
 internal static class MemberSetCodec
 {
     private const byte Version = 1;
 
-    /// <summary>The length of the longest DNS name.</summary>
+    /// <summary>The maximum length of a DNS name, in bytes.</summary>
     private const int MaxHostBytes = 255;
 
-    /// <summary>The bytes of a set.</summary>
-    /// <exception cref="ArgumentException">A host's name is too long or a port is none.</exception>
+    /// <summary>Serializes a membership to a byte array.</summary>
+    /// <exception cref="ArgumentException">A host name is too long or a port is out of range.</exception>
     public static byte[] Encode(MemberSet members)
     {
         using var bytes = new MemoryStream();
@@ -43,8 +43,8 @@ internal static class MemberSetCodec
         return bytes.ToArray();
     }
 
-    /// <summary>Reads the output of <see cref="Encode"/>.</summary>
-    /// <exception cref="FormatException">The bytes are not a set of members; the message says why.</exception>
+    /// <summary>Deserializes a membership that was written by <see cref="Encode"/>.</summary>
+    /// <exception cref="FormatException">The data isn't a valid membership.</exception>
     public static MemberSet Decode(ReadOnlySpan<byte> bytes)
     {
         var reader = new Reader(bytes);

@@ -3,19 +3,20 @@ using System.Collections.Immutable;
 namespace RaftNode.Raft.Core.Membership;
 
 /// <summary>
-/// A change of the members. It adds or removes one voter at most, so that old and new majorities overlap (Raft thesis 4.1).
+/// Represents a membership change. Each change adds or removes at most one voter, so that the old and new majorities overlap (Raft thesis
+/// 4.1).
 /// </summary>
 internal abstract record MembersChange
 {
-    /// <summary>The members after the change.</summary>
-    /// <param name="members">The members before the change.</param>
-    /// <param name="changed">The members after it; the same when it is refused.</param>
-    /// <returns>Why it cannot be, or <see cref="ChangeRefusal.None"/>.</returns>
+    /// <summary>Computes the membership that results from this change.</summary>
+    /// <param name="members">The current membership.</param>
+    /// <param name="changed">The new membership, or the current membership if the change is rejected.</param>
+    /// <returns>The reason the change was rejected, or <see cref="ChangeRefusal.None"/> if it is valid.</returns>
     public abstract ChangeRefusal Apply(MemberSet members, out MemberSet changed);
 }
 
-/// <summary>Adds a learner. The leader promotes it once it has caught up.</summary>
-/// <param name="Member">The member; whatever role it has, it begins as a learner.</param>
+/// <summary>Adds a node to the group as a learner. The leader promotes the node after it has caught up.</summary>
+/// <param name="Member">The node to add. Its role is ignored.</param>
 internal sealed record AddMember(Member Member) : MembersChange
 {
     public override ChangeRefusal Apply(MemberSet members, out MemberSet changed)
@@ -36,8 +37,8 @@ internal sealed record AddMember(Member Member) : MembersChange
     }
 }
 
-/// <summary>A member goes for ever.</summary>
-/// <param name="Id">The member's id.</param>
+/// <summary>Permanently removes a node from the group.</summary>
+/// <param name="Id">The ID of the node to remove.</param>
 internal sealed record RemoveMember(ulong Id) : MembersChange
 {
     public override ChangeRefusal Apply(MemberSet members, out MemberSet changed)
@@ -63,8 +64,8 @@ internal sealed record RemoveMember(ulong Id) : MembersChange
     }
 }
 
-/// <summary>A learner becomes a voter; the leader asks for it itself.</summary>
-/// <param name="Id">The member's id.</param>
+/// <summary>Promotes a learner to a voter. The leader proposes this change automatically.</summary>
+/// <param name="Id">The ID of the learner.</param>
 internal sealed record PromoteMember(ulong Id) : MembersChange
 {
     public override ChangeRefusal Apply(MemberSet members, out MemberSet changed)
@@ -81,10 +82,10 @@ internal sealed record PromoteMember(ulong Id) : MembersChange
     }
 }
 
-/// <summary>A member is reached elsewhere from now on.</summary>
-/// <param name="Id">The member's id.</param>
-/// <param name="Peer">The address at which it listens for other members.</param>
-/// <param name="Client">The address at which it listens for clients.</param>
+/// <summary>Updates the network addresses of a node.</summary>
+/// <param name="Id">The node ID.</param>
+/// <param name="Peer">The new address for connections from other nodes.</param>
+/// <param name="Client">The new address for client connections.</param>
 internal sealed record MoveMember(ulong Id, HostAndPort Peer, HostAndPort Client) : MembersChange
 {
     public override ChangeRefusal Apply(MemberSet members, out MemberSet changed)

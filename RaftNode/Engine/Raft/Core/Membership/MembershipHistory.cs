@@ -1,35 +1,35 @@
 namespace RaftNode.Raft.Core.Membership;
 
 /// <summary>
-/// The sets of members along the log. The last one is in force, committed or not; when it is truncated, the one before is again (Raft
-/// thesis 4.1).
+/// Tracks the membership changes in the log. The latest membership applies even before it is committed. If its entry is truncated, the
+/// previous membership applies again (Raft thesis 4.1).
 /// </summary>
 internal sealed class MembershipHistory
 {
     private readonly List<(long Index, MemberSet Members)> _sets = [];
 
-    /// <summary>The members that count now.</summary>
+    /// <summary>Gets the membership that is currently in effect.</summary>
     public MemberSet Current => _sets[^1].Members;
 
-    /// <summary>The index of the entry that named them, or of the snapshot.</summary>
+    /// <summary>Gets the index of the log entry or snapshot that defined the current membership.</summary>
     public long CurrentIndex => _sets[^1].Index;
 
-    /// <summary>Begins anew, with the members of a snapshot.</summary>
+    /// <summary>Clears the history and restarts it with the membership from a snapshot.</summary>
     public void Reset(long index, MemberSet members)
     {
         _sets.Clear();
         _sets.Add((index, members));
     }
 
-    /// <summary>Takes the set of an entry that was appended.</summary>
+    /// <summary>Records the membership from a newly appended log entry.</summary>
     public void Append(long index, MemberSet members)
     {
         Invariant.Holds(index > CurrentIndex, "changes of members follow each other along the log");
         _sets.Add((index, members));
     }
 
-    /// <summary>Forgets the sets of entries from this index on.</summary>
-    /// <returns>Whether others are in force now.</returns>
+    /// <summary>Removes the membership changes at or after the specified index.</summary>
+    /// <returns>True if any membership change was removed.</returns>
     public bool TruncateFrom(long index)
     {
         var before = _sets.Count;
@@ -41,7 +41,7 @@ internal sealed class MembershipHistory
         return _sets.Count != before;
     }
 
-    /// <summary>The members as of an entry.</summary>
+    /// <summary>Returns the membership that was in effect at the specified index.</summary>
     public MemberSet At(long index)
     {
         var place = _sets.FindLastIndex(set => set.Index <= index);
@@ -49,7 +49,7 @@ internal sealed class MembershipHistory
         return _sets[place].Members;
     }
 
-    /// <summary>Drops the sets before the one in force at this index.</summary>
+    /// <summary>Discards the memberships that are older than the membership in effect at the specified index.</summary>
     public void Compact(long index)
     {
         var place = _sets.FindLastIndex(set => set.Index <= index);
@@ -59,7 +59,7 @@ internal sealed class MembershipHistory
         }
     }
 
-    /// <summary>Takes the members of a snapshot. Only the changes after its position stay (F3).</summary>
+    /// <summary>Replaces the history up to the specified index with the membership from a snapshot. Later changes are kept.</summary>
     public void ReplaceUpTo(long index, MemberSet members)
     {
         _sets.RemoveAll(set => set.Index <= index);

@@ -2,17 +2,22 @@ using RaftNode.Raft.Core.Log;
 
 namespace RaftNode.Raft.Core.Messages;
 
-/// <summary>The leader sends entries of its log (AppendEntries, Raft paper 5.3).</summary>
-/// <param name="From">The sender, the leader.</param>
-/// <param name="To">The receiver.</param>
+/// <summary>Replicates log entries from the leader to a follower (AppendEntries, Raft paper 5.3).</summary>
+/// <param name="From">The leader's ID.</param>
+/// <param name="To">The follower's ID.</param>
 /// <param name="Term">The leader's term.</param>
-/// <param name="Previous">The position before the first entry: the receiver takes them only if it has an entry there.</param>
-/// <param name="Commit">The index up to which the leader knows the log to be committed.</param>
-/// <param name="Entries">Entries that follow each other; none when the leader only asks how far the receiver is.</param>
+/// <param name="Previous">
+/// The position immediately before the first entry. The follower accepts the entries only if its log contains this position.
+/// </param>
+/// <param name="Commit">The leader's commit index.</param>
+/// <param name="Entries">The consecutive entries to append. The list can be empty if the leader is probing the follower's log.</param>
 internal sealed record AppendRequest(ulong From, ulong To, long Term, LogPosition Previous, long Commit, IReadOnlyList<LogEntry> Entries)
     : RaftMessage(From, To, Term)
 {
-    /// <summary>The index of the last entry that it carries or builds upon: no more than this may be acknowledged for it.</summary>
+    /// <summary>
+    /// Gets the index of the last entry in the request, or the previous index if the request is empty. This is the highest index that the
+    /// reply can acknowledge.
+    /// </summary>
     public long LastIndex => Previous.Index + Entries.Count;
 
     public bool Equals(AppendRequest? other) =>
@@ -22,34 +27,44 @@ internal sealed record AppendRequest(ulong From, ulong To, long Term, LogPositio
     public override int GetHashCode() => HashCode.Combine(base.GetHashCode(), Previous, Commit, Entries.Count);
 }
 
-/// <summary>Answers an <see cref="AppendRequest"/>; an acknowledgement leaves once the entries are on disk.</summary>
-/// <param name="From">The sender.</param>
-/// <param name="To">The receiver, the leader.</param>
-/// <param name="Term">The sender's term.</param>
-/// <param name="IsAccepted">Whether the sender's log is the leader's up to <paramref name="Index"/>.</param>
-/// <param name="Index">The index that is acknowledged, or that of the refused <see cref="AppendRequest.Previous"/>.</param>
-/// <param name="Hint">The highest position at which the sender's log could still be the leader's, when refused.</param>
+/// <summary>
+/// Represents the reply to an <see cref="AppendRequest"/>. A successful reply is sent after the entries have been persisted.
+/// </summary>
+/// <param name="From">The follower's ID.</param>
+/// <param name="To">The leader's ID.</param>
+/// <param name="Term">The follower's current term.</param>
+/// <param name="IsAccepted">Whether the follower's log matches the leader's log up to <paramref name="Index"/>.</param>
+/// <param name="Index">The acknowledged index, or the index of <see cref="AppendRequest.Previous"/> if the request was rejected.</param>
+/// <param name="Hint">For a rejected request, the highest position at which the two logs could still match.</param>
 /// <param name="IsRepairing">
-/// Whether the sender has lost acknowledged entries to damage. Only then may the leader lower its match index.
+/// Whether the follower may have lost entries that it had acknowledged. If so, the leader can lower the follower's match index.
 /// </param>
 internal sealed record AppendReply(ulong From, ulong To, long Term, bool IsAccepted, long Index, LogPosition Hint, bool IsRepairing)
     : RaftMessage(From, To, Term);
 
-/// <summary>The leader's heartbeat, which asks members to confirm its lead (Raft paper 5.2; rounds: Raft thesis 6.4).</summary>
-/// <param name="From">The sender, the leader.</param>
-/// <param name="To">The receiver.</param>
+/// <summary>
+/// Represents a heartbeat that the leader sends to maintain and confirm its leadership (Raft paper 5.2, Raft thesis 6.4).
+/// </summary>
+/// <param name="From">The leader's ID.</param>
+/// <param name="To">The follower's ID.</param>
 /// <param name="Term">The leader's term.</param>
-/// <param name="Commit">The index up to which the log is committed, as far as the receiver has acknowledged it in this term.</param>
-/// <param name="Round">The number of the round, which grows within the leader's term.</param>
+/// <param name="Commit">The leader's commit index, capped at the follower's match index.</param>
+/// <param name="Round">The heartbeat round number, which increases within the leader's term.</param>
 internal sealed record HeartbeatRequest(ulong From, ulong To, long Term, long Commit, long Round) : RaftMessage(From, To, Term)
 {
-    /// <summary>The leader's commit index, even if the receiver lacks that entry. It shows the receiver how old its data is.</summary>
+    /// <summary>
+    /// Gets the leader's commit index, which can be beyond the end of the follower's log. The follower uses it to determine how stale its
+    /// data is.
+    /// </summary>
     public long LeaderCommit { get; init; } = Commit;
 }
 
-/// <summary>Answers a <see cref="HeartbeatRequest"/>: the sender knew of no later leader when it came.</summary>
-/// <param name="From">The sender.</param>
-/// <param name="To">The receiver, the leader.</param>
-/// <param name="Term">The sender's term.</param>
-/// <param name="Round">The number of the round that it answers; it counts for no other term (E10).</param>
+/// <summary>
+/// Represents the reply to a <see cref="HeartbeatRequest"/>. A reply in the leader's term confirms that the follower hasn't seen a newer
+/// leader.
+/// </summary>
+/// <param name="From">The follower's ID.</param>
+/// <param name="To">The leader's ID.</param>
+/// <param name="Term">The follower's current term.</param>
+/// <param name="Round">The acknowledged heartbeat round. The number is valid only within this term.</param>
 internal sealed record HeartbeatReply(ulong From, ulong To, long Term, long Round) : RaftMessage(From, To, Term);

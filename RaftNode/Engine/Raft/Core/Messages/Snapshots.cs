@@ -3,15 +3,17 @@ using RaftNode.Raft.Core.Membership;
 
 namespace RaftNode.Raft.Core.Messages;
 
-/// <summary>The leader sends a part of a snapshot, to a member that lacks entries which the leader has no more (Raft paper 7).</summary>
-/// <param name="From">The sender, the leader.</param>
-/// <param name="To">The receiver.</param>
+/// <summary>
+/// Sends a snapshot chunk to a follower that needs entries that the leader no longer has (InstallSnapshot, Raft paper 7).
+/// </summary>
+/// <param name="From">The leader's ID.</param>
+/// <param name="To">The follower's ID.</param>
 /// <param name="Term">The leader's term.</param>
-/// <param name="Position">The last entry whose effect the snapshot contains.</param>
-/// <param name="Members">The members as of that entry: they replace those that the receiver has (F3).</param>
-/// <param name="Offset">The position of the part in the snapshot, in bytes.</param>
-/// <param name="Total">The length of the whole snapshot, in bytes.</param>
-/// <param name="Data">The part; at the end it is empty, when the leader only asks how far the receiver is.</param>
+/// <param name="Position">The position of the last log entry included in the snapshot.</param>
+/// <param name="Members">The membership as of that entry. It replaces the follower's membership.</param>
+/// <param name="Offset">The byte offset of the chunk in the snapshot.</param>
+/// <param name="Total">The total size of the snapshot, in bytes.</param>
+/// <param name="Data">The contents of the chunk. After the last chunk, the leader sends empty chunks to poll the follower's status.</param>
 internal sealed record SnapshotRequest(
     ulong From, ulong To, long Term, LogPosition Position, MemberSet Members, long Offset, long Total, ReadOnlyMemory<byte> Data)
     : RaftMessage(From, To, Term)
@@ -23,25 +25,25 @@ internal sealed record SnapshotRequest(
     public override int GetHashCode() => HashCode.Combine(base.GetHashCode(), Position, Offset, Total, Data.Length);
 }
 
-/// <summary>The progress of a snapshot that is being sent. The numbers stand on the wire and never change.</summary>
+/// <summary>Specifies the status of a snapshot transfer. The numeric values are sent over the network, so they must not change.</summary>
 internal enum SnapshotProgress : byte
 {
-    /// <summary>Parts are missing, or all are there and it is being loaded.</summary>
+    /// <summary>The follower is still receiving or loading the snapshot.</summary>
     Receiving = 1,
 
-    /// <summary>The receiver's log is as far as the snapshot, on disk.</summary>
+    /// <summary>The follower has persisted its state up to at least the snapshot position.</summary>
     Installed = 2,
 
-    /// <summary>The snapshot could not be loaded; another one is needed.</summary>
+    /// <summary>The follower couldn't store or load the snapshot, so the leader must start a new transfer.</summary>
     Failed = 3,
 }
 
-/// <summary>Answers a <see cref="SnapshotRequest"/>.</summary>
-/// <param name="From">The sender.</param>
-/// <param name="To">The receiver, the leader.</param>
-/// <param name="Term">The sender's term.</param>
-/// <param name="Position">The position of the snapshot.</param>
-/// <param name="Progress">The progress of the snapshot.</param>
-/// <param name="Offset">The number of bytes that the sender has, all from the first on: the next part begins there.</param>
+/// <summary>Represents the reply to a <see cref="SnapshotRequest"/>.</summary>
+/// <param name="From">The follower's ID.</param>
+/// <param name="To">The leader's ID.</param>
+/// <param name="Term">The follower's current term.</param>
+/// <param name="Position">The log position of the snapshot.</param>
+/// <param name="Progress">The status of the transfer.</param>
+/// <param name="Offset">The number of bytes received so far. The next chunk starts at this offset.</param>
 internal sealed record SnapshotReply(ulong From, ulong To, long Term, LogPosition Position, SnapshotProgress Progress, long Offset)
     : RaftMessage(From, To, Term);

@@ -2,7 +2,7 @@ using RaftNode.Raft.Core.Messages;
 
 namespace RaftNode.Raft.Core.Roles;
 
-/// <summary>An attempt to be elected: first a question (Raft thesis 9.6), then the vote (Raft paper 5.2).</summary>
+/// <summary>Runs one phase of an election: either the pre-vote (Raft thesis 9.6) or the actual vote (Raft paper 5.2).</summary>
 internal sealed class Campaign
 {
     private readonly MemberState _state;
@@ -18,7 +18,7 @@ internal sealed class Campaign
         _ownVote = state.Outbox.LastWrite;
     }
 
-    /// <summary>Asks whether it would be elected; the state is that of a pre-candidate.</summary>
+    /// <summary>Starts a pre-vote by sending requests to all other voters. The node must already be a pre-candidate.</summary>
     public static Campaign AsPreCandidate(MemberState state, RoleSwitch roles)
     {
         var campaign = new Campaign(state, roles);
@@ -34,10 +34,11 @@ internal sealed class Campaign
         return campaign;
     }
 
-    /// <summary>
-    /// Asks for votes; the state is that of a candidate. The requests wait for the disk as well: entries that a voter judges the candidate
-    /// by must not be lost when the vote counts.
-    /// </summary>
+    /// <summary>Starts an election by sending vote requests to all other voters. The node must already be a candidate.</summary>
+    /// <remarks>
+    /// The requests are sent after pending writes are persisted, so that the candidate can't lose the log entries that the votes were based
+    /// on.
+    /// </remarks>
     public static Campaign AsCandidate(MemberState state, RoleSwitch roles, bool isTransfer)
     {
         var campaign = new Campaign(state, roles);
@@ -52,9 +53,12 @@ internal sealed class Campaign
         return campaign;
     }
 
-    /// <summary>Settles which of two pre-candidates goes on: the one with the longer log, else the one with the lower id.</summary>
-    /// <param name="rival">The request of the other pre-candidate.</param>
-    /// <param name="isGranted">The answer that this member has given to it.</param>
+    /// <summary>
+    /// Breaks the tie between two concurrent pre-candidates. The node with the more up-to-date log continues, or the node with the lower ID
+    /// if the logs are equal.
+    /// </summary>
+    /// <param name="rival">The pre-vote request from the other node.</param>
+    /// <param name="isGranted">Whether this node granted the request.</param>
     public void Meet(PreVoteRequest rival, bool isGranted)
     {
         if (_state.Role != RaftRole.PreCandidate || !_state.Members.IsVoter(rival.From))
@@ -64,12 +68,12 @@ internal sealed class Campaign
 
         if (rival.Last < _state.Log.Last)
         {
-            // The rival may have refused this member out of loyalty to the former leader. Its campaign shows that the loyalty is over.
+            // Resend the pre-vote request. The other node may have rejected it because of leader stickiness, which has now expired.
             _state.Outbox.Send(new PreVoteRequest(_state.Id, rival.From, _state.Term + 1, _state.Log.Last));
         }
         else if (isGranted && (rival.Last > _state.Log.Last || rival.From < _state.Id))
         {
-            // Two candidates would split the vote, and the next election is a whole timeout away.
+            // Withdraw from the election. Two candidates could split the vote and delay the election by a full timeout.
             _hasYielded = true;
         }
     }
@@ -92,7 +96,10 @@ internal sealed class Campaign
         }
     }
 
-    /// <summary>Goes on when a majority is for it: a candidate's own vote counts once it is on disk.</summary>
+    /// <summary>
+    /// Counts the votes and advances to the next role if a majority has been reached. A candidate's own vote counts only after it has been
+    /// persisted.
+    /// </summary>
     public void Count()
     {
         if (_state.Role == RaftRole.Candidate && _state.Outbox.IsPersisted(_ownVote))

@@ -1,22 +1,23 @@
 namespace RaftNode.Raft.Core.Roles;
 
-/// <summary>
-/// Judges whether a learner has caught up (Raft thesis 4.2.1). Each round sends the entries added during the previous one. A round shorter
-/// than an election timeout shows that the learner would not delay commits for longer as a voter.
-/// </summary>
+/// <summary>Determines whether a learner has caught up with the leader (Raft thesis 4.2.1).</summary>
+/// <remarks>
+/// Each catch-up round replicates the entries that were added during the previous round. If a round takes less than an election timeout,
+/// the learner can become a voter without significantly delaying commits.
+/// </remarks>
 internal sealed class CatchUp
 {
     private long _target;
     private TimeSpan _begunAt;
 
-    /// <summary>Whether the learner has caught up.</summary>
+    /// <summary>Gets a value indicating whether the learner has caught up.</summary>
     public bool IsDone { get; private set; }
 
-    /// <summary>Notes how far the learner has acknowledged the log.</summary>
+    /// <summary>Updates the catch-up state with the learner's current match index.</summary>
     /// <param name="match">The learner's match index.</param>
-    /// <param name="last">The end of the leader's log.</param>
-    /// <param name="now">The time.</param>
-    /// <param name="longest">The time that a round has to stay below.</param>
+    /// <param name="last">The index of the leader's last log entry.</param>
+    /// <param name="now">The current time.</param>
+    /// <param name="longest">The time within which a round must complete for the learner to count as caught up.</param>
     public void Note(long match, long last, TimeSpan now, TimeSpan longest)
     {
         if (_target > 0 && match >= _target)

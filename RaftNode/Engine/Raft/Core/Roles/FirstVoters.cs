@@ -1,21 +1,27 @@
 namespace RaftNode.Raft.Core.Roles;
 
 /// <summary>
-/// Chooses the voters that get entries at once: the fastest ones that make a majority with the leader. No commit waits for the others. They
-/// get a batch a moment later, since a large message costs their disks and processors no more than a small one.
+/// Selects the preferred voters, which are the fastest followers that form a quorum with the leader. They receive new entries immediately.
 /// </summary>
+/// <remarks>
+/// The remaining (spare) voters aren't needed for commits, so they receive entries in batches after a short delay. Batching reduces their
+/// disk and CPU load.
+/// </remarks>
 internal sealed class FirstVoters(MemberState state, List<Progress> others)
 {
-    /// <summary>The factor by which a voter has to be faster to come first, so that equal voters do not keep swapping.</summary>
+    /// <summary>
+    /// The factor by which a voter must be faster than a preferred voter to replace it. This prevents the selection from flapping between
+    /// voters with similar latency.
+    /// </summary>
     private const int Advantage = 2;
 
     private readonly AnswerTime _ownDisk = new();
 
-    /// <summary>The time that the leader's own disk takes, or has not answered for.</summary>
+    /// <summary>Gets the average write latency of the leader's disk or the age of its outstanding write, whichever is greater.</summary>
     public TimeSpan OwnDiskTime => _ownDisk.At(state.Now);
 
-    /// <summary>Chooses the first voters by their current answer times.</summary>
-    /// <param name="isEachNeeded">Whether a client waits for every member.</param>
+    /// <summary>Selects the voters that receive entries immediately, based on their current latency.</summary>
+    /// <param name="isEachNeeded">True to select all nodes regardless of latency.</param>
     public void Choose(bool isEachNeeded)
     {
         var needed = state.Members.VoterCount / 2;
@@ -45,7 +51,10 @@ internal sealed class FirstVoters(MemberState state, List<Progress> others)
         return count;
     }
 
-    /// <summary>Whether the leader's disk takes longer than the spare voters' delay. A majority must then do without it.</summary>
+    /// <summary>
+    /// Determines whether the leader's disk latency has reached the batching delay for spare voters. If so, the followers need to form a
+    /// quorum without the leader.
+    /// </summary>
     private bool IsOwnDiskSlow()
     {
         var persisted = state.Outbox.PersistedIndex;

@@ -2,18 +2,21 @@ using RaftNode.Raft.Core.Messages;
 
 namespace RaftNode.Raft.Core.Roles;
 
-/// <summary>Reads of a follower, for which it asked its leader how far its state has to be.</summary>
+/// <summary>Tracks the ReadIndex requests that a follower has sent to the leader.</summary>
 internal sealed class FollowerReads(MemberState state)
 {
     private readonly Queue<(long Number, TimeSpan Deadline)> _deadlines = new();
     private readonly Dictionary<long, long> _tokens = [];
 
     /// <summary>
-    /// Request numbers start at random: a late reply to an earlier run of this member has an outdated index, and must match no request.
+    /// The ID of the last request. IDs start at a random value so that a delayed reply from before a restart, which has a stale index,
+    /// doesn't match a new request.
     /// </summary>
     private long _number = state.FreshNumber();
 
-    /// <summary>Asks the leader, if one is known.</summary>
+    /// <summary>
+    /// Sends a ReadIndex request to the leader. The read is rejected if no leader is known or too many reads are pending.
+    /// </summary>
     public void Ask(long token)
     {
         if (state.Leader == 0 || _deadlines.Count >= state.Settings.MaxWaitingReads)
@@ -28,7 +31,7 @@ internal sealed class FollowerReads(MemberState state)
         state.Outbox.Send(new ReadIndexRequest(state.Id, state.Leader, state.Term, _number));
     }
 
-    /// <summary>The leader has answered.</summary>
+    /// <summary>Completes a pending read with the leader's reply.</summary>
     public void Receive(ReadIndexReply reply)
     {
         if (_tokens.Remove(reply.Number, out var token))
@@ -43,7 +46,7 @@ internal sealed class FollowerReads(MemberState state)
         }
     }
 
-    /// <summary>Refuses the reads whose request or reply was lost.</summary>
+    /// <summary>Rejects the reads that have timed out waiting for the leader's reply.</summary>
     public void Expire()
     {
         while (_deadlines.TryPeek(out var first) && first.Deadline <= state.Now)
@@ -56,7 +59,7 @@ internal sealed class FollowerReads(MemberState state)
         }
     }
 
-    /// <summary>There is another leader, or none.</summary>
+    /// <summary>Rejects all pending reads. Called when the leader changes or is lost.</summary>
     public void RefuseAll()
     {
         foreach (var token in _tokens.Values)

@@ -3,15 +3,15 @@ using RaftNode.Raft.Core.Messages;
 
 namespace RaftNode.Raft.Core.Roles;
 
-/// <summary>Listens to a leader, and becomes its follower when its term is not an old one.</summary>
+/// <summary>Handles the AppendEntries, heartbeat and TimeoutNow messages that a leader sends to this node.</summary>
 internal sealed class Following(MemberState state, RoleSwitch roles)
 {
-    /// <summary>Takes entries where they fit (Raft paper 5.3).</summary>
+    /// <summary>Handles an AppendEntries request. The entries are appended if the log consistency check passes (Raft paper 5.3).</summary>
     public void Receive(AppendRequest request)
     {
         if (!Hear(request))
         {
-            // The sender is a deposed leader. The reply carries only the term, so it is harmless if the sender leads again by then.
+            // The sender's term is stale. Reply with only the current term, so that the reply is harmless if the sender has been reelected.
             state.Outbox.Send(
                 new AppendReply(state.Id, request.From, state.Term, IsAccepted: false, 0, LogPosition.Origin, IsRepairing: false));
             return;
@@ -29,7 +29,7 @@ internal sealed class Following(MemberState state, RoleSwitch roles)
             return;
         }
 
-        // The leader has every entry that is committed here, so those entries are skipped unchecked (B7).
+        // The leader has every committed entry, so entries up to the local commit index can be skipped without a check.
         Invariant.Holds(
             request.Previous.Index < state.Log.Start.Index || state.Log.Has(request.Previous),
             "a leader has what is committed");
@@ -46,7 +46,8 @@ internal sealed class Following(MemberState state, RoleSwitch roles)
     {
         if (!Hear(request))
         {
-            // The answer carries a later term: if the sender is elected in it, the number of the round must not be one of that term (E10).
+            // Reply to the stale leader with round 0. If it is reelected in the newer term, its old round number must not count in that
+            // term.
             state.Outbox.Send(new HeartbeatReply(state.Id, request.From, state.Term, Round: 0));
             return;
         }
@@ -58,8 +59,8 @@ internal sealed class Following(MemberState state, RoleSwitch roles)
 
         if (state.IsRepairing)
         {
-            // The leader trusts the acknowledgements from before the damage, and has no reason to ask. The damage may have uncovered
-            // entries that another leader had superseded. Only resent entries prove that the log matches the leader's.
+            // Report the data loss, because the leader still relies on the earlier acknowledgments. The corruption may also have exposed
+            // entries that another leader had overwritten, so the log is only known to match after the leader resends the entries.
             state.Outbox.Send(
                 new AppendReply(state.Id, request.From, state.Term, IsAccepted: false, Index: 0, state.Log.Last, IsRepairing: true));
         }
@@ -69,7 +70,7 @@ internal sealed class Following(MemberState state, RoleSwitch roles)
         state.Outbox.Send(new HeartbeatReply(state.Id, request.From, state.Term, request.Round));
     }
 
-    /// <summary>Takes over, without asking whether it would be elected: the leader wants it so (F8).</summary>
+    /// <summary>Handles a TimeoutNow request by starting an election immediately, without a pre-vote.</summary>
     public void Receive(TransferRequest request)
     {
         if (request.Term >= state.Term && state.Role != RaftRole.Leader && Hear(request))
@@ -78,7 +79,9 @@ internal sealed class Following(MemberState state, RoleSwitch roles)
         }
     }
 
-    /// <summary>Whether the message is from the leader of the latest term; then it is followed.</summary>
+    /// <summary>
+    /// Accepts the sender as the leader and resets the election timer. Returns false and does nothing if the message's term is stale.
+    /// </summary>
     public bool Hear(RaftMessage message)
     {
         if (message.Term < state.Term)
@@ -93,8 +96,8 @@ internal sealed class Following(MemberState state, RoleSwitch roles)
     }
 
     /// <summary>
-    /// Checks the leader's claim that this node acknowledged entries before it restarted. The claim proves nothing by itself, because the
-    /// disk may have been restored from an older copy that has other entries at those indexes.
+    /// Verifies the local log when a heartbeat indicates that this node acknowledged entries before it restarted. The disk may have been
+    /// restored from an older copy that lacks those entries or has different entries at the same indexes.
     /// </summary>
     private void CheckAcknowledged(HeartbeatRequest request)
     {
@@ -105,12 +108,12 @@ internal sealed class Following(MemberState state, RoleSwitch roles)
         }
         else if (last.Term == request.Term)
         {
-            // Only this leader creates entries of its term, so the whole log matches the leader's (log matching, Raft paper 5.3).
+            // The last entry is from the current leader's term, so the whole log matches (Log Matching Property, Raft paper 5.3).
             state.Verify(request.Commit);
         }
         else
         {
-            // The terms don't prove a match. Send a lower hint so that the leader probes this log again.
+            // The terms don't prove that the logs match. Send a lower hint so that the leader probes this log again.
             var hint = state.Log.PositionOf(request.Commit - 1);
             state.Outbox.Send(new AppendReply(state.Id, request.From, state.Term, IsAccepted: false, Index: 0, hint, IsRepairing: true));
         }
@@ -135,7 +138,10 @@ internal sealed class Following(MemberState state, RoleSwitch roles)
         }
     }
 
-    /// <summary>Whether its entries follow each other. A member that sends others is broken, and not this one.</summary>
+    /// <summary>
+    /// Determines whether the entries in a request have consecutive indexes and valid terms. A malformed request indicates a faulty sender,
+    /// so it is ignored.
+    /// </summary>
     private static bool IsWellFormed(AppendRequest request)
     {
         var last = request.Previous;

@@ -2,7 +2,7 @@ using RaftNode.Raft.Core.Messages;
 
 namespace RaftNode.Raft.Core.Roles;
 
-/// <summary>Rounds of heartbeats, whose replies confirm reads and extend the lease.</summary>
+/// <summary>Sends heartbeat rounds and processes the replies, which confirm reads and extend the leader lease.</summary>
 internal sealed class Heartbeats(MemberState state, List<Progress> others, Majority majority)
 {
     private readonly Rounds _rounds = new();
@@ -10,35 +10,43 @@ internal sealed class Heartbeats(MemberState state, List<Progress> others, Major
     private TimeSpan _timed;
     private long _lastToAll;
 
-    /// <summary>The time at which all are to be asked next: by the clock, or sooner where the first voters are silent.</summary>
+    /// <summary>
+    /// Gets the time when the next heartbeat to all nodes is due. The heartbeat is due early if a round sent only to the fastest voters
+    /// hasn't been acknowledged in time.
+    /// </summary>
     public TimeSpan Deadline => SilenceEnds < _timed ? SilenceEnds.Value : _timed;
 
     public LeaderReads Reads { get; } = new(state);
 
-    /// <summary>The first round that begins after now.</summary>
+    /// <summary>Gets the number of the next heartbeat round.</summary>
     public long NextRound => _rounds.Last + 1;
 
-    /// <summary>Whether a majority still refuses to vote, so that no other leader can have been elected except by a transfer.</summary>
+    /// <summary>
+    /// Gets a value indicating whether a quorum acknowledged a heartbeat within the lease duration. If so, no other leader can have been
+    /// elected except through a leadership transfer.
+    /// </summary>
     public bool IsFresh => FreshFor > TimeSpan.Zero;
 
-    /// <summary>The time for which <see cref="IsFresh"/> still holds; not positive if it does not.</summary>
+    /// <summary>Gets the remaining time of the leader lease. The value is zero or negative if there is no valid lease.</summary>
     public TimeSpan FreshFor => (_rounds.ConfirmedSentAt + state.Settings.LeaseDuration - state.Now) ?? TimeSpan.Zero;
 
-    /// <summary>Begins the round that the clock asks for.</summary>
+    /// <summary>Sends a periodic heartbeat to all nodes and schedules the next one.</summary>
     public void BeginTimed()
     {
         _timed = state.Now + state.Settings.HeartbeatInterval;
         TellAll();
     }
 
-    /// <summary>Sends the commit index to all members. The next timed round is not postponed, since it checks for lost entries.</summary>
+    /// <summary>
+    /// Sends a heartbeat with the commit index to all nodes. The periodic heartbeat isn't postponed, because it also detects lost entries.
+    /// </summary>
     public void TellAll()
     {
         _lastToAll = NextRound;
         Begin(isForAll: true);
     }
 
-    /// <summary>Begins a round for waiting reads. At the limit of open rounds, the reads wait for one of them to end.</summary>
+    /// <summary>Starts a heartbeat round to confirm pending reads, unless the maximum number of rounds is already in flight.</summary>
     public void BeginForReads()
     {
         if (Reads.LatestRound > _rounds.Last && _rounds.Last - _rounds.Confirmed < state.Settings.MaxReadRounds)
@@ -48,8 +56,8 @@ internal sealed class Heartbeats(MemberState state, List<Progress> others, Major
     }
 
     /// <summary>
-    /// The time at which the first voters have been silent for too long, if the open rounds went only to them; null when no such round is
-    /// open.
+    /// Gets the time at which a heartbeat round that was sent only to the fastest voters times out, or null if no such round is the oldest
+    /// in flight.
     /// </summary>
     private TimeSpan? SilenceEnds =>
         _rounds.Confirmed >= _lastToAll && _rounds.Confirmed < _rounds.Last

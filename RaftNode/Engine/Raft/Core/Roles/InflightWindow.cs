@@ -1,6 +1,6 @@
 namespace RaftNode.Raft.Core.Roles;
 
-/// <summary>Entries in flight to a member, which it has not acknowledged yet.</summary>
+/// <summary>Implements flow control by tracking the unacknowledged AppendEntries messages sent to a follower.</summary>
 internal sealed class InflightWindow(long maxBytes, int maxMessages)
 {
     private readonly Queue<(long LastIndex, long Bytes)> _messages = new();
@@ -9,10 +9,10 @@ internal sealed class InflightWindow(long maxBytes, int maxMessages)
 
     public bool IsEmpty => _messages.Count == 0;
 
-    /// <summary>Whether nothing more should be sent. One message always fits, however large.</summary>
+    /// <summary>Gets a value indicating whether the window is full. An empty window accepts a message of any size.</summary>
     public bool IsFull => _messages.Count >= maxMessages || _bytes >= maxBytes || (_isDraining && !IsEmpty);
 
-    /// <summary>Closes the window until all messages in flight are acknowledged.</summary>
+    /// <summary>Blocks further sends until all in-flight messages have been acknowledged.</summary>
     public void Drain() => _isDraining = true;
 
     public void Add(long lastIndex, long bytes)
@@ -22,7 +22,7 @@ internal sealed class InflightWindow(long maxBytes, int maxMessages)
         _isDraining = false;
     }
 
-    /// <summary>Everything up to this index has arrived.</summary>
+    /// <summary>Removes the messages whose entries have been acknowledged up to the specified index.</summary>
     public void Acknowledge(long index)
     {
         while (_messages.TryPeek(out var first) && first.LastIndex <= index)

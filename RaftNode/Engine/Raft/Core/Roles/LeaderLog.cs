@@ -2,19 +2,24 @@ using RaftNode.Raft.Core.Log;
 
 namespace RaftNode.Raft.Core.Roles;
 
-/// <summary>The entries that a leader adds to its log, and the size of those that wait to be committed.</summary>
+/// <summary>Appends the leader's entries to the log and tracks the total size of the uncommitted entries.</summary>
 internal sealed class LeaderLog(MemberState state)
 {
     private long _start;
     private long _uncommittedBytes;
 
-    /// <summary>The index of the first entry of the term.</summary>
+    /// <summary>Gets the index of the first entry in the leader's term.</summary>
     public long Start => _start;
 
-    /// <summary>Whether an entry of this term is committed. Only then does the leader know the commit index (Raft paper 8).</summary>
+    /// <summary>
+    /// Gets a value indicating whether an entry from the current term is committed. Until then, the leader's commit index may be out of
+    /// date (Raft paper 8).
+    /// </summary>
     public bool IsEstablished => state.Commit >= _start;
 
-    /// <summary>The term begins, with an entry without which nothing of earlier terms can be committed (Raft paper 5.4.2).</summary>
+    /// <summary>
+    /// Starts the term by appending a no-op entry. Committing this entry also commits the entries from earlier terms (Raft paper 5.4.2).
+    /// </summary>
     public void Begin()
     {
         for (var index = Math.Max(state.Commit + 1, state.Log.FirstCached); index <= state.Log.Last.Index; index++)
@@ -25,7 +30,10 @@ internal sealed class LeaderLog(MemberState state)
         _start = Append(EntryKind.TermStart, ReadOnlyMemory<byte>.Empty).Index;
     }
 
-    /// <summary>Whether an entry fits. An entry of any size fits while no other one is uncommitted.</summary>
+    /// <summary>
+    /// Determines whether a new entry fits within the limit on uncommitted data. An entry of any size is allowed if all earlier entries are
+    /// committed.
+    /// </summary>
     public bool HasRoom(int bytes) =>
         state.Commit == state.Log.Last.Index || _uncommittedBytes + bytes + LogEntry.OverheadBytes <= state.Settings.UncommittedBytes;
 
@@ -37,8 +45,8 @@ internal sealed class LeaderLog(MemberState state)
         return entry.Position;
     }
 
-    /// <summary>Commits up to the index that a majority has on disk, if the rules allow it.</summary>
-    /// <returns>Whether the commit index has advanced.</returns>
+    /// <summary>Advances the commit index to the index that a majority has persisted, if the commit rules allow it.</summary>
+    /// <returns>True if the commit index advanced.</returns>
     public bool Commit(long agreed)
     {
         if (agreed <= state.Commit || !state.Settings.Rules.IsCommittedByCount(state.Log.PositionOf(agreed).Term, state.Term))

@@ -1,17 +1,20 @@
 namespace RaftNode.Raft.Core.Roles;
 
 /// <summary>
-/// The time for which a leader has promised that no other member leads. It cannot take that back, so it keeps the lead until then. After a
-/// crash, the loyalty of a member that starts covers the rest.
+/// Tracks when the last client lease granted by this leader expires. Leases can't be revoked, so the leader doesn't give up leadership
+/// voluntarily before then.
 /// </summary>
+/// <remarks>If the leader crashes, the leader stickiness period after its restart covers the remaining lease time.</remarks>
 internal sealed class LeaderPromise(MemberState state)
 {
     private TimeSpan _end = TimeSpan.MinValue;
 
-    /// <summary>Whether the leader may step down, or ask another member to campaign.</summary>
+    /// <summary>Gets a value indicating whether the leader can step down or transfer leadership without violating a client lease.</summary>
     public bool MayYield => state.Settings.Leases.MayYield(hasPromise: state.Now < _end);
 
-    /// <summary>Promises as much of the wanted time as the leader's own lease allows, and returns that.</summary>
+    /// <summary>
+    /// Grants a client lease for the requested duration, capped at the remaining leader lease. Returns the granted duration.
+    /// </summary>
     public TimeSpan Extend(TimeSpan wanted, TimeSpan ownLease)
     {
         var length = state.Settings.Leases.LengthOfPromise(wanted, ownLease);

@@ -3,20 +3,24 @@ using RaftNode.Raft.Core.Messages;
 namespace RaftNode.Raft.Core.Roles;
 
 /// <summary>
-/// Reads that wait until a round of heartbeats that began after them has confirmed the leader. All of them end with the leadership (E10).
+/// Queues reads until a heartbeat round that started after them confirms that this node is still the leader. All pending reads are rejected
+/// when the node steps down.
 /// </summary>
 internal sealed class LeaderReads(MemberState state)
 {
     private readonly Queue<Read> _waiting = new();
 
-    /// <summary>The latest round that some read waits for.</summary>
+    /// <summary>Gets the highest heartbeat round that any read has been queued for.</summary>
     public long LatestRound { get; private set; }
 
-    /// <summary>Takes a read. Only others are refused when there are too many: of this member's own there is one a round.</summary>
-    /// <param name="origin">The id of the member that asks; 0 is this member itself.</param>
-    /// <param name="number">The asking member's number, or this member's token.</param>
-    /// <param name="round">The first round that begins after it.</param>
-    /// <param name="index">The index that has to be applied before the read is answered.</param>
+    /// <summary>
+    /// Queues a read. Reads from followers are rejected if the queue is full. Local reads aren't limited, because there is only one per
+    /// event loop iteration.
+    /// </summary>
+    /// <param name="origin">The ID of the requesting follower, or 0 for a local read.</param>
+    /// <param name="number">The follower's request ID, or the token of a local read.</param>
+    /// <param name="round">The heartbeat round that must be acknowledged to confirm the read.</param>
+    /// <param name="index">The log index that must be applied before the read is served.</param>
     public void Add(ulong origin, long number, long round, long index)
     {
         var read = new Read(origin, number, round, index);
@@ -30,7 +34,7 @@ internal sealed class LeaderReads(MemberState state)
         LatestRound = round;
     }
 
-    /// <summary>Answers the reads whose round is confirmed.</summary>
+    /// <summary>Completes the reads that are waiting for the specified heartbeat round or an earlier round.</summary>
     public void Confirm(long round)
     {
         while (_waiting.TryPeek(out var first) && first.Round <= round)

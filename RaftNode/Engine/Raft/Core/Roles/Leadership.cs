@@ -4,7 +4,7 @@ using RaftNode.Raft.Core.Messages;
 
 namespace RaftNode.Raft.Core.Roles;
 
-/// <summary>The leader's part in its term.</summary>
+/// <summary>Implements the leader role for a single term.</summary>
 internal sealed class Leadership
 {
     private readonly MemberState _state;
@@ -18,11 +18,13 @@ internal sealed class Leadership
     private readonly LeadershipTransfer _transfer;
     private readonly MemberChanges _changes;
 
-    /// <summary>The last entry whose execution by all members is awaited; 0 for none.</summary>
+    /// <summary>The index whose commit must be announced to all followers immediately, or 0 if there is none.</summary>
     private long _awaited;
     private long _commitLimit = long.MaxValue;
 
-    /// <summary>A later term of another member, which this one takes once its promise has ended; 0 for none.</summary>
+    /// <summary>
+    /// A higher term reported by another node, or 0 if there is none. The leader steps down to this term after its client leases expire.
+    /// </summary>
     private long _laterTerm;
 
     public Leadership(MemberState state, RoleSwitch roles)
@@ -41,19 +43,21 @@ internal sealed class Leadership
 
     public bool IsEstablished => _log.IsEstablished;
 
-    /// <summary>The target of the transfer; 0 for none.</summary>
+    /// <summary>Gets the ID of the leadership transfer target, or 0 if no transfer is in progress.</summary>
     public ulong TransferTarget => _transfer.Target;
 
     public TimeSpan Deadline => _replication.Deadline < _heartbeats.Deadline ? _replication.Deadline : _heartbeats.Deadline;
 
     public IReadOnlyList<Progress> Others => _replication.Others;
 
-    /// <summary>Whether no other leader can have been elected until now.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the leader lease is valid, which guarantees that no other leader has been elected.
+    /// </summary>
     public bool HasLease => _transfer is { Target: 0, HasAsked: false } && _heartbeats.IsFresh;
 
     public bool MayYield => _promise.MayYield;
 
-    /// <summary>Whether the log has this member's removal.</summary>
+    /// <summary>Gets a value indicating whether the latest membership no longer lists this node as a voter.</summary>
     private bool IsLeaving => !_state.Members.IsVoter(_state.Id);
 
     public void Begin()
@@ -61,12 +65,12 @@ internal sealed class Leadership
         _replication.TakeMembers(_state.Members);
         _log.Begin();
 
-        // Followers learn of the first commit at once: RAFT.TRANSFER_LEADER waits for it.
+        // Announce the first commit of the term to the followers immediately, because RAFT.TRANSFER_LEADER waits for it.
         _awaited = _state.Log.Last.Index;
         _heartbeats.BeginTimed();
     }
 
-    /// <summary>Ends the leadership: refuses the waiting reads and ends any transfer.</summary>
+    /// <summary>Cleans up when the leader steps down. Rejects pending reads and ends any leadership transfer.</summary>
     public void End()
     {
         _heartbeats.Reads.RefuseAll();
@@ -127,7 +131,9 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>Steps down for a later term, as soon as the promise allows it.</summary>
+    /// <summary>
+    /// Steps down in response to a higher term. If client leases are still active, the step-down is deferred until they expire.
+    /// </summary>
     public void LearnTerm(long term)
     {
         _laterTerm = Math.Max(_laterTerm, term);
@@ -137,10 +143,10 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>Takes a read of this member.</summary>
+    /// <summary>Starts a linearizable read on the leader.</summary>
     public void Read(long token, bool mayUseLease)
     {
-        // The term's first entry commits those of earlier terms, so no read may run before it is applied.
+        // Reads must wait until the first entry of this term is applied, because that entry commits the entries from earlier terms.
         var index = Math.Max(_state.Commit, _log.Start);
         if (mayUseLease && HasLease)
         {
@@ -152,12 +158,14 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>Takes a follower's read. The answer has an index that is already committed.</summary>
+    /// <summary>
+    /// Handles a ReadIndex request from a follower. The request is rejected until the leader has committed an entry in its term.
+    /// </summary>
     public void Read(ReadIndexRequest request)
     {
         if (IsEstablished)
         {
-            // The follower needs the committed entries and the commit index without delay.
+            // The follower can't serve the read until it has the committed entries, so skip the batching delay.
             _replication.Find(request.From)?.IsWaitedFor = true;
             _heartbeats.Reads.Add(request.From, request.Number, _heartbeats.NextRound, _state.Commit);
         }
@@ -167,14 +175,17 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>Sends the log to all members at once, and its commit too, because a client waits until all have executed it.</summary>
+    /// <summary>
+    /// Replicates the current log to all nodes immediately and announces its commit. Used when a client waits for every node to apply an
+    /// entry.
+    /// </summary>
     public void HastenAll()
     {
         _replication.Others.ForEach(static progress => progress.IsWaitedFor = true);
         _awaited = _state.Log.Last.Index;
     }
 
-    /// <summary>Handles the timers that are due.</summary>
+    /// <summary>Handles the leader's expired timers.</summary>
     public void Tick()
     {
         if (_laterTerm != 0 && MayYield)
@@ -185,7 +196,7 @@ internal sealed class Leadership
 
         if (_state.Now - _majority.Contact() >= _state.Settings.ElectionTimeoutMaximum)
         {
-            // Others may have elected another leader, and clients should ask elsewhere (check-quorum, Raft thesis 6.2).
+            // Step down after losing contact with a quorum, because another leader may have been elected (CheckQuorum, Raft thesis 6.2).
             _roles.Follow(_state.Term, leader: 0);
             return;
         }
@@ -214,7 +225,7 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>Sends the messages for all inputs since the last call.</summary>
+    /// <summary>Sends the heartbeats and entries that have become due since the previous call.</summary>
     public void Flush()
     {
         _first.Choose(isEachNeeded: _transfer.Target != 0);
@@ -238,7 +249,8 @@ internal sealed class Leadership
             _replication.IsThere(progress);
             _heartbeats.Answered(progress, reply.Round);
 
-            // An idle group sends no acknowledgements, so a learner whose last round was slow would never be promoted.
+            // Also update the catch-up state on heartbeats. Otherwise, a learner whose last round was slow is never promoted in an idle
+            // group.
             NoteCatchUp(progress);
         }
     }
@@ -260,7 +272,9 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>Gives up a snapshot that cannot be read. The member's next answer decides what is sent instead.</summary>
+    /// <summary>
+    /// Aborts a snapshot transfer because the snapshot can't be read. The leader probes the follower again after its next reply.
+    /// </summary>
     public void SnapshotUnavailable(ulong to)
     {
         if (_replication.Find(to) is { Mode: ProgressMode.Snapshot } progress)
@@ -269,7 +283,7 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>Messages to this member were lost.</summary>
+    /// <summary>Pauses replication to a follower after messages to it were lost.</summary>
     public void Unreachable(ulong id)
     {
         if (_replication.Find(id) is { Mode: ProgressMode.Replicate } progress)
@@ -282,7 +296,7 @@ internal sealed class Leadership
     {
         if (!MayYield && IsLeaving)
         {
-            // The commit of the removal ends the lead, so it waits for the end of the promise.
+            // Committing its own removal makes the leader step down, so wait until the client leases expire.
             return;
         }
 
@@ -297,7 +311,9 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>Whether a member can answer for this index. An answer for more than was sent is broken, and is ignored.</summary>
+    /// <summary>
+    /// Determines whether an index in a reply is within the leader's log. A reply with a higher index is invalid and is ignored.
+    /// </summary>
     private bool HasSent(long index) => index <= _state.Log.Last.Index;
 
     private Progress? Hear(ulong from)
@@ -326,8 +342,8 @@ internal sealed class Leadership
         progress.CatchUp.Note(progress.Match, _state.Log.Last.Index, _state.Now, _state.Settings.ElectionTimeoutMinimum);
 
     /// <summary>
-    /// Steps down once this member's removal is committed (Raft thesis 4.2.2). The others learn of the commit, and the member with the
-    /// longest log is asked to lead.
+    /// Steps down after this node's removal is committed (Raft thesis 4.2.2). The leader first announces the commit and tells the most
+    /// up-to-date voter to start an election.
     /// </summary>
     private void Leave()
     {
@@ -341,8 +357,8 @@ internal sealed class Leadership
     }
 
     /// <summary>
-    /// Hands over when this member's disk has stalled for the longest election timeout while the others commit without it. Unwritten
-    /// entries would otherwise fill its memory.
+    /// Transfers leadership if the local disk has stalled for the maximum election timeout while the followers keep committing. Otherwise,
+    /// unwritten entries would accumulate in memory.
     /// </summary>
     private void LeaveToWhoCanWrite()
     {
@@ -353,7 +369,7 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>Returns the other voter with the longest log, or null.</summary>
+    /// <summary>Returns the voting follower with the highest match index, or null if there are no other voters.</summary>
     private Progress? Furthest()
     {
         Progress? best = null;

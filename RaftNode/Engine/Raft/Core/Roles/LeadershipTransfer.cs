@@ -3,19 +3,19 @@ using RaftNode.Raft.Core.Messages;
 namespace RaftNode.Raft.Core.Roles;
 
 /// <summary>
-/// Hands the leadership over (Raft thesis 3.10). Proposals pause until the target has the whole log and campaigns. The transfer ends with
-/// the leadership (F2).
+/// Manages a leadership transfer (Raft thesis 3.10). The leader stops accepting proposals, waits for the target to catch up, and then tells
+/// the target to start an election. The transfer ends when the leader steps down or the transfer times out.
 /// </summary>
 internal sealed class LeadershipTransfer(MemberState state, LeaderPromise promise)
 {
     private TimeSpan _deadline;
 
-    /// <summary>The target's id; 0 when no transfer is under way.</summary>
+    /// <summary>Gets the ID of the transfer target, or 0 if no transfer is in progress.</summary>
     public ulong Target { get; private set; }
 
     /// <summary>
-    /// Whether a member was asked to campaign in this term. The request may arrive at any later time and overrides loyalty, so no lease
-    /// holds afterwards (B5).
+    /// Gets a value indicating whether a TimeoutNow request was sent in this term. The request can arrive arbitrarily late and bypasses
+    /// leader stickiness, so leases are unsafe for the rest of the term.
     /// </summary>
     public bool HasAsked { get; private set; }
 
@@ -25,8 +25,11 @@ internal sealed class LeadershipTransfer(MemberState state, LeaderPromise promis
         _deadline = state.Now + state.Settings.ElectionTimeoutMaximum;
     }
 
-    /// <summary>Asks the target to campaign if it has everything, and the leases of clients have ended.</summary>
-    /// <param name="target">The target's progress, or null if it was removed.</param>
+    /// <summary>
+    /// Advances the transfer. Sends TimeoutNow once the target has caught up and all client leases have expired, or aborts the transfer on
+    /// timeout.
+    /// </summary>
+    /// <param name="target">The target's replication progress, or null if the target was removed.</param>
     public void Step(Progress? target)
     {
         if (Target == 0)
@@ -45,7 +48,7 @@ internal sealed class LeadershipTransfer(MemberState state, LeaderPromise promis
         }
     }
 
-    /// <summary>Asks a member to campaign.</summary>
+    /// <summary>Sends a TimeoutNow request, which tells the target to start an election.</summary>
     public void Ask(ulong target)
     {
         HasAsked = true;

@@ -2,17 +2,19 @@ using RaftNode.Raft.Core.Membership;
 
 namespace RaftNode.Raft.Core.Roles;
 
-/// <summary>The progress that a majority of the voters has reached, as the leader knows it.</summary>
+/// <summary>Computes the match index, heartbeat round and contact time that a majority of the voters has reached.</summary>
 internal sealed class Majority(MemberState state, List<Progress> others)
 {
-    /// <summary>The index up to which a majority has the log on disk. The leader counts only its own persisted entries.</summary>
+    /// <summary>
+    /// Returns the highest index that a majority has persisted. The leader's own entries count only after they are on disk.
+    /// </summary>
     public long Match() => Reached(static progress => progress.Match, state.Outbox.PersistedIndex);
 
-    /// <summary>The round of heartbeats that a majority has answered.</summary>
-    /// <param name="last">The latest round, which the leader itself has answered.</param>
+    /// <summary>Returns the latest heartbeat round that a majority has acknowledged.</summary>
+    /// <param name="last">The latest round sent, which counts as acknowledged by the leader.</param>
     public long Round(long last) => Reached(static progress => progress.Round, last);
 
-    /// <summary>Returns the latest time since which a majority has answered.</summary>
+    /// <summary>Returns the most recent time at which the leader was in contact with a majority.</summary>
     public TimeSpan Contact() => new(Reached(static progress => progress.Contact.Ticks, state.Now.Ticks));
 
     private long Reached(Func<Progress, long> figure, long own)

@@ -3,10 +3,10 @@ using RaftNode.Raft.Core.Membership;
 
 namespace RaftNode.Raft.Core.Roles;
 
-/// <summary>Changes the members, one change at a time (Raft thesis 4.1).</summary>
+/// <summary>Proposes membership changes on the leader, one at a time (Raft thesis 4.1).</summary>
 internal sealed class MemberChanges(MemberState state, LeaderLog log, Replication replication)
 {
-    /// <summary>Adds a change to the log if the rules let it; it counts from now on.</summary>
+    /// <summary>Validates a membership change and appends it to the log. The new membership takes effect immediately.</summary>
     public ChangeRefusal Change(MembersChange change, out LogPosition position)
     {
         position = default;
@@ -33,7 +33,9 @@ internal sealed class MemberChanges(MemberState state, LeaderLog log, Replicatio
         return ChangeRefusal.None;
     }
 
-    /// <summary>Makes a learner a voter that has caught up and is there; if that cannot be now, it is tried again.</summary>
+    /// <summary>
+    /// Promotes one learner that has caught up and is responsive. If the change is rejected, it is retried on a later heartbeat.
+    /// </summary>
     public void Promote()
     {
         foreach (var progress in replication.Others)

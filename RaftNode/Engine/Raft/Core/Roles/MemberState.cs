@@ -4,16 +4,16 @@ using RaftNode.Raft.Core.Membership;
 
 namespace RaftNode.Raft.Core.Roles;
 
-/// <summary>The state that a member has in every role: its log, its term, how far the log is committed, and the time.</summary>
+/// <summary>Holds the Raft state that is shared by all roles, including the log, the term, the commit index and the timers.</summary>
 internal sealed class MemberState
 {
     private readonly Random _random;
     private readonly MembershipHistory _history = new();
 
-    /// <summary>The highest commit index that any leader has sent. It may arrive before the entries.</summary>
+    /// <summary>The highest commit index received from any leader. It can be ahead of the local log.</summary>
     private long _toldCommit;
 
-    /// <summary>The time from which a leader's messages are known to be fresh.</summary>
+    /// <summary>The time after which messages from the leader are considered current rather than delayed by a pause.</summary>
     private TimeSpan _hearsNewsFrom;
 
     public MemberState(ulong id, RaftSettings settings, Random random, ILogReader disk, RecoveredState recovered, TimeSpan now)
@@ -28,12 +28,13 @@ internal sealed class MemberState
         Commit = Applied = Verified = Snapshot.Position.Index;
         Recover(recovered);
 
-        // A leader's lease may depend on an answer that this member gave before its restart.
+        // Start with leader stickiness active, because a leader's lease may depend on a reply that this node sent before it restarted.
         LeaderContact = now;
         RestartElectionTimer();
         if (Members.VoterCount == 1 && Members.IsVoter(id))
         {
-            // No other member can be elected, but a removed leader may still hold a lease. A group in its first term never had a leader.
+            // The only voter can start an election early, but must wait in case a removed leader still holds a lease.
+            // A newly bootstrapped group has never had a leader, so it doesn't need to wait at all.
             HastenElection();
             ElectionDeadline = Term == RecoveredState.FoundingTerm ? now : ElectionDeadline;
         }
@@ -47,7 +48,7 @@ internal sealed class MemberState
 
     public Outbox Outbox { get; } = new();
 
-    /// <summary>The time of the current input.</summary>
+    /// <summary>Gets or sets the time of the input that is being processed.</summary>
     public TimeSpan Now { get; set; }
 
     public HardState HardState { get; private set; }
@@ -56,94 +57,119 @@ internal sealed class MemberState
 
     public RaftRole Role { get; private set; }
 
-    /// <summary>The id of the leader of this term as far as is known; 0 is unknown.</summary>
+    /// <summary>Gets the ID of the leader for the current term, or 0 if no leader is known.</summary>
     public ulong Leader { get; private set; }
 
-    /// <summary>The time of the last message from a leader.</summary>
+    /// <summary>Gets the time when this node last received a message from a leader.</summary>
     public TimeSpan LeaderContact { get; private set; }
 
-    /// <summary>Whether a leader's lease may depend on this member, which then helps no other candidate.</summary>
+    /// <summary>
+    /// Gets a value indicating whether leader stickiness is active. While it is active, the leader's lease may depend on this node, so the
+    /// node rejects vote requests from other candidates.
+    /// </summary>
     public bool IsLoyal => Now - LeaderContact < Settings.LoyaltyTime;
 
-    /// <summary>The last time at which all was committed here that was on the leader; null when that is not known of this run.</summary>
+    /// <summary>
+    /// Gets the last time when this node had caught up with the leader's commit index, or null if it hasn't caught up since startup.
+    /// </summary>
     public TimeSpan? CaughtUpAt { get; private set; }
 
-    /// <summary>The time at which to campaign.</summary>
+    /// <summary>Gets the time at which the election timer expires.</summary>
     public TimeSpan ElectionDeadline { get; private set; }
 
-    /// <summary>The index up to which the log is known to be committed.</summary>
+    /// <summary>Gets the commit index.</summary>
     public long Commit { get; private set; }
 
-    /// <summary>The time at which an entry was committed last.</summary>
+    /// <summary>Gets the time when the commit index last advanced.</summary>
     public TimeSpan CommittedAt { get; private set; }
 
-    /// <summary>The index up to which it is applied.</summary>
+    /// <summary>Gets the index of the last entry applied to the state machine.</summary>
     public long Applied { get; private set; }
 
-    /// <summary>The index up to which the log is known to be that of this term's leader.</summary>
+    /// <summary>Gets the highest index up to which the local log is known to match the current leader's log.</summary>
     public long Verified { get; private set; }
 
-    /// <summary>The content of the latest snapshot.</summary>
+    /// <summary>Gets the metadata of the latest snapshot.</summary>
     public SnapshotContent Snapshot { get; private set; }
 
-    /// <summary>The members that count now.</summary>
+    /// <summary>Gets the membership that is currently in effect.</summary>
     public MemberSet Members => _history.Current;
 
-    /// <summary>Whether the members that count now are committed.</summary>
+    /// <summary>Gets a value indicating whether the current membership is committed.</summary>
     public bool AreMembersCommitted => _history.CurrentIndex <= Commit;
 
-    /// <summary>The ids of former members whose removal is committed, ordered.</summary>
+    /// <summary>Gets the sorted IDs of the nodes whose removal has been committed.</summary>
     public ImmutableArray<ulong> Removed => _history.At(Commit).Retired;
 
-    /// <summary>Whether a snapshot is being loaded in place of the state. This member commits nothing meanwhile.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether a received snapshot is being loaded. The commit index doesn't advance during the load.
+    /// </summary>
     public bool IsLoading { get; set; }
 
-    /// <summary>Whether this member has lost acknowledged entries to damage.</summary>
+    /// <summary>Gets a value indicating whether this node has lost acknowledged entries and hasn't yet recovered them.</summary>
     public bool IsRepairing => HardState.MustReach != LogPosition.Origin;
 
-    /// <summary>Whether this node has led a group of its own from an outdated disk. Its log can never be repaired.</summary>
+    /// <summary>
+    /// Gets a value indicating whether this node was restored from an outdated disk and ran as a separate single-voter group. Its log may
+    /// have diverged and can't be repaired.
+    /// </summary>
     public bool HasDiverged => HardState.MustReach == HardState.Unreachable;
 
-    /// <summary>The size up to which entries stay in memory after they are committed and on disk.</summary>
+    /// <summary>
+    /// Gets or sets the maximum size of the in-memory log cache, in bytes. Only committed, persisted entries are evicted to meet the limit.
+    /// </summary>
     public long CacheLimit { get; set; }
 
-    /// <summary>On a leader, the index up to which no other member needs entries from memory. Other roles send no entries.</summary>
+    /// <summary>
+    /// Gets or sets the highest index that the leader no longer needs in memory for replication. The value is <see cref="long.MaxValue"/>
+    /// in other roles.
+    /// </summary>
     public long Replicated { get; set; } = long.MaxValue;
 
-    /// <summary>Stops voting and campaigning until the log reaches a position, because acknowledged entries are missing.</summary>
+    /// <summary>
+    /// Stops this node from voting and starting elections until its log reaches the specified position. Called when acknowledged entries
+    /// are missing.
+    /// </summary>
     public void BeginRepair(LogPosition mustReach) => Save(HardState with { MustReach = mustReach });
 
-    /// <summary>Begins a new random election timeout.</summary>
+    /// <summary>Restarts the election timer with a random timeout.</summary>
     public void RestartElectionTimer() =>
         ElectionDeadline = Now + Between(Settings.ElectionTimeoutMinimum, Settings.ElectionTimeoutMaximum);
 
-    /// <summary>Waits for votes. If too few come, the leader has been silent for long already, so the next try comes sooner.</summary>
+    /// <summary>
+    /// Restarts the election timer with a shorter timeout for an election in progress. The leader has already timed out, so a failed
+    /// election can be retried sooner.
+    /// </summary>
     public void RestartCampaignTimer() => ElectionDeadline = Now + Between(Settings.LoyaltyTime, 2 * Settings.LoyaltyTime);
 
-    /// <summary>Shortens the wait to the loyalty time and a random moment, when it is known that no leader will send.</summary>
+    /// <summary>
+    /// Shortens the election timeout to the leader stickiness period plus a random jitter. Called when no leader is expected to send
+    /// heartbeats.
+    /// </summary>
     public void HastenElection()
     {
         var deadline = LeaderContact + Between(Settings.LoyaltyTime, Settings.LoyaltyTime * 1.15);
         ElectionDeadline = deadline < ElectionDeadline ? deadline : ElectionDeadline;
     }
 
-    /// <summary>
-    /// Notes a leader's message. After a silence this process may have been paused and the message may be old, so only the next heartbeat
-    /// shows the age of the data.
-    /// </summary>
+    /// <summary>Records that a message from the leader arrived.</summary>
+    /// <remarks>
+    /// After a long gap, this process may have been paused and the message may be old. In that case, only a later heartbeat can show that
+    /// the local data is current.
+    /// </remarks>
     public void HearLeader()
     {
         _hearsNewsFrom = Now - LeaderContact > Settings.LoyaltyTime ? Now + (Settings.HeartbeatInterval / 2) : _hearsNewsFrom;
         LeaderContact = Now;
     }
 
-    /// <summary>A number that no earlier run of this member has used.</summary>
+    /// <summary>Returns a random number that is very unlikely to have been used before this node restarted.</summary>
     public long FreshNumber() => _random.NextInt64(long.MaxValue / 2);
 
-    /// <summary>Changes term, role and leader.</summary>
+    /// <summary>Updates the role, the term and the known leader.</summary>
     /// <param name="role">The new role.</param>
-    /// <param name="term">The new term, or the same.</param>
-    /// <param name="leader">The leader of that term; 0 is unknown.</param>
+    /// <param name="term">The new term, which must not be lower than the current term.</param>
+    /// <param name="leader">The ID of the leader for that term, or 0 if it is unknown.</param>
     public void Become(RaftRole role, long term, ulong leader)
     {
         Invariant.Holds(term >= Term, "the term never goes back");
@@ -164,7 +190,7 @@ internal sealed class MemberState
         Save(HardState with { Vote = candidate });
     }
 
-    /// <summary>Takes the next entry into the log.</summary>
+    /// <summary>Appends an entry to the log and queues it to be persisted.</summary>
     public void Append(LogEntry entry)
     {
         Log.Append(entry);
@@ -173,7 +199,7 @@ internal sealed class MemberState
         NoteReached();
     }
 
-    /// <summary>Drops entries that another leader has superseded.</summary>
+    /// <summary>Removes uncommitted entries that conflict with the leader's log, starting at the specified index.</summary>
     public void TruncateFrom(long index)
     {
         Invariant.Holds(index > Commit, "committed entries are never truncated");
@@ -183,18 +209,18 @@ internal sealed class MemberState
         Outbox.Filling.HasNewMembers |= _history.TruncateFrom(index);
     }
 
-    /// <summary>The log was found to be the leader's up to here.</summary>
+    /// <summary>Records that the local log matches the leader's log up to the specified index.</summary>
     public void Verify(long index) => Verified = Math.Max(Verified, index);
 
-    /// <summary>The log is committed up to here.</summary>
-    /// <returns>The size of the entries that were not committed before, by <see cref="LogEntry.Size"/>.</returns>
+    /// <summary>Advances the commit index and queues the newly committed entries to be applied.</summary>
+    /// <returns>The total <see cref="LogEntry.Size"/> of the newly committed entries that are in memory.</returns>
     public long AdvanceCommit(long index)
     {
         Invariant.Holds(index <= Log.Last.Index, "only entries that are there are committed");
         var bytes = 0L;
         CommittedAt = index > Commit ? Now : CommittedAt;
 
-        // Recovered entries may be on disk only.
+        // Skip recovered entries that are only on disk, because they can't be returned from the cache.
         Commit = Math.Max(Commit, Math.Min(index, Log.FirstCached - 1));
         for (; Commit < index; Commit++)
         {
@@ -206,7 +232,9 @@ internal sealed class MemberState
         return bytes;
     }
 
-    /// <summary>Follows the leader's commit index, as far as this log is known to match the leader's.</summary>
+    /// <summary>
+    /// Advances the commit index toward the leader's commit index, but only as far as the local log is known to match the leader's log.
+    /// </summary>
     public void AdvanceCommitAsTold(long leaderCommit)
     {
         _toldCommit = Math.Max(_toldCommit, leaderCommit);
@@ -216,7 +244,7 @@ internal sealed class MemberState
         }
     }
 
-    /// <summary>The leader has committed as much.</summary>
+    /// <summary>Records the current time if this node has caught up with the leader's commit index.</summary>
     public void NoteLeaderCommit(long index) => CaughtUpAt = Commit >= index && Now >= _hearsNewsFrom ? Now : CaughtUpAt;
 
     public void NoteApplied(long index)
@@ -226,8 +254,12 @@ internal sealed class MemberState
         ReleaseMemory();
     }
 
-    /// <summary>Releases committed and persisted entries from memory. A node that is slow to apply them reads them from disk.</summary>
-    /// <remarks>Entries that no node is waiting for go early, so that the garbage collector doesn't have to promote them.</remarks>
+    /// <summary>
+    /// Evicts committed, persisted entries from memory. A node that falls behind in applying entries reads them back from disk.
+    /// </summary>
+    /// <remarks>
+    /// Entries that no node needs anymore are evicted early, so that the garbage collector doesn't promote them to an older generation.
+    /// </remarks>
     public void ReleaseMemory()
     {
         var durable = Math.Min(Commit, Outbox.PersistedIndex);
@@ -235,7 +267,7 @@ internal sealed class MemberState
         Log.Release(durable, CacheLimit);
     }
 
-    /// <summary>This member took a snapshot and has it on disk.</summary>
+    /// <summary>Records that this node has persisted a snapshot up to the specified index.</summary>
     public void NoteSnapshot(long index)
     {
         Invariant.Holds(
@@ -244,11 +276,11 @@ internal sealed class MemberState
         Snapshot = ContentAt(index);
     }
 
-    /// <summary>Returns the content of a snapshot that is taken after the entry at an index.</summary>
+    /// <summary>Returns the metadata for a snapshot whose last included entry is at the specified index.</summary>
     public SnapshotContent ContentAt(long index) => new(Log.PositionOf(index), _history.At(index));
 
-    /// <summary>The log gives up entries that a snapshot has, but none that are still on their way to the disk.</summary>
-    /// <returns>The index of the last dropped entry.</returns>
+    /// <summary>Compacts the log up to the specified index. Entries that aren't yet persisted or covered by a snapshot are kept.</summary>
+    /// <returns>The index of the last discarded entry.</returns>
     public long Compact(long index)
     {
         index = Math.Min(index, Math.Min(Snapshot.Position.Index, Outbox.PersistedIndex));
@@ -261,7 +293,9 @@ internal sealed class MemberState
         return Log.Start.Index;
     }
 
-    /// <summary>A snapshot from a leader is on disk and loaded: it takes the place of all up to its position (Raft paper 7).</summary>
+    /// <summary>
+    /// Replaces the log up to the snapshot position after a snapshot from the leader has been persisted and loaded (Raft paper 7).
+    /// </summary>
     public void Install(SnapshotContent content)
     {
         var position = content.Position;
@@ -273,7 +307,8 @@ internal sealed class MemberState
         }
         else
         {
-            // Whatever follows in the log was written by leaders that did not have this entry (F1), members that it names too (F3).
+            // The log doesn't contain the snapshot's last entry, so any later entries conflict with it. Discard the log and its
+            // memberships.
             Outbox.Reset(position);
             Log.Reset(position);
             _history.Reset(position.Index, content.Members);
@@ -312,7 +347,8 @@ internal sealed class MemberState
         Invariant.Holds(Log.Start.Index <= snapshot && snapshot <= Log.Last.Index, "the log that is recovered reaches its snapshot");
         Outbox.Recover(Log.Last.Index);
 
-        // Entries can reach the disk before their term does; the member cannot have voted in that term then, since votes wait for the disk.
+        // Entries can be persisted before the hard state for their term. In that case, the node can't have voted in that term,
+        // because a vote is persisted before it is sent.
         HardState = Log.Last.Term > recovered.HardState.Term
             ? recovered.HardState with { Term = Log.Last.Term, Vote = 0 }
             : recovered.HardState;
@@ -328,7 +364,10 @@ internal sealed class MemberState
         }
     }
 
-    /// <summary>Ends the repair once the log reaches the lost position: a leader of that term or a later one has written it.</summary>
+    /// <summary>
+    /// Ends the repair once the log has reached the position that was lost. The last entry then comes from a leader of the same or a later
+    /// term.
+    /// </summary>
     private void NoteReached()
     {
         if (IsRepairing && Log.Last >= HardState.MustReach)

@@ -3,10 +3,10 @@ using RaftNode.Raft.Core.Messages;
 
 namespace RaftNode.Raft.Core.Roles;
 
-/// <summary>Collects the effects, and holds each message back until the state that it depends on is on disk.</summary>
+/// <summary>Collects the effects for the host, and holds back messages until the state that they depend on has been persisted.</summary>
 /// <remarks>
-/// Writes have rising numbers and reach the disk in order. A held message waits for the latest write, which may be more than it needs. That
-/// seldom takes longer, since many writes share one sync.
+/// Writes are numbered and persisted in order. A held message waits for the latest write, even if it only depends on an earlier write. This
+/// rarely adds latency, because many writes share one fsync.
 /// </remarks>
 internal sealed class Outbox
 {
@@ -17,21 +17,21 @@ internal sealed class Outbox
     private long _lastTaken;
     private long _persisted;
 
-    /// <summary>The effects that are being collected.</summary>
+    /// <summary>Gets the effects that have been collected but not yet returned to the host.</summary>
     public RaftEffects Filling => _filling;
 
-    /// <summary>The index up to which the log, as it is now, is on disk.</summary>
+    /// <summary>Gets the highest index up to which the current log has been persisted.</summary>
     public long PersistedIndex { get; private set; }
 
-    /// <summary>The write that has all that was changed so far.</summary>
+    /// <summary>Gets the sequence number of the write that includes the most recent change.</summary>
     public long LastWrite => _filling.Write > 0 ? _filling.Write : _lastTaken;
 
-    /// <summary>The log was read from disk.</summary>
+    /// <summary>Marks the log that was recovered from disk as persisted.</summary>
     public void Recover(long lastIndex) => PersistedIndex = lastIndex;
 
     public void Send(RaftMessage message) => _filling.Messages.Add(message);
 
-    /// <summary>Sends it as soon as everything that was changed up to now is on disk.</summary>
+    /// <summary>Sends a message after all changes made so far have been persisted.</summary>
     public void SendWhenPersisted(RaftMessage message)
     {
         if (IsPersisted(LastWrite))
@@ -66,7 +66,7 @@ internal sealed class Outbox
         NothingPersistedFrom(index);
     }
 
-    /// <summary>The log begins anew after a snapshot.</summary>
+    /// <summary>Queues a write that discards the log and restarts it after the snapshot position.</summary>
     public void Reset(LogPosition position)
     {
         BeginWrite();
@@ -76,10 +76,14 @@ internal sealed class Outbox
         NothingPersistedFrom(0);
     }
 
-    /// <summary>Skips the entries up to an index, since a snapshot contains their effect.</summary>
+    /// <summary>
+    /// Removes the entries up to the specified index from the list of entries to apply, because a snapshot already includes them.
+    /// </summary>
     public void SkipCommitted(long index) => _filling.Committed.RemoveAll(entry => entry.Index <= index);
 
-    /// <summary>A write and all before it are on disk.</summary>
+    /// <summary>
+    /// Records that a write and all earlier writes have been persisted, and releases the messages that were waiting for them.
+    /// </summary>
     public void Persisted(long write)
     {
         Invariant.Holds(write <= _lastTaken, "only what was taken is written");
@@ -96,8 +100,8 @@ internal sealed class Outbox
         }
     }
 
-    /// <summary>Returns the collected effects.</summary>
-    /// <param name="lastIndex">The end of the log.</param>
+    /// <summary>Returns the collected effects and starts a new batch.</summary>
+    /// <param name="lastIndex">The index of the last log entry.</param>
     public RaftEffects Take(long lastIndex)
     {
         if (_filling.Write > 0)
@@ -113,7 +117,9 @@ internal sealed class Outbox
 
     private void BeginWrite() => _filling.Write = _lastTaken + 1;
 
-    /// <summary>Notes that the entries from an index on have left the log, although pending writes still bring them to disk.</summary>
+    /// <summary>
+    /// Lowers the persisted index after a truncation, and ensures that pending writes of the truncated entries don't raise it again.
+    /// </summary>
     private void NothingPersistedFrom(long index)
     {
         PersistedIndex = Math.Min(PersistedIndex, Math.Max(0, index - 1));

@@ -1,19 +1,19 @@
 namespace RaftNode.Raft.Core.Roles;
 
-/// <summary>The ways in which entries are sent to a member.</summary>
+/// <summary>Specifies how the leader replicates entries to a follower.</summary>
 internal enum ProgressMode
 {
-    /// <summary>One message at a time, while it is not known where the member's log and the leader's part.</summary>
+    /// <summary>The leader sends one message at a time until it finds the index where the follower's log matches its own.</summary>
     Probe,
 
-    /// <summary>The member's log matches up to its match index, so many messages may be in flight.</summary>
+    /// <summary>The follower's log is known to match, so the leader pipelines multiple messages.</summary>
     Replicate,
 
-    /// <summary>The member lacks entries that the log has no more: a snapshot is being sent.</summary>
+    /// <summary>The leader is sending a snapshot because the follower needs entries that are no longer in the log.</summary>
     Snapshot,
 }
 
-/// <summary>The progress of another member, as the leader knows it.</summary>
+/// <summary>Tracks the replication progress of one follower on the leader.</summary>
 internal sealed class Progress(ulong id, long next, TimeSpan now, RaftSettings settings)
 {
     private readonly AnswerTime _entries = new();
@@ -25,57 +25,66 @@ internal sealed class Progress(ulong id, long next, TimeSpan now, RaftSettings s
 
     public ProgressMode Mode { get; private set; } = ProgressMode.Probe;
 
-    /// <summary>The index up to which the member has the leader's log on its disk.</summary>
+    /// <summary>Gets the match index, which is the highest index that the follower is known to have persisted.</summary>
     public long Match { get; private set; }
 
-    /// <summary>The index of the entry to send next.</summary>
+    /// <summary>Gets the index of the next entry to send to the follower.</summary>
     public long Next { get; private set; } = next;
 
     public InflightWindow Inflight { get; } = new(settings.WindowBytes, settings.WindowMessages);
 
-    /// <summary>The time at which the probe that is under way was sent; null when none is.</summary>
+    /// <summary>Gets or sets the time when the outstanding probe was sent, or null if no probe is outstanding.</summary>
     public TimeSpan? ProbedAt { get; set; }
 
-    /// <summary>The time at which the member answered last, or the leadership began.</summary>
+    /// <summary>
+    /// Gets or sets the time of the follower's last reply. The initial value is the time when the leader started tracking the follower.
+    /// </summary>
     public TimeSpan Contact { get; set; } = now;
 
-    /// <summary>Whether the member has acknowledged entries since the last heartbeat.</summary>
+    /// <summary>Gets or sets a value indicating whether the follower has acknowledged any entries since the last heartbeat.</summary>
     public bool HasAcknowledged { get; set; }
 
-    /// <summary>The latest round of heartbeats that the member has answered.</summary>
+    /// <summary>Gets the latest heartbeat round that the follower has acknowledged.</summary>
     public long Round { get; private set; }
 
-    /// <summary>The time that the member took to answer that round; null when it answered none, or that is not known.</summary>
+    /// <summary>Gets the round-trip time of the last acknowledged heartbeat, or null if it is unknown.</summary>
     public TimeSpan? RoundTrip { get; private set; }
 
-    /// <summary>Whether the member gets entries without delay.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether the follower receives new entries immediately instead of in delayed batches.
+    /// </summary>
     public bool IsFirst { get; set; } = true;
 
-    /// <summary>Whether a client waits for this member, so that it gets the next entries as early as the first voters.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether a client is waiting for this follower. If so, the follower receives the next entries without
+    /// the batching delay.
+    /// </summary>
     public bool IsWaitedFor { get; set; }
 
-    /// <summary>The place that it has for being first among the voters, the least first.</summary>
+    /// <summary>Gets or sets the adjusted latency that is used to select the fastest voters. Lower values are preferred.</summary>
     public TimeSpan Rank { get; set; }
 
-    /// <summary>The time since which entries are kept back for it; null where none are.</summary>
+    /// <summary>
+    /// Gets or sets the time when the leader started delaying entries for this follower, or null if no entries are delayed.
+    /// </summary>
     public TimeSpan? KeptBackSince { get; set; }
 
-    /// <summary>The snapshot that it is being sent.</summary>
+    /// <summary>Gets the snapshot transfer to this follower, or null if none is in progress.</summary>
     public SnapshotSending? Snapshot { get; private set; }
 
-    /// <summary>The progress of the member's catching up, while it is a learner.</summary>
+    /// <summary>Gets the catch-up state that determines when a learner can be promoted.</summary>
     public CatchUp CatchUp { get; } = new();
 
-    /// <summary>Returns the recent answer time of the member, or the time of its present silence where that is longer.</summary>
+    /// <summary>Returns the follower's average reply latency or the age of its outstanding request, whichever is greater.</summary>
     public TimeSpan AnswerTimeAt(TimeSpan time) => TimeSpan.FromTicks(Math.Max(_entries.At(time).Ticks, _rounds.At(time).Ticks));
 
-    /// <summary>Notes that the member was sent a round of heartbeats.</summary>
+    /// <summary>Records that a heartbeat was sent to the follower.</summary>
     public void Asked(long round, TimeSpan time) => _rounds.Asked(round, time);
 
-    /// <summary>Notes that the member answered a round of heartbeats.</summary>
-    /// <param name="round">The number of the round.</param>
-    /// <param name="elapsed">The time since the round was sent, if that is known.</param>
-    /// <param name="time">The time.</param>
+    /// <summary>Records that the follower acknowledged a heartbeat.</summary>
+    /// <param name="round">The heartbeat round number.</param>
+    /// <param name="elapsed">The time since the heartbeat was sent, or null if it is unknown.</param>
+    /// <param name="time">The current time.</param>
     public void Answered(long round, TimeSpan? elapsed, TimeSpan time)
     {
         _rounds.Answered(round, time);
@@ -86,10 +95,10 @@ internal sealed class Progress(ulong id, long next, TimeSpan now, RaftSettings s
         }
     }
 
-    /// <summary>Entries were sent.</summary>
-    /// <param name="last">The index of the last one.</param>
-    /// <param name="bytes">The size of the entries.</param>
-    /// <param name="time">The time.</param>
+    /// <summary>Records that entries were sent to the follower.</summary>
+    /// <param name="last">The index of the last entry sent.</param>
+    /// <param name="bytes">The total size of the entries, in bytes.</param>
+    /// <param name="time">The current time.</param>
     public void Sent(long last, long bytes, TimeSpan time)
     {
         _entries.Asked(last, time);
@@ -97,7 +106,7 @@ internal sealed class Progress(ulong id, long next, TimeSpan now, RaftSettings s
         Inflight.Add(last, bytes);
     }
 
-    /// <summary>Notes that the member has everything up to an index on its disk.</summary>
+    /// <summary>Records that the follower has persisted all entries up to the specified index.</summary>
     public void Acknowledged(long index, TimeSpan time)
     {
         _entries.Answered(index, time);
@@ -108,7 +117,7 @@ internal sealed class Progress(ulong id, long next, TimeSpan now, RaftSettings s
             Inflight.Acknowledge(index);
         }
 
-        // Any acknowledgement shows that its log is the leader's up to the match, whichever message it answers.
+        // Any acknowledgment, even a delayed one, proves that the logs match up to the match index. Stop probing.
         if (Mode == ProgressMode.Probe)
         {
             Mode = ProgressMode.Replicate;
@@ -120,18 +129,18 @@ internal sealed class Progress(ulong id, long next, TimeSpan now, RaftSettings s
         Invariant.Holds(Next > Match, "what is sent next was not acknowledged");
     }
 
-    /// <summary>Messages in flight may be lost.</summary>
+    /// <summary>Switches to probe mode starting after the match index, because in-flight messages may have been lost.</summary>
     public void Probe() => Probe(Match + 1);
 
-    /// <summary>Pauses sending until the member answers again, since messages to it are being lost.</summary>
+    /// <summary>Switches to probe mode and pauses sending until the follower replies again.</summary>
     public void ProbeLater(TimeSpan now)
     {
         Probe();
         ProbedAt = now;
     }
 
-    /// <summary>Probes at an earlier index, since the member's log diverges before the entries that were sent.</summary>
-    /// <param name="next">The index from which to try again.</param>
+    /// <summary>Switches to probe mode and discards the in-flight state.</summary>
+    /// <param name="next">The index to probe next. It is raised if necessary to stay above the match index.</param>
     public void Probe(long next)
     {
         Mode = ProgressMode.Probe;
@@ -141,8 +150,8 @@ internal sealed class Progress(ulong id, long next, TimeSpan now, RaftSettings s
         Next = Math.Max(next, Match + 1);
     }
 
-    /// <summary>Starts over with a member that has lost acknowledged entries.</summary>
-    /// <param name="next">The index from which to try again.</param>
+    /// <summary>Resets the match index and switches to probe mode for a follower that has lost acknowledged entries.</summary>
+    /// <param name="next">The index to probe next.</param>
     public void StartOver(long next)
     {
         Match = 0;

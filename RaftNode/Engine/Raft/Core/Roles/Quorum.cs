@@ -1,10 +1,10 @@
 namespace RaftNode.Raft.Core.Roles;
 
-/// <summary>Finds the value that a majority agrees on.</summary>
+/// <summary>Provides the quorum calculation that is used for the commit index and heartbeat acknowledgments.</summary>
 internal static class Quorum
 {
-    /// <summary>The highest value that a majority has reached; it sorts the values, which are few.</summary>
-    /// <param name="values">The values that the voters have reached.</param>
+    /// <summary>Returns the highest value that a majority of the voters has reached.</summary>
+    /// <param name="values">One value per voter. The span is sorted in place.</param>
     public static long Reached(Span<long> values)
     {
         for (var i = 1; i < values.Length; i++)

@@ -4,13 +4,13 @@ using RaftNode.Raft.Core.Messages;
 
 namespace RaftNode.Raft.Core.Roles;
 
-/// <summary>Sends the leader's log to the other members, to each as fast as it takes it.</summary>
+/// <summary>Replicates the leader's log to the other nodes, with separate flow control for each node.</summary>
 internal sealed class Replication(MemberState state)
 {
     private LogEntry[] _batch = [];
     private long _batchBytes;
 
-    /// <summary>The other members.</summary>
+    /// <summary>Gets the replication progress of all nodes except the leader.</summary>
     public List<Progress> Others { get; } = [];
 
     public Progress? Find(ulong id)
@@ -26,7 +26,7 @@ internal sealed class Replication(MemberState state)
         return null;
     }
 
-    /// <summary>Other members count from now on.</summary>
+    /// <summary>Updates the list of followers to match a new membership.</summary>
     public void TakeMembers(MemberSet members)
     {
         _batch = [];
@@ -49,17 +49,17 @@ internal sealed class Replication(MemberState state)
         }
     }
 
-    /// <summary>The latest time at which entries are to be sent that are kept back for spare voters.</summary>
+    /// <summary>Gets the time when the next delayed batch of entries must be sent.</summary>
     public TimeSpan Deadline { get; private set; } = TimeSpan.MaxValue;
 
-    /// <summary>Sends each member the entries that are due.</summary>
+    /// <summary>Sends each follower the entries that are due.</summary>
     public void Send()
     {
         Deadline = TimeSpan.MaxValue;
         state.Replicated = long.MaxValue;
         foreach (var progress in Others)
         {
-            // Ignore members that are too far behind to be served from the cache.
+            // Ignore followers that are too far behind to be served from the cache.
             state.Replicated = progress.Next < state.Log.FirstCached ? state.Replicated : Math.Min(state.Replicated, progress.Next - 1);
             if (progress is { IsFirst: false, IsWaitedFor: false, Mode: ProgressMode.Replicate } && progress.Next <= state.Log.Last.Index)
             {
@@ -74,7 +74,8 @@ internal sealed class Replication(MemberState state)
             Send(progress);
             if (progress.Next > state.Log.Last.Index)
             {
-                // A member that needs several messages to catch up gets them without delay.
+                // Reset the batching delay only after all entries are sent, so that a follower that needs several messages isn't delayed
+                // again.
                 progress.KeptBackSince = null;
                 progress.IsWaitedFor = false;
             }
@@ -82,7 +83,8 @@ internal sealed class Replication(MemberState state)
     }
 
     /// <summary>
-    /// Returns the time at which a spare voter gets its delayed entries. It is sooner if the first voters do not commit them.
+    /// Returns the time at which delayed entries must be sent to a follower. The entries are sent earlier if the faster voters fail to
+    /// commit them.
     /// </summary>
     private TimeSpan DueAt(TimeSpan keptBackSince)
     {
@@ -93,12 +95,15 @@ internal sealed class Replication(MemberState state)
             : committed;
     }
 
-    /// <summary>Probes a member that has not acknowledged for a while, in case a message was lost.</summary>
+    /// <summary>
+    /// Checks for lost messages by probing a follower that hasn't acknowledged its in-flight entries, or by resending an overdue snapshot
+    /// chunk.
+    /// </summary>
     public void AskAgain(Progress progress)
     {
         if (progress is { Mode: ProgressMode.Replicate, HasAcknowledged: false, Inflight.IsEmpty: false })
         {
-            // The sent entries may have been compacted since. The member can still be asked whether it has them.
+            // The in-flight entries may have been compacted since they were sent, so don't probe before the start of the log.
             Append(progress, Math.Max(progress.Next - 1, state.Log.Start.Index), []);
         }
         else if (progress.Mode == ProgressMode.Snapshot)
@@ -109,7 +114,10 @@ internal sealed class Replication(MemberState state)
         progress.HasAcknowledged = false;
     }
 
-    /// <summary>Notes that a member is there, so that a probe that it did not answer was lost.</summary>
+    /// <summary>
+    /// Handles a heartbeat reply from a follower. A probe that has been outstanding for a heartbeat interval is considered lost and can be
+    /// resent.
+    /// </summary>
     public void IsThere(Progress progress)
     {
         if (state.Now - progress.ProbedAt >= state.Settings.HeartbeatInterval)
@@ -118,14 +126,14 @@ internal sealed class Replication(MemberState state)
         }
     }
 
-    /// <summary>Learns from the answer of a member.</summary>
+    /// <summary>Updates a follower's progress from its AppendEntries reply.</summary>
     public void Receive(Progress progress, AppendReply reply)
     {
         if (reply.IsAccepted)
         {
             if (progress.Snapshot is not null && reply.Index >= state.Log.Start.Index)
             {
-                // The member has caught up without the snapshot.
+                // The follower has caught up without the snapshot, so cancel the snapshot transfer.
                 progress.Probe();
             }
 
@@ -137,7 +145,8 @@ internal sealed class Replication(MemberState state)
         }
         else if (progress.Mode == ProgressMode.Probe && reply.Index == progress.Match && progress.Next == progress.Match + 1)
         {
-            // The member has lost acknowledged entries without noticing. If the reply is merely late, a few entries are sent twice.
+            // The follower has lost acknowledged entries without detecting it. If this is just a delayed reply, a few entries are sent
+            // twice.
             progress.StartOver(state.Log.HighestCommon(reply.Hint).Index + 1);
         }
         else if (reply.Index > progress.Match && IsNews(progress, reply.Index))
@@ -146,7 +155,7 @@ internal sealed class Replication(MemberState state)
         }
     }
 
-    /// <summary>Handles a member's reply about the progress of a snapshot.</summary>
+    /// <summary>Updates a follower's progress from its InstallSnapshot reply.</summary>
     public void Receive(Progress progress, SnapshotReply reply)
     {
         var isCurrent = progress.Snapshot?.Content.Position == reply.Position;
@@ -165,7 +174,7 @@ internal sealed class Replication(MemberState state)
                 SendPart(progress);
                 break;
             case SnapshotProgress.Failed when isCurrent:
-                // An immediate retry would probably fail too.
+                // Wait before retrying, because an immediate retry would probably fail too.
                 progress.ProbeLater(state.Now);
                 break;
             default:
@@ -173,7 +182,7 @@ internal sealed class Replication(MemberState state)
         }
     }
 
-    /// <summary>Sends a part of a snapshot that was read from the disk, if it is still wanted.</summary>
+    /// <summary>Sends a snapshot chunk that the host has read from disk, if the follower still needs it.</summary>
     public void Send(Progress progress, SnapshotPart part)
     {
         if (progress.Snapshot is { IsWanted: true } sending && sending.Content.Position == part.Position && sending.Offset == part.Offset)
@@ -189,7 +198,7 @@ internal sealed class Replication(MemberState state)
         progress.Acknowledged(index, state.Now);
     }
 
-    /// <summary>Sends as much as fits.</summary>
+    /// <summary>Sends entries to a follower until it is up to date or flow control stops the sending.</summary>
     private void Send(Progress progress)
     {
         while (CanSend(progress))
@@ -209,13 +218,14 @@ internal sealed class Replication(MemberState state)
 
             if (progress.Mode == ProgressMode.Probe)
             {
-                // A probe is repeated with each heartbeat until it is answered, and a large entry takes longer than that to arrive.
+                // Leave an oversized entry out of a probe. Probes are resent on each heartbeat, and a large entry can take longer than that
+                // to arrive.
                 Append(progress, progress.Next - 1, _batchBytes > state.Settings.AppendBytes ? [] : entries);
                 progress.ProbedAt = state.Now;
             }
             else if (entries.Length == 1 && _batchBytes > state.Settings.WindowBytes / 2 && !progress.Inflight.IsEmpty)
             {
-                // Behind other messages a large entry would overflow the send queue, which then drops them.
+                // Wait for the in-flight messages before sending a large entry. Otherwise, the send queue could overflow and drop them.
                 progress.Inflight.Drain();
             }
             else
@@ -226,7 +236,9 @@ internal sealed class Replication(MemberState state)
         }
     }
 
-    /// <summary>Whether a refusal answers the latest message. While probing, any other is a late reply to an earlier probe.</summary>
+    /// <summary>
+    /// Determines whether a rejection is current rather than stale. In probe mode, only a rejection of the latest probe is current.
+    /// </summary>
     private static bool IsNews(Progress progress, long refused) => progress.Mode switch
     {
         ProgressMode.Replicate => true,
@@ -244,7 +256,9 @@ internal sealed class Replication(MemberState state)
     private void Append(Progress progress, long previous, LogEntry[] entries) => state.Outbox.Send(
         new AppendRequest(state.Id, progress.Id, state.Term, state.Log.PositionOf(previous), state.Commit, entries));
 
-    /// <summary>The entries from one on. Members that are equally far, which most are, share them.</summary>
+    /// <summary>
+    /// Returns a batch of entries starting at the specified index. The last batch is reused, because most followers need the same entries.
+    /// </summary>
     private LogEntry[]? Batch(long first)
     {
         if (first > state.Log.Last.Index)
@@ -277,7 +291,7 @@ internal sealed class Replication(MemberState state)
     {
         if (state.Snapshot.Position.Index < progress.Next)
         {
-            // The disk does not give entries that no snapshot has.
+            // The entries can't be read from disk and the latest snapshot doesn't cover them, so request a new snapshot.
             state.Outbox.Filling.IsSnapshotWanted = true;
             progress.ProbeLater(state.Now);
             return;

@@ -1,36 +1,44 @@
 namespace RaftNode.Raft.Core.Roles;
 
-/// <summary>Moves a member from role to role.</summary>
+/// <summary>Manages a node's transitions between the follower, pre-candidate, candidate and leader roles.</summary>
 internal sealed class RoleSwitch(MemberState state)
 {
-    /// <summary>The election timeouts for which a non-voter waits. Voters that can elect a leader have done so by then.</summary>
+    /// <summary>
+    /// The number of election timeouts that a non-voter waits before it starts an election. The delay gives the voters time to elect a
+    /// leader first.
+    /// </summary>
     private const int PatienceWithoutVote = 5;
 
-    /// <summary>The leadership while there is one.</summary>
+    /// <summary>Gets the leader state, or null if this node isn't the leader.</summary>
     public Leadership? Leadership { get; private set; }
 
-    /// <summary>The campaign while there is one.</summary>
+    /// <summary>Gets the election in progress, or null if this node isn't a candidate or pre-candidate.</summary>
     public Campaign? Current { get; private set; }
 
-    /// <summary>Reads for which a leader was asked.</summary>
+    /// <summary>Gets the follower reads that are waiting for a reply from the leader.</summary>
     public FollowerReads Reads { get; } = new(state);
 
-    /// <summary>Whether this member may campaign. While it loads a snapshot, it does not know its own state yet.</summary>
+    /// <summary>
+    /// Gets a value indicating whether this node can start an election. It can't while it is loading a snapshot or recovering lost entries.
+    /// </summary>
     private bool CanCampaign => !state.IsLoading && !state.IsRepairing && (state.Members.IsVoter(state.Id) || IsLastResort);
 
     /// <summary>
-    /// A non-voter may have entries without which no leader can be elected by members whose logs still list it as a voter (Raft thesis
-    /// 4.2.2). It leads until they are committed, and hands over. Voters go first, since they need no second election. A member that knows
-    /// its removal to be committed does not campaign.
+    /// Gets a value indicating whether a non-voter should start an election because the voters have failed to elect a leader (Raft thesis
+    /// 4.2.2).
     /// </summary>
+    /// <remarks>
+    /// Other nodes may still list this node as a voter and may need its entries to make progress. If elected, it commits those entries and
+    /// then transfers leadership. A node that knows that its removal is committed doesn't start an election.
+    /// </remarks>
     private bool IsLastResort =>
         state.Members.VoterCount > 0
         && (state.Members.Contains(state.Id) || !state.AreMembersCommitted)
         && state.Now - state.LeaderContact >= PatienceWithoutVote * state.Settings.ElectionTimeoutMaximum;
 
-    /// <summary>Follows.</summary>
-    /// <param name="term">The term to follow in.</param>
-    /// <param name="leader">The leader's id; 0 is unknown.</param>
+    /// <summary>Transitions to the follower role.</summary>
+    /// <param name="term">The new term.</param>
+    /// <param name="leader">The leader's ID, or 0 if it is unknown.</param>
     public void Follow(long term, ulong leader)
     {
         if (state.Role == RaftRole.Follower && term == state.Term && leader == state.Leader)
@@ -49,7 +57,8 @@ internal sealed class RoleSwitch(MemberState state)
     }
 
     /// <summary>
-    /// Takes the later term of a reply, unless a lease depends on this member. In that term it would vote, whatever it has promised.
+    /// Adopts a higher term from a reply, unless a lease depends on this node. In the new term, the node could vote for another candidate
+    /// and violate the lease.
     /// </summary>
     public void LearnTerm(long term)
     {
@@ -63,7 +72,7 @@ internal sealed class RoleSwitch(MemberState state)
         }
     }
 
-    /// <summary>Handles an election timeout.</summary>
+    /// <summary>Handles an election timeout by starting a pre-vote, if this node is eligible.</summary>
     public void ElectionTimeout()
     {
         if (!CanCampaign)
@@ -81,8 +90,8 @@ internal sealed class RoleSwitch(MemberState state)
         Current.Count();
     }
 
-    /// <summary>Asks for votes in the next term.</summary>
-    /// <param name="isTransfer">Whether the leader asked for it.</param>
+    /// <summary>Increments the term and starts an election, if this node is eligible.</summary>
+    /// <param name="isTransfer">Whether the election is part of a leadership transfer.</param>
     public void Campaign(bool isTransfer)
     {
         if (!CanCampaign)
@@ -99,7 +108,7 @@ internal sealed class RoleSwitch(MemberState state)
         Current.Count();
     }
 
-    /// <summary>Leads in the term in which it was elected.</summary>
+    /// <summary>Transitions to the leader role after winning an election.</summary>
     public void Lead()
     {
         Invariant.Holds(state.Role == RaftRole.Candidate && state.HardState.Vote == state.Id, "only an elected candidate leads");

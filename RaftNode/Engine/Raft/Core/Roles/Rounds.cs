@@ -1,20 +1,23 @@
 namespace RaftNode.Raft.Core.Roles;
 
-/// <summary>Rounds of heartbeats: when they were sent, and up to which one a quorum has answered (Raft thesis 6.4).</summary>
+/// <summary>Tracks when each heartbeat round was sent and which rounds a quorum has acknowledged (Raft thesis 6.4).</summary>
 internal sealed class Rounds
 {
-    /// <summary>A power of two above the number of rounds in an election timeout. An answer to an older round renews no lease.</summary>
+    /// <summary>
+    /// The number of recent heartbeat rounds whose send times are stored. It must be a power of two. A reply to an older round doesn't
+    /// renew the lease.
+    /// </summary>
     private const int Remembered = 256;
 
     private readonly TimeSpan[] _sentAt = new TimeSpan[Remembered];
 
-    /// <summary>The latest round that was sent.</summary>
+    /// <summary>Gets the number of the latest heartbeat round that was sent.</summary>
     public long Last { get; private set; }
 
-    /// <summary>The latest round that a quorum has answered.</summary>
+    /// <summary>Gets the latest heartbeat round that a quorum has acknowledged.</summary>
     public long Confirmed { get; private set; }
 
-    /// <summary>The time at which the last round that a quorum has answered was sent; null when there was none.</summary>
+    /// <summary>Gets the send time of the latest round that a quorum has acknowledged, or null if there is none.</summary>
     public TimeSpan? ConfirmedSentAt { get; private set; }
 
     public long Begin(TimeSpan now)
@@ -24,8 +27,8 @@ internal sealed class Rounds
         return Last;
     }
 
-    /// <summary>A quorum has answered up to this round.</summary>
-    /// <returns>Whether that is news.</returns>
+    /// <summary>Records that a quorum has acknowledged the specified heartbeat round.</summary>
+    /// <returns>True if the round is newer than the previously confirmed round.</returns>
     public bool Confirm(long round)
     {
         if (round <= Confirmed)
@@ -39,6 +42,6 @@ internal sealed class Rounds
         return true;
     }
 
-    /// <summary>Returns the time at which a round was sent; null when that is forgotten.</summary>
+    /// <summary>Returns the time when a heartbeat round was sent, or null if the round is too old to be tracked.</summary>
     public TimeSpan? SentAt(long round) => Last - round < Remembered ? _sentAt[round & (Remembered - 1)] : null;
 }

@@ -3,13 +3,13 @@ using RaftNode.Raft.Core.Messages;
 
 namespace RaftNode.Raft.Core.Roles;
 
-/// <summary>Puts the parts of a snapshot together, whatever is lost, doubled or overtaken (B6).</summary>
+/// <summary>Receives snapshot chunks from the leader in order. It tolerates lost, duplicated and reordered chunks.</summary>
 internal sealed class SnapshotReceiver(MemberState state, Following following)
 {
     private SnapshotRequest? _first;
     private long _received;
 
-    /// <summary>Takes a part if it is the next one, and replies with the number of bytes received.</summary>
+    /// <summary>Accepts a snapshot chunk if it is the next one expected, and replies with the number of bytes received so far.</summary>
     public void Receive(SnapshotRequest request)
     {
         if (!following.Hear(request))
@@ -28,7 +28,7 @@ internal sealed class SnapshotReceiver(MemberState state, Following following)
         {
             if (state.IsLoading)
             {
-                // The leader retries, and gets its reply once the load has ended.
+                // Another snapshot is being loaded. Ignore this request, because the leader will retry it.
                 return;
             }
 
@@ -38,7 +38,7 @@ internal sealed class SnapshotReceiver(MemberState state, Following following)
                 return;
             }
 
-            // Pending parts of another snapshot are dropped: a failure to store one would be blamed on this snapshot.
+            // Discard pending chunks of the previous snapshot, so that a failure to store them isn't attributed to the new snapshot.
             state.Outbox.Filling.SnapshotPartsReceived.Clear();
             _first = request;
             _received = 0;
@@ -52,7 +52,7 @@ internal sealed class SnapshotReceiver(MemberState state, Following following)
         Reply(request, SnapshotProgress.Receiving, _received);
     }
 
-    /// <summary>The snapshot is on disk and loaded.</summary>
+    /// <summary>Completes the transfer after the snapshot has been persisted and loaded, and notifies the leader.</summary>
     public void Installed(LogPosition position)
     {
         Invariant.Holds(state.IsLoading, "only a snapshot that is complete is loaded");
@@ -61,7 +61,9 @@ internal sealed class SnapshotReceiver(MemberState state, Following following)
         state.Outbox.SendWhenPersisted(ReplyTo(first, SnapshotProgress.Installed, first.Total));
     }
 
-    /// <summary>The snapshot cannot be used, or a part of it cannot be kept: the disk may be full.</summary>
+    /// <summary>
+    /// Aborts the transfer and notifies the leader when the snapshot can't be stored or loaded, for example because the disk is full.
+    /// </summary>
     public void Failed(LogPosition position)
     {
         var first = TakeHandedOut(position);
@@ -91,7 +93,10 @@ internal sealed class SnapshotReceiver(MemberState state, Following following)
         state.IsLoading = _received == request.Total;
     }
 
-    /// <summary>Members write the same data in different orders: only parts of one sender, in one term, fit together.</summary>
+    /// <summary>
+    /// Determines whether a chunk belongs to the current transfer. The sender and term must match, because different nodes serialize the
+    /// same data in a different order.
+    /// </summary>
     private bool IsSame(SnapshotRequest request) =>
         _first is { } first
         && first.From == request.From && first.Term == request.Term && first.Position == request.Position && first.Total == request.Total;

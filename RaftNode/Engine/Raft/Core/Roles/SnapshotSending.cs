@@ -1,7 +1,7 @@
 namespace RaftNode.Raft.Core.Roles;
 
-/// <summary>A snapshot on its way to a member, one part at a time.</summary>
-/// <param name="content">The snapshot. It is sent to its end even if a newer one is taken meanwhile (E8).</param>
+/// <summary>Tracks a snapshot that is being sent to a follower, one chunk at a time.</summary>
+/// <param name="content">The metadata of the snapshot. The transfer continues with this snapshot even if a newer snapshot is taken.</param>
 internal sealed class SnapshotSending(SnapshotContent content)
 {
     private bool _isUnderWay;
@@ -9,24 +9,26 @@ internal sealed class SnapshotSending(SnapshotContent content)
 
     public SnapshotContent Content => content;
 
-    /// <summary>The number of bytes that the member has.</summary>
+    /// <summary>Gets the number of bytes that the follower has received.</summary>
     public long Offset { get; private set; }
 
-    /// <summary>The length of the snapshot, once the first part was read.</summary>
+    /// <summary>Gets the size of the snapshot in bytes, or null until the first chunk has been read.</summary>
     public long? Total { get; private set; }
 
-    /// <summary>Whether the part at <see cref="Offset"/> is being read from the disk.</summary>
+    /// <summary>Gets a value indicating whether the chunk at <see cref="Offset"/> is being read from disk.</summary>
     public bool IsWanted { get; private set; }
 
-    /// <summary>Whether all parts have arrived.</summary>
+    /// <summary>Gets a value indicating whether the follower has received all chunks.</summary>
     public bool IsComplete => Offset == Total;
 
-    /// <summary>Whether the part at <see cref="Offset"/> should be sent, for the first time or again.</summary>
+    /// <summary>
+    /// Determines whether the chunk at <see cref="Offset"/> should be sent, either for the first time or after a timeout.
+    /// </summary>
     public bool IsDue(TimeSpan now, TimeSpan patience) => !IsWanted && (!_isUnderWay || now - _sentAt >= patience);
 
     public void Want() => IsWanted = true;
 
-    /// <summary>The part at <see cref="Offset"/> was sent.</summary>
+    /// <summary>Records that the chunk at <see cref="Offset"/> was sent.</summary>
     public void Sent(long total, TimeSpan now)
     {
         IsWanted = false;
@@ -35,7 +37,9 @@ internal sealed class SnapshotSending(SnapshotContent content)
         Total = total;
     }
 
-    /// <summary>The member has this many bytes, more or (when it began anew) less than before.</summary>
+    /// <summary>
+    /// Records the number of bytes that the follower has received. The number can decrease if the follower restarted the transfer.
+    /// </summary>
     public void Has(long offset)
     {
         if (offset != Offset && offset >= 0 && offset <= (Total ?? 0))

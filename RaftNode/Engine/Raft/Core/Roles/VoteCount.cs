@@ -2,14 +2,14 @@ using RaftNode.Raft.Core.Membership;
 
 namespace RaftNode.Raft.Core.Roles;
 
-/// <summary>Counts the votes for a candidate.</summary>
+/// <summary>Counts the votes that a candidate has received.</summary>
 internal sealed class VoteCount
 {
     private readonly HashSet<ulong> _granted = [];
 
     public void Grant(ulong voter) => _granted.Add(voter);
 
-    /// <summary>Whether a majority of the voters is for it; others do not count.</summary>
+    /// <summary>Determines whether a majority of the voters has voted for the candidate. Votes from non-voters are ignored.</summary>
     public bool IsWon(MemberSet members)
     {
         var count = 0;

@@ -3,10 +3,10 @@ using RaftNode.Raft.Core.Messages;
 
 namespace RaftNode.Raft.Core.Roles;
 
-/// <summary>Answers candidates and pre-candidates.</summary>
+/// <summary>Handles vote and pre-vote requests from other nodes.</summary>
 internal sealed class Voting(MemberState state, RoleSwitch roles)
 {
-    /// <summary>Answers a pre-vote. The term, the timer and the known leader stay unchanged (F7).</summary>
+    /// <summary>Replies to a pre-vote request without changing this node's term, election timer or known leader.</summary>
     public void Answer(PreVoteRequest request)
     {
         var isGranted = request.Term > state.Term && IsElectable(request.Last) && !HasLeader(request.From);
@@ -20,7 +20,7 @@ internal sealed class Voting(MemberState state, RoleSwitch roles)
         {
             if (!request.IsTransfer && HasLeader(request.From))
             {
-                // A partitioned or removed member must not depose a leader that others follow. Even its term is ignored (B2).
+                // Ignore the request and its term, so that a partitioned or removed node can't disrupt an active leader.
                 return;
             }
 
@@ -41,12 +41,14 @@ internal sealed class Voting(MemberState state, RoleSwitch roles)
     private bool MayVoteFor(ulong candidate) => state.HardState.Vote == candidate || (state.HardState.Vote == 0 && state.Leader == 0);
 
     /// <summary>
-    /// Whether a candidate's log reaches as far as this member's. A member that has lost acknowledged entries cannot judge that.
+    /// Determines whether a candidate's log is at least as up to date as the local log. Returns false if this node has lost acknowledged
+    /// entries, because the comparison would be unreliable.
     /// </summary>
     private bool IsElectable(LogPosition last) => last >= state.Log.Last && !state.IsRepairing;
 
     /// <summary>
-    /// Whether there is a leader that others should not disturb. The leader itself may ask: it knows that it does not lead any more (F6).
+    /// Determines whether this node has an active leader and should therefore reject the candidate. A request from the leader itself is
+    /// allowed, because the request shows that it has stepped down.
     /// </summary>
     private bool HasLeader(ulong candidate) => state.Role == RaftRole.Leader || (state.IsLoyal && state.Leader != candidate);
 }

@@ -3,19 +3,23 @@ using RaftNode.Raft.Core.Messages;
 
 namespace RaftNode.Raft.Transport.Codec;
 
-/// <summary>
-/// The entries of a message are <c>previous commit:i64 count:i32 { term:i64 kind:u8 length:i32 } payloads</c>. Their indexes follow
-/// from <c>previous</c>. Payloads come last, so that they go out from the log's memory and stay in the memory where they arrive.
-/// </summary>
+/// <summary>Encodes and decodes the body of an AppendEntries message.</summary>
+/// <remarks>
+/// The format is <c>previous commit:i64 count:i32 { term:i64 kind:u8 length:i32 } payloads</c>. Entry indexes are derived from
+/// <c>previous</c>. The payloads come last so that they can be sent and received without extra copies.
+/// </remarks>
 internal static class EntriesCodec
 {
-    /// <summary>Far more than a leader packs into one message; an entry takes several times more memory than its few bytes here.</summary>
+    /// <summary>
+    /// The maximum number of entries in one message. The limit bounds memory use, because a decoded entry is much larger than its encoded
+    /// header.
+    /// </summary>
     public const int MaxEntries = 64 * 1024;
 
     private const int HeadBytes = sizeof(long) + sizeof(byte) + sizeof(int);
 
-    /// <summary>Writes all but the payloads.</summary>
-    /// <exception cref="ArgumentException">The entries do not follow each other, or are too many.</exception>
+    /// <summary>Writes all fields of the request except the entry payloads.</summary>
+    /// <exception cref="ArgumentException">The entries aren't consecutive, or there are too many.</exception>
     public static MessageWriter Write(MessageWriter writer, AppendRequest request)
     {
         if (request.Entries.Count > MaxEntries)
@@ -59,7 +63,7 @@ internal static class EntriesCodec
             entries[i] = new LogEntry(new LogPosition(heads[i].Term, previous.Index + 1 + i), heads[i].Kind, reader.Take(heads[i].Length));
             if (heads[i].Kind == EntryKind.Members)
             {
-                // They count as soon as the entry is in the log, and must be readable then.
+                // Validate the membership now, because it is decoded and takes effect as soon as the entry is appended to the log.
                 MessageReader.Members(entries[i].Payload.Span);
             }
         }

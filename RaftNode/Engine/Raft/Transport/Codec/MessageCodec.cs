@@ -4,7 +4,7 @@ using RaftNode.Raft.Transport.Sending;
 
 namespace RaftNode.Raft.Transport.Codec;
 
-/// <summary>The kind of a message. The numbers stand on the wire and never change.</summary>
+/// <summary>Specifies the type of a Raft message. The numeric values are sent over the network, so they must not change.</summary>
 internal enum MessageKind : byte
 {
     PreVoteRequest = 1,
@@ -22,11 +22,11 @@ internal enum MessageKind : byte
     ReadIndexReply = 13,
 }
 
-/// <summary>Turns messages into bytes, and back. Each message begins with <c>kind:u8 from:u64 to:u64 term:i64</c>.</summary>
+/// <summary>Encodes and decodes Raft messages. Each message starts with <c>kind:u8 from:u64 to:u64 term:i64</c>.</summary>
 internal static class MessageCodec
 {
-    /// <summary>Encodes a message. The bytes of entries and of snapshots are not copied.</summary>
-    /// <exception cref="ArgumentException">The message has no form in bytes.</exception>
+    /// <summary>Encodes a message without copying entry payloads or snapshot data.</summary>
+    /// <exception cref="ArgumentException">The message can't be encoded.</exception>
     public static OutgoingMessage Encode(RaftMessage message)
     {
         var head = Write(message).Written;
@@ -39,8 +39,8 @@ internal static class MessageCodec
         };
     }
 
-    /// <summary>Reads a message. Entries point into the given memory, which must not be reused.</summary>
-    /// <exception cref="PeerProtocolException">The bytes are no message.</exception>
+    /// <summary>Decodes a message. The result references the input buffer, so the caller must not reuse the buffer.</summary>
+    /// <exception cref="PeerProtocolException">The data isn't a valid message.</exception>
     public static RaftMessage Decode(ReadOnlyMemory<byte> bytes)
     {
         var reader = new MessageReader(bytes);
@@ -53,7 +53,7 @@ internal static class MessageCodec
     private static MessageWriter Begin(MessageKind kind, RaftMessage message) =>
         new MessageWriter().Byte((byte)kind).Id(message.From).Id(message.To).Number(message.Term);
 
-    /// <summary>Writes all but the payloads.</summary>
+    /// <summary>Writes all fields of a message except entry payloads and snapshot data.</summary>
     private static MessageWriter Write(RaftMessage message) => message switch
     {
         PreVoteRequest request => Begin(MessageKind.PreVoteRequest, request).Position(request.Last),
@@ -95,7 +95,7 @@ internal static class MessageCodec
         _ => throw new PeerProtocolException($"a message's kind is {(byte)kind}, which is unknown"),
     };
 
-    /// <summary>Reads a part of a snapshot: <c>position offset:i64 total:i64 length:i32 members data</c>.</summary>
+    /// <summary>Decodes the body of an InstallSnapshot message: <c>position offset:i64 total:i64 length:i32 members data</c>.</summary>
     private static SnapshotRequest ReadSnapshotRequest(ref MessageReader reader, ulong from, ulong to, long term)
     {
         var position = reader.Position();
@@ -108,7 +108,7 @@ internal static class MessageCodec
             : throw new PeerProtocolException($"{data.Length} bytes at {offset} are more than a snapshot of {total}");
     }
 
-    /// <summary>Checks the progress in the answer to a part: <c>position progress:u8 offset:i64</c>.</summary>
+    /// <summary>Validates the status byte of a snapshot reply, whose body is <c>position progress:u8 offset:i64</c>.</summary>
     private static SnapshotProgress Progress(byte progress) =>
         (SnapshotProgress)progress is SnapshotProgress.Receiving or SnapshotProgress.Installed or SnapshotProgress.Failed
             ? (SnapshotProgress)progress

@@ -5,7 +5,7 @@ using RaftNode.Raft.Core.Membership;
 
 namespace RaftNode.Raft.Transport.Codec;
 
-/// <summary>Reads the fields of a message. Malformed bytes cause a <see cref="PeerProtocolException"/>, and no other.</summary>
+/// <summary>Reads the fields of a peer message. Malformed input always results in a <see cref="PeerProtocolException"/>.</summary>
 internal struct MessageReader(ReadOnlyMemory<byte> bytes)
 {
     private ReadOnlyMemory<byte> _rest = bytes;
@@ -37,15 +37,15 @@ internal struct MessageReader(ReadOnlyMemory<byte> bytes)
 
     public ulong Id() => UInt64() is not 0 and var id ? id : throw new PeerProtocolException("a message has the member id 0");
 
-    /// <summary>Reads a term, an index or an offset. None of them is below 0.</summary>
+    /// <summary>Reads a nonnegative 64-bit integer, such as a term, an index or an offset.</summary>
     public long Number()
     {
         var number = BinaryPrimitives.ReadInt64LittleEndian(Take(sizeof(long)).Span);
         return number >= 0 ? number : throw new PeerProtocolException($"a message says {number}, which is less than 0");
     }
 
-    /// <summary>Reads the number of things that follow.</summary>
-    /// <param name="smallestBytes">The least bytes that each thing takes: memory is taken only for as many as can be there.</param>
+    /// <summary>Reads an item count and verifies that the remaining data is long enough for that many items.</summary>
+    /// <param name="smallestBytes">The minimum size of one item, in bytes.</param>
     public int Count(int smallestBytes)
     {
         var count = BinaryPrimitives.ReadInt32LittleEndian(Take(sizeof(int)).Span);
@@ -58,7 +58,7 @@ internal struct MessageReader(ReadOnlyMemory<byte> bytes)
 
     public LogPosition Position() => new(Number(), Number());
 
-    /// <summary>Returns the next bytes without copying them.</summary>
+    /// <summary>Reads the specified number of bytes without copying them.</summary>
     public ReadOnlyMemory<byte> Take(int count)
     {
         if (count > _rest.Length)
@@ -73,7 +73,7 @@ internal struct MessageReader(ReadOnlyMemory<byte> bytes)
 
     public ReadOnlyMemory<byte> TakeRest() => Take(_rest.Length);
 
-    /// <summary>Checks that no bytes are left.</summary>
+    /// <summary>Verifies that the entire message has been read.</summary>
     public readonly void End()
     {
         if (_rest.Length > 0)

@@ -4,10 +4,12 @@ using RaftNode.Raft.Core.Log;
 
 namespace RaftNode.Raft.Transport.Codec;
 
-/// <summary>Writes the fields that <see cref="MessageReader"/> reads. All numbers are little-endian.</summary>
+/// <summary>
+/// Writes the fields of a peer message in the format that <see cref="MessageReader"/> reads. All integers are little-endian.
+/// </summary>
 internal sealed class MessageWriter
 {
-    /// <summary>Longer than the head of every message but those of many entries or members.</summary>
+    /// <summary>The initial buffer size, in bytes. It fits the header of any message that doesn't list many entries or nodes.</summary>
     private const int FirstBytes = 96;
 
     private readonly ArrayBufferWriter<byte> _bytes = new(FirstBytes);
@@ -28,7 +30,7 @@ internal sealed class MessageWriter
 
     public MessageWriter Position(LogPosition value) => Number(value.Term).Number(value.Index);
 
-    /// <summary>Writes bytes after their count.</summary>
+    /// <summary>Writes a length-prefixed sequence of bytes.</summary>
     public MessageWriter Counted(ReadOnlySpan<byte> value) => Count(value.Length).Bytes(value);
 
     public MessageWriter Bytes(ReadOnlySpan<byte> value)
@@ -40,7 +42,7 @@ internal sealed class MessageWriter
     private MessageWriter Integer<T>(T value)
         where T : IBinaryInteger<T>
     {
-        // WriteLittleEndian would box the value: it is a default method of the interface.
+        // Avoid WriteLittleEndian, because it is a default interface method and would box the value.
         _ = value.TryWriteLittleEndian(_bytes.GetSpan(value.GetByteCount()), out var count);
         _bytes.Advance(count);
         return this;

@@ -5,7 +5,7 @@ using RaftNode.Raft.Transport.Sending;
 
 namespace RaftNode.Raft.Transport.Connections;
 
-/// <summary>The protocol of a connection, without a socket: bytes in, messages out; messages in, bytes out.</summary>
+/// <summary>Implements the handshake and message framing for one peer connection, independently of the socket.</summary>
 internal sealed class ConnectionProtocol(Handshake handshake, int maxMessageBytes)
 {
     private readonly FrameDecoder _decoder = new(maxMessageBytes);
@@ -17,17 +17,17 @@ internal sealed class ConnectionProtocol(Handshake handshake, int maxMessageByte
 
     public int Version => handshake.Version;
 
-    /// <summary>The ports in the other end's last keep-alive; null before the first.</summary>
+    /// <summary>Gets the client ports from the peer's last keep-alive, or null if no keep-alive has been received.</summary>
     public ClientPorts? PeerPorts { get; private set; }
 
     public Refusal? Refusal { get; private set; }
 
     public bool IsRefusedByPeer { get; private set; }
 
-    /// <summary>Whether both ends are authenticated, and neither has refused the other.</summary>
+    /// <summary>Gets a value indicating whether the handshake has completed and neither side has rejected the connection.</summary>
     public bool IsEstablished => handshake.Expected is null && Refusal is null;
 
-    /// <summary>Whether a message has been sent in part.</summary>
+    /// <summary>Gets a value indicating whether a large message has been only partially sent.</summary>
     public bool IsWithinMessage => _begun is not null;
 
     public ReadOnlyMemory<byte> Unsent => _output.Unsent;
@@ -38,8 +38,11 @@ internal sealed class ConnectionProtocol(Handshake handshake, int maxMessageByte
 
     public void Begin() => handshake.Begin(_output);
 
-    /// <summary>Consumes bytes up to the next message or the handshake's last frame; null at their end and after a refusal.</summary>
-    /// <exception cref="PeerProtocolException">The bytes break the protocol.</exception>
+    /// <summary>
+    /// Consumes input until it completes a message or the handshake, and returns that frame. Returns null if more input is needed or the
+    /// connection was rejected.
+    /// </summary>
+    /// <exception cref="PeerProtocolException">The input violates the protocol.</exception>
     public Frame? Read(ref ReadOnlySpan<byte> bytes)
     {
         while (Refusal is null && _decoder.Read(ref bytes) is { } frame)
@@ -72,8 +75,10 @@ internal sealed class ConnectionProtocol(Handshake handshake, int maxMessageByte
         return null;
     }
 
-    /// <summary>Fills the send buffer. Urgent messages go first, and between the parts of long ones.</summary>
-    /// <param name="queue">The messages that wait, or null when only a begun message is to be finished.</param>
+    /// <summary>
+    /// Fills the send buffer from the queue. Urgent messages are sent first and can be interleaved with the chunks of a large message.
+    /// </summary>
+    /// <param name="queue">The queued messages, or null to only finish a partially sent message.</param>
     public void Fill(SendQueue? queue)
     {
         while (IsEstablished && _output.TryMakeRoom(FrameHeader.MaxPayloadBytes)
@@ -90,14 +95,14 @@ internal sealed class ConnectionProtocol(Handshake handshake, int maxMessageByte
             }
             else
             {
-                // Only bulk is so long, so no other message is begun now.
+                // Only bulk messages are large enough to be split, so no other partial message is in progress here.
                 _output.Write(FrameKind.PartsBegin, new MessageWriter().Count((int)message.Length).Written.Span);
                 _begun = message;
             }
         }
     }
 
-    /// <summary>Sends a keep-alive at once if the ports have changed.</summary>
+    /// <summary>Sends a keep-alive immediately if this node's client ports have changed.</summary>
     public void Announce(ClientPorts ports)
     {
         if (ports != _ownPorts && IsEstablished && _output.TryMakeRoom(ClientPorts.Bytes))
@@ -115,7 +120,7 @@ internal sealed class ConnectionProtocol(Handshake handshake, int maxMessageByte
         }
     }
 
-    /// <summary>Refuses an established connection, and tells the other end why.</summary>
+    /// <summary>Rejects the connection and sends the reason to the peer.</summary>
     public void Refuse(Refusal refusal)
     {
         if (_output.TryMakeRoom(FrameDecoder.MaxControlBytes))

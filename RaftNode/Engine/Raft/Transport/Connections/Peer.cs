@@ -5,32 +5,33 @@ using RaftNode.Raft.Transport.Sending;
 
 namespace RaftNode.Raft.Transport.Connections;
 
-/// <summary>
-/// Another member, with a dialed and an accepted connection. Messages go out on the dialed one, or else on the accepted one: so a member
-/// can be answered before its address is known.
-/// </summary>
+/// <summary>Represents another node, with up to one outbound and one inbound connection.</summary>
+/// <remarks>
+/// Messages use the outbound connection if it is established, and the inbound connection otherwise. This allows replying to a node whose
+/// address isn't known yet.
+/// </remarks>
 internal sealed class Peer(ulong id, TransportSettings settings)
 {
     private TimeSpan _redialDelay = settings.MinRedial;
 
     public ulong Id => id;
 
-    /// <summary>The address at which the member listens; null when it is no member, or not yet known to be one.</summary>
+    /// <summary>Gets the peer's address, or null if the peer isn't in the known membership.</summary>
     public HostAndPort? Address { get; private set; }
 
-    /// <summary>A second address at which the member may listen; null for none.</summary>
+    /// <summary>Gets or sets an alternate address to try for the peer, or null if there is none.</summary>
     public HostAndPort? Elsewhere { get; set; }
 
-    /// <summary>Whether the last attempt to connect went to <see cref="Elsewhere"/>.</summary>
+    /// <summary>Gets or sets a value indicating whether the last connection attempt preferred <see cref="Elsewhere"/>.</summary>
     public bool IsSoughtElsewhere { get; set; }
 
-    /// <summary>The lookup of the host to dial, while it is under way.</summary>
+    /// <summary>Gets or sets the pending DNS lookup for the next connection attempt, or null if there is none.</summary>
     public (Task<IPAddress[]> Addresses, HostAndPort Place)? Lookup { get; set; }
 
-    /// <summary>The protocol version of the last handshake; null before the first.</summary>
+    /// <summary>Gets the protocol version negotiated in the last handshake, or null if no handshake has completed.</summary>
     public int? Version { get; private set; }
 
-    /// <summary>The refusal of the last handshake, or null.</summary>
+    /// <summary>Gets or sets the reason the last connection was rejected, or null if it wasn't rejected.</summary>
     public Refusal? Refusal { get; set; }
 
     public ClientPorts Ports { get; set; }
@@ -41,27 +42,29 @@ internal sealed class Peer(ulong id, TransportSettings settings)
 
     public PeerConnection? Accepted { get; private set; }
 
-    /// <summary>The time at which to dial next, if there is no connection that this end has made.</summary>
+    /// <summary>
+    /// Gets or sets the time of the next connection attempt. The value is used only while there is no outbound connection.
+    /// </summary>
     public TimeSpan DialsAt { get; set; }
 
-    /// <summary>The time at which the connections with a member that has left are closed; null for all others.</summary>
+    /// <summary>Gets the time at which the connections to a removed peer are closed, or null if the peer hasn't been removed.</summary>
     public TimeSpan? LeavesAt { get; private set; }
 
-    /// <summary>Whether a loss of messages is still to be reported.</summary>
+    /// <summary>Gets or sets a value indicating whether messages to the peer were lost and the loss hasn't been reported yet.</summary>
     public bool IsUnreachable { get; set; }
 
-    /// <summary>Whether the end of its process is still to be reported.</summary>
+    /// <summary>Gets or sets a value indicating whether the peer's process has exited and the exit hasn't been reported yet.</summary>
     public bool IsGone { get; set; }
 
     public long Connects { get; private set; }
 
     public long Errors { get; set; }
 
-    /// <summary>The connection on which messages to the member go out, or null.</summary>
+    /// <summary>Gets the connection that is used to send messages to the peer, or null if no connection is established.</summary>
     public PeerConnection? Active => Dialed is { IsEstablished: true } ? Dialed : Accepted is { IsEstablished: true } ? Accepted : null;
 
-    /// <summary>Notes that the peer is a member, and listens at an address.</summary>
-    /// <returns>Whether the address is new.</returns>
+    /// <summary>Marks the peer as part of the group and sets its address.</summary>
+    /// <returns>True if the address changed.</returns>
     public bool Join(HostAndPort address)
     {
         LeavesAt = null;
@@ -78,22 +81,22 @@ internal sealed class Peer(ulong id, TransportSettings settings)
         return true;
     }
 
-    /// <summary>Notes that the peer is no member any more.</summary>
-    /// <param name="leavesAt">The time until which it may still take what waits for it.</param>
+    /// <summary>Marks the peer as removed from the group.</summary>
+    /// <param name="leavesAt">The time until which queued messages can still be delivered.</param>
     public void Leave(TimeSpan leavesAt)
     {
         Address = null;
         LeavesAt ??= leavesAt;
     }
 
-    /// <summary>Puts off the next attempt to dial. The delay doubles until an attempt succeeds.</summary>
+    /// <summary>Schedules the next connection attempt with exponential backoff.</summary>
     public void DialLater(TimeSpan now)
     {
         DialsAt = now + _redialDelay;
         _redialDelay = _redialDelay * 2 < settings.MaxRedial ? _redialDelay * 2 : settings.MaxRedial;
     }
 
-    /// <summary>Takes a connection whose handshake has succeeded.</summary>
+    /// <summary>Attaches a connection that has completed its handshake.</summary>
     public void Attach(PeerConnection connection, TimeSpan now)
     {
         Connects++;
@@ -104,7 +107,7 @@ internal sealed class Peer(ulong id, TransportSettings settings)
             return;
         }
 
-        // An earlier connection is of the same process, which has found it broken and has dialed again.
+        // Replace any earlier inbound connection. It comes from the same process, which has reconnected after detecting a failure.
         var earlier = Accepted;
         if (earlier is not null && earlier == Active)
         {
@@ -115,7 +118,7 @@ internal sealed class Peer(ulong id, TransportSettings settings)
         earlier?.Close(now);
     }
 
-    /// <summary>Gives up a connection that ends.</summary>
+    /// <summary>Detaches a connection that is closing, and schedules a reconnect if the connection was outbound.</summary>
     public void Detach(PeerConnection connection, TimeSpan now)
     {
         if (connection == Active || connection.Protocol.IsWithinMessage)
@@ -134,10 +137,12 @@ internal sealed class Peer(ulong id, TransportSettings settings)
         }
     }
 
-    /// <summary>Whether another process is connected as this member.</summary>
+    /// <summary>Determines whether a different process is already connected with this peer's node ID.</summary>
     public bool IsOther(PeerIdentity newcomer) => IsOther(Dialed, newcomer) || IsOther(Accepted, newcomer);
 
-    /// <summary>The last messages to the member are lost, so those that wait are of no use.</summary>
+    /// <summary>
+    /// Marks the peer as unreachable and drops its queued bulk messages, which are useless after earlier messages were lost.
+    /// </summary>
     private void Lose()
     {
         Queue.DropBulk();

@@ -16,13 +16,15 @@ internal enum ConnectionPhase
 
     Established,
 
-    /// <summary>One end has refused the other, which is given the time to hear why.</summary>
+    /// <summary>The connection was rejected and stays open briefly so that the peer can read the reason.</summary>
     Ending,
 
     Closed,
 }
 
-/// <summary>Drives a socket and its protocol from the opening to the close. <c>dialed</c> is null for an accepted socket.</summary>
+/// <summary>
+/// Manages the socket and protocol state of one peer connection. The <c>dialed</c> parameter is null for an inbound connection.
+/// </summary>
 internal sealed class PeerConnection(
     PeerContext context, int token, INetworkSocket socket, ConnectionProtocol protocol, Peer? dialed, TimeSpan openedAt)
 {
@@ -31,7 +33,9 @@ internal sealed class PeerConnection(
     private TimeSpan _pingAt = openedAt + context.Settings.PingInterval;
     private Readiness _watched = Readiness.Read;
 
-    /// <summary>The dialed or authenticated member; null once the connection ends.</summary>
+    /// <summary>
+    /// The peer that was dialed or authenticated. It is null before an inbound handshake completes and after the connection ends.
+    /// </summary>
     private Peer? _peer = dialed;
 
     public ConnectionProtocol Protocol => protocol;
@@ -40,12 +44,12 @@ internal sealed class PeerConnection(
 
     public ConnectionPhase Phase { get; private set; } = dialed is null ? ConnectionPhase.Handshaking : ConnectionPhase.Connecting;
 
-    /// <summary>The time when the connection began, or began to end.</summary>
+    /// <summary>Gets the time when the connection was opened, or when it started closing after a rejection.</summary>
     public TimeSpan PhaseAt { get; private set; } = openedAt;
 
     public bool IsEstablished => Phase == ConnectionPhase.Established;
 
-    /// <summary>The time of the next timeout or keep-alive. A blocked connection sends no keep-alives.</summary>
+    /// <summary>Gets the time of the next timeout or keep-alive. No keep-alives are sent while the socket's send buffer is full.</summary>
     public TimeSpan? Deadline => Phase switch
     {
         ConnectionPhase.Connecting or ConnectionPhase.Handshaking => PhaseAt + _settings.ConnectTimeout,
@@ -54,18 +58,21 @@ internal sealed class PeerConnection(
         _ => null,
     };
 
-    /// <summary>The name of the other end, for the log.</summary>
+    /// <summary>Gets the name of the remote node for log messages.</summary>
     private string Name => protocol.Peer.Id == 0 ? socket.RemoteAddress : $"member {protocol.Peer.Id}";
 
-    /// <summary>The name by which repeated lines are throttled. An unidentified end comes from another port each time.</summary>
+    /// <summary>
+    /// Gets the key used to throttle repeated log messages. Unidentified peers share one key because their source port changes with each
+    /// connection.
+    /// </summary>
     private string Source => protocol.Peer.Id == 0 ? "unknown" : Name;
 
     private bool IsClosed => Phase == ConnectionPhase.Closed;
 
-    /// <summary>Whether the system takes no more bytes now.</summary>
+    /// <summary>Gets a value indicating whether the connection is waiting for the socket to become writable.</summary>
     private bool IsBlocked => (_watched & Readiness.Write) != Readiness.None;
 
-    /// <summary>Has the poller watch the socket. A dialed socket is ready for writing once connecting is over.</summary>
+    /// <summary>Registers the socket with the poller. An outbound socket becomes writable when the connection attempt completes.</summary>
     public void Register()
     {
         context.Connections.Add(token, this);
@@ -93,7 +100,7 @@ internal sealed class PeerConnection(
         }
     }
 
-    /// <summary>Closes the connection if it has timed out, or sends a keep-alive that is due.</summary>
+    /// <summary>Closes the connection if it has timed out, or sends a keep-alive if one is due.</summary>
     public void Advance(TimeSpan now)
     {
         if (IsEstablished && context.RefusalOfClearText(socket) is { } refusal)
@@ -121,7 +128,7 @@ internal sealed class PeerConnection(
         }
     }
 
-    /// <summary>Sends the waiting bytes, unless the socket is known to have no room.</summary>
+    /// <summary>Sends pending data, unless the socket's send buffer is known to be full.</summary>
     public void Flush(TimeSpan now)
     {
         if (!IsClosed && !IsBlocked)
@@ -130,7 +137,7 @@ internal sealed class PeerConnection(
         }
     }
 
-    /// <summary>Ends the connection. An established end is told why, and is given a moment to hear it.</summary>
+    /// <summary>Closes the connection. If the connection is established, the rejection reason is sent to the peer first.</summary>
     public void Dismiss(Refusal refusal, TimeSpan now)
     {
         if (IsEstablished)
@@ -144,7 +151,7 @@ internal sealed class PeerConnection(
         }
     }
 
-    /// <summary>Closes the connection, and logs the problem unless a refusal is in the log already.</summary>
+    /// <summary>Logs an error and closes the connection. Nothing is logged if the connection was already rejected.</summary>
     public void Fail(string problem, TimeSpan now)
     {
         if (Phase == ConnectionPhase.Connecting)
@@ -187,7 +194,10 @@ internal sealed class PeerConnection(
         Send(now);
     }
 
-    /// <summary>Sends as much as the system takes and a round may cost. The rest follows when there is room again.</summary>
+    /// <summary>
+    /// Sends pending data until the socket would block or the per-iteration limit is reached. The rest is sent when the socket is writable
+    /// again.
+    /// </summary>
     private void Send(TimeSpan now)
     {
         protocol.Announce(_settings.Ports());

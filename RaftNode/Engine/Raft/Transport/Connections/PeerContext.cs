@@ -8,13 +8,13 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Raft.Transport.Connections;
 
-/// <summary>The open connections of a transport, and the things that they share.</summary>
+/// <summary>Holds the open peer connections of a transport and the state that they share.</summary>
 internal sealed record PeerContext(TransportSettings Settings, INetwork Network, IPoller Poller, IPeerEvents Events, ILogger Log)
 {
-    /// <summary>The tokens of connections follow those of the listeners.</summary>
+    /// <summary>The first poller token for connections, which follows the tokens reserved for listeners.</summary>
     private const int FirstToken = PeerTransport.FirstToken + PeerListeners.MaxListeners;
 
-    /// <summary>All connections receive into one buffer, which stays in the processor's cache.</summary>
+    /// <summary>The size of the receive buffer, in bytes. All connections share one buffer so that it stays in the CPU cache.</summary>
     private const int ReceiveBytes = 256 * 1024;
 
     private readonly LogThrottle _throttle = new();
@@ -22,12 +22,14 @@ internal sealed record PeerContext(TransportSettings Settings, INetwork Network,
 
     public PeerTable Peers { get; } = new(Settings);
 
-    /// <summary>The connections by poller token. A loop over them may close connections, and must not open any.</summary>
+    /// <summary>Gets the open connections, keyed by poller token. Connections can be removed, but not added, during enumeration.</summary>
     public Dictionary<int, PeerConnection> Connections { get; } = [];
 
     public byte[] ReceiveBuffer { get; } = new byte[ReceiveBytes];
 
-    /// <summary>Takes over a socket. <c>dialed</c> is null and <c>host</c> is empty for an accepted one.</summary>
+    /// <summary>
+    /// Creates and registers a connection for a socket. For an inbound connection, <c>dialed</c> is null and <c>host</c> is empty.
+    /// </summary>
     public PeerConnection Open(INetworkSocket socket, Peer? dialed, TimeSpan now, string host = "")
     {
         if (Settings.Tls() is { } tls && (dialed is null || tls.Settings.BetweenMembers))
@@ -49,7 +51,7 @@ internal sealed record PeerContext(TransportSettings Settings, INetwork Network,
         ? new(RefusalReason.ClearText, $"member {Settings.Id} requires TLS: set tls-cluster yes on all members")
         : null;
 
-    /// <summary>Returns the log, or null if a line of this key was logged a moment ago.</summary>
+    /// <summary>Returns the logger, or null if a message with the same key was logged recently.</summary>
     public ILogger? Throttled(string key, TimeSpan now) => _throttle.Admits(key, now) ? Log : null;
 
     public void NoteNotReached(Peer peer, string problem, TimeSpan now)
@@ -58,7 +60,9 @@ internal sealed record PeerContext(TransportSettings Settings, INetwork Network,
         Throttled($"not reached {peer.Id} {problem}", now)?.MemberNotReached(peer.Id, $"{peer.Address}", problem);
     }
 
-    /// <summary>Tokens are reused late, so that a stale event meets no other connection.</summary>
+    /// <summary>
+    /// Allocates a poller token. Tokens are assigned round-robin so that a stale event isn't delivered to a new connection.
+    /// </summary>
     private int NextToken()
     {
         do

@@ -4,12 +4,12 @@ using RaftNode.Raft.Core.Membership;
 
 namespace RaftNode.Raft.Transport.Connections;
 
-/// <summary>Connects with other members.</summary>
+/// <summary>Opens outbound connections to peers.</summary>
 internal sealed class PeerDialer(PeerContext context) : IDisposable
 {
     private readonly NameResolver _resolver = new(context.Poller.Wake);
 
-    /// <summary>Returns the time at which there is something to do for a member; null when there is nothing.</summary>
+    /// <summary>Returns the time at which the dialer next needs to run for a peer, or null if nothing is scheduled.</summary>
     public static TimeSpan? DeadlineOf(Peer peer) =>
         peer.Address is null || peer.Dialed is not null ? null
         : peer.Lookup is { } lookup ? lookup.Addresses.IsCompleted ? TimeSpan.Zero : null
@@ -29,7 +29,7 @@ internal sealed class PeerDialer(PeerContext context) : IDisposable
             peer.Lookup = (_resolver.Resolve(place.Host), place);
         }
 
-        // There is no timeout: a second lookup would only wait behind this one.
+        // The DNS lookup has no timeout, because a second lookup would just queue behind this one.
         if (peer.Lookup is ({ IsCompleted: true } addresses, var target))
         {
             peer.Lookup = null;

@@ -5,29 +5,32 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Raft.Transport.Connections;
 
-/// <summary>Accepts the connections of other members.</summary>
+/// <summary>Accepts inbound connections from peers.</summary>
 internal sealed class PeerListeners(PeerContext context) : IDisposable
 {
-    /// <summary>A machine is reached by fewer addresses than this.</summary>
+    /// <summary>The maximum number of addresses on which the node can listen for peers.</summary>
     public const int MaxListeners = 16;
 
-    /// <summary>The most accepts in one round, so that a storm of connections does not hold up the open ones.</summary>
+    /// <summary>
+    /// The maximum number of connections accepted per event loop iteration. The limit keeps a connection storm from starving existing
+    /// connections.
+    /// </summary>
     private const int MaxAccepts = 64;
 
-    /// <summary>Connections that the system keeps until they are accepted.</summary>
+    /// <summary>The maximum length of the listening socket's queue of pending connections.</summary>
     private const int Backlog = 128;
 
-    /// <summary>The time for which a listener rests for want of descriptors.</summary>
+    /// <summary>How long to pause accepting connections after the process runs out of file descriptors.</summary>
     private static readonly TimeSpan RestTime = TimeSpan.FromMilliseconds(100);
 
     private readonly List<IListener> _listeners = [];
 
-    /// <summary>The time at which the listeners that rest try again, or null.</summary>
+    /// <summary>Gets the time at which paused listeners resume, or null if they aren't paused.</summary>
     public TimeSpan? RestsUntil { get; private set; }
 
-    /// <summary>Accepts connections at an address.</summary>
-    /// <returns>The port, which the system chooses when 0 was asked for.</returns>
-    /// <exception cref="IOException">The port is taken, or the address is not this machine's.</exception>
+    /// <summary>Starts listening for peer connections on an endpoint.</summary>
+    /// <returns>The bound port, which the operating system assigns if the endpoint specifies port 0.</returns>
+    /// <exception cref="IOException">The port is in use, or the address doesn't belong to this machine.</exception>
     public int Listen(IPEndPoint endpoint)
     {
         if (_listeners.Count == MaxListeners)
@@ -72,7 +75,7 @@ internal sealed class PeerListeners(PeerContext context) : IDisposable
         }
     }
 
-    /// <summary>Lets the listeners that rested try again, if it is time.</summary>
+    /// <summary>Resumes accepting connections if the pause has ended.</summary>
     public void Advance(TimeSpan now)
     {
         if (now >= RestsUntil)
@@ -103,7 +106,7 @@ internal sealed class PeerListeners(PeerContext context) : IDisposable
 
     private void Admit(INetworkSocket socket, TimeSpan now)
     {
-        // Silent connections must not keep members out, so the oldest is closed.
+        // At the limit, close the oldest unauthenticated connection so that idle connections can't lock out real peers.
         var unproven = context.Connections.Where(pair => pair.Value is { IsDialed: false, Phase: ConnectionPhase.Handshaking }).ToList();
         if (unproven.Count >= context.Settings.MaxUnproven)
         {

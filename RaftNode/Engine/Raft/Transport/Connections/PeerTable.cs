@@ -3,30 +3,35 @@ using RaftNode.Raft.Transport.Handshakes;
 
 namespace RaftNode.Raft.Transport.Connections;
 
-/// <summary>The other members, and strangers that know the secret: they may be members that this one has not heard of yet.</summary>
+/// <summary>
+/// Tracks the other nodes in the group. It also tracks authenticated nodes that aren't in the local membership, because the local
+/// membership may be outdated.
+/// </summary>
 internal sealed class PeerTable(TransportSettings settings)
 {
-    /// <summary>More strangers than this cannot all be members.</summary>
+    /// <summary>
+    /// The maximum number of authenticated peers that aren't in the local membership. It equals the maximum size of a group.
+    /// </summary>
     private const int MaxStrangers = MemberSet.MaxMembers;
 
     private readonly Dictionary<ulong, Peer> _peers = [];
     private MemberSet _members = MemberSet.Empty;
     private bool _areLatest;
 
-    /// <summary>The peers. A loop over them may forget peers, and must not meet any.</summary>
+    /// <summary>Gets all peers. Peers can be removed, but not added, during enumeration.</summary>
     public Dictionary<ulong, Peer>.ValueCollection All => _peers.Values;
 
-    /// <summary>The oldest protocol version that can read the data of the group.</summary>
+    /// <summary>Gets or sets the minimum protocol version that a peer needs in order to read the group's data.</summary>
     public int RequiredVersion { get; set; } = ProtocolVersions.Oldest;
 
     public Peer? Find(ulong id) => _peers.GetValueOrDefault(id);
 
-    /// <summary>Returns the peer of an id, which is added if it is not known yet.</summary>
+    /// <summary>Returns the peer with the specified ID, adding it if it doesn't exist.</summary>
     public Peer Meet(ulong id) => Find(id) ?? (_peers[id] = new Peer(id, settings));
 
     public void Forget(Peer peer) => _peers.Remove(peer.Id);
 
-    /// <summary>Takes the present members, and returns the peers whose address has changed.</summary>
+    /// <summary>Applies a new membership and returns the peers whose address has changed.</summary>
     public List<Peer> Update(MemberSet members, bool areLatest, TimeSpan now)
     {
         _members = members;
@@ -42,12 +47,14 @@ internal sealed class PeerTable(TransportSettings settings)
             .Select(pair => pair.Peer)];
     }
 
-    /// <summary>Returns the refusal for a peer whose protocol version is too old, or null.</summary>
+    /// <summary>Returns a rejection if the peer's protocol version is too old, or null if the version is supported.</summary>
     public Refusal? JudgeVersion(ulong id, int version) => version >= RequiredVersion
         ? null
         : new(RefusalReason.Version, $"the group needs protocol version {RequiredVersion}, but member {id} has {version}: update it");
 
-    /// <summary>Returns the refusal for a peer that knows the secret, or null if it may stay.</summary>
+    /// <summary>
+    /// Returns a rejection if an authenticated peer is removed, unknown or a duplicate. Returns null if the peer is allowed to connect.
+    /// </summary>
     public Refusal? Judge(PeerIdentity newcomer)
     {
         var isMember = _members.Contains(newcomer.Id);

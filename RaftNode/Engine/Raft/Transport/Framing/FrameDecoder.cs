@@ -2,13 +2,18 @@ using System.Buffers.Binary;
 
 namespace RaftNode.Raft.Transport.Framing;
 
-/// <summary>A control frame or a whole message. The receiver owns the payload's memory.</summary>
+/// <summary>Represents a control frame or a complete message. The receiver owns the payload buffer.</summary>
 internal readonly record struct Frame(FrameKind Kind, ReadOnlyMemory<byte> Payload);
 
-/// <summary>Finds frames in a stream of bytes, and joins the parts of one long message at a time. Other frames overtake it.</summary>
+/// <summary>
+/// Parses frames from a byte stream and reassembles large messages from their chunks. Only one message is reassembled at a time, but other
+/// frames can arrive between its chunks.
+/// </summary>
 internal sealed class FrameDecoder(int maxMessageBytes)
 {
-    /// <summary>The longest control frame: an unauthenticated connection gets no more memory than this.</summary>
+    /// <summary>
+    /// The maximum payload size of a control frame, in bytes. It limits the memory that an unauthenticated connection can use.
+    /// </summary>
     public const int MaxControlBytes = 1024;
 
     private readonly byte[] _headerBytes = new byte[FrameHeader.Bytes];
@@ -19,11 +24,13 @@ internal sealed class FrameDecoder(int maxMessageBytes)
     private GrowingBytes _payload = new(0);
     private GrowingBytes? _parts;
 
-    /// <summary>Whether messages are allowed beside control frames, as they are after the handshake.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether message frames are allowed. Only control frames are allowed until the handshake completes.
+    /// </summary>
     public bool AllowsMessages { get; set; }
 
-    /// <summary>Consumes bytes up to the end of the next frame; returns null when they run out first.</summary>
-    /// <exception cref="PeerProtocolException">The stream is damaged, and the rest of it is unusable.</exception>
+    /// <summary>Consumes input up to the end of the next frame. Returns null if more input is needed.</summary>
+    /// <exception cref="PeerProtocolException">The stream is corrupt and can't be read any further.</exception>
     public Frame? Read(ref ReadOnlySpan<byte> bytes)
     {
         while (ReadHeader(ref bytes) && ReadPayload(ref bytes))

@@ -2,50 +2,55 @@ using System.Buffers.Binary;
 
 namespace RaftNode.Raft.Transport.Framing;
 
-/// <summary>The kind of a frame. The numbers stand on the wire and never change.</summary>
+/// <summary>Specifies the type of a frame. The numeric values are sent over the network, so they must not change.</summary>
 internal enum FrameKind : byte
 {
-    /// <summary>The dialer names itself and the member that it looks for.</summary>
+    /// <summary>The first handshake frame, in which the connecting node identifies itself and the node that it expects to reach.</summary>
     Hello = 1,
 
-    /// <summary>The acceptor names itself, and asks for proof.</summary>
+    /// <summary>The second handshake frame, in which the accepting node identifies itself and requests authentication.</summary>
     Challenge = 2,
 
-    /// <summary>The dialer proves that it knows the secret.</summary>
+    /// <summary>The third handshake frame, in which the connecting node proves that it knows the shared secret.</summary>
     Proof = 3,
 
-    /// <summary>The acceptor proves the same. Messages follow.</summary>
+    /// <summary>The last handshake frame, in which the accepting node proves that it knows the shared secret.</summary>
     Welcome = 4,
 
-    /// <summary>The reason why the connection is about to be closed, for the log of the other end.</summary>
+    /// <summary>A notice that the connection was rejected, with a reason for the peer to log.</summary>
     Refusal = 5,
 
-    /// <summary>A keep-alive, with the sender's ports for clients.</summary>
+    /// <summary>A keep-alive that also carries the sender's client ports.</summary>
     Ping = 6,
 
-    /// <summary>A whole message.</summary>
+    /// <summary>A complete Raft message.</summary>
     Message = 7,
 
-    /// <summary>The length of a message that comes in parts; other frames may come between them.</summary>
+    /// <summary>The start of a message that is split into chunks. The payload is the total length of the message.</summary>
     PartsBegin = 8,
 
-    /// <summary>The next part of that message.</summary>
+    /// <summary>The next chunk of a split message. Other frames can be sent between chunks.</summary>
     Part = 9,
 }
 
-/// <summary>The header of a frame. Its checksum is the CRC-32C of the payload: TCP's own misses too much damage.</summary>
+/// <summary>
+/// Represents the header of a frame. It includes a CRC-32C of the payload, because the TCP checksum is too weak to detect all corruption.
+/// </summary>
 /// <remarks>
-/// All numbers are little-endian, and both checksums are inverted:
+/// All integers are little-endian, and both checksums are bitwise inverted. The format is:
 /// <code>
 /// length:u32 kind:u8 0:u8 check:u16 checksum:u32 payload[length]
 /// </code>
-/// The check is of the six bytes before it, so that a wrong length is found before so many bytes are waited for.
+/// The <c>check</c> field covers the preceding six bytes, so a corrupt length is detected before the receiver waits for the payload.
 /// </remarks>
 internal readonly record struct FrameHeader(FrameKind Kind, int Length, uint Checksum)
 {
     public const int Bytes = 12;
 
-    /// <summary>Other messages may go between two parts of a long one. At 100 MB/s a part takes less than a millisecond.</summary>
+    /// <summary>
+    /// The maximum payload size of a frame, in bytes. Larger messages are split so that they don't block urgent messages. At 100 MB/s, a
+    /// full frame takes less than a millisecond to send.
+    /// </summary>
     public const int MaxPayloadBytes = 64 * 1024;
 
     private const int CheckedBytes = 6;
@@ -59,8 +64,8 @@ internal readonly record struct FrameHeader(FrameKind Kind, int Length, uint Che
         BinaryPrimitives.WriteUInt32LittleEndian(target[8..], ~Checksum);
     }
 
-    /// <summary>Reads a header, and verifies its check and its length.</summary>
-    /// <exception cref="PeerProtocolException">The bytes are malformed.</exception>
+    /// <summary>Parses a frame header and validates its header checksum and payload length.</summary>
+    /// <exception cref="PeerProtocolException">The header is malformed.</exception>
     public static FrameHeader Read(ReadOnlySpan<byte> bytes)
     {
         if (BinaryPrimitives.ReadUInt16LittleEndian(bytes[CheckedBytes..]) != CheckOf(bytes) || bytes[5] != 0)

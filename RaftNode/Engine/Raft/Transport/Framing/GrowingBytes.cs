@@ -1,9 +1,11 @@
 namespace RaftNode.Raft.Transport.Framing;
 
-/// <summary>A buffer of an announced length. Memory grows with the bytes that arrive, not with the announcement.</summary>
+/// <summary>
+/// A receive buffer for a payload of a declared length. The buffer grows as data arrives, so a false length can't force a large allocation.
+/// </summary>
 internal sealed class GrowingBytes(int length)
 {
-    /// <summary>The first piece of memory, unless fewer bytes are announced: as long as a frame, so most need no other.</summary>
+    /// <summary>The maximum initial capacity, in bytes. It fits one full frame, so most buffers never need to grow.</summary>
     private const int FirstBytes = FrameHeader.MaxPayloadBytes;
 
     private byte[] _bytes = GC.AllocateUninitializedArray<byte>(Math.Min(length, FirstBytes));
@@ -14,10 +16,10 @@ internal sealed class GrowingBytes(int length)
 
     public int Missing => length - Count;
 
-    /// <summary>The announced bytes, once none is missing.</summary>
+    /// <summary>Gets the complete payload. The value is valid only after all bytes have been received.</summary>
     public ReadOnlyMemory<byte> Whole => _bytes;
 
-    /// <summary>Adds bytes that have arrived. They must not be more than are missing.</summary>
+    /// <summary>Appends received bytes. The total must not exceed the declared length.</summary>
     public void Add(ReadOnlySpan<byte> bytes)
     {
         if (Count + bytes.Length > _bytes.Length)

@@ -2,8 +2,11 @@ using RaftNode.Raft.Transport.Codec;
 
 namespace RaftNode.Raft.Transport.Handshakes;
 
-/// <summary>The answer to a <see cref="Hello"/>, with the negotiated protocol version and a random nonce of its own.</summary>
-/// <remarks>All numbers are little-endian: <c>version:u16 from:u64 instance[16] nonce[32]</c>.</remarks>
+/// <summary>
+/// Represents the reply to a <see cref="Hello"/>. It contains the negotiated protocol version and the accepting node's identity and random
+/// nonce.
+/// </summary>
+/// <remarks>The format is <c>version:u16 from:u64 instance[16] nonce[32]</c>. All integers are little-endian.</remarks>
 internal sealed record Challenge(ushort Version, PeerIdentity From, ReadOnlyMemory<byte> Nonce)
 {
     private const int Bytes = 2 + 8 + 16 + Hello.NonceBytes;
@@ -11,8 +14,8 @@ internal sealed record Challenge(ushort Version, PeerIdentity From, ReadOnlyMemo
     public byte[] Encode() =>
         new MessageWriter().UInt16(Version).Id(From.Id).Bytes(From.Instance.ToByteArray()).Bytes(Nonce.Span).Written.ToArray();
 
-    /// <summary>Reads a Challenge. Its nonce points into the given memory.</summary>
-    /// <exception cref="PeerProtocolException">The bytes are malformed.</exception>
+    /// <summary>Decodes a challenge. The nonce in the result references the input buffer.</summary>
+    /// <exception cref="PeerProtocolException">The data is malformed.</exception>
     public static Challenge Decode(ReadOnlyMemory<byte> bytes)
     {
         var reader = new MessageReader(bytes);

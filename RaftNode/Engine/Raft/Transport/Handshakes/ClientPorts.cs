@@ -3,14 +3,20 @@ using System.Buffers.Binary;
 namespace RaftNode.Raft.Transport.Handshakes;
 
 /// <summary>
-/// The two ports of a member that serves clients both in clear text and by TLS; zero for any other member. The log has one of them.
+/// Contains the client ports of a node that accepts both plaintext and TLS clients. Both values are zero for any other node.
 /// </summary>
-/// <remarks>Keep-alives carry them, and older members ignore that: <c>clear:u16 tls:u16</c> in little-endian, or nothing.</remarks>
+/// <remarks>
+/// The Raft membership stores only one client port, so keep-alives carry both as little-endian <c>clear:u16 tls:u16</c>. Older versions
+/// ignore this payload.
+/// </remarks>
 internal readonly record struct ClientPorts(int Clear, int Tls)
 {
     public const int Bytes = 2 * sizeof(ushort);
 
-    /// <summary>Returns the port for a client. A logged port that is neither of the two is a mapped one, and stays.</summary>
+    /// <summary>
+    /// Returns the plaintext or TLS port, depending on how the client is connected. If the port in the membership is neither of these, it
+    /// is a mapped port and is returned unchanged.
+    /// </summary>
     public int Choose(int logged, bool isEncrypted) => logged != Clear && logged != Tls ? logged : isEncrypted ? Tls : Clear;
 
     public byte[] Encode() => this == default ? [] : [(byte)Clear, (byte)(Clear >> 8), (byte)Tls, (byte)(Tls >> 8)];

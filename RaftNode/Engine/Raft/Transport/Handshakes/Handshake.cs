@@ -6,32 +6,39 @@ using RaftNode.Raft.Transport.Sending;
 
 namespace RaftNode.Raft.Transport.Handshakes;
 
-/// <summary>One end of the mutual authentication. The dialer sends Hello and Proof; the acceptor answers Challenge and Welcome.</summary>
-/// <param name="self">The identity and the secret of this end.</param>
-/// <param name="target">The id of the dialed member; null at the acceptor.</param>
-/// <param name="nonce">Random bytes, <see cref="Hello.NonceBytes"/> of them.</param>
-/// <param name="admit">Returns the reason to refuse an authenticated peer of a protocol version, or null.</param>
+/// <summary>
+/// Implements one side of the mutual authentication handshake. The connecting node sends Hello and Proof, and the accepting node replies
+/// with Challenge and Welcome.
+/// </summary>
+/// <param name="self">The identity and shared secret of this node.</param>
+/// <param name="target">The ID of the node being dialed, or null for an inbound connection.</param>
+/// <param name="nonce">A random nonce of <see cref="Hello.NonceBytes"/> bytes.</param>
+/// <param name="admit">
+/// A function that checks an authenticated peer and its protocol version. It returns a rejection, or null to accept the peer.
+/// </param>
 internal sealed class Handshake(TransportSettings self, ulong? target, ReadOnlyMemory<byte> nonce, Func<PeerIdentity, int, Refusal?> admit)
 {
     private readonly byte[] _cluster = Encoding.UTF8.GetBytes(self.Cluster);
     private byte[] _hello = [];
     private byte[] _challenge = [];
 
-    /// <summary>The frame that has to come next; null after the last one.</summary>
+    /// <summary>Gets the type of the next expected frame, or null if the handshake has finished.</summary>
     public FrameKind? Expected { get; private set; } = target is null ? FrameKind.Hello : FrameKind.Challenge;
 
-    /// <summary>The other end's identity, a mere claim until the handshake has succeeded.</summary>
+    /// <summary>Gets the identity of the peer. The identity is unverified until the handshake succeeds.</summary>
     public PeerIdentity Peer { get; private set; } = new(target ?? 0, Guid.Empty);
 
-    /// <summary>The negotiated protocol version; 0 before it is known.</summary>
+    /// <summary>Gets the negotiated protocol version, or 0 if it hasn't been negotiated yet.</summary>
     public int Version { get; private set; }
 
-    // Each end signs its own label, so that a proof cannot be reflected to its sender. The labels are part of the wire format.
+    // Each side signs a different label to prevent reflection attacks. The labels are part of the wire format and must not change.
     private static ReadOnlySpan<byte> DialerLabel => "RaftNode peer 1: who connected"u8;
 
     private static ReadOnlySpan<byte> AcceptorLabel => "RaftNode peer 1: who accepted"u8;
 
-    /// <summary>Writes the dialer's Hello. The acceptor is silent until it has read one.</summary>
+    /// <summary>
+    /// Starts the handshake by writing the Hello frame. Does nothing for an inbound connection, where the peer sends the first frame.
+    /// </summary>
     public void Begin(SendBuffer output)
     {
         if (target is { } id)
@@ -41,7 +48,9 @@ internal sealed class Handshake(TransportSettings self, ulong? target, ReadOnlyM
         }
     }
 
-    /// <summary>Answers a frame, or returns the reason to refuse the other end.</summary>
+    /// <summary>
+    /// Processes a handshake frame and writes the reply. Returns a rejection if the peer isn't accepted, or null otherwise.
+    /// </summary>
     /// <exception cref="PeerProtocolException">The frame is malformed or out of order.</exception>
     public Refusal? Answer(Frame frame, SendBuffer output) => frame.Kind switch
     {
@@ -109,7 +118,10 @@ internal sealed class Handshake(TransportSettings self, ulong? target, ReadOnlyM
     private static Refusal? CheckTarget(ulong dialed, ulong found) =>
         dialed == found ? null : new(RefusalReason.Target, $"member {dialed} was looked for, and member {found} listens there");
 
-    /// <summary>HMAC-SHA256 of the transcript, which has both nonces. Length prefixes keep its fields apart.</summary>
+    /// <summary>
+    /// Computes the HMAC-SHA256 of the handshake transcript, which includes both nonces. The fields are length-prefixed so that the
+    /// encoding is unambiguous.
+    /// </summary>
     private byte[] ProofOf(ReadOnlySpan<byte> label) =>
         HMACSHA256.HashData(self.Secret.Span, new MessageWriter().Counted(label).Counted(_hello).Counted(_challenge).Written.Span);
 }

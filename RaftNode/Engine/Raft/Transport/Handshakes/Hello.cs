@@ -2,9 +2,9 @@ using RaftNode.Raft.Transport.Codec;
 
 namespace RaftNode.Raft.Transport.Handshakes;
 
-/// <summary>The first frame of a connection. Its random nonce keeps the proofs of earlier connections from being replayed.</summary>
+/// <summary>Represents the first frame of the peer handshake. Its random nonce prevents replay attacks.</summary>
 /// <remarks>
-/// All numbers are little-endian:
+/// All integers are little-endian. The format is:
 /// <code>
 /// "RaftNode" oldest:u16 newest:u16 from:u64 to:u64 instance[16] nonce[32] cluster:utf8
 /// </code>
@@ -12,13 +12,13 @@ namespace RaftNode.Raft.Transport.Handshakes;
 internal sealed record Hello(
     ushort OldestVersion, ushort NewestVersion, PeerIdentity From, ulong To, ReadOnlyMemory<byte> Nonce, ReadOnlyMemory<byte> Cluster)
 {
-    /// <summary>The length of a nonce, that of what it is mixed into.</summary>
+    /// <summary>The length of a nonce in bytes, which matches the output size of HMAC-SHA256.</summary>
     public const int NonceBytes = 32;
 
-    /// <summary>Twice the length of the ids that groups get.</summary>
+    /// <summary>The maximum length of a cluster ID, in bytes. Generated IDs are half this length.</summary>
     public const int MaxClusterBytes = 64;
 
-    /// <summary>The length of all fields before the cluster.</summary>
+    /// <summary>The total size of the fixed-length fields that precede the cluster ID, in bytes.</summary>
     private const int FixedBytes = 8 + 2 + 2 + 8 + 8 + 16 + NonceBytes;
 
     private static ReadOnlySpan<byte> Magic => "RaftNode"u8;
@@ -27,8 +27,8 @@ internal sealed record Hello(
         .Bytes(Magic).UInt16(OldestVersion).UInt16(NewestVersion).Id(From.Id).Id(To)
         .Bytes(From.Instance.ToByteArray()).Bytes(Nonce.Span).Bytes(Cluster.Span).Written.ToArray();
 
-    /// <summary>Reads a Hello. Its nonce and cluster point into the given memory.</summary>
-    /// <exception cref="PeerProtocolException">The bytes are malformed.</exception>
+    /// <summary>Decodes a Hello frame. The nonce and cluster ID in the result reference the input buffer.</summary>
+    /// <exception cref="PeerProtocolException">The data is malformed.</exception>
     public static Hello Decode(ReadOnlyMemory<byte> bytes)
     {
         if (bytes.Length is <= FixedBytes or > FixedBytes + MaxClusterBytes || !bytes.Span.StartsWith(Magic))

@@ -1,4 +1,6 @@
 namespace RaftNode.Raft.Transport.Handshakes;
 
-/// <summary>One end of a connection. The random instance tells two processes with the same member id apart.</summary>
+/// <summary>
+/// Identifies one side of a peer connection. The random instance ID distinguishes two processes that have the same node ID.
+/// </summary>
 internal readonly record struct PeerIdentity(ulong Id, Guid Instance);

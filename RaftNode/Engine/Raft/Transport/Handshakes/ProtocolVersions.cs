@@ -1,19 +1,23 @@
 namespace RaftNode.Raft.Transport.Handshakes;
 
-/// <summary>The versions of the protocol between members.</summary>
+/// <summary>Defines the versions of the node-to-node protocol.</summary>
 internal static class ProtocolVersions
 {
-    /// <summary>The newest version of the protocol that is spoken here. Both ends speak the newest that both know.</summary>
+    /// <summary>
+    /// The newest protocol version that this build supports. A connection uses the newest version that both nodes support.
+    /// </summary>
     public const ushort Newest = Redis8;
 
     public const ushort Oldest = 1;
 
-    /// <summary>From this version on the log may have chunks of long requests. Messages are the same.</summary>
+    /// <summary>
+    /// The protocol version that allows large requests to be split across log entries. The message formats are unchanged.
+    /// </summary>
     public const ushort Chunks = 2;
 
-    /// <summary>From this version on the log and snapshots may have ACL users, and a master that the group follows.</summary>
+    /// <summary>The protocol version that adds ACL users and replication from an external master to the log and snapshots.</summary>
     public const ushort Users = 3;
 
-    /// <summary>Adds the Redis 8 commands and per-user retry sessions to the log.</summary>
+    /// <summary>The protocol version that adds Redis 8 commands and per-user retry sessions to the log.</summary>
     public const ushort Redis8 = 4;
 }

@@ -4,48 +4,52 @@ using RaftNode.Raft.Transport.Codec;
 
 namespace RaftNode.Raft.Transport.Handshakes;
 
-/// <summary>The reason why a connection is refused. The numbers stand on the wire and never change.</summary>
+/// <summary>Specifies why a peer connection was rejected. The numeric values are sent over the network, so they must not change.</summary>
 internal enum RefusalReason : ushort
 {
-    /// <summary>The two ends have no version of the protocol in common.</summary>
+    /// <summary>The nodes have no protocol version in common, or the peer's version is too old for the group.</summary>
     Version = 1,
 
-    /// <summary>The other end belongs to another cluster.</summary>
+    /// <summary>The peer belongs to a different cluster.</summary>
     Cluster = 2,
 
-    /// <summary>The member that listens at the address is not the dialed one.</summary>
+    /// <summary>The node at the dialed address has a different ID than expected.</summary>
     Target = 3,
 
-    /// <summary>The other end does not know the secret.</summary>
+    /// <summary>The peer doesn't know the shared secret.</summary>
     Secret = 4,
 
-    /// <summary>The other end is not, or not yet known to be, a member.</summary>
+    /// <summary>The peer isn't in the membership that the rejecting node knows.</summary>
     Stranger = 5,
 
-    /// <summary>The other end was a member once, and its id is never used again.</summary>
+    /// <summary>The peer was removed from the group, and its ID can't be reused.</summary>
     Removed = 6,
 
-    /// <summary>Another process with the same id is connected.</summary>
+    /// <summary>Another process is already using the same node ID.</summary>
     Duplicate = 7,
 
-    /// <summary>One end requires TLS, and the connection has none.</summary>
+    /// <summary>One of the nodes requires TLS, but the connection is unencrypted.</summary>
     ClearText = 10,
 }
 
-/// <summary>A refusal, for the logs of both ends. It is not authenticated, so nothing else may follow from it.</summary>
+/// <summary>
+/// Describes why a peer connection was rejected. Rejections aren't authenticated, so they must be used only for diagnostics.
+/// </summary>
 internal sealed record Refusal(RefusalReason Reason, string Text)
 {
-    /// <summary>The limit is above the length of all our texts. The rest of a longer text is left out.</summary>
+    /// <summary>The maximum length of a received rejection message, in bytes. Longer messages are truncated.</summary>
     private const int MaxTextBytes = 512;
 
-    /// <summary>Whether retries cannot help. Outdated members or addresses mend themselves.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the rejection is permanent. Rejections caused by an outdated membership or address are transient.
+    /// </summary>
     public bool IsLasting => Reason is not (RefusalReason.Stranger or RefusalReason.Target);
 
-    /// <summary>Writes <c>reason:u16 text:utf8</c>.</summary>
+    /// <summary>Encodes the rejection as <c>reason:u16 text:utf8</c>.</summary>
     public byte[] Encode() => new MessageWriter().UInt16((ushort)Reason).Bytes(Encoding.UTF8.GetBytes(Text)).Written.ToArray();
 
-    /// <summary>Reads a refusal. Control characters are replaced, since the text goes into the log.</summary>
-    /// <exception cref="PeerProtocolException">The bytes are malformed.</exception>
+    /// <summary>Decodes a rejection. Control characters in the text are replaced, because the text is written to the log.</summary>
+    /// <exception cref="PeerProtocolException">The data is malformed.</exception>
     public static Refusal Decode(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length < sizeof(ushort))

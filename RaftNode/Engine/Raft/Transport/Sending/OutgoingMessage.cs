@@ -1,19 +1,25 @@
 namespace RaftNode.Raft.Transport.Sending;
 
-/// <summary>The class of a message decides when it is sent, and whether a full queue may drop it.</summary>
+/// <summary>Specifies the priority of an outgoing message, which determines the send order and how a full queue drops messages.</summary>
 internal enum Precedence
 {
-    /// <summary>Messages of elections go first. Only a later one of the same kind replaces one.</summary>
+    /// <summary>
+    /// Election messages, which are sent first. A queued message is dropped only when a newer message of the same type replaces it.
+    /// </summary>
     Vote,
 
-    /// <summary>Heartbeats and replies go before bulk. A full queue drops the oldest, which the next one repeats.</summary>
+    /// <summary>Heartbeats and replies, which are sent before bulk data. A full queue drops the oldest message.</summary>
     Urgent,
 
-    /// <summary>Entries and snapshots go in parts between the others. A full queue drops all, and reports it.</summary>
+    /// <summary>
+    /// Log entries and snapshot chunks, which have the lowest priority. A full queue drops all earlier bulk messages and reports the loss.
+    /// </summary>
     Bulk,
 }
 
-/// <summary>An encoded message: its head, then payloads that stay in the log's memory. Its bytes are taken once.</summary>
+/// <summary>
+/// Represents an encoded message as a header followed by payloads that reference the log's memory. The bytes can be read only once.
+/// </summary>
 internal sealed class OutgoingMessage(Precedence precedence, ReadOnlyMemory<byte> head, ReadOnlyMemory<byte>[] payloads)
 {
     private ReadOnlyMemory<byte> _piece = head;
@@ -23,10 +29,10 @@ internal sealed class OutgoingMessage(Precedence precedence, ReadOnlyMemory<byte
 
     public Precedence Precedence => precedence;
 
-    /// <summary>The number of bytes that are not taken yet.</summary>
+    /// <summary>Gets the number of bytes that haven't been read yet.</summary>
     public long Length { get; private set; } = head.Length + payloads.Sum(payload => (long)payload.Length);
 
-    /// <summary>Fills the target with the next bytes. So many must be left.</summary>
+    /// <summary>Copies the next bytes of the message into the target. The target must not be longer than the remaining data.</summary>
     public void Take(Span<byte> target)
     {
         Length -= target.Length;

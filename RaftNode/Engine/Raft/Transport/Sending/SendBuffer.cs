@@ -2,13 +2,19 @@ using RaftNode.Raft.Transport.Framing;
 
 namespace RaftNode.Raft.Transport.Sending;
 
-/// <summary>Frames on their way to the socket. The buffer is short, since urgent messages wait behind it.</summary>
+/// <summary>
+/// Buffers encoded frames until they are written to the socket. The buffer is kept small because its contents delay urgent messages.
+/// </summary>
 internal sealed class SendBuffer
 {
-    /// <summary>Two parts: while one is being sent the next one is there.</summary>
+    /// <summary>
+    /// The full buffer size, in bytes. It holds two maximum-size frames, so that one is ready while the other is being sent.
+    /// </summary>
     public const int MaxBytes = 2 * (FrameHeader.MaxPayloadBytes + FrameHeader.Bytes);
 
-    /// <summary>Room for a handshake. An unauthenticated peer gets no more memory.</summary>
+    /// <summary>
+    /// The initial buffer size, in bytes. It is large enough for the handshake and limits the memory that an unauthenticated peer can use.
+    /// </summary>
     private const int HandshakeBytes = 2048;
 
     private byte[] _bytes = new byte[HandshakeBytes];
@@ -17,7 +23,7 @@ internal sealed class SendBuffer
 
     public ReadOnlyMemory<byte> Unsent => _bytes.AsMemory(_start, _end - _start);
 
-    /// <summary>Grows to the size for messages.</summary>
+    /// <summary>Grows the buffer to its full size after the handshake completes.</summary>
     public void Expand() => Array.Resize(ref _bytes, MaxBytes);
 
     public void Sent(int count)
@@ -30,13 +36,15 @@ internal sealed class SendBuffer
         }
     }
 
-    /// <summary>Moves the unsent bytes to the front where that pays, and returns whether a frame fits behind them.</summary>
+    /// <summary>
+    /// Determines whether a frame with the specified payload size fits, first compacting the buffer if that is worthwhile.
+    /// </summary>
     public bool TryMakeRoom(int payloadBytes)
     {
         var needed = FrameHeader.Bytes + payloadBytes;
         if (_bytes.Length - _end < needed && _start >= _end - _start)
         {
-            // The rest is the smaller part, so moving it costs less than sending the other did.
+            // Compact only when there are no more unsent bytes than sent bytes, which keeps the amortized cost of copying low.
             _bytes.AsSpan(_start.._end).CopyTo(_bytes);
             _end -= _start;
             _start = 0;
@@ -45,7 +53,7 @@ internal sealed class SendBuffer
         return _bytes.Length - _end >= needed;
     }
 
-    /// <summary>Adds a frame for which there is room.</summary>
+    /// <summary>Writes a frame to the buffer. The caller must ensure that there is enough space.</summary>
     public void Write(FrameKind kind, ReadOnlySpan<byte> payload)
     {
         if (!TryMakeRoom(payload.Length))
@@ -57,7 +65,9 @@ internal sealed class SendBuffer
         Close(kind, payload.Length);
     }
 
-    /// <summary>Adds a frame with as many of a message's next bytes as a frame holds. There must be room for it.</summary>
+    /// <summary>
+    /// Writes the next bytes of a message as one frame, up to the maximum frame size. The caller must ensure that there is enough space.
+    /// </summary>
     public void Write(FrameKind kind, OutgoingMessage message)
     {
         var payloadBytes = (int)Math.Min(message.Length, FrameHeader.MaxPayloadBytes);

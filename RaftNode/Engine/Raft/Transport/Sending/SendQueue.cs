@@ -1,25 +1,32 @@
 namespace RaftNode.Raft.Transport.Sending;
 
-/// <summary>The limits of what may wait for one member.</summary>
+/// <summary>Defines the limits of a peer's send queue.</summary>
 internal sealed record SendLimits
 {
     /// <summary>
-    /// Bytes of entries and snapshots. Twice what the leader has under way to a follower (its window of 8 MB), so it is reached only by
-    /// defects; one message that is longer may wait alone.
+    /// Gets the maximum total size of the queued entries and snapshot chunks, in bytes. A larger message can be queued by itself.
     /// </summary>
+    /// <remarks>
+    /// The default is twice the leader's 8 MB flow control window, so the limit shouldn't be reached in normal operation.
+    /// </remarks>
     public long MaxBulkBytes { get; init; } = 16 * 1024 * 1024;
 
-    /// <summary>The longest message of entries that waits without a connection: four usual ones.</summary>
+    /// <summary>Gets the maximum size of a bulk message that is queued while the peer is disconnected, in bytes.</summary>
     public long MaxWaitingBytes { get; init; } = 1024 * 1024;
 
-    /// <summary>Heartbeats and replies: a leader sends sixteen heartbeats a second, and each message of entries has one reply.</summary>
+    /// <summary>Gets the maximum number of queued heartbeats and replies while the peer is connected.</summary>
     public int MaxUrgent { get; init; } = 1024;
 
-    /// <summary>The same without a connection: old heartbeats are useless to a member that comes back.</summary>
+    /// <summary>
+    /// Gets the maximum number of queued heartbeats and replies while the peer is disconnected. The limit is low because old heartbeats are
+    /// useless after a reconnect.
+    /// </summary>
     public int MaxWaitingUrgent { get; init; } = 16;
 }
 
-/// <summary>The bounded queue of messages for one member, so that a slow or dead member costs little memory.</summary>
+/// <summary>
+/// A bounded priority queue of outgoing messages for one peer. The bounds limit the memory that a slow or unreachable peer can consume.
+/// </summary>
 internal sealed class SendQueue(SendLimits limits)
 {
     private readonly List<OutgoingMessage> _votes = [];
@@ -31,7 +38,7 @@ internal sealed class SendQueue(SendLimits limits)
 
     public bool IsEmpty => _votes.Count == 0 && _urgent.Count == 0 && _bulk.Count == 0;
 
-    /// <summary>Adds a message. Returns false if that has dropped entries or parts of a snapshot.</summary>
+    /// <summary>Queues a message. Returns false if any log entries or snapshot chunks were dropped as a result.</summary>
     public bool Add(OutgoingMessage message, bool isConnected)
     {
         switch (message.Precedence)
@@ -74,7 +81,7 @@ internal sealed class SendQueue(SendLimits limits)
         return message;
     }
 
-    /// <summary>Drops the waiting entries and snapshots. They are of no use once earlier ones are lost.</summary>
+    /// <summary>Drops the queued entries and snapshot chunks, which the peer can't use after earlier messages were lost.</summary>
     public void DropBulk()
     {
         _bulkBytes = 0;
@@ -88,8 +95,8 @@ internal sealed class SendQueue(SendLimits limits)
     }
 
     /// <summary>
-    /// Only the latest message waits while there is no connection. The leader asks with single messages then, and the first connection
-    /// that holds for a moment should have one to carry.
+    /// Queues a bulk message. While the peer is disconnected, only the latest message is kept, so that the leader's current probe is ready
+    /// to send when a connection opens.
     /// </summary>
     private bool AddBulk(OutgoingMessage message, bool isConnected)
     {

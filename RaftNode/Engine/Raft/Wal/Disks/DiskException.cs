@@ -1,6 +1,6 @@
 namespace RaftNode.Raft.Wal.Disks;
 
-/// <summary>A disk operation failed. The message has the system's reason.</summary>
+/// <summary>Thrown when a disk operation fails. The message includes the error from the operating system.</summary>
 internal sealed class DiskException : IOException
 {
     public DiskException(string message, bool isFull)
@@ -11,6 +11,6 @@ internal sealed class DiskException : IOException
     {
     }
 
-    /// <summary>Whether the disk was full, which an operator can mend.</summary>
+    /// <summary>Gets a value indicating whether the operation failed because the disk is full.</summary>
     public bool IsFull { get; }
 }

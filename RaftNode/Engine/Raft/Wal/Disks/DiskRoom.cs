@@ -1,13 +1,13 @@
 namespace RaftNode.Raft.Wal.Disks;
 
-/// <summary>Finds out whether a disk that was full has room again.</summary>
+/// <summary>Checks whether a disk that was full has free space again.</summary>
 internal static class DiskRoom
 {
-    /// <summary>A log takes no notice of a file of this name, should one stay.</summary>
+    /// <summary>The name of the temporary probe file. WAL recovery ignores this file if it is left behind.</summary>
     private const string Name = "room.new";
 
-    /// <summary>Returns when so many bytes could be written; they are given back.</summary>
-    /// <exception cref="DiskException">There is no room for them.</exception>
+    /// <summary>Verifies that the specified number of bytes is free by writing and then deleting a temporary file.</summary>
+    /// <exception cref="DiskException">There isn't enough free space.</exception>
     public static void Require(IDisk disk, long bytes)
     {
         try

@@ -3,16 +3,19 @@ using RaftNode.Persistence.Files;
 
 namespace RaftNode.Raft.Wal.Disks;
 
-/// <summary>A folder of the system, which one process has at a time.</summary>
+/// <summary>Implements <see cref="IDisk"/> for a file system directory that is locked for exclusive use by one process.</summary>
 internal sealed class FolderDisk : IDisk, IDisposable
 {
-    /// <summary>A file that the folder's owner keeps open. The system closes it when the process is killed.</summary>
+    /// <summary>
+    /// The name of the lock file that the owning process keeps open. The operating system releases the lock when the process exits.
+    /// </summary>
     public const string LockName = "lock";
 
-    /// <summary>
-    /// The time to wait for a folder that another process has: where containers are replaced, the new one starts before the former one has
-    /// ended, and twice the 30 s that it is given for that by default are enough.
-    /// </summary>
+    /// <summary>The maximum time to wait for another process to release the directory lock.</summary>
+    /// <remarks>
+    /// A replacement container can start before the old container has exited. This timeout is twice the default 30-second shutdown grace
+    /// period.
+    /// </remarks>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
@@ -20,19 +23,21 @@ internal sealed class FolderDisk : IDisk, IDisposable
     private readonly string _folder;
     private readonly FileStream _lock;
 
-    /// <summary>Takes a folder, which is made if it is not there.</summary>
-    /// <exception cref="DiskException">The folder cannot be made, or another process has locked it.</exception>
+    /// <summary>Opens and locks a directory, creating it if necessary.</summary>
+    /// <exception cref="DiskException">The directory can't be created or is locked by another process.</exception>
     public FolderDisk(string folder)
         : this(folder, TimeSpan.Zero, static _ => { })
     {
     }
 
-    /// <summary>Takes a folder as soon as no other process has it.</summary>
-    /// <param name="folder">The folder, which is made if it is not there.</param>
-    /// <param name="patience">The longest time to wait.</param>
-    /// <param name="tell">Called once, with the reason, when the wait begins.</param>
-    /// <param name="flushFolder">Takes the place of <see cref="FolderSync.Flush"/> while the folder is made.</param>
-    /// <exception cref="DiskException">The folder cannot be made, or another process still has its lock.</exception>
+    /// <summary>Opens and locks a directory, waiting for another process to release the lock if necessary.</summary>
+    /// <param name="folder">The path of the directory, which is created if it doesn't exist.</param>
+    /// <param name="patience">The maximum time to wait for the lock.</param>
+    /// <param name="tell">The callback that is invoked once with the error message if the lock isn't immediately available.</param>
+    /// <param name="flushFolder">
+    /// An optional replacement for <see cref="FolderSync.Flush"/> that is used while creating the directory.
+    /// </param>
+    /// <exception cref="DiskException">The directory can't be created, or it is still locked after the timeout.</exception>
     public FolderDisk(string folder, TimeSpan patience, Action<string> tell, Action<string>? flushFolder = null)
     {
         _folder = Path.GetFullPath(folder);
@@ -55,8 +60,8 @@ internal sealed class FolderDisk : IDisk, IDisposable
     public void Dispose() => _lock.Dispose();
 
     /// <summary>
-    /// Makes a folder and brings its name to the disk: a loss of power could otherwise take the whole log along. A folder that exists is
-    /// treated alike, since the process that made it may have been killed before the sync.
+    /// Creates a directory and fsyncs its parent so that the directory survives a power loss. The parent is synced even if the directory
+    /// exists, because an earlier process may have crashed before syncing it.
     /// </summary>
     private static void CreateDurably(DirectoryInfo folder, Action<string> flushFolder)
     {
@@ -77,7 +82,7 @@ internal sealed class FolderDisk : IDisk, IDisposable
         }
         catch (IOException problem) when (FileErrors.IsDenied(problem.GetBaseException()))
         {
-            // A sync needs the right to read the parent, and a member needs only the right to enter it.
+            // Ignore the error. Syncing the parent requires read permission, but the node may only have permission to traverse it.
         }
     }
 

@@ -3,7 +3,7 @@ using RaftNode.Persistence.Files;
 
 namespace RaftNode.Raft.Wal.Disks;
 
-/// <summary>A file of the system.</summary>
+/// <summary>Implements <see cref="IDiskFile"/> for a file in the local file system.</summary>
 internal sealed class FolderFile : IDiskFile
 {
     private readonly SafeFileHandle _handle;
@@ -22,7 +22,7 @@ internal sealed class FolderFile : IDiskFile
         var total = 0;
         try
         {
-            // A short read is no error.
+            // A read can return fewer bytes than requested, so continue until the buffer is full or the file ends.
             while (total < bytes.Length && RandomAccess.Read(_handle, bytes[total..], offset + total) is var count and > 0)
             {
                 total += count;

@@ -1,25 +1,27 @@
 namespace RaftNode.Raft.Wal.Disks;
 
-/// <summary>A folder on a disk, as the log needs it: so that tests can have one that fails, tears writes and loses its power.</summary>
-/// <remarks>Any thread may use it. Names are without the folder. Every failure is a <see cref="DiskException"/>.</remarks>
+/// <summary>Abstracts the WAL directory so that tests can simulate I/O errors, torn writes and power loss.</summary>
+/// <remarks>
+/// Implementations are thread-safe. File names are relative to the directory. All failures are thrown as <see cref="DiskException"/>.
+/// </remarks>
 internal interface IDisk
 {
-    /// <summary>The names of the files that are there, in no order.</summary>
+    /// <summary>Returns the names of the files in the directory, in no particular order.</summary>
     IReadOnlyList<string> List();
 
-    /// <summary>Opens a file that is there.</summary>
-    /// <exception cref="DiskException">The file does not exist, or cannot be read and written.</exception>
+    /// <summary>Opens an existing file for reading and writing.</summary>
+    /// <exception cref="DiskException">The file doesn't exist or can't be opened.</exception>
     IDiskFile Open(string name);
 
-    /// <summary>Creates an empty file, in place of any of that name.</summary>
+    /// <summary>Creates an empty file, overwriting any existing file with the same name.</summary>
     IDiskFile Create(string name);
 
-    /// <summary>Renames a file, and atomically replaces any file of the new name.</summary>
+    /// <summary>Renames a file, atomically replacing any existing file with the new name.</summary>
     void Rename(string name, string to);
 
-    /// <summary>Removes a file, if it exists. Open handles can still read it.</summary>
+    /// <summary>Deletes a file if it exists. The file remains readable through handles that are already open.</summary>
     void Delete(string name);
 
-    /// <summary>Syncs the folder. Until then a power loss may undo creations, renames and removals.</summary>
+    /// <summary>Flushes the directory to disk (fsync). Until then, a power loss can undo file creations, renames and deletions.</summary>
     void SyncFolder();
 }

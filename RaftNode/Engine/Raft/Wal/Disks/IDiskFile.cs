@@ -1,25 +1,32 @@
 namespace RaftNode.Raft.Wal.Disks;
 
-/// <summary>An open file. One thread writes it, while others may read the parts already written.</summary>
+/// <summary>
+/// Represents an open WAL file. One thread can write to the file while other threads read the data that has already been written.
+/// </summary>
 internal interface IDiskFile : IDisposable
 {
-    /// <summary>The present length of the file, in bytes.</summary>
+    /// <summary>Gets the length of the file, in bytes.</summary>
     long Length { get; }
 
-    /// <summary>Reads from a place on, and answers how many bytes there were: less than asked for only at the end of the file.</summary>
+    /// <summary>
+    /// Reads from the specified offset and returns the number of bytes read. The buffer is filled completely unless the end of the file is
+    /// reached.
+    /// </summary>
     int Read(Span<byte> bytes, long offset);
 
     /// <summary>
-    /// Writes all of it at a place. A failure, or a loss of power before the next <see cref="Sync"/>, may leave any part of it.
+    /// Writes all bytes at the specified offset. The write may be partial after an error, or after a power loss before the next
+    /// <see cref="Sync"/>.
     /// </summary>
     void Write(ReadOnlySpan<byte> bytes, long offset);
 
-    /// <summary>Truncates the file.</summary>
+    /// <summary>Truncates the file to the specified length.</summary>
     void Cut(long length);
 
-    /// <summary>Returns when the written data and the file's length are on the disk.</summary>
+    /// <summary>Flushes the written data and the file length to disk (fsync).</summary>
     /// <exception cref="DiskException">
-    /// The data may be lost for good. The system drops pages that it could not write, so a successful retry proves nothing.
+    /// The flush failed and the data may be lost. A retry can falsely succeed, because the operating system discards the pages that it
+    /// couldn't write.
     /// </exception>
     void Sync();
 }

@@ -3,19 +3,23 @@ using RaftNode.Raft.Core.Log;
 
 namespace RaftNode.Raft.Wal.Format;
 
-/// <summary>The header of the records of one sync. It has the shape of a record, so that a reader can skip it.</summary>
+/// <summary>
+/// Represents the header of a batch, which is a group of WAL records written with one fsync. The header is laid out like a record so that
+/// readers can skip it.
+/// </summary>
 /// <remarks>
+/// The layout, with field sizes in bytes, is:
 /// <code>
-/// checksum 4 | 16 as 4 | last term 8 | last index 8 | signature 8 | number 8 | body length 8
+/// checksum 4 | payload length (16) 4 | last term 8 | last index 8 | signature 8 | number 8 | body length 8
 /// </code>
-/// The checksum covers what follows it and starts from the seed of the segment.
+/// The checksum covers the remaining fields and uses the segment's seed.
 /// </remarks>
-/// <param name="Number">The number of the batch: one more than that of the batch before.</param>
-/// <param name="BodyLength">The length of its records, in bytes.</param>
-/// <param name="Last">The position at which the log ends with this batch.</param>
+/// <param name="Number">The sequence number of the batch.</param>
+/// <param name="BodyLength">The total length of the records in the batch, in bytes.</param>
+/// <param name="Last">The position of the last log entry after the batch is applied.</param>
 internal readonly record struct BatchHeader(long Number, long BodyLength, LogPosition Last)
 {
-    /// <summary>The length of the header, in bytes.</summary>
+    /// <summary>The size of the batch header, in bytes.</summary>
     public const int Length = RecordHeader.Length + PayloadLength;
 
     private const int PayloadLength = 16;
@@ -26,7 +30,10 @@ internal readonly record struct BatchHeader(long Number, long BodyLength, LogPos
     private const int NumberOffset = 32;
     private const int BodyLengthOffset = 40;
 
-    /// <summary>In place of a record's type and kind, and of the zeros behind them: nothing else has these bytes there.</summary>
+    /// <summary>
+    /// Gets the bytes that identify a batch header. They occupy the type, kind and padding fields of a record header, so no record can
+    /// match them.
+    /// </summary>
     private static ReadOnlySpan<byte> Signature =>
         [(byte)RecordType.Batch, (byte)'-', (byte)'B', (byte)'A', (byte)'T', (byte)'C', (byte)'H', (byte)'\n'];
 
@@ -41,8 +48,8 @@ internal readonly record struct BatchHeader(long Number, long BodyLength, LogPos
         BinaryPrimitives.WriteUInt32LittleEndian(bytes, Crc32C.Append(seed, bytes[PayloadLengthOffset..Length]));
     }
 
-    /// <summary>Reads one.</summary>
-    /// <returns>Whether the bytes are a header of this segment and all of it.</returns>
+    /// <summary>Tries to parse a batch header.</summary>
+    /// <returns>True if the bytes contain a complete header with a valid checksum for this segment.</returns>
     public static bool TryRead(ReadOnlySpan<byte> bytes, uint seed, out BatchHeader header)
     {
         header = default;

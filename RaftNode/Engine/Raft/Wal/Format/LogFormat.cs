@@ -1,29 +1,31 @@
 namespace RaftNode.Raft.Wal.Format;
 
-/// <summary>The properties of the format that all files of the log have in common.</summary>
+/// <summary>Defines the constants of the on-disk WAL format.</summary>
 /// <remarks>
-/// A segment, with the lengths of its parts in bytes, all of them multiples of 8 and all numbers little-endian:
+/// A segment has the following layout. Sizes are in bytes and are multiples of 8. All integers are little-endian.
 /// <code>
-/// segment header 96 | batch | batch | ... | anything
-/// batch:  batch header 48 | record | record | ...      what one sync brought to the disk: a batch is there as a whole, or never counted
-/// record: record header 32 | payload, padded to 8      an entry, or that all entries from an index on are void
+/// segment: segment header 96 | batch | batch | ... | unused space
+/// batch:   batch header 48 | record | record | ...     the data of one fsync, which is valid only if it is complete
+/// record:  record header 32 | payload, padded to 8     a log entry or a truncation
 /// </code>
-/// A batch is written once the previous one is on the disk. So an incomplete batch is the trace of a power loss and was never acknowledged,
-/// unless a later one was begun: then the disk has lost data. After its last batch a segment may have zeros, or old content of a reused
-/// file. No checksum fits there, which looks like a lost batch. So the next segment records with which batch this one ends.
+/// A batch is written only after the previous batch is durable. An incomplete final batch is therefore a torn write that was never
+/// acknowledged, but an incomplete batch that is followed by another batch indicates data loss. The unused space contains zeros or stale
+/// data from a recycled file, and looks the same as a lost batch. For that reason, the header of the next segment records where this
+/// segment ends.
 /// </remarks>
 internal static class LogFormat
 {
-    /// <summary>
-    /// The version that is written. A change of format must raise it and still read the previous one, so that members can be updated one by
-    /// one. The version and the checksum that covers it keep their offsets in every version.
-    /// </summary>
+    /// <summary>The current WAL format version.</summary>
+    /// <remarks>
+    /// A format change must increment the version and keep reading the previous version, so that nodes can be upgraded one at a time. The
+    /// version field and its checksum must stay at the same offsets in all versions.
+    /// </remarks>
     public const uint Version = 1;
 
-    /// <summary>All parts begin at multiples of it, in bytes: so they are found again behind damage.</summary>
+    /// <summary>The alignment of headers and records, in bytes. It lets recovery find valid batches after a corrupt region.</summary>
     public const int Alignment = 8;
 
-    /// <summary>The longest entry, in bytes: the longest request with its framing.</summary>
+    /// <summary>The maximum payload size of a log entry, in bytes. It allows for the largest request plus its framing.</summary>
     public const int MaxPayloadBytes = (1024 + 16) * 1024 * 1024;
 
     public static long Padded(long length) => (length + Alignment - 1) & ~(Alignment - 1L);

@@ -3,33 +3,34 @@ using RaftNode.Raft.Core.Log;
 
 namespace RaftNode.Raft.Wal.Format;
 
-/// <summary>The type of a record of the log. The numbers stand in files and never change.</summary>
+/// <summary>Specifies the type of a WAL record. The numeric values are stored on disk, so they must not change.</summary>
 internal enum RecordType : byte
 {
-    /// <summary>An entry follows the last one.</summary>
+    /// <summary>The record appends an entry to the log.</summary>
     Entry = 1,
 
-    /// <summary>All entries from an index on are void.</summary>
+    /// <summary>The record discards the entry at a given index and all later entries.</summary>
     Truncation = 2,
 
-    /// <summary>Not a record, but the <see cref="BatchHeader"/> of those that follow.</summary>
+    /// <summary>The record is a <see cref="BatchHeader"/> for the records that follow it.</summary>
     Batch = 3,
 }
 
-/// <summary>The beginning of a record.</summary>
+/// <summary>Represents the header of a WAL record.</summary>
 /// <remarks>
+/// The layout, with field sizes in bytes, is:
 /// <code>
 /// checksum 4 | payload length 4 | term 8 | index 8 | type 1 | kind 1 | zeros 6
 /// </code>
-/// The checksum covers what follows it, with the payload, and starts from the seed of the segment.
+/// The checksum covers the remaining fields and the payload, and uses the segment's seed.
 /// </remarks>
 /// <param name="Type">The type of the record.</param>
-/// <param name="Position">Of the entry; or term 0, and the index from which on entries are void.</param>
-/// <param name="Kind">The kind of the entry.</param>
-/// <param name="PayloadLength">The length in bytes, without padding.</param>
+/// <param name="Position">The position of the entry. For a truncation, the term is 0 and the index is the first index to discard.</param>
+/// <param name="Kind">The type of the log entry.</param>
+/// <param name="PayloadLength">The payload length in bytes, excluding padding.</param>
 internal readonly record struct RecordHeader(RecordType Type, LogPosition Position, EntryKind Kind, int PayloadLength)
 {
-    /// <summary>The length of the header, in bytes.</summary>
+    /// <summary>The size of the record header, in bytes.</summary>
     public const int Length = 32;
 
     private const int PayloadLengthOffset = 4;
@@ -39,7 +40,7 @@ internal readonly record struct RecordHeader(RecordType Type, LogPosition Positi
     private const int KindOffset = 25;
     private const int ZerosOffset = 26;
 
-    /// <summary>The length of the record, in bytes.</summary>
+    /// <summary>Gets the total size of the record in bytes, including the header and padding.</summary>
     public long TotalLength => Length + LogFormat.Padded(PayloadLength);
 
     public static RecordHeader Of(LogEntry entry) => new(RecordType.Entry, entry.Position, entry.Kind, entry.Payload.Length);
@@ -57,7 +58,10 @@ internal readonly record struct RecordHeader(RecordType Type, LogPosition Positi
         BinaryPrimitives.WriteUInt32LittleEndian(bytes, Checksum(bytes, seed, payload));
     }
 
-    /// <summary>Reads a header unchecked, since the check needs the record's length.</summary>
+    /// <summary>
+    /// Parses a record header without validating the checksum. The caller needs the payload length from the header before it can validate
+    /// the record.
+    /// </summary>
     public static RecordHeader Read(ReadOnlySpan<byte> bytes) => new(
         (RecordType)bytes[TypeOffset],
         new LogPosition(
@@ -65,7 +69,7 @@ internal readonly record struct RecordHeader(RecordType Type, LogPosition Positi
         (EntryKind)bytes[KindOffset],
         BinaryPrimitives.ReadInt32LittleEndian(bytes[PayloadLengthOffset..]));
 
-    /// <summary>Whether the bytes of a header, and the payload, are those that were written.</summary>
+    /// <summary>Determines whether the stored checksum matches the header and the payload.</summary>
     public static bool IsIntact(ReadOnlySpan<byte> bytes, uint seed, ReadOnlySpan<byte> payload) =>
         BinaryPrimitives.ReadUInt32LittleEndian(bytes) == Checksum(bytes, seed, payload);
 

@@ -3,23 +3,24 @@ using RaftNode.Raft.Core.Log;
 
 namespace RaftNode.Raft.Wal.Format;
 
-/// <summary>The beginning of a segment.</summary>
+/// <summary>Represents the header of a WAL segment file.</summary>
 /// <remarks>
+/// The layout, with field sizes in bytes, is:
 /// <code>
 /// magic 8 | version 4 | flags 4 | identity 24 | number 8 | first batch 8 | base term 8 | base index 8 | zeros 20 | checksum 4
 /// </code>
-/// The checksum covers all before it and has no seed, which distinguishes another member's header from a damaged one.
+/// The checksum covers the preceding fields. It isn't seeded, so a header from another node can be distinguished from a corrupt header.
 /// </remarks>
-/// <param name="Version">Of the format.</param>
-/// <param name="Identity">The identity of the log.</param>
-/// <param name="Number">Of the segment, as in its name.</param>
-/// <param name="FirstBatch">The number of its first batch: all before are on the disk.</param>
-/// <param name="Base">The position at which the log ended when the segment was begun.</param>
-/// <param name="IsReset">Whether the log begins anew here, at <paramref name="Base"/>, so that older segments are void.</param>
+/// <param name="Version">The format version.</param>
+/// <param name="Identity">The identity of the node that owns the log.</param>
+/// <param name="Number">The segment number, which is also part of the file name.</param>
+/// <param name="FirstBatch">The number of the first batch in the segment. All earlier batches are durable.</param>
+/// <param name="Base">The last log position at the time the segment was created.</param>
+/// <param name="IsReset">Whether the log restarts at <paramref name="Base"/>, which makes all older segments obsolete.</param>
 internal readonly record struct SegmentHeader(
     uint Version, LogIdentity Identity, ulong Number, long FirstBatch, LogPosition Base, bool IsReset)
 {
-    /// <summary>The length of the header, in bytes.</summary>
+    /// <summary>The size of the segment header, in bytes.</summary>
     public const int Length = 96;
 
     private const int VersionOffset = 8;
@@ -48,8 +49,8 @@ internal readonly record struct SegmentHeader(
         BinaryPrimitives.WriteUInt32LittleEndian(bytes[ChecksumOffset..], Crc32C.Append(0, bytes[..ChecksumOffset]));
     }
 
-    /// <summary>Reads one, of any version.</summary>
-    /// <returns>Whether the bytes are a header and all of it.</returns>
+    /// <summary>Tries to parse a segment header of any format version.</summary>
+    /// <returns>True if the bytes contain a complete header with a valid checksum.</returns>
     public static bool TryRead(ReadOnlySpan<byte> bytes, out SegmentHeader header)
     {
         header = default;

@@ -2,10 +2,12 @@ using System.Globalization;
 
 namespace RaftNode.Raft.Wal.Format;
 
-/// <summary>The names of the log's files. They are made of the file's number, so that names have the order of the log.</summary>
+/// <summary>
+/// Formats and parses the file names of WAL segments. The names contain the zero-padded segment number, so they sort in log order.
+/// </summary>
 internal static class SegmentName
 {
-    /// <summary>The name of a file that is not needed any more, and will be a segment again.</summary>
+    /// <summary>The file name of an obsolete segment that is kept for reuse.</summary>
     public const string Spare = "log-spare";
 
     private const string Prefix = "log-";
@@ -13,7 +15,7 @@ internal static class SegmentName
 
     public static string Of(ulong number) => Prefix + number.ToString("D20", CultureInfo.InvariantCulture);
 
-    /// <summary>The number of a segment, when the name is that of one.</summary>
+    /// <summary>Tries to parse the segment number from a file name.</summary>
     public static bool TryParse(string name, out ulong number)
     {
         number = 0;

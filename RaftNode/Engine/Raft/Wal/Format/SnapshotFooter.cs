@@ -2,19 +2,20 @@ using System.Buffers.Binary;
 
 namespace RaftNode.Raft.Wal.Format;
 
-/// <summary>The end of a snapshot, which says that all of it is there.</summary>
+/// <summary>Represents the footer of a snapshot file, which is used to verify that the file is complete.</summary>
 /// <remarks>
+/// The layout, with field sizes in bytes, is:
 /// <code>
 /// data length 8 | content checksum 4 | checksum 4
 /// </code>
-/// The first checksum covers members and data, and starts from the seed for the snapshot's index. The second continues from the first, and
-/// covers the bytes of the footer before it.
+/// The content checksum covers the membership and the data, and is seeded with the snapshot's index. The final checksum continues from the
+/// content checksum and covers the preceding footer fields.
 /// </remarks>
-/// <param name="DataLength">The length of the data, in bytes.</param>
-/// <param name="ContentChecksum">Of members and data.</param>
+/// <param name="DataLength">The length of the snapshot data, in bytes.</param>
+/// <param name="ContentChecksum">The checksum of the membership and the data.</param>
 internal readonly record struct SnapshotFooter(long DataLength, uint ContentChecksum)
 {
-    /// <summary>The length of the footer, in bytes.</summary>
+    /// <summary>The size of the snapshot footer, in bytes.</summary>
     public const int Length = 16;
 
     private const int ContentChecksumOffset = 8;
@@ -27,8 +28,8 @@ internal readonly record struct SnapshotFooter(long DataLength, uint ContentChec
         BinaryPrimitives.WriteUInt32LittleEndian(bytes[ChecksumOffset..], Crc32C.Append(ContentChecksum, bytes[..ChecksumOffset]));
     }
 
-    /// <summary>Reads one.</summary>
-    /// <returns>Whether the bytes are a footer and all of it.</returns>
+    /// <summary>Tries to parse a snapshot footer.</summary>
+    /// <returns>True if the bytes contain a complete footer with a valid checksum.</returns>
     public static bool TryRead(ReadOnlySpan<byte> bytes, out SnapshotFooter footer)
     {
         footer = default;

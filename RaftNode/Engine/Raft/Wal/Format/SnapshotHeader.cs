@@ -3,20 +3,23 @@ using RaftNode.Raft.Core.Log;
 
 namespace RaftNode.Raft.Wal.Format;
 
-/// <summary>The beginning of a snapshot: the members follow it, padded, and then the data and a <see cref="SnapshotFooter"/>.</summary>
+/// <summary>
+/// Represents the header of a snapshot file. It is followed by the padded membership, the data and a <see cref="SnapshotFooter"/>.
+/// </summary>
 /// <remarks>
+/// The layout, with field sizes in bytes, is:
 /// <code>
 /// magic 8 | version 4 | members length 4 | identity 24 | term 8 | index 8 | zeros 36 | checksum 4
 /// </code>
-/// The checksum covers all before it and starts from nothing, as in a <see cref="SegmentHeader"/>.
+/// The checksum covers the preceding fields and isn't seeded, as in <see cref="SegmentHeader"/>.
 /// </remarks>
-/// <param name="Version">Of the format.</param>
-/// <param name="MembersLength">The length of the members, in bytes.</param>
-/// <param name="Identity">The identity of the member whose snapshot it is.</param>
-/// <param name="Position">The last entry whose effect it contains.</param>
+/// <param name="Version">The format version.</param>
+/// <param name="MembersLength">The length of the serialized membership, in bytes.</param>
+/// <param name="Identity">The identity of the node that owns the snapshot.</param>
+/// <param name="Position">The position of the last log entry included in the snapshot.</param>
 internal readonly record struct SnapshotHeader(uint Version, int MembersLength, LogIdentity Identity, LogPosition Position)
 {
-    /// <summary>The length of the header, in bytes.</summary>
+    /// <summary>The size of the snapshot header, in bytes.</summary>
     public const int Length = 96;
 
     private const int VersionOffset = 8;
@@ -28,7 +31,7 @@ internal readonly record struct SnapshotHeader(uint Version, int MembersLength, 
 
     private static ReadOnlySpan<byte> Magic => "RAFTSNP\n"u8;
 
-    /// <summary>The position of the data in the file.</summary>
+    /// <summary>Gets the byte offset of the snapshot data in the file.</summary>
     public long DataOffset => Length + LogFormat.Padded(MembersLength);
 
     public void Write(Span<byte> bytes)
@@ -43,8 +46,8 @@ internal readonly record struct SnapshotHeader(uint Version, int MembersLength, 
         BinaryPrimitives.WriteUInt32LittleEndian(bytes[ChecksumOffset..], Crc32C.Append(0, bytes[..ChecksumOffset]));
     }
 
-    /// <summary>Reads one, of any version.</summary>
-    /// <returns>Whether the bytes are a header and all of it.</returns>
+    /// <summary>Tries to parse a snapshot header of any format version.</summary>
+    /// <returns>True if the bytes contain a complete header with a valid checksum.</returns>
     public static bool TryRead(ReadOnlySpan<byte> bytes, out SnapshotHeader header)
     {
         header = default;

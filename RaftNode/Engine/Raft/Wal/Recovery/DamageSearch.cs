@@ -6,25 +6,28 @@ using RaftNode.Raft.Wal.Terms;
 
 namespace RaftNode.Raft.Wal.Recovery;
 
-/// <summary>
-/// Distinguishes a power loss from disk damage when a log ends before its files do. A batch begins only when the previous one is on the
-/// disk. So a later batch, or a mark, proves that the missing part had been synced and may have been acknowledged.
-/// </summary>
-/// <param name="identity">The identity of the log.</param>
-/// <param name="lastBatch">The last that is intact.</param>
-/// <param name="chunkBytes">The number of bytes that are read in one go.</param>
+/// <summary>Determines whether an invalid region in the WAL is a harmless torn write or a loss of synced data.</summary>
+/// <remarks>
+/// A batch is written only after the previous batch is durable. A later batch or a sync marker therefore proves that the missing data was
+/// synced and may have been acknowledged.
+/// </remarks>
+/// <param name="identity">The identity of the node that owns the log.</param>
+/// <param name="lastBatch">The number of the last valid batch.</param>
+/// <param name="chunkBytes">The read buffer size, in bytes.</param>
 internal sealed class DamageSearch(LogIdentity identity, long lastBatch, int chunkBytes)
 {
     private long _durable;
     private LogPosition _reached;
 
-    /// <summary>Whether synced data is missing.</summary>
+    /// <summary>Gets a value indicating whether synced data has been lost.</summary>
     public bool IsDamaged => _durable > lastBatch;
 
-    /// <summary>The last position that may have been acknowledged, if the log is damaged.</summary>
+    /// <summary>
+    /// Gets the highest log position that may have been acknowledged before the data loss, or the origin if nothing was lost.
+    /// </summary>
     public LogPosition MustReach => IsDamaged ? _reached : LogPosition.Origin;
 
-    /// <summary>Considers the mark in the term file.</summary>
+    /// <summary>Checks whether the sync marker in the term file refers to a batch after the last valid batch.</summary>
     public void Consider(DurableMark mark)
     {
         if (mark.Batch > lastBatch)
@@ -33,10 +36,10 @@ internal sealed class DamageSearch(LogIdentity identity, long lastBatch, int chu
         }
     }
 
-    /// <summary>Considers a segment behind the end of the log.</summary>
+    /// <summary>Checks whether the header of a segment after the valid end of the log shows that later batches were synced.</summary>
     public void Consider(SegmentHeader header) => Consider(header.FirstBatch - 1, header.Base);
 
-    /// <summary>Considers all batches that are begun behind a place of a segment.</summary>
+    /// <summary>Scans a segment from the specified offset for headers of batches that are newer than the last valid batch.</summary>
     public void Consider(IDiskFile file, ulong number, long offset)
     {
         var seed = identity.Seed(number);

@@ -4,13 +4,15 @@ using RaftNode.Raft.Wal.Segments;
 
 namespace RaftNode.Raft.Wal.Recovery;
 
-/// <summary>Trims the files of a log to the result of the scan, so that void data is never taken for a part of the log later.</summary>
+/// <summary>
+/// Truncates and deletes WAL files to match the result of the recovery scan, so that invalid data can't be mistaken for log entries later.
+/// </summary>
 internal static class LogRepair
 {
-    /// <summary>The most bytes that are read and written in one go.</summary>
+    /// <summary>The size of the buffer used to rewrite a segment, in bytes.</summary>
     private const int ChunkBytes = 256 * 1024;
 
-    /// <summary>Returns when the log is on the disk as it was found.</summary>
+    /// <summary>Removes invalid data from the WAL and makes the remaining data durable.</summary>
     public static void Run(IDisk disk, ScannedLog log)
     {
         if (disk.List().Contains(SegmentName.Spare))
@@ -18,13 +20,13 @@ internal static class LogRepair
             disk.Delete(SegmentName.Spare);
         }
 
-        // This comes first: the log may begin anew here, and the segments that it replaces may be among those removed.
+        // Sync the last segment first, because it may contain a log reset that replaces some of the segments deleted below.
         if (log.Segments is [.., var last])
         {
             Secure(disk, last, log.UnsureStart);
         }
 
-        // Segments are removed durably from the last one on, so a power loss leaves no gap that looks like new damage.
+        // Delete the segments in reverse order and sync each deletion, so that a power loss can't leave a gap that looks like data loss.
         foreach (var number in log.Superfluous.OrderDescending())
         {
             disk.Delete(SegmentName.Of(number));
@@ -33,8 +35,8 @@ internal static class LogRepair
     }
 
     /// <summary>
-    /// Returns when the last segment is on the disk, and nothing behind its end: that may be of a batch that was lost, and would be taken
-    /// for a part of the one that is written there next.
+    /// Truncates the last segment to its valid length and syncs it. Otherwise, the remains of a torn batch could be mistaken for part of
+    /// the next batch.
     /// </summary>
     private static void Secure(IDisk disk, Segment last, long unsureStart)
     {
@@ -50,8 +52,8 @@ internal static class LogRepair
     }
 
     /// <summary>
-    /// After a kill or a failed sync these bytes may be in the page cache only. After a failed sync the system also takes them for written,
-    /// and any further sync would report success.
+    /// Rewrites a range of a file that may exist only in the page cache. After a failed fsync, the operating system marks the pages as
+    /// clean, so another fsync alone wouldn't write them.
     /// </summary>
     private static void WriteAgain(IDiskFile file, long start, long end)
     {

@@ -5,7 +5,7 @@ using RaftNode.Raft.Wal.Terms;
 
 namespace RaftNode.Raft.Wal.Recovery;
 
-/// <summary>Reads the files of a log, and changes none.</summary>
+/// <summary>Scans the WAL segments during recovery without modifying them.</summary>
 internal sealed class LogScan : IDisposable
 {
     private readonly LogIdentity _identity;
@@ -24,9 +24,9 @@ internal sealed class LogScan : IDisposable
         _places = new EntryPlaces(limits.PlaceBytes);
     }
 
-    /// <summary>Reads the segments of the log.</summary>
-    /// <exception cref="LogException">A segment is not this member's, or has a version that this program does not read.</exception>
-    /// <exception cref="DiskException">A segment cannot be read.</exception>
+    /// <summary>Scans all segments and returns the valid part of the log.</summary>
+    /// <exception cref="LogException">A segment belongs to another node or has an unsupported format version.</exception>
+    /// <exception cref="DiskException">A segment can't be read.</exception>
     public static ScannedLog Run(IDisk disk, LogIdentity identity, DurableMark mark, LogLimits limits)
     {
         using var scan = new LogScan(identity, mark, limits);
@@ -37,7 +37,7 @@ internal sealed class LogScan : IDisposable
     public void Dispose() => _files.ForEach(file => file.File.Dispose());
 
     /// <summary>
-    /// Opens the consecutive segments up to the highest. Those below a gap were removed, and a power loss has brought them back.
+    /// Opens the last run of consecutively numbered segments. Segments before a gap were already deleted and reappeared after a power loss.
     /// </summary>
     private void Open(IDisk disk)
     {
@@ -112,7 +112,9 @@ internal sealed class LogScan : IDisposable
         };
     }
 
-    /// <summary>Whether the batch that begins the log anew is there: a reset counts with it.</summary>
+    /// <summary>
+    /// Determines whether the header of a segment's first batch is valid. A log reset takes effect only after that batch has been written.
+    /// </summary>
     private bool HasBegun(IDiskFile file, SegmentHeader header)
     {
         Span<byte> bytes = stackalloc byte[BatchHeader.Length];
@@ -120,7 +122,9 @@ internal sealed class LogScan : IDisposable
         return BatchHeader.TryRead(bytes[..count], _identity.Seed(header.Number), out var batch) && batch.Number == header.FirstBatch;
     }
 
-    /// <summary>Reads a segment if it continues the previous one, which proves that one complete.</summary>
+    /// <summary>
+    /// Scans a segment if it starts exactly where the previous segment ended. Returns false if the header is invalid or there is a gap.
+    /// </summary>
     private bool TryScan((ulong Number, IDiskFile File, SegmentHeader? Header) file, bool isFirst)
     {
         if (file.Header is not { } header || (!isFirst && (header.FirstBatch != _lastBatch + 1 || header.Base != _places.Last)))
@@ -136,8 +140,8 @@ internal sealed class LogScan : IDisposable
         return true;
     }
 
-    /// <summary>Looks for proofs that the log went on behind where it is intact.</summary>
-    /// <param name="next">The first of the files that do not count.</param>
+    /// <summary>Searches for evidence that synced data existed beyond the valid end of the log.</summary>
+    /// <param name="next">The index of the first file that isn't part of the valid log.</param>
     private DamageSearch Search(int next)
     {
         var search = new DamageSearch(_identity, _lastBatch, _places.Spacing);

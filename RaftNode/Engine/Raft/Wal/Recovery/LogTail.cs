@@ -4,12 +4,16 @@ using RaftNode.Raft.Wal.Disks;
 
 namespace RaftNode.Raft.Wal.Recovery;
 
-/// <summary>Reads the entries after a snapshot with bounded memory. They can be as large as the whole data set.</summary>
+/// <summary>
+/// Reads the log entries after a snapshot using a bounded amount of memory. These entries can be as large as the whole data set.
+/// </summary>
 internal static class LogTail
 {
     private const long ReadBytes = 1 << 20;
 
-    /// <summary>Returns the last entries, up to a size, and the <see cref="RecoveredState.Outline"/> of those before them.</summary>
+    /// <summary>
+    /// Returns the most recent entries up to a size limit, and the <see cref="RecoveredState.Outline"/> of the older entries.
+    /// </summary>
     /// <exception cref="DiskException">The entries can't be read.</exception>
     public static (List<LogEntry> Outline, List<LogEntry> Tail) Read(ILogReader reader, LogPosition start, long last, long maxBytes)
     {

@@ -3,27 +3,29 @@ using RaftNode.Raft.Wal.Segments;
 
 namespace RaftNode.Raft.Wal.Recovery;
 
-/// <summary>The content of the files of a log, as it was found before anything is changed.</summary>
+/// <summary>Contains the result of scanning the WAL, before any repair.</summary>
 internal sealed record ScannedLog
 {
-    /// <summary>The segments that count, in order, the last one as far as it does.</summary>
+    /// <summary>Gets the valid segments in log order. The length of each segment covers only its valid batches.</summary>
     public required IReadOnlyList<Segment> Segments { get; init; }
 
-    /// <summary>The segments that do not, in order.</summary>
+    /// <summary>Gets the numbers of the obsolete or invalid segments to delete, in ascending order.</summary>
     public required IReadOnlyList<ulong> Superfluous { get; init; }
 
-    /// <summary>The places of the entries.</summary>
+    /// <summary>Gets the sparse index that maps log entries to file locations.</summary>
     public required EntryPlaces Places { get; init; }
 
-    /// <summary>The number of the last batch.</summary>
+    /// <summary>Gets the number of the last valid batch.</summary>
     public required long LastBatch { get; init; }
 
-    /// <summary>The offset from which on the last segment may be only in the memory of the system, in bytes.</summary>
+    /// <summary>Gets the byte offset in the last segment after which data may exist only in the page cache.</summary>
     public required long UnsureStart { get; init; }
 
-    /// <summary>Whether synced data is missing.</summary>
+    /// <summary>Gets a value indicating whether synced data has been lost.</summary>
     public required bool IsDamaged { get; init; }
 
-    /// <summary>The last position that may have been acknowledged, if the log is damaged.</summary>
+    /// <summary>
+    /// Gets the highest log position that may have been acknowledged before the data loss, or the origin if nothing was lost.
+    /// </summary>
     public required LogPosition MustReach { get; init; }
 }

@@ -4,33 +4,35 @@ using RaftNode.Raft.Wal.Segments;
 
 namespace RaftNode.Raft.Wal.Recovery;
 
-/// <summary>Reads a segment from its beginning, as far as it is intact.</summary>
-/// <param name="file">The segment.</param>
+/// <summary>Scans one WAL segment from the start until the first invalid batch.</summary>
+/// <param name="file">The segment file.</param>
 /// <param name="header">The segment's header.</param>
-/// <param name="places">Takes the places of the entries that are found; it has those of the segments before.</param>
+/// <param name="places">The index of the entries in earlier segments. The scan adds the entries that it finds.</param>
 internal sealed class SegmentScan(IDiskFile file, SegmentHeader header, EntryPlaces places)
 {
     private readonly SegmentCursor _cursor = new(file, SegmentHeader.Length, places.Spacing);
     private readonly uint _seed = header.Identity.Seed(header.Number);
     private readonly List<EntryPlace> _records = [];
 
-    /// <summary>The number of the last batch that is intact, or one less than that of the first.</summary>
+    /// <summary>Gets the number of the last valid batch. Initially, this is the last batch of the previous segment.</summary>
     public long LastBatch { get; private set; } = header.FirstBatch - 1;
 
-    /// <summary>The end of the last batch that is intact.</summary>
+    /// <summary>Gets the byte offset of the end of the last valid batch.</summary>
     public long End { get; private set; } = SegmentHeader.Length;
 
-    /// <summary>The start of the first batch above <see cref="Sure"/>, or <see cref="End"/>.</summary>
+    /// <summary>
+    /// Gets the byte offset of the first batch that isn't known to be durable, or <see cref="End"/> if all batches are durable.
+    /// </summary>
     public long UnsureStart { get; private set; } = SegmentHeader.Length;
 
-    /// <summary>The number of the last batch that is known to be on the disk, not only in the memory of the system.</summary>
+    /// <summary>Gets the number of the last batch that is known to be durable rather than only in the page cache.</summary>
     public required long Sure { get; init; }
 
-    /// <summary>The lowest index from which on it says that entries are void.</summary>
+    /// <summary>Gets the lowest index in any truncation record in the segment, or <see cref="long.MaxValue"/> if there is none.</summary>
     public long LowestCut { get; private set; } = long.MaxValue;
 
-    /// <summary>Reads all batches.</summary>
-    /// <exception cref="LogException">The intact records contradict each other.</exception>
+    /// <summary>Scans all valid batches in the segment.</summary>
+    /// <exception cref="LogException">The records have valid checksums but are inconsistent with each other.</exception>
     public void Run()
     {
         while (TryReadBatch())
@@ -64,7 +66,9 @@ internal sealed class SegmentScan(IDiskFile file, SegmentHeader header, EntryPla
         return true;
     }
 
-    /// <summary>A batch counts as a whole, so nothing is noted before all of it was seen to be intact.</summary>
+    /// <summary>
+    /// Validates and collects the records of a batch. Batches are atomic, so no record is applied until all of them have been validated.
+    /// </summary>
     private bool TryReadRecords(long end)
     {
         _records.Clear();
@@ -77,11 +81,11 @@ internal sealed class SegmentScan(IDiskFile file, SegmentHeader header, EntryPla
 
             if (record.Type == RecordType.Truncation && record.Position.Index <= places.Base.Index)
             {
-                // The entries that this truncation keeps were in segments that are lost.
+                // The truncation goes back to entries in a missing segment, so treat the batch as invalid.
                 return false;
             }
 
-            // A truncation has the term 0, which no entry has.
+            // Truncation records are identified later by term 0, which no log entry has.
             _records.Add(new EntryPlace(record.Position, header.Number, _cursor.Offset));
             _cursor.Skip(record.TotalLength);
         }

@@ -2,16 +2,16 @@ using RaftNode.Raft.Core.Log;
 
 namespace RaftNode.Raft.Wal.Recovery;
 
-/// <summary>The fit of a log with the snapshot that was found beside it.</summary>
-/// <param name="IsReset">Whether nothing of the log follows the snapshot, so that the log has to begin anew after it.</param>
-/// <param name="HardState">The hard state that the member goes on with.</param>
-/// <param name="Damage">The loss, in words; null when nothing was lost.</param>
+/// <summary>Represents the result of reconciling the recovered WAL with the latest snapshot.</summary>
+/// <param name="IsReset">Whether the log doesn't contain the snapshot's last entry and must restart after the snapshot.</param>
+/// <param name="HardState">The hard state that the node starts with.</param>
+/// <param name="Damage">A description of the data loss, or null if no data was lost.</param>
 internal readonly record struct SnapshotFit(bool IsReset, HardState HardState, string? Damage)
 {
-    /// <summary>Judges.</summary>
-    /// <param name="log">The content of the log's files, as it was found.</param>
-    /// <param name="hardState">The hard state as it was on the disk.</param>
-    /// <param name="snapshot">The last entry that the snapshot contains.</param>
+    /// <summary>Compares the scanned log with the snapshot to detect gaps and data loss.</summary>
+    /// <param name="log">The result of the WAL scan.</param>
+    /// <param name="hardState">The hard state that was read from disk.</param>
+    /// <param name="snapshot">The position of the last log entry included in the snapshot.</param>
     public static SnapshotFit Of(ScannedLog log, HardState hardState, LogPosition snapshot)
     {
         var hasGap = log.Places.Base.Index > snapshot.Index;
@@ -28,13 +28,16 @@ internal readonly record struct SnapshotFit(bool IsReset, HardState HardState, s
             isReset, Next(hardState, last) with { MustReach = mustReach <= last ? LogPosition.Origin : mustReach }, damage);
     }
 
-    /// <summary>A term that the log has was seen; no vote was given in it, as that would have been written before.</summary>
+    /// <summary>
+    /// Raises the term in the hard state to the term of the last log entry. The vote is cleared, because a vote in that term would have
+    /// been persisted together with the term.
+    /// </summary>
     private static HardState Next(HardState hardState, LogPosition last) =>
         hardState.Term >= last.Term ? hardState : hardState with { Term = last.Term, Vote = 0 };
 
     /// <summary>
-    /// Returns the position that a damaged log has to reach again, which is beyond its end. The lost part may have made entries void in
-    /// favour of some of an older term, so the log that is left does not count as having reached it.
+    /// Returns the position that a corrupt log must reach to be considered repaired. It is always past the current end, because the lost
+    /// records may have replaced the remaining entries with entries from an older term.
     /// </summary>
     private static LogPosition Beyond(ScannedLog log) => Later(log.MustReach, log.Places.Last with { Index = log.Places.Last.Index + 1 });
 

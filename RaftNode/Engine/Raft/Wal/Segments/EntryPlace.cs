@@ -2,8 +2,8 @@ using RaftNode.Raft.Core.Log;
 
 namespace RaftNode.Raft.Wal.Segments;
 
-/// <summary>The place of an entry's record on the disk.</summary>
-/// <param name="Position">Of the entry.</param>
-/// <param name="Segment">The number of the segment.</param>
-/// <param name="Offset">The position of the record in the segment, in bytes.</param>
+/// <summary>Represents the location of a log entry in the WAL.</summary>
+/// <param name="Position">The term and index of the entry.</param>
+/// <param name="Segment">The segment number.</param>
+/// <param name="Offset">The byte offset of the record in the segment.</param>
 internal readonly record struct EntryPlace(LogPosition Position, ulong Segment, long Offset);

@@ -2,14 +2,12 @@ using RaftNode.Raft.Core.Log;
 
 namespace RaftNode.Raft.Wal.Segments;
 
-/// <summary>
-/// The places on the disk of the entries that the log has: a place now and then, from which on entries follow each other.
-/// </summary>
+/// <summary>A sparse index that maps log indexes to locations in the WAL segments.</summary>
 /// <remarks>
-/// Any thread may ask while one changes it. There is a place for the first entry of a segment, of a term and after a truncation, so behind
-/// a place entries follow each other up to that of the next one, with nothing void between them.
+/// This class is thread-safe. The first entry of each segment, of each term and after each truncation is always indexed. As a result, the
+/// entries between two indexed locations are consecutive and have the same term.
 /// </remarks>
-/// <param name="spacing">A place for as many bytes of a segment.</param>
+/// <param name="spacing">The approximate distance between indexed locations, in bytes.</param>
 internal sealed class EntryPlaces(int spacing)
 {
     private readonly Lock _lock = new();
@@ -18,10 +16,12 @@ internal sealed class EntryPlaces(int spacing)
     private LogPosition _last;
     private bool _isCut;
 
-    /// <summary>The bytes of a segment between two places, which is the size of one read in a search.</summary>
+    /// <summary>
+    /// Gets the approximate distance between indexed locations, in bytes. This is also the size of a read during a lookup.
+    /// </summary>
     public int Spacing { get; } = spacing;
 
-    /// <summary>The position before the first entry.</summary>
+    /// <summary>Gets the position immediately before the first entry in the WAL.</summary>
     public LogPosition Base
     {
         get
@@ -33,7 +33,7 @@ internal sealed class EntryPlaces(int spacing)
         }
     }
 
-    /// <summary>The position of the last entry, or <see cref="Base"/>.</summary>
+    /// <summary>Gets the position of the last entry, or <see cref="Base"/> if the WAL is empty.</summary>
     public LogPosition Last
     {
         get
@@ -45,7 +45,7 @@ internal sealed class EntryPlaces(int spacing)
         }
     }
 
-    /// <summary>An entry follows the last one.</summary>
+    /// <summary>Records a newly appended entry, and adds its location to the index if needed.</summary>
     public void Append(EntryPlace place)
     {
         lock (_lock)
@@ -63,7 +63,9 @@ internal sealed class EntryPlaces(int spacing)
         }
     }
 
-    /// <summary>Entries from an index on, which is above the base, are void.</summary>
+    /// <summary>
+    /// Removes the entry at the specified log index and all later entries. The log index must be greater than that of <see cref="Base"/>.
+    /// </summary>
     public void Truncate(long index)
     {
         lock (_lock)
@@ -79,7 +81,7 @@ internal sealed class EntryPlaces(int spacing)
         }
     }
 
-    /// <summary>The log is empty and begins after a position.</summary>
+    /// <summary>Removes all entries and restarts the log after the specified position.</summary>
     public void Reset(LogPosition position)
     {
         lock (_lock)
@@ -91,7 +93,7 @@ internal sealed class EntryPlaces(int spacing)
         }
     }
 
-    /// <summary>Entries up to a position, which the log has, are gone.</summary>
+    /// <summary>Removes the entries up to and including the specified position, which must be in the log.</summary>
     public void Compact(LogPosition position)
     {
         lock (_lock)
@@ -101,7 +103,10 @@ internal sealed class EntryPlaces(int spacing)
         }
     }
 
-    /// <summary>The position of the entry with an index, or the base; null when the log has none.</summary>
+    /// <summary>
+    /// Returns the position of the entry at the specified log index, or null if the log index is before <see cref="Base"/> or after
+    /// <see cref="Last"/>.
+    /// </summary>
     public LogPosition? PositionOf(long index)
     {
         lock (_lock)
@@ -112,7 +117,9 @@ internal sealed class EntryPlaces(int spacing)
         }
     }
 
-    /// <summary>Finds the place at which the search for an entry starts, and the last entry that can be found from there.</summary>
+    /// <summary>
+    /// Finds the nearest indexed location at or before an entry, and the last entry that can be read sequentially from that location.
+    /// </summary>
     public bool TryFind(long index, out EntryPlace place, out long last)
     {
         lock (_lock)
@@ -131,7 +138,7 @@ internal sealed class EntryPlaces(int spacing)
         }
     }
 
-    /// <summary>The number of the first place whose entry is above an index.</summary>
+    /// <summary>Performs a binary search for the first indexed location whose log index is greater than the specified value.</summary>
     private int FirstAbove(long index)
     {
         var low = 0;

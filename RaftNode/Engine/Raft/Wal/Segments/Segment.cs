@@ -2,14 +2,14 @@ using RaftNode.Raft.Core.Log;
 
 namespace RaftNode.Raft.Wal.Segments;
 
-/// <summary>A file of the log that is in use.</summary>
-/// <param name="Number">The number of the segment, as in its name.</param>
-/// <param name="Base">The position at which the log ended when the segment was begun.</param>
-/// <param name="Length">The number of bytes that count.</param>
+/// <summary>Describes a segment file that is part of the WAL.</summary>
+/// <param name="Number">The segment number, which is also part of the file name.</param>
+/// <param name="Base">The last log position at the time the segment was created.</param>
+/// <param name="Length">The number of valid bytes in the file.</param>
 internal readonly record struct Segment(ulong Number, LogPosition Base, long Length)
 {
     /// <summary>
-    /// The lowest index from which on it says that entries are void. The log cannot begin at a base that is not below it.
+    /// Gets the lowest index in any truncation record in this segment. Compaction must keep the start of the log below this index.
     /// </summary>
     public long LowestCut { get; init; } = long.MaxValue;
 }

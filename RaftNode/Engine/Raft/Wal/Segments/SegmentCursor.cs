@@ -3,13 +3,16 @@ using RaftNode.Raft.Wal.Format;
 
 namespace RaftNode.Raft.Wal.Segments;
 
-/// <summary>Reads the bytes of a segment in chunks.</summary>
-/// <param name="file">The segment.</param>
-/// <param name="offset">The position to begin at, in bytes.</param>
-/// <param name="chunkBytes">The number of bytes that are read in one go.</param>
+/// <summary>Reads a WAL segment sequentially through a buffer.</summary>
+/// <param name="file">The segment file.</param>
+/// <param name="offset">The byte offset at which to start reading.</param>
+/// <param name="chunkBytes">The read buffer size, in bytes.</param>
 internal sealed class SegmentCursor(IDiskFile file, long offset, int chunkBytes)
 {
-    /// <summary>A buffer is kept until a long record needed one of more than so many chunks.</summary>
+    /// <summary>
+    /// The maximum size of a retained buffer, as a multiple of the normal buffer size. A larger buffer is released after the record that
+    /// needed it.
+    /// </summary>
     private const int MaxKeptChunks = 16;
 
     private readonly long _length = file.Length;
@@ -17,10 +20,10 @@ internal sealed class SegmentCursor(IDiskFile file, long offset, int chunkBytes)
     private int _start;
     private int _end;
 
-    /// <summary>The position of the cursor in the file.</summary>
+    /// <summary>Gets the current byte offset in the file.</summary>
     public long Offset { get; private set; } = offset;
 
-    /// <summary>The next bytes, without passing them: fewer only at the end of the file.</summary>
+    /// <summary>Returns the next bytes without advancing the cursor. Fewer bytes are returned only at the end of the file.</summary>
     public ReadOnlySpan<byte> Peek(int count)
     {
         if (_end - _start < count)
@@ -31,11 +34,11 @@ internal sealed class SegmentCursor(IDiskFile file, long offset, int chunkBytes)
         return _buffer.AsSpan(_start, Math.Min(count, _end - _start));
     }
 
-    /// <summary>The next record, or header of a batch, without passing it.</summary>
-    /// <param name="seed">The seed of the segment's checksums.</param>
-    /// <param name="header">The header of the record or of the batch.</param>
-    /// <param name="payload">The record's payload; valid until the cursor moves.</param>
-    /// <returns>Whether the record is there and intact.</returns>
+    /// <summary>Reads the next record or batch header without advancing the cursor.</summary>
+    /// <param name="seed">The checksum seed of the segment.</param>
+    /// <param name="header">The header of the record.</param>
+    /// <param name="payload">The payload of the record, which is valid until the cursor moves.</param>
+    /// <returns>True if the record is complete and its checksum is valid.</returns>
     public bool TryPeekRecord(uint seed, out RecordHeader header, out ReadOnlySpan<byte> payload)
     {
         header = default;

@@ -5,15 +5,15 @@ using RaftNode.Raft.Wal.Format;
 
 namespace RaftNode.Raft.Wal.Snapshots;
 
-/// <summary>Reads a whole snapshot to verify it.</summary>
+/// <summary>Verifies the integrity of a snapshot file by reading the entire file.</summary>
 internal static class SnapshotCheck
 {
-    /// <summary>The most bytes that are read in one go.</summary>
+    /// <summary>The read buffer size, in bytes.</summary>
     private const int ChunkBytes = 256 * 1024;
 
-    /// <summary>Looks at a file.</summary>
-    /// <returns>Null when any part of it is not there or has changed.</returns>
-    /// <exception cref="LogException">The snapshot is another member's, or has a version that this program does not read.</exception>
+    /// <summary>Validates a snapshot file and reads its metadata.</summary>
+    /// <returns>The snapshot, or null if the file is incomplete or corrupt.</returns>
+    /// <exception cref="LogException">The snapshot belongs to another node or has an unsupported format version.</exception>
     public static StoredSnapshot? Run(IDiskFile file, string name, LogIdentity identity)
     {
         Span<byte> bytes = stackalloc byte[SnapshotHeader.Length];

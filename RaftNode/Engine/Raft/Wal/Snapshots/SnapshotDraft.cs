@@ -7,12 +7,12 @@ using RaftNode.Raft.Wal.Format;
 namespace RaftNode.Raft.Wal.Snapshots;
 
 /// <summary>
-/// A snapshot that is being written, beside those that count. Disposed of before <see cref="Commit"/> it leaves nothing behind.
+/// Represents a snapshot that is being written to a temporary file. Disposing of it before <see cref="Commit"/> deletes the file.
 /// </summary>
-/// <remarks>Any thread may use it, one at a time.</remarks>
+/// <remarks>An instance can be passed between threads, but must not be used concurrently.</remarks>
 internal sealed class SnapshotDraft : ISnapshotTarget
 {
-    /// <summary>The size of a snapshot's pieces. The buffer collects smaller writes.</summary>
+    /// <summary>The size of the buffer that combines small writes, in bytes.</summary>
     private const int BufferBytes = 64 * 1024;
 
     private readonly SnapshotStore _store;
@@ -36,7 +36,7 @@ internal sealed class SnapshotDraft : ISnapshotTarget
         _stream = new BufferedStream(_output, BufferBytes);
     }
 
-    /// <summary>Takes the data.</summary>
+    /// <summary>Gets the stream to write the snapshot data to.</summary>
     public Stream Stream => _stream;
 
     /// <inheritdoc />
@@ -61,7 +61,7 @@ internal sealed class SnapshotDraft : ISnapshotTarget
         _isInPlace = true;
     }
 
-    /// <summary>Removes the file, unless it was committed.</summary>
+    /// <summary>Closes the file, and deletes it if the snapshot wasn't committed.</summary>
     public void Dispose()
     {
         _file.Dispose();

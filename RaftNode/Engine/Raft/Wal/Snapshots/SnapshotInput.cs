@@ -2,7 +2,7 @@ using RaftNode.Raft.Wal.Disks;
 
 namespace RaftNode.Raft.Wal.Snapshots;
 
-/// <summary>The data of a snapshot on the disk: read from its beginning to load it, or at any place to send it.</summary>
+/// <summary>A read-only, seekable stream over the data section of a snapshot file.</summary>
 internal sealed class SnapshotInput(IDiskFile file, long dataOffset, long length) : Stream
 {
     public override bool CanRead => true;
@@ -34,7 +34,7 @@ internal sealed class SnapshotInput(IDiskFile file, long dataOffset, long length
 
     public override void Flush()
     {
-        // Nothing is written.
+        // The stream is read-only, so there is nothing to flush.
     }
 
     public override void SetLength(long value) => throw new NotSupportedException();

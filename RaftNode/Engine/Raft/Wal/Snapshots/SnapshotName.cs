@@ -3,7 +3,8 @@ using RaftNode.Raft.Core.Log;
 namespace RaftNode.Raft.Wal.Snapshots;
 
 /// <summary>
-/// The names of snapshot files. They contain the position of the snapshot and, while it is not complete, where it comes from.
+/// Builds the file names of snapshots. A name contains the snapshot's index and term. A temporary name also shows whether the snapshot was
+/// received or taken locally.
 /// </summary>
 internal static class SnapshotName
 {
@@ -13,11 +14,16 @@ internal static class SnapshotName
 
     public static string Of(LogPosition position) => $"{Prefix}{position.Index:D20}-{position.Term:D20}";
 
-    /// <summary>Whether a file is a snapshot, or was one.</summary>
+    /// <summary>
+    /// Determines whether a file name belongs to a completed snapshot rather than a temporary file. The contents aren't checked.
+    /// </summary>
     public static bool IsComplete(string name) =>
         name.StartsWith(Prefix, StringComparison.Ordinal) && !name.EndsWith(DraftSuffix, StringComparison.Ordinal);
 
-    /// <summary>While it is written. One can be received while another one is taken.</summary>
+    /// <summary>
+    /// Returns the temporary file name for a snapshot that is being written. Received and local snapshots use different names because they
+    /// can be written concurrently.
+    /// </summary>
     public static string OfDraft(LogPosition position, bool isReceived) =>
         $"{Of(position)}{(isReceived ? ".received" : ".taken")}{DraftSuffix}";
 }

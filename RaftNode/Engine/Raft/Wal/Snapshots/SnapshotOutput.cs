@@ -3,11 +3,12 @@ using RaftNode.Raft.Wal.Format;
 
 namespace RaftNode.Raft.Wal.Snapshots;
 
-/// <summary>The data of a snapshot on its way to a file.</summary>
+/// <summary>A write-only stream that writes snapshot data to a file and computes its checksum.</summary>
 internal sealed class SnapshotOutput : Stream
 {
     /// <summary>
-    /// The bytes between two syncs. A system with much memory would otherwise flush all at the end, and stall the log on the same disk.
+    /// The number of bytes written between fsync calls. Without periodic syncs, one large flush at the end could stall WAL writes on the
+    /// same disk.
     /// </summary>
     private const int SyncBytes = 4 * 1024 * 1024;
 
@@ -35,7 +36,7 @@ internal sealed class SnapshotOutput : Stream
 
     public override bool CanWrite => true;
 
-    /// <summary>The length of the data.</summary>
+    /// <summary>Gets the number of data bytes written, excluding the header and the membership.</summary>
     public override long Length => _offset - _dataOffset;
 
     public override long Position
@@ -44,7 +45,7 @@ internal sealed class SnapshotOutput : Stream
         set => throw new NotSupportedException();
     }
 
-    /// <summary>Ends the file.</summary>
+    /// <summary>Writes the footer that completes the snapshot file.</summary>
     public void WriteFooter()
     {
         Span<byte> bytes = stackalloc byte[SnapshotFooter.Length];
@@ -68,7 +69,7 @@ internal sealed class SnapshotOutput : Stream
 
     public override void Flush()
     {
-        // This stream has no buffer.
+        // The stream is unbuffered, so there is nothing to flush.
     }
 
     public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();

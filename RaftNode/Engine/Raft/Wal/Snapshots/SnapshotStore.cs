@@ -5,14 +5,14 @@ using RaftNode.Raft.Wal.Format;
 
 namespace RaftNode.Raft.Wal.Snapshots;
 
-/// <summary>The snapshots of a member: the latest, and the one before it, should the latest decay.</summary>
+/// <summary>Stores a node's latest snapshot, and keeps the previous snapshot as a fallback in case the latest becomes corrupt.</summary>
 /// <remarks>
-/// A snapshot is written under a temporary name and renamed once it is on the disk. The previous one is useful while the log has the
-/// entries after it, so the log is best compacted up to <see cref="Previous"/>. Any thread may use the store.
+/// This class is thread-safe. A snapshot is written under a temporary name and renamed after it is durable. The fallback is useful only if
+/// the log still has the entries after it, so the log should be compacted no further than <see cref="Previous"/>.
 /// </remarks>
 internal sealed class SnapshotStore
 {
-    /// <summary>The latest and the one before it.</summary>
+    /// <summary>The number of snapshots to keep on disk.</summary>
     private const int KeptSnapshots = 2;
 
     private readonly IDisk _disk;
@@ -26,21 +26,23 @@ internal sealed class SnapshotStore
         _identity = identity;
     }
 
-    /// <summary>The latest that is intact, or null.</summary>
+    /// <summary>Gets the latest valid snapshot, or null if there is none.</summary>
     public StoredSnapshot? Latest => At(1);
 
-    /// <summary>The one before the latest, or null.</summary>
+    /// <summary>Gets the second most recent valid snapshot, or null if there is none.</summary>
     public StoredSnapshot? Previous => At(2);
 
-    /// <summary>The content of the latest snapshot, which <see cref="LogRecovery"/> needs.</summary>
+    /// <summary>Gets the metadata of the latest snapshot, for use by <see cref="LogRecovery"/>.</summary>
     public SnapshotContent Content => Latest?.Content ?? SnapshotContent.None;
 
-    /// <summary>The snapshots that were damaged when the store was opened, described for the operator; null when none was.</summary>
+    /// <summary>
+    /// Gets a message for the operator about a corrupt snapshot that was found when the store was opened, or null if none was found.
+    /// </summary>
     public string? Damage { get; private set; }
 
-    /// <summary>Finds the intact snapshots, and removes the others.</summary>
-    /// <exception cref="LogException">One is another member's, or of a version that this program does not read.</exception>
-    /// <exception cref="DiskException">The disk fails; another attempt may succeed.</exception>
+    /// <summary>Opens the store, verifies the existing snapshots, and deletes the files that are incomplete, corrupt or obsolete.</summary>
+    /// <exception cref="LogException">A snapshot belongs to another node or has an unsupported format version.</exception>
+    /// <exception cref="DiskException">A disk operation failed. A retry may succeed.</exception>
     public static SnapshotStore Open(IDisk disk, LogIdentity identity)
     {
         var store = new SnapshotStore(disk, identity);
@@ -54,19 +56,19 @@ internal sealed class SnapshotStore
         return store;
     }
 
-    /// <summary>Begins a snapshot. Its file has another name until it counts.</summary>
-    /// <param name="content">The content of the snapshot, as far as Raft has to know it.</param>
-    /// <param name="isReceived">Whether it comes from the leader; else it is this member's own.</param>
-    /// <exception cref="DiskException">The snapshot file cannot be written.</exception>
+    /// <summary>Starts writing a new snapshot to a temporary file.</summary>
+    /// <param name="content">The Raft metadata of the snapshot.</param>
+    /// <param name="isReceived">True if the snapshot comes from the leader, or false if this node is taking it.</param>
+    /// <exception cref="DiskException">The snapshot file can't be written.</exception>
     public SnapshotDraft Begin(SnapshotContent content, bool isReceived)
     {
         var name = SnapshotName.OfDraft(content.Position, isReceived);
         return new SnapshotDraft(this, content, name, _disk.Create(name), _identity);
     }
 
-    /// <summary>Opens the data of a snapshot; it can be read to its end, even if the snapshot is removed meanwhile.</summary>
-    /// <returns>Null when there is none at this position.</returns>
-    /// <exception cref="DiskException">The snapshot file cannot be read.</exception>
+    /// <summary>Opens the data of a snapshot for reading. The stream remains readable even if the snapshot is deleted.</summary>
+    /// <returns>The stream, or null if there is no snapshot at the specified position.</returns>
+    /// <exception cref="DiskException">The snapshot file can't be read.</exception>
     public Stream? OpenRead(LogPosition position)
     {
         lock (_lock)
@@ -81,7 +83,7 @@ internal sealed class SnapshotStore
         }
     }
 
-    /// <summary>Whether a snapshot is still readable and matches its checksum. The whole file is read.</summary>
+    /// <summary>Reads an entire snapshot file and determines whether it still matches its checksum.</summary>
     public bool IsIntact(LogPosition position)
     {
         try
@@ -115,7 +117,7 @@ internal sealed class SnapshotStore
         }
         catch (DiskException)
         {
-            // The next start removes it.
+            // Ignore the error. The temporary file is deleted at the next startup.
         }
     }
 

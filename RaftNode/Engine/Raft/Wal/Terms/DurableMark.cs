@@ -3,8 +3,9 @@ using RaftNode.Raft.Core.Log;
 namespace RaftNode.Raft.Wal.Terms;
 
 /// <summary>
-/// The end of the log that is known to have come to the disk. If it is not there at the next start, the disk has lost it.
+/// Represents a sync marker, which records how much of the WAL is known to be durable. If recovery finds a shorter log, the disk has lost
+/// data.
 /// </summary>
-/// <param name="Batch">The number of the last batch of the log.</param>
-/// <param name="Last">The position at which the log ended with it.</param>
+/// <param name="Batch">The number of the last durable batch.</param>
+/// <param name="Last">The position of the last log entry after that batch.</param>
 internal readonly record struct DurableMark(long Batch, LogPosition Last);

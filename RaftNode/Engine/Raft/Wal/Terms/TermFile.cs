@@ -4,30 +4,25 @@ using RaftNode.Raft.Wal.Format;
 
 namespace RaftNode.Raft.Wal.Terms;
 
-/// <summary>Keeps the hard state (term, vote, and the position to reach) and the mark of the synced end of the log.</summary>
+/// <summary>Stores the hard state and the sync marker, which records how much of the WAL is known to be durable.</summary>
 /// <remarks>
-/// <para>
-/// A hard state is written to the one of two pages that has the older one, and synced; then to the other one too, without a wait. So at any
-/// moment one page is whole that is on the disk, and once all is written no single damage takes a vote back.
-/// </para>
-/// <para>
-/// Marks are written to two further pages by turns, each after what it tells has come to the disk, and are not waited for: a loss of power
-/// may take the last ones, and with them nothing but the proof of a damage that comes with it. Each page is a sector of its own, so that a
-/// write that is torn damages no other.
-/// </para>
+/// <para>The hard state is stored in two pages. An update writes and syncs one page, and then writes the other page without syncing. At
+/// least one valid copy is therefore always on disk, and once both are written, a single corrupt page can't undo a vote.</para>
+/// <para>Sync markers alternate between two more pages and aren't synced themselves. Losing a marker in a power failure only reduces the
+/// ability to detect data loss. Each page occupies its own disk sector, so a torn write can't corrupt another page.</para>
 /// </remarks>
 internal sealed class TermFile : IDisposable
 {
     public const string Name = "term";
 
-    /// <summary>The largest sector that disks write as one.</summary>
+    /// <summary>The page size in bytes, chosen to match the largest common disk sector size.</summary>
     private const int PageBytes = 4096;
 
     private const int HardStatePage = 0;
     private const int MarkPage = 2;
     private const int Pages = 4;
 
-    /// <summary>The number that seeds this file's checksums. No segment has this number.</summary>
+    /// <summary>The file number used to seed this file's checksums. Segment numbers start at 1, so the seed is unique.</summary>
     private const ulong FileNumber = 0;
 
     private readonly IDiskFile _file;
@@ -42,13 +37,13 @@ internal sealed class TermFile : IDisposable
         _seed = identity.Seed(FileNumber);
     }
 
-    /// <summary>The hard state that is on the disk.</summary>
+    /// <summary>Gets the persisted hard state.</summary>
     public HardState HardState { get; private set; }
 
-    /// <summary>The last that was marked.</summary>
+    /// <summary>Gets the most recent sync marker.</summary>
     public DurableMark Mark { get; private set; }
 
-    /// <summary>Makes the file of a new member. Its name is not synced.</summary>
+    /// <summary>Creates the term file for a new node. The caller must sync the directory.</summary>
     public static void Create(IDisk disk, LogIdentity identity)
     {
         using var file = disk.Create(Name);
@@ -56,8 +51,8 @@ internal sealed class TermFile : IDisposable
         new TermFile(file, identity).Settle(default, default);
     }
 
-    /// <summary>Reads what the file has.</summary>
-    /// <exception cref="LogException">The file is missing or its content is lost, so the member does not know its vote.</exception>
+    /// <summary>Opens the term file and reads the hard state and the sync marker.</summary>
+    /// <exception cref="LogException">The file is missing or corrupt, so the node's vote is unknown.</exception>
     public static TermFile Open(IDisk disk, LogIdentity identity)
     {
         if (!disk.List().Contains(Name))
@@ -79,7 +74,7 @@ internal sealed class TermFile : IDisposable
         }
     }
 
-    /// <summary>Returns when a hard state is on the disk.</summary>
+    /// <summary>Writes the hard state and waits until it is durable.</summary>
     public void Write(HardState state)
     {
         _generation++;
@@ -91,10 +86,10 @@ internal sealed class TermFile : IDisposable
         WriteMark(Mark);
     }
 
-    /// <summary>Records the synced end of the log.</summary>
+    /// <summary>Writes a sync marker without waiting for it to become durable.</summary>
     public void Note(DurableMark mark) => WriteMark(mark);
 
-    /// <summary>Brings all pages to the same state, and returns when they are on the disk.</summary>
+    /// <summary>Writes both copies of the hard state and of the sync marker, and waits until they are durable.</summary>
     public void Settle(HardState state, DurableMark mark)
     {
         Write(state);
@@ -133,8 +128,8 @@ internal sealed class TermFile : IDisposable
         other is null || one?.Generation >= other.Value.Generation ? one : other;
 
     /// <summary>
-    /// Rewrites the hard state after it was read, since a failed sync may have left it in the page cache only. Only then may the other page
-    /// be overwritten.
+    /// Rewrites and syncs the hard state that was just read, because a failed fsync may have left it only in the page cache. This must
+    /// happen before the other copy is overwritten.
     /// </summary>
     private void Secure()
     {

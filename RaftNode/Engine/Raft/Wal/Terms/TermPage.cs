@@ -3,16 +3,20 @@ using RaftNode.Raft.Wal.Format;
 
 namespace RaftNode.Raft.Wal.Terms;
 
-/// <summary>Four numbers in a page of the term file, with how many times such numbers had been written.</summary>
+/// <summary>
+/// Represents a page of the term file. It contains a generation counter and four integers that encode either the hard state or a sync
+/// marker.
+/// </summary>
 /// <remarks>
+/// The layout, with field sizes in bytes, is:
 /// <code>
-/// magic 4 | version 4 | generation 8 | four numbers 32 | zeros 44 | checksum 4
+/// magic 4 | version 4 | generation 8 | four integers 32 | zeros 44 | checksum 4
 /// </code>
-/// The checksum covers what is before it and starts from the seed of the file.
+/// The checksum covers the preceding fields and uses the file's seed.
 /// </remarks>
 internal readonly record struct TermPage(uint Version, long Generation, long First, long Second, long Third, long Fourth)
 {
-    /// <summary>The length of the page, in bytes.</summary>
+    /// <summary>The size of the serialized page contents, in bytes.</summary>
     public const int Length = 96;
 
     private const int VersionOffset = 4;
@@ -43,7 +47,7 @@ internal readonly record struct TermPage(uint Version, long Generation, long Fir
         BinaryPrimitives.WriteUInt32LittleEndian(bytes[ChecksumOffset..], Crc32C.Append(seed, bytes[..ChecksumOffset]));
     }
 
-    /// <summary>Reads one of any version; null when the bytes are none, or one that is damaged.</summary>
+    /// <summary>Parses a page of any format version. Returns null if the page is incomplete or corrupt.</summary>
     public static TermPage? Read(ReadOnlySpan<byte> bytes, uint seed)
     {
         if (bytes.Length < Length

@@ -4,31 +4,31 @@ using RaftNode.Raft.Wal.Segments;
 
 namespace RaftNode.Raft.Wal.Writing;
 
-/// <summary>A record that is to be written: an entry, or that those from an index on are void.</summary>
+/// <summary>Represents a WAL record that is waiting to be written. The record is either a log entry or a truncation.</summary>
 internal readonly record struct PlannedRecord(LogEntry? Entry, long TruncateFrom)
 {
-    /// <summary>The length of the record, in bytes.</summary>
+    /// <summary>Gets the size of the record on disk, in bytes.</summary>
     public long TotalLength => Entry is null ? RecordHeader.Length : RecordHeader.Of(Entry).TotalLength;
 }
 
-/// <summary>The records of several writes as one batch. The plan is used again for the next batch.</summary>
+/// <summary>Combines several writes into one WAL batch. The same instance is reused for each batch.</summary>
 internal sealed class BatchPlan
 {
     private readonly List<PlannedRecord> _records = [];
 
-    /// <summary>In their order.</summary>
+    /// <summary>Gets the records of the batch, in write order.</summary>
     public IReadOnlyList<PlannedRecord> Records => _records;
 
-    /// <summary>The length of the records, in bytes.</summary>
+    /// <summary>Gets the total size of the records, in bytes.</summary>
     public long BodyLength { get; private set; }
 
-    /// <summary>The position at which the log ends after the batch.</summary>
+    /// <summary>Gets the position of the last log entry after the batch is applied.</summary>
     public LogPosition Last { get; private set; }
 
-    /// <summary>The last hard state that is to be written, or null.</summary>
+    /// <summary>Gets the most recent hard state in the batch, or null if the hard state hasn't changed.</summary>
     public HardState? HardState { get; private set; }
 
-    /// <summary>Begins a batch at the end of the log.</summary>
+    /// <summary>Starts a new, empty batch at the current end of the log.</summary>
     public void Begin(EntryPlaces places)
     {
         _records.Clear();
@@ -37,9 +37,9 @@ internal sealed class BatchPlan
         HardState = null;
     }
 
-    /// <summary>Adds a write, but for its reset.</summary>
+    /// <summary>Adds the truncation, entries and hard state of a write to the batch. The caller must handle any log reset.</summary>
     /// <exception cref="InvalidOperationException">
-    /// The write leaves a gap, cuts off committed entries or has too long an entry. That is a defect of this program.
+    /// The write leaves a gap, truncates compacted entries or contains an oversized entry. This indicates a bug.
     /// </exception>
     public void Add(LogWrite write, EntryPlaces places)
     {
@@ -81,7 +81,7 @@ internal sealed class BatchPlan
         {
             if (_records[i].Entry is { } entry && entry.Index <= index)
             {
-                // The last record with such an index is that of the entry itself: the log had no gap.
+                // The log has no gaps, so the last record at or below the index must be the requested entry.
                 return entry.Index == index ? entry.Position : throw new InvalidOperationException($"Entry {index} is not in the log.");
             }
         }

@@ -7,10 +7,10 @@ using RaftNode.Raft.Wal.Terms;
 
 namespace RaftNode.Raft.Wal.Writing;
 
-/// <summary>The log on the disk. Each method returns when its change is durable.</summary>
+/// <summary>Implements the on-disk WAL. Writes are synchronous and are durable when they return.</summary>
 /// <remarks>
-/// One thread uses it, though any may read <see cref="Places"/> and <see cref="Statistics"/>. After a failure the disk is not used again:
-/// only the full scan at the next start can establish its content.
+/// Only <see cref="Places"/> and <see cref="Statistics"/> are thread-safe. The instance must not be used after a disk failure, because the
+/// contents of the files are unknown until the next recovery scan.
 /// </remarks>
 internal sealed class DurableLog : IDisposable
 {
@@ -33,10 +33,10 @@ internal sealed class DurableLog : IDisposable
         Places = scanned.Places;
     }
 
-    /// <summary>The places of the entries that are on the disk.</summary>
+    /// <summary>Gets the sparse index that maps persisted entries to file locations.</summary>
     public EntryPlaces Places { get; }
 
-    /// <summary>The hard state that is on the disk.</summary>
+    /// <summary>Gets the persisted hard state.</summary>
     public HardState HardState => _terms.HardState;
 
     public LogStatistics Statistics()
@@ -46,8 +46,10 @@ internal sealed class DurableLog : IDisposable
         return new LogStatistics(count, bytes, Places.Base, Places.Last, syncs, longest, total, Volatile.Read(ref _entries));
     }
 
-    /// <summary>Performs writes in order with one sync. A reset or a new hard state takes more.</summary>
-    /// <exception cref="DiskException">Any part of them may be on the disk.</exception>
+    /// <summary>
+    /// Persists the writes in order with a single fsync. A log reset or a hard state change requires additional fsync calls.
+    /// </summary>
+    /// <exception cref="DiskException">The operation failed, and the writes may have been partially persisted.</exception>
     public void Write(IReadOnlyList<LogWrite> writes)
     {
         _plan.Begin(Places);
@@ -67,11 +69,12 @@ internal sealed class DurableLog : IDisposable
         _plan.Begin(Places);
     }
 
-    /// <summary>
-    /// Records that the last write is on the disk. Each write proves the previous one, so a mark is needed only when none follows. The
-    /// write is reported first.
-    /// </summary>
-    /// <exception cref="DiskException">The mark cannot be written.</exception>
+    /// <summary>Writes a sync marker, which records that the last batch is durable.</summary>
+    /// <remarks>
+    /// Each batch proves that the previous batch was synced, so a marker is needed only when no batch follows. The write can be
+    /// acknowledged before the marker is written.
+    /// </remarks>
+    /// <exception cref="DiskException">The marker can't be written.</exception>
     public void Mark()
     {
         if (_unmarked is { } mark)
@@ -81,14 +84,14 @@ internal sealed class DurableLog : IDisposable
         }
     }
 
-    /// <summary>Removes segments that have nothing above an index.</summary>
-    /// <exception cref="DiskException">The removal failed. The segments may still exist.</exception>
+    /// <summary>Deletes the segments that aren't needed for entries after the specified index.</summary>
+    /// <exception cref="DiskException">The deletion failed. The segments may still exist.</exception>
     public void Compact(long index)
     {
         var (count, position) = _segments.Below(index);
         if (count > 0)
         {
-            // Readers stop finding the entries before their files go.
+            // Update the index first so that readers stop looking for entries in the files that are about to be deleted.
             Places.Compact(position);
             _segments.Delete(count);
         }
@@ -101,8 +104,8 @@ internal sealed class DurableLog : IDisposable
     }
 
     /// <summary>
-    /// The hard state comes first, so that an entry is never on the disk before its term. The position to reach, though, is cleared only
-    /// after the entries that reach it are on the disk.
+    /// Writes the pending batch. The hard state is written first so that an entry is never persisted before its term. The repair target is
+    /// updated last, after the entries that reach it are durable.
     /// </summary>
     private void WritePlan()
     {
@@ -133,7 +136,7 @@ internal sealed class DurableLog : IDisposable
         Append(new BatchHeader(_batch + 1, 0, position), []);
         Places.Reset(position);
 
-        // The deleted segments were the proof that the log had come this far.
+        // Write a sync marker before deleting the old segments, because they are the only other evidence of how far the log had advanced.
         Mark();
         _segments.DeleteAllButLast();
     }

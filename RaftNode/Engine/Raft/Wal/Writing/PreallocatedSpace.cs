@@ -3,16 +3,15 @@ using RaftNode.Raft.Wal.Disks;
 namespace RaftNode.Raft.Wal.Writing;
 
 /// <summary>
-/// Keeps zeros after the end of the last segment, for batches to overwrite. An overwrite syncs much faster than an append, which also
-/// changes the file system's metadata.
+/// Preallocates zero-filled space at the end of the active WAL segment. Overwriting existing blocks makes fsync much faster than appending,
+/// which also updates file system metadata.
 /// </summary>
-/// <remarks>
-/// This is only an optimization, and a full disk goes without it. A start cuts the space off, with anything that a power loss left there.
-/// </remarks>
+/// <remarks>Preallocation is only an optimization and is skipped when the disk is full. Recovery truncates the unused space.</remarks>
 internal sealed class PreallocatedSpace(LogLimits limits)
 {
     /// <summary>
-    /// From this length on, in bytes, writing a batch twice costs more than the faster sync saves. No space is prepared after one.
+    /// The batch size, in bytes, at which preallocation is skipped. For large batches, writing the zeros costs more than the faster fsync
+    /// saves.
     /// </summary>
     private const int LongBatchBytes = 32 * 1024;
 
@@ -24,7 +23,7 @@ internal sealed class PreallocatedSpace(LogLimits limits)
     private long _end;
     private bool _isFull;
 
-    /// <summary>Goes on with a segment. All that it has behind its end is as good as zeros.</summary>
+    /// <summary>Starts tracking a segment file. Any existing space after the valid data counts as preallocated.</summary>
     public void Begin(IDiskFile file)
     {
         _file = file;
@@ -32,9 +31,9 @@ internal sealed class PreallocatedSpace(LogLimits limits)
         _isFull = false;
     }
 
-    /// <summary>Prepares more space if a written, not yet synced batch went beyond the prepared part.</summary>
-    /// <param name="used">The end of the batch in the segment, in bytes.</param>
-    /// <param name="length">The length of the batch, in bytes.</param>
+    /// <summary>Preallocates more space if the batch that was just written extended the file. Called before the batch is synced.</summary>
+    /// <param name="used">The byte offset of the end of the batch.</param>
+    /// <param name="length">The size of the batch, in bytes.</param>
     public void Follow(long used, long length)
     {
         if (used <= _end)
@@ -49,7 +48,7 @@ internal sealed class PreallocatedSpace(LogLimits limits)
         }
     }
 
-    /// <summary>A segment that is long enough gets no more batches, and so no more zeros.</summary>
+    /// <summary>Writes zeros after the used part of the segment, without exceeding the maximum segment size.</summary>
     private void Fill(long used)
     {
         var end = Math.Min(used + limits.PreparedBytes, limits.SegmentBytes);
@@ -67,7 +66,7 @@ internal sealed class PreallocatedSpace(LogLimits limits)
         }
         catch (DiskException problem) when (problem.IsFull)
         {
-            // The remaining disk space is needed for data. The next segment tries again.
+            // The disk is full, so release the preallocated space for real data. Preallocation resumes with the next segment.
             _isFull = true;
             _file!.Cut(_end);
             return;

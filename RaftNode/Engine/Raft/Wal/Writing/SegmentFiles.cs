@@ -5,8 +5,8 @@ using RaftNode.Raft.Wal.Segments;
 
 namespace RaftNode.Raft.Wal.Writing;
 
-/// <summary>The segments of a log, the last of which grows.</summary>
-/// <remarks>One thread uses it, though any may read <see cref="Size"/>.</remarks>
+/// <summary>Manages the segment files of the WAL and appends batches to the last segment.</summary>
+/// <remarks>Only <see cref="Size"/> is thread-safe.</remarks>
 internal sealed class SegmentFiles : IDisposable
 {
     private readonly IDisk _disk;
@@ -35,7 +35,7 @@ internal sealed class SegmentFiles : IDisposable
         }
     }
 
-    /// <summary>The number of segments, and the number of bytes in them that count.</summary>
+    /// <summary>Gets the number of segments and the total number of valid bytes in them.</summary>
     public (int Count, long Bytes) Size
     {
         get
@@ -47,13 +47,13 @@ internal sealed class SegmentFiles : IDisposable
         }
     }
 
-    /// <summary>The number of bytes in the last segment that count; null when there is none.</summary>
+    /// <summary>Gets the number of valid bytes in the last segment, or null if there are no segments.</summary>
     public long? LastLength => _segments is [.., var last] ? last.Length : null;
 
-    /// <summary>Begins a segment. Its header is written with its first batch.</summary>
-    /// <param name="position">The position at which the log ends.</param>
-    /// <param name="batch">The number of the first batch.</param>
-    /// <param name="isReset">Whether the log begins anew.</param>
+    /// <summary>Starts a new segment. The segment header is written together with the first batch.</summary>
+    /// <param name="position">The current end of the log.</param>
+    /// <param name="batch">The number of the segment's first batch.</param>
+    /// <param name="isReset">Whether the log restarts with this segment.</param>
     public void Begin(LogPosition position, long batch, bool isReset)
     {
         _file?.Dispose();
@@ -67,8 +67,8 @@ internal sealed class SegmentFiles : IDisposable
         }
     }
 
-    /// <summary>Appends a batch to the last segment, and returns when it is on the disk.</summary>
-    /// <returns>The place of the first record.</returns>
+    /// <summary>Appends a batch to the last segment and waits until it is durable.</summary>
+    /// <returns>The location of the first record in the batch.</returns>
     public EntryPlace Append(BatchHeader batch, IReadOnlyList<PlannedRecord> records)
     {
         var segment = _segments[^1];
@@ -105,8 +105,8 @@ internal sealed class SegmentFiles : IDisposable
     }
 
     /// <summary>
-    /// Counts the segments, from the first on, that are not needed for entries above an index, and tells the position at which the log
-    /// begins without them. Some stay that have the entry which a later truncation left as the last one.
+    /// Returns how many of the oldest segments can be deleted when compacting up to an index, and the resulting start of the log. A segment
+    /// is kept if a later truncation record refers back to its entries.
     /// </summary>
     public (int Count, LogPosition Base) Below(long index)
     {
@@ -123,10 +123,11 @@ internal sealed class SegmentFiles : IDisposable
         return (0, default);
     }
 
-    /// <summary>
-    /// Removes segments, from the first on, and keeps the highest of them for later. It goes for good before the others: those that a loss
-    /// of power brings back have a gap behind them then, and are not taken for the beginning of the log.
-    /// </summary>
+    /// <summary>Deletes the specified number of oldest segments, possibly keeping one file for reuse.</summary>
+    /// <remarks>
+    /// The newest of these segments is removed and synced first. If a power loss restores any of the others, recovery sees a gap and
+    /// ignores them.
+    /// </remarks>
     public void Delete(int count)
     {
         if (count == 0)
@@ -147,7 +148,7 @@ internal sealed class SegmentFiles : IDisposable
         }
     }
 
-    /// <summary>Removes all segments but the last one.</summary>
+    /// <summary>Deletes all segments except the last one.</summary>
     public void DeleteAllButLast() => Delete(_segments.Count - 1);
 
     public void Dispose() => _file?.Dispose();

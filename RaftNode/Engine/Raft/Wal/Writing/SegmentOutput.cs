@@ -4,13 +4,15 @@ using RaftNode.Raft.Wal.Format;
 
 namespace RaftNode.Raft.Wal.Writing;
 
-/// <summary>Buffers the output for a segment. Small parts become one write, and long payloads are written without a copy.</summary>
+/// <summary>
+/// Buffers writes to a WAL segment. Small records are combined into one write, and large payloads are written directly to avoid a copy.
+/// </summary>
 internal sealed class SegmentOutput
 {
-    /// <summary>The most bytes that are collected: more than this is worth a write of its own.</summary>
+    /// <summary>The size of the write buffer, in bytes.</summary>
     private const int BufferBytes = 256 * 1024;
 
-    /// <summary>The length from which a payload is not copied, in bytes.</summary>
+    /// <summary>The minimum size of a payload that bypasses the buffer, in bytes.</summary>
     private const int LongBytes = 64 * 1024;
 
     private readonly byte[] _buffer = new byte[BufferBytes];
@@ -18,12 +20,12 @@ internal sealed class SegmentOutput
     private uint _seed;
     private int _count;
 
-    /// <summary>The position of the next part, in bytes.</summary>
+    /// <summary>Gets the file offset at which the next header or record will be written.</summary>
     public long Offset { get; private set; }
 
     private int Free => BufferBytes - _count;
 
-    /// <summary>Writes to a segment from a place on.</summary>
+    /// <summary>Starts writing to a segment file at the specified offset.</summary>
     public void Begin(IDiskFile file, uint seed, long offset)
     {
         _file = file;

@@ -4,27 +4,24 @@ using RaftNode.Raft.Wal.Segments;
 
 namespace RaftNode.Raft.Wal.Writing;
 
-/// <summary>Keeps an obsolete segment for reuse, which gives <see cref="PreallocatedSpace"/> at no cost.</summary>
+/// <summary>Recycles an obsolete segment file as the next segment, which avoids the cost of preallocating space.</summary>
 /// <remarks>
-/// <para>
-/// Old content is never taken for new. The header has the segment's number, and every checksum is seeded with it, so another number always
-/// gives another checksum (<see cref="LogIdentity.Seed"/>).
-/// </para>
-/// <para>
-/// That holds as long as no file gets the same number twice. Only a start reuses numbers, those of void segments. So a start removes the
-/// spare file (<see cref="Recovery.LogRepair"/>), and void segments are never kept.
-/// </para>
+/// <para>Stale data in a recycled file fails validation, because every checksum is seeded with the segment number (see
+/// <see cref="LogIdentity.Seed"/>).</para>
+/// <para>This is safe only if a file never gets the same segment number twice. Numbers are reused only after recovery discards invalid
+/// segments, so <see cref="Recovery.LogRepair"/> deletes both those segments and the spare file.</para>
 /// </remarks>
 internal sealed class SpareSegment(IDisk disk, LogLimits limits)
 {
     /// <summary>
-    /// Longer ones, by as many times a full segment, had a batch that was longer than a segment: the next one would waste the room.
+    /// The size limit for a recycled file, as a multiple of the normal segment size. Larger files are deleted because reusing them would
+    /// waste disk space.
     /// </summary>
     private const int MaxSegments = 2;
 
     private bool _isThere;
 
-    /// <summary>Makes the file of a new segment.</summary>
+    /// <summary>Creates the file for a new segment, reusing the spare file if there is one.</summary>
     public IDiskFile Begin(ulong number)
     {
         var name = SegmentName.Of(number);
@@ -39,8 +36,8 @@ internal sealed class SpareSegment(IDisk disk, LogLimits limits)
     }
 
     /// <summary>
-    /// Removes a segment, or keeps it. The folder is to be synced before another one is begun: else a loss of power gives it back as it is
-    /// then.
+    /// Deletes a segment or keeps it as the spare file. The caller must sync the directory before starting another segment. Otherwise, a
+    /// power loss could restore the old file name with new contents.
     /// </summary>
     public void Remove(Segment segment)
     {

@@ -1,6 +1,6 @@
 namespace RaftNode.Raft.Wal.Writing;
 
-/// <summary>Counts how often the disk is waited for, and how long. One thread counts, any may read.</summary>
+/// <summary>Measures the number and duration of fsync calls. The statistics can be read from any thread.</summary>
 internal sealed class SyncMeter(TimeProvider time)
 {
     private readonly Lock _lock = new();
@@ -8,7 +8,7 @@ internal sealed class SyncMeter(TimeProvider time)
     private TimeSpan _longest;
     private TimeSpan _total;
 
-    /// <summary>The number of waits for the disk, the longest one, and the time of all together.</summary>
+    /// <summary>Gets the number of fsync calls, the longest duration and the total duration.</summary>
     public (long Count, TimeSpan Longest, TimeSpan Total) Statistics
     {
         get
@@ -20,7 +20,7 @@ internal sealed class SyncMeter(TimeProvider time)
         }
     }
 
-    /// <summary>Waits for the disk.</summary>
+    /// <summary>Runs an fsync operation and records its duration.</summary>
     public void Measure(Action sync)
     {
         var start = time.GetTimestamp();
