@@ -109,19 +109,25 @@ internal sealed record RaftSettings
     /// <exception cref="ArgumentException">A setting is invalid or conflicts with another setting.</exception>
     public void Validate()
     {
-        Require(HeartbeatInterval > TimeSpan.Zero, "heartbeats have no interval");
-        Require(HeartbeatInterval * 2 <= LoyaltyTime, "two heartbeats do not fit into the time of loyalty");
+        Require(HeartbeatInterval > TimeSpan.Zero, "The heartbeat interval must be positive.");
+        Require(HeartbeatInterval * 2 <= LoyaltyTime, "The leader stickiness period must be at least two heartbeat intervals.");
         Require(
             SpareVoterDelay >= TimeSpan.Zero && SpareVoterDelay < HeartbeatInterval,
-            "spare voters are kept waiting for longer than a heartbeat");
+            "The batching delay for uncommitted entries must be nonnegative and shorter than the heartbeat interval.");
         Require(
             CommittedDelay >= TimeSpan.Zero && CommittedDelay < HeartbeatInterval,
-            "committed entries are kept back for longer than a heartbeat");
-        Require(LoyaltyTime <= ElectionTimeoutMinimum, "a follower would campaign before others may help it");
-        Require(ElectionTimeoutMaximum > ElectionTimeoutMinimum, "the longest election timeout is not longer than the shortest");
-        Require(LeaseDriftMargin >= TimeSpan.Zero && LeaseDuration > TimeSpan.Zero, "the margin for drifting clocks leaves no lease");
-        Require(WindowBytes > 0 && WindowMessages > 0 && AppendBytes > 0 && SnapshotPartBytes > 0, "a window or a part is empty");
-        Require(UncommittedBytes > 0 && CachedBytes >= 0 && MaxWaitingReads > 0 && MaxReadRounds > 0, "a limit of memory is empty");
+            "The batching delay for committed entries must be nonnegative and shorter than the heartbeat interval.");
+        Require(LoyaltyTime <= ElectionTimeoutMinimum, "The leader stickiness period must not exceed the minimum election timeout.");
+        Require(ElectionTimeoutMaximum > ElectionTimeoutMinimum, "The maximum election timeout must be greater than the minimum.");
+        Require(
+            LeaseDriftMargin >= TimeSpan.Zero && LeaseDuration > TimeSpan.Zero,
+            "The clock drift margin must be nonnegative and shorter than the leader stickiness period.");
+        Require(
+            WindowBytes > 0 && WindowMessages > 0 && AppendBytes > 0 && SnapshotPartBytes > 0,
+            "The flow control limits and message sizes must be positive.");
+        Require(
+            UncommittedBytes > 0 && CachedBytes >= 0 && MaxWaitingReads > 0 && MaxReadRounds > 0,
+            "The limits on uncommitted data and pending reads must be positive, and the cache size must not be negative.");
     }
 
     private static void Require(bool holds, string problem)

@@ -114,7 +114,7 @@ internal sealed class PeerTransport : IPeers
         var (outgoing, limit) = (MessageCodec.Encode(message), _context.Settings.MaxMessageBytes);
         if (outgoing.Length > limit)
         {
-            throw new ArgumentException($"a message has {outgoing.Length} bytes, more than {limit}", nameof(message));
+            throw new ArgumentException($"The message size of {outgoing.Length} bytes exceeds the limit of {limit}.", nameof(message));
         }
 
         if (_peers.Find(message.To) is { } peer)

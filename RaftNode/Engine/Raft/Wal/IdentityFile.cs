@@ -67,8 +67,8 @@ internal static class IdentityFile
             || !ulong.TryParse(member, NumberStyles.None, CultureInfo.InvariantCulture, out var memberId))
         {
             throw new LogException(
-                $"The file {Name} is damaged, so whose log this is cannot be known. "
-                + "Remove the folder, and join the cluster as a new member.");
+                $"The file '{Name}' is corrupt, so the owner of this log can't be determined. "
+                + "Delete the directory and join the Raft group as a new node.");
         }
 
         return version == $"{LogFormat.Version}"

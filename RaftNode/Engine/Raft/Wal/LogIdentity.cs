@@ -15,7 +15,7 @@ internal readonly record struct LogIdentity(UInt128 ClusterId, ulong MemberId)
     /// <summary>Gets the cluster ID as 32 hexadecimal digits.</summary>
     public string Cluster => $"{ClusterId:x32}";
 
-    public override string ToString() => $"member {MemberId} of cluster {Cluster}";
+    public override string ToString() => $"node {MemberId} of cluster {Cluster}";
 
     internal static LogIdentity Read(ReadOnlySpan<byte> bytes) =>
         new(BinaryPrimitives.ReadUInt128LittleEndian(bytes), BinaryPrimitives.ReadUInt64LittleEndian(bytes[16..]));

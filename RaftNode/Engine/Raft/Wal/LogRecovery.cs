@@ -64,7 +64,7 @@ internal static class LogRecovery
         {
             return known == identity
                 ? false
-                : throw new LogException($"The folder belongs to {known}, and this is {identity}. Give each member a folder of its own.");
+                : throw new LogException($"The directory belongs to {known}, but this is {identity}. Each node needs its own directory.");
         }
 
         var names = disk.List();
@@ -72,8 +72,8 @@ internal static class LogRecovery
         return names.FirstOrDefault(name => SnapshotName.IsComplete(name) || (!isUnfinished && SegmentName.TryParse(name, out _)))
             is { } file
             ? throw new LogException(
-                $"The folder has the file {file}, but no file {IdentityFile.Name} that says whose. "
-                + "Remove the folder, and join the cluster as a new member.")
+                $"The directory contains '{file}' but no '{IdentityFile.Name}' file, so its owner can't be determined. "
+                + "Delete the directory and join the Raft group as a new node.")
             : true;
     }
 

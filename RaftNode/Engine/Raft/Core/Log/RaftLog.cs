@@ -40,7 +40,7 @@ internal sealed class RaftLog(ILogReader disk)
     /// </summary>
     public LogPosition PositionOf(long index)
     {
-        Invariant.Holds(index >= Start.Index && index <= Last.Index, "the term of an entry that the log does not have is not asked for");
+        Invariant.Holds(index >= Start.Index && index <= Last.Index, "the requested index must be within the log");
         return new LogPosition(_terms.TermAt(index), index);
     }
 
@@ -56,7 +56,7 @@ internal sealed class RaftLog(ILogReader disk)
     /// <summary>Appends an entry to the end of the log.</summary>
     public void Append(LogEntry entry)
     {
-        Invariant.Holds(entry.Index == Last.Index + 1, "entries follow each other");
+        Invariant.Holds(entry.Index == Last.Index + 1, "log entries must have consecutive indexes");
         _terms.Append(entry.Position);
         _entries.Add(entry);
         Last = entry.Position;
@@ -69,7 +69,7 @@ internal sealed class RaftLog(ILogReader disk)
     /// </summary>
     public void SkipTo(LogPosition position)
     {
-        Invariant.Holds(_entries.Count == 0 && position.Index > Last.Index, "entries on disk precede those in memory");
+        Invariant.Holds(_entries.Count == 0 && position.Index > Last.Index, "skipped entries must precede the cached entries");
         _terms.Append(position);
         Last = position;
     }
@@ -77,7 +77,7 @@ internal sealed class RaftLog(ILogReader disk)
     /// <summary>Removes the entry at the specified index and all later entries.</summary>
     public void TruncateFrom(long index)
     {
-        Invariant.Holds(index > Start.Index && index <= Last.Index, "only entries that are there are truncated");
+        Invariant.Holds(index > Start.Index && index <= Last.Index, "the truncation index must be within the log");
         while (_entries.Count > 0 && Last.Index >= index)
         {
             CachedBytes -= _entries[_entries.Count - 1].Size;
@@ -116,7 +116,7 @@ internal sealed class RaftLog(ILogReader disk)
     /// <summary>Returns the entry at the specified index, which must be in memory.</summary>
     public LogEntry Cached(long index)
     {
-        Invariant.Holds(index >= FirstCached && index <= Last.Index, "an entry that is still needed is in memory");
+        Invariant.Holds(index >= FirstCached && index <= Last.Index, "the requested entry must be in the log cache");
         return _entries[(int)(index - FirstCached)];
     }
 
@@ -161,7 +161,7 @@ internal sealed class RaftLog(ILogReader disk)
 
         for (var i = 0; i < _read.Count; i++)
         {
-            Invariant.Holds(_read[i].Index == first + i && Has(_read[i].Position), "the disk has the entries that it was given");
+            Invariant.Holds(_read[i].Index == first + i && Has(_read[i].Position), "entries read from disk must match the log");
         }
 
         var entries = _read.ToArray();

@@ -20,7 +20,7 @@ internal sealed class TermTable
     /// <summary>Records the term of a newly appended entry.</summary>
     public void Append(LogPosition position)
     {
-        Invariant.Holds(position.Term >= _runs[^1].Term, "terms rise along the log");
+        Invariant.Holds(position.Term >= _runs[^1].Term, "terms must not decrease within the log");
         if (position.Term > _runs[^1].Term)
         {
             _runs.Add((position.Index, position.Term));

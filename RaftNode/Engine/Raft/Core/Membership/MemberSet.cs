@@ -44,16 +44,16 @@ internal sealed class MemberSet : IEquatable<MemberSet>
         ImmutableArray<ulong> former = [.. (retired ?? []).Order()];
         if (ordered.Length > MaxMembers || former.Length > MaxRetired)
         {
-            throw new ArgumentException($"a cluster has at most {MaxMembers} members and {MaxRetired} former ones", nameof(members));
+            throw new ArgumentException($"A group can have at most {MaxMembers} nodes and {MaxRetired} removed nodes.", nameof(members));
         }
 
         if (ordered.Any(member => member.Id == 0) || ordered.DistinctBy(member => member.Id).Count() != ordered.Length)
         {
-            throw new ArgumentException("a member's id must be unique and not 0", nameof(members));
+            throw new ArgumentException("Node IDs must be unique and nonzero.", nameof(members));
         }
 
         return ordered.Any(member => former.BinarySearch(member.Id) >= 0)
-            ? throw new ArgumentException("the id of a former member is never used again", nameof(members))
+            ? throw new ArgumentException("The ID of a removed node can't be reused.", nameof(members))
             : new MemberSet(ordered, former);
     }
 

@@ -50,7 +50,7 @@ internal static class MemberSetCodec
         var reader = new Reader(bytes);
         if (reader.Byte() is var version && version != Version)
         {
-            throw new FormatException($"members are written in version {version}, this reads version {Version}");
+            throw new FormatException($"The membership data has format version {version}, but only version {Version} is supported.");
         }
 
         var members = new Member[reader.Count(MemberSet.MaxMembers)];
@@ -81,7 +81,7 @@ internal static class MemberSetCodec
         var host = Encoding.UTF8.GetBytes(address.Host);
         if (host.Length > MaxHostBytes || address.Port is < 0 or > ushort.MaxValue)
         {
-            throw new ArgumentException($"'{address}' is not the address of a member", nameof(address));
+            throw new ArgumentException($"'{address}' is not a valid node address.", nameof(address));
         }
 
         writer.Write((ushort)host.Length);
@@ -102,13 +102,13 @@ internal static class MemberSetCodec
             var role = (MemberRole)Byte();
             return role is MemberRole.Voter or MemberRole.Learner
                 ? role
-                : throw new FormatException($"a member's role is {(byte)role}, which is unknown");
+                : throw new FormatException($"The membership data contains the unknown node role {(byte)role}.");
         }
 
         public int Count(int limit)
         {
             var count = UInt16();
-            return count <= limit ? count : throw new FormatException($"members are {count}, more than {limit}");
+            return count <= limit ? count : throw new FormatException($"A count in the membership data is {count}, more than {limit}.");
         }
 
         public HostAndPort HostAndPort()
@@ -122,7 +122,7 @@ internal static class MemberSetCodec
         {
             if (_rest.Length > 0)
             {
-                throw new FormatException($"{_rest.Length} bytes follow the members");
+                throw new FormatException($"The membership data has {_rest.Length} unexpected trailing bytes.");
             }
         }
 
@@ -132,7 +132,7 @@ internal static class MemberSetCodec
         {
             if (_rest.Length < count)
             {
-                throw new FormatException("the members are cut off");
+                throw new FormatException("The membership data is truncated.");
             }
 
             var taken = _rest[..count];

@@ -24,7 +24,7 @@ internal sealed class MembershipHistory
     /// <summary>Records the membership from a newly appended log entry.</summary>
     public void Append(long index, MemberSet members)
     {
-        Invariant.Holds(index > CurrentIndex, "changes of members follow each other along the log");
+        Invariant.Holds(index > CurrentIndex, "membership changes must be appended in log order");
         _sets.Add((index, members));
     }
 
@@ -45,7 +45,7 @@ internal sealed class MembershipHistory
     public MemberSet At(long index)
     {
         var place = _sets.FindLastIndex(set => set.Index <= index);
-        Invariant.Holds(place >= 0, "the members of an entry below the log are not asked for");
+        Invariant.Holds(place >= 0, "the membership must not be requested for a compacted index");
         return _sets[place].Members;
     }
 

@@ -32,7 +32,7 @@ internal sealed class Following(MemberState state, RoleSwitch roles)
         // The leader has every committed entry, so entries up to the local commit index can be skipped without a check.
         Invariant.Holds(
             request.Previous.Index < state.Log.Start.Index || state.Log.Has(request.Previous),
-            "a leader has what is committed");
+            "the leader's log must contain all committed entries");
         Take(request.Entries, Math.Max(0, (int)Math.Min(known - request.Previous.Index, request.Entries.Count)));
         state.Verify(request.LastIndex);
         state.AdvanceCommitAsTold(request.Commit);

@@ -172,7 +172,7 @@ internal sealed class MemberState
     /// <param name="leader">The ID of the leader for that term, or 0 if it is unknown.</param>
     public void Become(RaftRole role, long term, ulong leader)
     {
-        Invariant.Holds(term >= Term, "the term never goes back");
+        Invariant.Holds(term >= Term, "the term must not decrease");
         Outbox.Filling.HasNewRole |= (role, term, leader) != (Role, Term, Leader);
         if (term > Term)
         {
@@ -186,7 +186,7 @@ internal sealed class MemberState
 
     public void VoteFor(ulong candidate)
     {
-        Invariant.Holds(HardState.Vote == 0 || HardState.Vote == candidate, "a member votes for one candidate a term");
+        Invariant.Holds(HardState.Vote == 0 || HardState.Vote == candidate, "a node must not vote for two candidates in one term");
         Save(HardState with { Vote = candidate });
     }
 
@@ -202,8 +202,8 @@ internal sealed class MemberState
     /// <summary>Removes uncommitted entries that conflict with the leader's log, starting at the specified index.</summary>
     public void TruncateFrom(long index)
     {
-        Invariant.Holds(index > Commit, "committed entries are never truncated");
-        Invariant.Holds(Role != RaftRole.Leader, "a leader never truncates its log");
+        Invariant.Holds(index > Commit, "committed entries must not be truncated");
+        Invariant.Holds(Role != RaftRole.Leader, "a leader must not truncate its log");
         Log.TruncateFrom(index);
         Outbox.TruncateFrom(index);
         Outbox.Filling.HasNewMembers |= _history.TruncateFrom(index);
@@ -216,7 +216,7 @@ internal sealed class MemberState
     /// <returns>The total <see cref="LogEntry.Size"/> of the newly committed entries that are in memory.</returns>
     public long AdvanceCommit(long index)
     {
-        Invariant.Holds(index <= Log.Last.Index, "only entries that are there are committed");
+        Invariant.Holds(index <= Log.Last.Index, "the commit index must not exceed the last log index");
         var bytes = 0L;
         CommittedAt = index > Commit ? Now : CommittedAt;
 
@@ -249,7 +249,7 @@ internal sealed class MemberState
 
     public void NoteApplied(long index)
     {
-        Invariant.Holds(index >= Applied && index <= Commit, "what is applied is committed, and never undone");
+        Invariant.Holds(index >= Applied && index <= Commit, "the applied index must not decrease or exceed the commit index");
         Applied = index;
         ReleaseMemory();
     }
@@ -272,7 +272,7 @@ internal sealed class MemberState
     {
         Invariant.Holds(
             index >= Snapshot.Position.Index && index <= Applied,
-            "a snapshot contains what is applied, and no less than the one before");
+            "a snapshot's index must be between the previous snapshot's index and the applied index");
         Snapshot = ContentAt(index);
     }
 
@@ -299,7 +299,7 @@ internal sealed class MemberState
     public void Install(SnapshotContent content)
     {
         var position = content.Position;
-        Invariant.Holds(position.Index > Commit, "a snapshot never takes back what was committed");
+        Invariant.Holds(position.Index > Commit, "an installed snapshot must be ahead of the commit index");
         if (Log.Has(position))
         {
             Log.Compact(position.Index);
@@ -344,7 +344,7 @@ internal sealed class MemberState
         }
 
         var snapshot = Snapshot.Position.Index;
-        Invariant.Holds(Log.Start.Index <= snapshot && snapshot <= Log.Last.Index, "the log that is recovered reaches its snapshot");
+        Invariant.Holds(Log.Start.Index <= snapshot && snapshot <= Log.Last.Index, "the snapshot index must be within the recovered log");
         Outbox.Recover(Log.Last.Index);
 
         // Entries can be persisted before the hard state for their term. In that case, the node can't have voted in that term,

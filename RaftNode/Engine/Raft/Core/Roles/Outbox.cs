@@ -86,7 +86,7 @@ internal sealed class Outbox
     /// </summary>
     public void Persisted(long write)
     {
-        Invariant.Holds(write <= _lastTaken, "only what was taken is written");
+        Invariant.Holds(write <= _lastTaken, "a write must be issued before it is reported as persisted");
         _persisted = Math.Max(_persisted, write);
         while (_underWay.TryPeek(out var done) && done.Write <= write)
         {

@@ -126,7 +126,7 @@ internal sealed class Progress(ulong id, long next, TimeSpan now, RaftSettings s
         }
 
         Next = Math.Max(Next, Match + 1);
-        Invariant.Holds(Next > Match, "what is sent next was not acknowledged");
+        Invariant.Holds(Next > Match, "the next index must be greater than the match index");
     }
 
     /// <summary>Switches to probe mode starting after the match index, because in-flight messages may have been lost.</summary>

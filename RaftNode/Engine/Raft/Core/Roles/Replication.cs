@@ -194,7 +194,7 @@ internal sealed class Replication(MemberState state)
 
     private void Acknowledge(Progress progress, long index)
     {
-        Invariant.Holds(index <= state.Log.Last.Index, "no member acknowledges more than it was sent");
+        Invariant.Holds(index <= state.Log.Last.Index, "an acknowledged index must be within the leader's log");
         progress.Acknowledged(index, state.Now);
     }
 

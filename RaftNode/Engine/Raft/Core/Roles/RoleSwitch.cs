@@ -46,10 +46,10 @@ internal sealed class RoleSwitch(MemberState state)
             return;
         }
 
-        Invariant.Holds(state.Role != RaftRole.Leader || term > state.Term || leader == 0, "there is one leader a term");
+        Invariant.Holds(state.Role != RaftRole.Leader || term > state.Term || leader == 0, "there must be at most one leader per term");
         Invariant.Holds(
             term > state.Term || leader == 0 || state.Leader == 0 || state.Leader == leader,
-            "a member follows one leader a term");
+            "a node must not follow two leaders in one term");
         End();
         Reads.RefuseAll();
         state.Become(RaftRole.Follower, term, leader);
@@ -111,7 +111,7 @@ internal sealed class RoleSwitch(MemberState state)
     /// <summary>Transitions to the leader role after winning an election.</summary>
     public void Lead()
     {
-        Invariant.Holds(state.Role == RaftRole.Candidate && state.HardState.Vote == state.Id, "only an elected candidate leads");
+        Invariant.Holds(state.Role == RaftRole.Candidate && state.HardState.Vote == state.Id, "only a candidate can become the leader");
         End();
         state.Become(RaftRole.Leader, state.Term, state.Id);
         Leadership = new Leadership(state, this);

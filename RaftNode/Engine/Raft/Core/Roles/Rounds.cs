@@ -36,7 +36,7 @@ internal sealed class Rounds
             return false;
         }
 
-        Invariant.Holds(round <= Last, "only rounds that were sent are answered");
+        Invariant.Holds(round <= Last, "a heartbeat round must be sent before it is acknowledged");
         Confirmed = round;
         ConfirmedSentAt = SentAt(round) ?? ConfirmedSentAt;
         return true;

@@ -55,7 +55,7 @@ internal sealed class SnapshotReceiver(MemberState state, Following following)
     /// <summary>Completes the transfer after the snapshot has been persisted and loaded, and notifies the leader.</summary>
     public void Installed(LogPosition position)
     {
-        Invariant.Holds(state.IsLoading, "only a snapshot that is complete is loaded");
+        Invariant.Holds(state.IsLoading, "a snapshot must be fully received before it is installed");
         var first = TakeHandedOut(position);
         state.Install(new SnapshotContent(position, first.Members));
         state.Outbox.SendWhenPersisted(ReplyTo(first, SnapshotProgress.Installed, first.Total));
@@ -73,7 +73,7 @@ internal sealed class SnapshotReceiver(MemberState state, Following following)
     private SnapshotRequest TakeHandedOut(LogPosition position)
     {
         var first = _first;
-        Invariant.Holds(first?.Position == position, "the snapshot that was handed out is the one that is loaded");
+        Invariant.Holds(first?.Position == position, "the reported snapshot must be the one that is being received");
         _first = null;
         _received = 0;
         state.IsLoading = false;

@@ -30,7 +30,7 @@ internal sealed class Voting(MemberState state, RoleSwitch roles)
         var isGranted = request.Term == state.Term && MayVoteFor(request.From) && IsElectable(request.Last);
         if (isGranted)
         {
-            Invariant.Holds(state.Role != RaftRole.Leader, "a leader never votes for another one in its term");
+            Invariant.Holds(state.Role != RaftRole.Leader, "a leader must not vote for another node in its own term");
             state.VoteFor(request.From);
             state.RestartElectionTimer();
         }

@@ -24,7 +24,7 @@ internal static class EntriesCodec
     {
         if (request.Entries.Count > MaxEntries)
         {
-            throw new ArgumentException($"a message has {request.Entries.Count} entries, more than {MaxEntries}", nameof(request));
+            throw new ArgumentException($"The message has {request.Entries.Count} entries. The limit is {MaxEntries}.", nameof(request));
         }
 
         writer.Position(request.Previous).Number(request.Commit).Count(request.Entries.Count);
@@ -33,7 +33,7 @@ internal static class EntriesCodec
             var entry = request.Entries[i];
             if (entry.Index != request.Previous.Index + 1 + i)
             {
-                throw new ArgumentException($"entry {entry.Position} does not follow {request.Previous} in place {i}", nameof(request));
+                throw new ArgumentException($"Entry {entry.Position} is out of sequence after {request.Previous}.", nameof(request));
             }
 
             writer.Number(entry.Term).Byte((byte)entry.Kind).Count(entry.Payload.Length);
@@ -54,7 +54,7 @@ internal static class EntriesCodec
 
         if (heads.Length > MaxEntries || previous.Index > long.MaxValue - heads.Length)
         {
-            throw new PeerProtocolException($"a message has {heads.Length} entries after {previous}, more than there can be");
+            throw new PeerProtocolException($"The message has too many entries ({heads.Length} after {previous}).");
         }
 
         var entries = new LogEntry[heads.Length];
@@ -73,5 +73,5 @@ internal static class EntriesCodec
 
     private static EntryKind Kind(byte kind) => (EntryKind)kind is EntryKind.Data or EntryKind.TermStart or EntryKind.Members
         ? (EntryKind)kind
-        : throw new PeerProtocolException($"an entry's kind is {kind}, which is unknown");
+        : throw new PeerProtocolException($"Unknown log entry type {kind}.");
 }

@@ -73,7 +73,7 @@ internal static class MessageCodec
             Begin(MessageKind.SnapshotReply, reply).Position(reply.Position).Byte((byte)reply.Progress).Number(reply.Offset),
         ReadIndexRequest request => Begin(MessageKind.ReadIndexRequest, request).Number(request.Number),
         ReadIndexReply reply => Begin(MessageKind.ReadIndexReply, reply).Number(reply.Number).Flag(reply.IsConfirmed).Number(reply.Index),
-        _ => throw new ArgumentException($"a {message.GetType().Name} has no form in bytes", nameof(message)),
+        _ => throw new ArgumentException($"Messages of type {message.GetType().Name} can't be encoded.", nameof(message)),
     };
 
     private static RaftMessage Read(MessageKind kind, ref MessageReader reader, ulong from, ulong to, long term) => kind switch
@@ -92,7 +92,7 @@ internal static class MessageCodec
         MessageKind.SnapshotReply => new SnapshotReply(from, to, term, reader.Position(), Progress(reader.Byte()), reader.Number()),
         MessageKind.ReadIndexRequest => new ReadIndexRequest(from, to, term, reader.Number()),
         MessageKind.ReadIndexReply => new ReadIndexReply(from, to, term, reader.Number(), reader.Flag(), reader.Number()),
-        _ => throw new PeerProtocolException($"a message's kind is {(byte)kind}, which is unknown"),
+        _ => throw new PeerProtocolException($"Unknown message type {(byte)kind}."),
     };
 
     /// <summary>Decodes the body of an InstallSnapshot message: <c>position offset:i64 total:i64 length:i32 members data</c>.</summary>
@@ -105,12 +105,12 @@ internal static class MessageCodec
         var data = reader.TakeRest();
         return offset <= total - data.Length
             ? new SnapshotRequest(from, to, term, position, members, offset, total, data)
-            : throw new PeerProtocolException($"{data.Length} bytes at {offset} are more than a snapshot of {total}");
+            : throw new PeerProtocolException($"A chunk of {data.Length} bytes at offset {offset} exceeds the snapshot size of {total}.");
     }
 
     /// <summary>Validates the status byte of a snapshot reply, whose body is <c>position progress:u8 offset:i64</c>.</summary>
     private static SnapshotProgress Progress(byte progress) =>
         (SnapshotProgress)progress is SnapshotProgress.Receiving or SnapshotProgress.Installed or SnapshotProgress.Failed
             ? (SnapshotProgress)progress
-            : throw new PeerProtocolException($"a snapshot's progress is {progress}, which is unknown");
+            : throw new PeerProtocolException($"Unknown snapshot status {progress}.");
 }

@@ -28,20 +28,20 @@ internal struct MessageReader(ReadOnlyMemory<byte> bytes)
     {
         0 => false,
         1 => true,
-        var value => throw new PeerProtocolException($"a message says {value} where it can say 0 or 1"),
+        var value => throw new PeerProtocolException($"The message contains the invalid Boolean value {value}."),
     };
 
     public ushort UInt16() => BinaryPrimitives.ReadUInt16LittleEndian(Take(sizeof(ushort)).Span);
 
     public ulong UInt64() => BinaryPrimitives.ReadUInt64LittleEndian(Take(sizeof(ulong)).Span);
 
-    public ulong Id() => UInt64() is not 0 and var id ? id : throw new PeerProtocolException("a message has the member id 0");
+    public ulong Id() => UInt64() is not 0 and var id ? id : throw new PeerProtocolException("The message contains the invalid node ID 0.");
 
     /// <summary>Reads a nonnegative 64-bit integer, such as a term, an index or an offset.</summary>
     public long Number()
     {
         var number = BinaryPrimitives.ReadInt64LittleEndian(Take(sizeof(long)).Span);
-        return number >= 0 ? number : throw new PeerProtocolException($"a message says {number}, which is less than 0");
+        return number >= 0 ? number : throw new PeerProtocolException($"The message contains the negative number {number}.");
     }
 
     /// <summary>Reads an item count and verifies that the remaining data is long enough for that many items.</summary>
@@ -51,7 +51,7 @@ internal struct MessageReader(ReadOnlyMemory<byte> bytes)
         var count = BinaryPrimitives.ReadInt32LittleEndian(Take(sizeof(int)).Span);
         return count >= 0 && count <= _rest.Length / smallestBytes
             ? count
-            : throw new PeerProtocolException($"a message of {_rest.Length} more bytes announces {count} of at least {smallestBytes}");
+            : throw new PeerProtocolException($"The item count {count} is invalid for the remaining {_rest.Length} bytes of the message.");
     }
 
     public Guid Instance() => new(Take(Unsafe.SizeOf<Guid>()).Span);
@@ -63,7 +63,7 @@ internal struct MessageReader(ReadOnlyMemory<byte> bytes)
     {
         if (count > _rest.Length)
         {
-            throw new PeerProtocolException("a message is cut off");
+            throw new PeerProtocolException("The message is truncated.");
         }
 
         var taken = _rest[..count];
@@ -78,7 +78,7 @@ internal struct MessageReader(ReadOnlyMemory<byte> bytes)
     {
         if (_rest.Length > 0)
         {
-            throw new PeerProtocolException($"{_rest.Length} bytes follow a message");
+            throw new PeerProtocolException($"The message has {_rest.Length} unexpected trailing bytes.");
         }
     }
 }

@@ -59,7 +59,7 @@ internal sealed class PeerConnection(
     };
 
     /// <summary>Gets the name of the remote node for log messages.</summary>
-    private string Name => protocol.Peer.Id == 0 ? socket.RemoteAddress : $"member {protocol.Peer.Id}";
+    private string Name => protocol.Peer.Id == 0 ? socket.RemoteAddress : $"node {protocol.Peer.Id}";
 
     /// <summary>
     /// Gets the key used to throttle repeated log messages. Unidentified peers share one key because their source port changes with each
@@ -115,11 +115,11 @@ internal sealed class PeerConnection(
 
         if (!IsEstablished)
         {
-            Fail($"it was not complete after {_settings.ConnectTimeout.TotalSeconds} seconds", now);
+            Fail($"connection setup timed out after {_settings.ConnectTimeout.TotalSeconds} seconds", now);
         }
         else if (now >= _idleAt)
         {
-            Fail($"nothing came for {_settings.IdleTimeout.TotalSeconds} seconds", now);
+            Fail($"no data was received for {_settings.IdleTimeout.TotalSeconds} seconds", now);
         }
         else
         {
@@ -208,7 +208,7 @@ internal sealed class PeerConnection(
             var sent = unsent.IsEmpty || total >= _settings.MaxRoundBytes ? 0 : socket.Send(unsent);
             if (sent < 0)
             {
-                Fail("it is broken", now);
+                Fail("a write to the socket failed", now);
                 return;
             }
 
@@ -232,7 +232,7 @@ internal sealed class PeerConnection(
             var count = socket.Receive(buffer);
             if (count == 0)
             {
-                Fail(socket.TlsProblem ?? "the other end has closed it", now);
+                Fail(socket.TlsProblem ?? "the peer closed the connection", now);
             }
             else if (count > 0)
             {
@@ -266,7 +266,7 @@ internal sealed class PeerConnection(
         }
         catch (PeerProtocolException broken)
         {
-            var problem = isTls ? "it speaks TLS, and this member has no tls-port" : broken.Message;
+            var problem = isTls ? "The peer uses TLS, but tls-port is not set on this node." : broken.Message;
             _peer?.Errors += 1;
             context.Throttled($"broken {Source} {problem}", now)?.PeerProtocolBroken(Name, socket.RemoteAddress, problem);
             Close(now);
@@ -284,7 +284,7 @@ internal sealed class PeerConnection(
     {
         if (message.From != _peer?.Id || message.To != _settings.Id)
         {
-            throw new PeerProtocolException($"a message is from member {message.From} to member {message.To}");
+            throw new PeerProtocolException($"Unexpected message from node {message.From} to node {message.To} on this connection.");
         }
 
         context.Events.Received(message);
@@ -295,7 +295,7 @@ internal sealed class PeerConnection(
         _peer ??= context.Peers.Meet(protocol.Peer.Id);
         _peer.Attach(this, now);
         Phase = ConnectionPhase.Established;
-        var direction = IsDialed ? "by this end" : "by the other end";
+        var direction = IsDialed ? "outbound" : "inbound";
         context.Throttled($"connected {_peer.Id} {direction}", now)?.MemberConnected(_peer.Id, socket.RemoteAddress, direction);
     }
 

@@ -35,7 +35,7 @@ internal sealed class PeerListeners(PeerContext context) : IDisposable
     {
         if (_listeners.Count == MaxListeners)
         {
-            throw new IOException($"Other members can be listened for at {MaxListeners} addresses and no more.");
+            throw new IOException($"Cannot listen for Raft peers on more than {MaxListeners} addresses.");
         }
 
         try
@@ -49,7 +49,7 @@ internal sealed class PeerListeners(PeerContext context) : IDisposable
         catch (SocketException problem)
         {
             throw new IOException(
-                $"Other members cannot connect at {endpoint}: {problem.Message}. Another raft.port may be free.", problem);
+                $"Could not listen for Raft peers on {endpoint}: {problem.Message}. Try a different raft.port.", problem);
         }
     }
 
@@ -110,7 +110,7 @@ internal sealed class PeerListeners(PeerContext context) : IDisposable
         var unproven = context.Connections.Where(pair => pair.Value is { IsDialed: false, Phase: ConnectionPhase.Handshaking }).ToList();
         if (unproven.Count >= context.Settings.MaxUnproven)
         {
-            unproven.MinBy(pair => (pair.Value.PhaseAt, pair.Key)).Value.Fail("too many are unauthenticated", now);
+            unproven.MinBy(pair => (pair.Value.PhaseAt, pair.Key)).Value.Fail("there are too many unauthenticated connections", now);
         }
 
         socket.LimitUnsent(context.Settings.MaxUnsentBytes);

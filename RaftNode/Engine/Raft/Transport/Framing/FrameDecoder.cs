@@ -38,7 +38,7 @@ internal sealed class FrameDecoder(int maxMessageBytes)
             _headerCount = 0;
             if (_checksum != _header.Checksum)
             {
-                throw new PeerProtocolException("a frame has a wrong checksum");
+                throw new PeerProtocolException("The frame checksum doesn't match.");
             }
 
             switch (_header.Kind)
@@ -90,11 +90,11 @@ internal sealed class FrameDecoder(int maxMessageBytes)
         FrameKind.Message when AllowsMessages && length > 0 => new(length),
         FrameKind.PartsBegin when AllowsMessages && length == sizeof(uint) && _parts is null => new(length),
         FrameKind.Part when length > 0 && length <= _parts?.Missing => _parts,
-        _ => throw new PeerProtocolException($"a frame of kind {(byte)kind} with {length} bytes is not allowed now"),
+        _ => throw new PeerProtocolException($"Unexpected frame of type {(byte)kind} with {length} bytes."),
     };
 
     private int AnnouncedLength(ReadOnlySpan<byte> bytes) =>
         BinaryPrimitives.ReadUInt32LittleEndian(bytes) is var length && length > 0 && length <= maxMessageBytes
             ? (int)length
-            : throw new PeerProtocolException($"a message of {length} bytes is announced, and the limit is {maxMessageBytes}");
+            : throw new PeerProtocolException($"The declared message length {length} is not between 1 and {maxMessageBytes} bytes.");
 }

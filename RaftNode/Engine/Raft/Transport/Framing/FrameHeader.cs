@@ -70,13 +70,13 @@ internal readonly record struct FrameHeader(FrameKind Kind, int Length, uint Che
     {
         if (BinaryPrimitives.ReadUInt16LittleEndian(bytes[CheckedBytes..]) != CheckOf(bytes) || bytes[5] != 0)
         {
-            throw new PeerProtocolException("a frame does not begin as one");
+            throw new PeerProtocolException("The frame header is invalid.");
         }
 
         var length = BinaryPrimitives.ReadUInt32LittleEndian(bytes);
         return length <= MaxPayloadBytes
             ? new FrameHeader((FrameKind)bytes[4], (int)length, ~BinaryPrimitives.ReadUInt32LittleEndian(bytes[8..]))
-            : throw new PeerProtocolException($"a frame has {length} bytes, more than {MaxPayloadBytes}");
+            : throw new PeerProtocolException($"The frame size of {length} bytes exceeds the limit of {MaxPayloadBytes}.");
     }
 
     private static ushort CheckOf(ReadOnlySpan<byte> header) => (ushort)~Crc32C.Append(0, header[..CheckedBytes]);

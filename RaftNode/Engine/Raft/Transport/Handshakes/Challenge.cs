@@ -21,6 +21,6 @@ internal sealed record Challenge(ushort Version, PeerIdentity From, ReadOnlyMemo
         var reader = new MessageReader(bytes);
         return bytes.Length == Bytes
             ? new Challenge(reader.UInt16(), new PeerIdentity(reader.UInt64(), reader.Instance()), reader.TakeRest())
-            : throw new PeerProtocolException("the listening program is no member of a cluster");
+            : throw new PeerProtocolException("The remote server is not a Raft node.");
     }
 }

@@ -54,7 +54,7 @@ internal sealed class Handshake(TransportSettings self, ulong? target, ReadOnlyM
     /// <exception cref="PeerProtocolException">The frame is malformed or out of order.</exception>
     public Refusal? Answer(Frame frame, SendBuffer output) => frame.Kind switch
     {
-        var kind when kind != Expected => throw new PeerProtocolException($"a frame of kind {(byte)kind} is out of the handshake's order"),
+        var kind when kind != Expected => throw new PeerProtocolException($"Unexpected frame of type {(byte)kind} during the handshake."),
         FrameKind.Hello => AnswerHello(frame.Payload.ToArray(), output),
         FrameKind.Challenge => AnswerChallenge(frame.Payload.ToArray(), output),
         _ => AnswerProof(frame.Payload.Span, output),

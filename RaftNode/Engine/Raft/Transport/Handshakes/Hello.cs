@@ -33,13 +33,13 @@ internal sealed record Hello(
     {
         if (bytes.Length is <= FixedBytes or > FixedBytes + MaxClusterBytes || !bytes.Span.StartsWith(Magic))
         {
-            throw new PeerProtocolException("the connecting program is no member of a cluster");
+            throw new PeerProtocolException("The connecting client is not a Raft node.");
         }
 
         var reader = new MessageReader(bytes[Magic.Length..]);
         var (oldest, newest, from, to) = (reader.UInt16(), reader.UInt16(), reader.UInt64(), reader.UInt64());
         return from == 0
-            ? throw new PeerProtocolException("the connecting program has no id")
+            ? throw new PeerProtocolException("The connecting node sent the invalid node ID 0.")
             : new Hello(oldest, newest, new PeerIdentity(from, reader.Instance()), to, reader.Take(NonceBytes), reader.TakeRest());
     }
 }

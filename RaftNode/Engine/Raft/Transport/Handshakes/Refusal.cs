@@ -54,7 +54,7 @@ internal sealed record Refusal(RefusalReason Reason, string Text)
     {
         if (bytes.Length < sizeof(ushort))
         {
-            throw new PeerProtocolException("a refusal is cut off");
+            throw new PeerProtocolException("The rejection frame is truncated.");
         }
 
         var text = bytes[sizeof(ushort)..];

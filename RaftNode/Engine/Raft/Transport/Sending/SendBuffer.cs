@@ -58,7 +58,7 @@ internal sealed class SendBuffer
     {
         if (!TryMakeRoom(payload.Length))
         {
-            throw new InvalidOperationException($"There is no room for {payload.Length} bytes.");
+            throw new InvalidOperationException($"The send buffer has no space for {payload.Length} bytes.");
         }
 
         payload.CopyTo(_bytes.AsSpan(_end + FrameHeader.Bytes));

@@ -107,7 +107,7 @@ internal sealed class FolderDisk : IDisk, IDisposable
     [SuppressMessage(
         "ApiDesign",
         "RS0030",
-        Justification = "This is the condition with its deadline: the system does not tell when a lock is released.")]
+        Justification = "Polling with a timeout is required because the operating system doesn't signal when a file lock is released.")]
     private FileStream Lock(TimeSpan patience, Action<string> tell)
     {
         for (var waited = TimeSpan.Zero; ; waited += PollInterval)
@@ -127,7 +127,7 @@ internal sealed class FolderDisk : IDisk, IDisposable
             }
             catch (IOException problem)
             {
-                throw new IOException($"{_folder} cannot be used, another process may have it: {problem.Message}", problem);
+                throw new IOException($"Could not lock {_folder}. Another process may be using the directory: {problem.Message}", problem);
             }
         }
     }

@@ -48,7 +48,7 @@ internal sealed class FolderFile : IDiskFile
         }
         catch (ArgumentOutOfRangeException)
         {
-            throw new DiskException($"{_path} may not get longer: the system or a limit (ulimit -f) refuses it", isFull: true);
+            throw new DiskException($"{_path} has reached the maximum file size allowed by the file system or by ulimit -f", isFull: true);
         }
     }
 
@@ -66,7 +66,7 @@ internal sealed class FolderFile : IDiskFile
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
-            throw new DiskException($"{_path} cannot be brought to the disk: {FileErrors.Describe(problem)}", FileErrors.IsFull(problem));
+            throw new DiskException($"Could not flush {_path} to disk: {FileErrors.Describe(problem)}", FileErrors.IsFull(problem));
         }
     }
 

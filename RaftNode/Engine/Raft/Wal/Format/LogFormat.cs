@@ -32,6 +32,6 @@ internal static class LogFormat
 
     public static LogException UnknownVersion(string file, string version) =>
         new(
-            $"The file {file} is in version {version} of the log's format, and this program reads version {Version}. "
-            + "Start the version that wrote it.");
+            $"The file {file} uses log format version {version}, but this server supports only version {Version}. "
+            + "Run the server version that wrote the file.");
 }

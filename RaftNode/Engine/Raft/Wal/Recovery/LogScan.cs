@@ -76,7 +76,7 @@ internal sealed class LogScan : IDisposable
         if (header.Identity != _identity)
         {
             throw new LogException(
-                $"The file {name} belongs to {header.Identity}, and this is {_identity}. Give each member a folder of its own.");
+                $"The file {name} belongs to {header.Identity}, but this is {_identity}. Each node needs its own directory.");
         }
 
         return header.Number == number ? header : null;

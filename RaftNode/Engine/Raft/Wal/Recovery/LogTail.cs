@@ -24,7 +24,7 @@ internal static class LogTail
             batch.Clear();
             if (!reader.TryRead(next, last, ReadBytes, batch))
             {
-                throw new DiskException($"Entries {next} to {last} were read once, and cannot be read again.", isFull: false);
+                throw new DiskException($"Could not reread log entries {next} to {last} after the recovery scan.", isFull: false);
             }
 
             foreach (var entry in batch)

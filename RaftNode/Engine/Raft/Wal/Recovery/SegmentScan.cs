@@ -108,17 +108,17 @@ internal sealed class SegmentScan(IDiskFile file, SegmentHeader header, EntryPla
             }
             else
             {
-                throw Contradiction($"{record.Position} follows {places.Last}");
+                throw Contradiction($"entry {record.Position} follows entry {places.Last}");
             }
         }
 
         if (batch.Last != places.Last)
         {
-            throw Contradiction($"it should end at {batch.Last} and ends at {places.Last}");
+            throw Contradiction($"it should end at {batch.Last} but ends at {places.Last}");
         }
     }
 
     private LogException Contradiction(string what) => new(
-        $"Batch {LastBatch + 1} of {SegmentName.Of(header.Number)} is intact, but makes no sense: {what}. "
-        + "This is a fault of the program that wrote it. Remove the member from the cluster, and its folder, and join as a new member.");
+        $"Batch {LastBatch + 1} of {SegmentName.Of(header.Number)} has valid checksums but is inconsistent: {what}. "
+        + "This indicates a bug. Remove the node from the Raft group, delete its directory, and join as a new node.");
 }

@@ -20,9 +20,9 @@ internal readonly record struct SnapshotFit(bool IsReset, HardState HardState, s
 
         var mustReach = Later(hardState.MustReach, log.IsDamaged ? Beyond(log) : LogPosition.Origin);
         mustReach = hasGap ? Later(mustReach, log.Places.Last) : mustReach;
-        var damage = log.IsDamaged ? $"The log was on the disk up to {log.MustReach}, and is readable up to {log.Places.Last}"
-            : hasGap ? $"The log begins after {log.Places.Base}, and the latest snapshot that is intact ends at {snapshot}"
-            : mustReach > last ? $"The log has been damaged before, and has not reached {mustReach} again"
+        var damage = log.IsDamaged ? $"The log was written up to {log.MustReach} but is readable only up to {log.Places.Last}"
+            : hasGap ? $"The log begins after {log.Places.Base}, but the latest valid snapshot ends at {snapshot}"
+            : mustReach > last ? $"The log lost entries earlier and has not yet been restored up to {mustReach}"
             : null;
         return new SnapshotFit(
             isReset, Next(hardState, last) with { MustReach = mustReach <= last ? LogPosition.Origin : mustReach }, damage);

@@ -30,7 +30,7 @@ internal static class SnapshotCheck
         if (header.Identity != identity)
         {
             throw new LogException(
-                $"The file {name} belongs to {header.Identity}, and this is {identity}. Give each member a folder of its own.");
+                $"The file {name} belongs to {header.Identity}, but this is {identity}. Each node needs its own directory.");
         }
 
         var end = file.Length - SnapshotFooter.Length;

@@ -139,7 +139,7 @@ internal sealed class SnapshotStore
                 return;
             }
 
-            Damage = $"The file {name} was on the disk, and is not what was written.";
+            Damage = $"The snapshot file {name} is corrupt.";
         }
 
         _disk.Delete(name);

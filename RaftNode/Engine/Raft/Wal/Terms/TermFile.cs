@@ -57,7 +57,7 @@ internal sealed class TermFile : IDisposable
     {
         if (!disk.List().Contains(Name))
         {
-            throw Lost("is not there");
+            throw Lost("is missing");
         }
 
         var file = new TermFile(disk.Open(Name), identity);
@@ -103,18 +103,18 @@ internal sealed class TermFile : IDisposable
     private int OtherPage => _page == HardStatePage ? HardStatePage + 1 : HardStatePage;
 
     private static LogException Lost(string what) => new(
-        $"The file {Name} {what}, so this member's vote and promises are unknown. "
-        + "Remove it from the cluster, remove its folder, and join as a new member.");
+        $"The file '{Name}' {what}, so this node's term and vote are unknown. "
+        + "Remove the node from the Raft group, delete its directory, and join as a new node.");
 
     private void Read()
     {
         var one = ReadPage(HardStatePage);
         var other = ReadPage(HardStatePage + 1);
-        var hardState = Newest(one, other) ?? throw Lost("is damaged");
+        var hardState = Newest(one, other) ?? throw Lost("is corrupt");
         var mark = Newest(ReadPage(MarkPage), ReadPage(MarkPage + 1)) ?? default;
         if (mark.First > hardState.Generation)
         {
-            throw Lost("is damaged, and has only an older state");
+            throw Lost("is corrupt and contains only an outdated state");
         }
 
         _page = hardState == one ? HardStatePage : HardStatePage + 1;

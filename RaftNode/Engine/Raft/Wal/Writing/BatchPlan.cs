@@ -61,7 +61,7 @@ internal sealed class BatchPlan
             if (entry.Payload.Length > LogFormat.MaxPayloadBytes)
             {
                 throw new InvalidOperationException(
-                    $"Entry {entry.Position} has {entry.Payload.Length} bytes, and could not be read again.");
+                    $"Entry {entry.Position} has {entry.Payload.Length} bytes, which exceeds the maximum entry size.");
             }
 
             Last = entry.Position;
@@ -87,6 +87,6 @@ internal sealed class BatchPlan
         }
 
         return places.PositionOf(index)
-            ?? throw new InvalidOperationException($"The log begins after {places.Base} and cannot be cut at {index + 1}.");
+            ?? throw new InvalidOperationException($"The log begins after {places.Base} and cannot be truncated at {index + 1}.");
     }
 }
