@@ -8,6 +8,8 @@ FROM ${SDK_IMAGE} AS build
 ARG RUNTIME_IDENTIFIER=linux-x64
 WORKDIR /source
 COPY global.json .editorconfig BannedSymbols.txt Directory.Build.props Directory.Packages.props ./
+COPY Resp Resp
+COPY Shared Shared
 COPY RedisLib RedisLib
 COPY ServiceDefaults ServiceDefaults
 COPY ApiService ApiService

@@ -8,7 +8,8 @@ FROM ${SDK_IMAGE} AS build
 ARG RUNTIME_IDENTIFIER=linux-x64
 WORKDIR /source
 COPY global.json .editorconfig BannedSymbols.txt Directory.Build.props Directory.Packages.props ./
-COPY RedisLib RedisLib
+COPY Resp Resp
+COPY Shared Shared
 COPY RaftNode RaftNode
 RUN dotnet publish RaftNode -c Release -r ${RUNTIME_IDENTIFIER} --self-contained -p:RunAnalyzers=false -p:DebugType=none -o /app
 

@@ -2,6 +2,8 @@ using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging.Abstractions;
 using RaftNode;
 using RaftNode.Backups.Restoring;
+using RaftNode.CloudStores;
+using RaftNode.Otlp;
 using RaftNode.Persistence.Aof;
 using RaftNode.Persistence.Rdb;
 using RaftNode.Raft.Host.Entries;
@@ -9,7 +11,6 @@ using RaftNode.Raft.Wal;
 using RaftNode.Server;
 using RaftNode.Server.Configuration;
 using RaftNode.Server.Http;
-using RaftNode.Server.Instrumentation;
 using RaftNode.Telemetry.Logging;
 using RaftNode.Telemetry.Logging.Writers;
 using RaftNode.Telemetry.Metrics;
@@ -47,11 +48,11 @@ try
 
     if (RestoreOptions.AreIn(args))
     {
-        Restorer.Run(args, Console.Out);
+        Restorer.Run(args, Console.Out, CloudStore.Open);
         return 0;
     }
 
-    var setup = ServerSetup.Read(CommandLine.Read(args));
+    var setup = ServerSetup.Read(CommandLine.Read(args), CloudStore.Open);
     log = new ServerLogger(setup.Configuration.Logs, TimeProvider.System);
     log.Start(setup.Configuration.Snapshots.Folder);
     AppDomain.CurrentDomain.UnhandledException += (_, crash) => log.CrashedBy(crash.ExceptionObject as Exception);

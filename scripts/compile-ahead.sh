@@ -15,7 +15,7 @@ image_of() { printf '%s/%s' "$cache" "$(cksum <"$1" | tr ' ' -)"; }
 
 mkdir -p "$cache"
 find "$cache" -type f -mtime +0 -delete
-find "${@/%//bin/Release}" -name RaftNode.dll -o -name RedisLib.dll | while read -r assembly; do
+find "${@/%//bin/Release}" -name RaftNode.Engine.dll -o -name RedisLib.dll -o -name RedisLib.Resp.dll | while read -r assembly; do
   # An image from an earlier run is still in place where the build had nothing newer to copy.
   ! grep -qaP 'RTR\x00' "$assembly" || continue
   image=$(image_of "$assembly")

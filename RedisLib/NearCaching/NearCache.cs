@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using RedisLib.Connections;
+using RedisTopologies.Shared;
 
 namespace RedisLib.NearCaching;
 

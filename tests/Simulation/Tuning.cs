@@ -22,25 +22,25 @@ internal sealed record Tuning
     /// <summary>The part of the log that is kept in memory.</summary>
     public long CachedLogBytes { get; init; } = long.MaxValue;
 
-    /// <inheritdoc cref="RaftNode.Consensus.GroupSettings.ElectionMilliseconds" />
+    /// <inheritdoc cref="RaftNode.Raft.Host.GroupSettings.ElectionMilliseconds" />
     public int ElectionMilliseconds { get; init; } = 300;
 
-    /// <inheritdoc cref="RaftNode.Consensus.GroupSettings.HasQuorumReads" />
+    /// <inheritdoc cref="RaftNode.Raft.Host.GroupSettings.HasQuorumReads" />
     public bool HasQuorumReads { get; init; } = true;
 
-    /// <inheritdoc cref="RaftNode.Consensus.GroupSettings.IsProxy" />
+    /// <inheritdoc cref="RaftNode.Raft.Host.GroupSettings.IsProxy" />
     public bool IsProxy { get; init; }
 
-    /// <inheritdoc cref="RaftNode.Consensus.GroupSettings.ProxyMilliseconds" />
+    /// <inheritdoc cref="RaftNode.Raft.Host.GroupSettings.ProxyMilliseconds" />
     public int ProxyMilliseconds { get; init; } = 10_000;
 
-    /// <inheritdoc cref="RaftNode.Consensus.GroupSettings.LongRequestBytes" />
+    /// <inheritdoc cref="RaftNode.Raft.Host.GroupSettings.LongRequestBytes" />
     public int LongRequestBytes { get; init; } = int.MaxValue;
 
-    /// <inheritdoc cref="RaftNode.Consensus.GroupSettings.ChunkBytes" />
+    /// <inheritdoc cref="RaftNode.Raft.Host.GroupSettings.ChunkBytes" />
     public int ChunkBytes { get; init; } = 1000;
 
-    /// <inheritdoc cref="RaftNode.Consensus.GroupSettings.ChunksInFlightBytes" />
+    /// <inheritdoc cref="RaftNode.Raft.Host.GroupSettings.ChunksInFlightBytes" />
     public long ChunksInFlightBytes { get; init; } = long.MaxValue / 4;
 
     /// <summary><c>tracking-table-max-keys</c>; 0 for no limit.</summary>
@@ -48,7 +48,7 @@ internal sealed record Tuning
 
     public RetryLimits Retries { get; init; } = new();
 
-    /// <inheritdoc cref="RaftNode.Consensus.GroupSettings.LeasePenalty" />
+    /// <inheritdoc cref="RaftNode.Raft.Host.GroupSettings.LeasePenalty" />
     public TimeSpan LeasePenalty { get; init; } = new GroupSettings().LeasePenalty;
 
     /// <summary>Limits so small that a life meets them all, and times so short that much happens in it.</summary>

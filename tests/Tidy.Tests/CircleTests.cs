@@ -33,7 +33,7 @@ public sealed partial class CircleTests
     private static IEnumerable<(string From, string To)> Uses() =>
         from file in Repository.ProductCode
         from directive in UsingDirective().Matches(Repository.Read(file))
-        let source = file.Split('/')[..^1]
+        let source = file.Replace("RaftNode/Engine/", "RaftNode/", StringComparison.Ordinal).Split('/')[..^1]
         let target = directive.Groups["folder"].Value.Split('.')
         let shared = source.Zip(target).TakeWhile(pair => pair.First == pair.Second).Count()
         where shared > 0 && shared < source.Length && shared < target.Length

@@ -9,18 +9,20 @@ public sealed class LayeringTests
     /// <summary>Each project with the projects that it may reference; design of the tree in ARCHITECTURE.md.</summary>
     private static readonly Dictionary<string, string[]> ProjectReferences = new()
     {
-        ["RedisLib"] = [],
+        ["RedisLib.Resp"] = [],
+        ["RedisLib"] = ["RedisLib.Resp"],
         ["ServiceDefaults"] = [],
         ["ApiService"] = ["RedisLib", "ServiceDefaults"],
         // RaftNode as a program that comes along, of which the code knows nothing.
         ["Hosting"] = ["RedisLib", "RaftNode"],
-        ["Testing"] = ["Hosting", "RaftNode"],
+        ["Testing"] = ["Hosting", "RaftNode.Engine"],
         ["AppHost"] = ["Hosting", "ApiService", "RaftNode"],
-        ["RaftNode"] = ["RedisLib"],
+        ["RaftNode.Engine"] = ["RedisLib.Resp"],
+        ["RaftNode"] = ["RaftNode.Engine"],
     };
 
     /// <summary>Each folder here is a feature of the server; what lies beside them is their shape.</summary>
-    private const string FeatureFolders = "RaftNode/Server/Features/";
+    private const string FeatureFolders = "RaftNode/Engine/Server/Features/";
 
     /// <summary>The only file that knows all features.</summary>
     private const string FeatureList = $"{FeatureFolders}FeatureList.cs";
@@ -28,10 +30,8 @@ public sealed class LayeringTests
     /// <summary>A folder with the words that its files may not name, and why.</summary>
     private static readonly (string Folder, string[] Forbidden, string Reason)[] FolderRules =
     [
-        ("RedisLib/Resp/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "File."],
+        ("Resp/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "File."],
             "the codec is pure: bytes in, values out"),
-        ("RedisLib/Resp/", ["RedisLib.Connections", "RedisLib.Routing", "RedisLib.Modes", "RedisLib.Administration", "RedisLib.Slots"],
-            "the codec is the lowest layer; a server uses it too"),
         ("RedisLib/Slots/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "File."],
             "slot arithmetic is pure"),
         ("RedisLib/Slots/", ["RedisLib.Connections", "RedisLib.Routing", "RedisLib.Modes", "RedisLib.Administration", "RedisLib.Telemetry"],
@@ -48,41 +48,41 @@ public sealed class LayeringTests
             "caches use a connection as any application does, so that they work in all modes"),
         ("RedisLib/Locks/", ["RedisLib.Connections", "RedisLib.Routing", "RedisLib.Modes", "RedisLib.Administration", "RedisLib.Slots", "RedisLib.Caching"],
             "locks use a connection as any application does, so that they work in all modes"),
-        ("RaftNode/Store/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "ILogger", "File.", "RaftNode.Persistence", "RaftNode.Commands", "RaftNode.Server", "RaftNode.Network"],
+        ("RaftNode/Engine/Store/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "ILogger", "File.", "RaftNode.Persistence", "RaftNode.Commands", "RaftNode.Server", "RaftNode.Network"],
             "the store is pure: it is told the time and owns nothing but memory"),
-        ("RaftNode/Lua/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "System.Threading", "ILogger", "File.", "RaftNode.Persistence", "RaftNode.Commands", "RaftNode.Server", "RaftNode.Network"],
+        ("RaftNode/Engine/Lua/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "System.Threading", "ILogger", "File.", "RaftNode.Persistence", "RaftNode.Commands", "RaftNode.Server", "RaftNode.Network"],
             "a script knows nothing of the server but what it is given"),
-        ("RaftNode/Commands/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "ILogger", "File.", "RaftNode.Persistence.Files", "RaftNode.Server", "RaftNode.Network"],
+        ("RaftNode/Engine/Commands/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "ILogger", "File.", "RaftNode.Persistence.Files", "RaftNode.Server", "RaftNode.Network"],
             "a command gives the same result wherever and whenever it is applied"),
-        ("RaftNode/Acl/", ["System.Net", "Socket", "TimeProvider", "Task", "Thread", "ILogger", "File.", "RaftNode.Server"],
+        ("RaftNode/Engine/Acl/", ["System.Net", "Socket", "TimeProvider", "Task", "Thread", "ILogger", "File.", "RaftNode.Server"],
             "a verdict is a function of a user and a request"),
-        ("RaftNode/Raft/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "DateTime", "Task", "Thread", "Random.Shared", "new Random", "ILogger", "File.", "RaftNode.Store", "RaftNode.Commands", "RaftNode.Persistence", "RaftNode.Observability", "RaftNode.Server"],
+        ("RaftNode/Engine/Raft/Core/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "DateTime", "Task", "Thread", "Random.Shared", "new Random", "ILogger", "File.", "RaftNode.Store", "RaftNode.Commands", "RaftNode.Persistence", "RaftNode.Raft.Wal", "RaftNode.Raft.Host", "RaftNode.Telemetry", "RaftNode.Server"],
             "consensus is a function of what it is told: no clock, chance, disk or network of its own"),
-        ("RaftNode/Persistence/Rdb/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "ILogger", "File.", "RaftNode.Persistence.Files", "RaftNode.Commands", "RaftNode.Server"],
+        ("RaftNode/Engine/Persistence/Rdb/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "ILogger", "File.", "RaftNode.Persistence.Files", "RaftNode.Commands", "RaftNode.Server"],
             "a format is a function of bytes and data"),
-        ("RaftNode/Persistence/Snapshots/", ["System.Net", "Socket", "ILogger", "File.", "RaftNode.Persistence.Files", "RaftNode.Persistence.Aof"],
+        ("RaftNode/Engine/Persistence/Snapshots/", ["System.Net", "Socket", "ILogger", "File.", "RaftNode.Persistence.Files", "RaftNode.Persistence.Aof"],
             "a snapshot writes to what it is given"),
-        ("RaftNode/Observability/", ["RaftNode.Commands", "RaftNode.Persistence", "RaftNode.Server", "RaftNode.Store", "RaftNode.Network"],
+        ("RaftNode/Engine/Telemetry/Logging/", ["RaftNode.Commands", "RaftNode.Persistence", "RaftNode.Server", "RaftNode.Store", "RaftNode.Network"],
             "what is logged is told from above"),
-        ("RaftNode/Persistence/ConsensusLog/", ["Socket", "ILogger", "RaftNode.Store", "RaftNode.Transport", "RaftNode.Persistence.Aof", "RaftNode.Persistence.Rdb"],
+        ("RaftNode/Engine/Raft/Wal/", ["Socket", "ILogger", "RaftNode.Store", "RaftNode.Raft.Transport", "RaftNode.Persistence.Aof", "RaftNode.Persistence.Rdb", "RaftNode.Commands", "RaftNode.Server", "RaftNode.Network"],
             "the log keeps what consensus gives it, whatever it means"),
-        ("RaftNode/Persistence/", ["RaftNode.Commands", "RaftNode.Server", "RaftNode.Network"],
+        ("RaftNode/Engine/Persistence/", ["RaftNode.Commands", "RaftNode.Server", "RaftNode.Network"],
             "files hold data; commands and clients are above them"),
-        ("RaftNode/Network/", ["RaftNode.Commands", "RaftNode.Observability", "RaftNode.Persistence", "RaftNode.Raft", "RaftNode.Server", "RaftNode.Store", "RaftNode.Transport"],
+        ("RaftNode/Engine/Network/", ["RaftNode.Commands", "RaftNode.Telemetry", "RaftNode.Persistence", "RaftNode.Raft", "RaftNode.Server", "RaftNode.Store"],
             "sockets and pollers know bytes; whose they are is known above"),
-        ("RaftNode/Backups/", ["RaftNode.Server", "RaftNode.Store"],
+        ("RaftNode/Engine/Backups/", ["RaftNode.Server", "RaftNode.Store"],
             "a backup copies entries and snapshots; what is in them is the server's"),
-        ("RaftNode/Consensus/", ["RaftNode.Server", "RaftNode.Store"],
+        ("RaftNode/Engine/Raft/Host/", ["RaftNode.Server", "RaftNode.Store"],
             "consensus is about entries and snapshots; what is in them is the server's"),
-        ("RaftNode/Transport/", ["RaftNode.Commands", "RaftNode.Persistence", "RaftNode.Server", "RaftNode.Store", "RaftNode.Raft.RaftMember"],
+        ("RaftNode/Engine/Raft/Transport/", ["RaftNode.Commands", "RaftNode.Persistence", "RaftNode.Server", "RaftNode.Store", "RaftNode.Raft.Core.RaftMember", "RaftNode.Raft.Wal"],
             "a transport carries messages; what follows from them is decided above"),
-        ("RaftNode/Transport/Framing/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "RaftNode.Network", "RaftNode.Raft"],
+        ("RaftNode/Engine/Raft/Transport/Framing/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "RaftNode.Network", "RaftNode.Raft.Core"],
             "frames are found in bytes, wherever those come from"),
-        ("RaftNode/Transport/Handshakes/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "RaftNode.Network"],
+        ("RaftNode/Engine/Raft/Transport/Handshakes/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "RaftNode.Network"],
             "a handshake is a function of frames and of what was chosen by chance for it"),
-        ("RaftNode/Transport/Codec/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "RaftNode.Network"],
+        ("RaftNode/Engine/Raft/Transport/Codec/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "RaftNode.Network"],
             "a codec is a function of bytes and messages"),
-        ("RaftNode/Transport/Sending/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "RaftNode.Network"],
+        ("RaftNode/Engine/Raft/Transport/Sending/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "RaftNode.Network"],
             "what waits is a matter of counts and limits"),
     ];
 
@@ -91,13 +91,17 @@ public sealed class LayeringTests
     {
         foreach (var (project, allowed) in ProjectReferences)
         {
-            var references = XDocument.Parse(Repository.Read($"{project}/{project}.csproj"))
+            var file = Repository.Files.First(path => Path.GetFileName(path) == $"{project}.csproj");
+            var references = XDocument.Parse(Repository.Read(file))
                 .Descendants("ProjectReference")
                 .Select(reference => Path.GetFileNameWithoutExtension(reference.Attribute("Include")!.Value.Replace('\\', '/')));
 
             Assert.Empty(references.Except(allowed).Select(reference => $"{project} may not reference {reference}"));
         }
     }
+
+    [Fact]
+    public void Every_folder_rule_applies_to_some_file() => Assert.All(FolderRules, rule => Assert.NotEmpty(Repository.CSharp(rule.Folder)));
 
     [Fact]
     public void A_folder_names_only_what_its_layer_may_know()
@@ -123,7 +127,7 @@ public sealed class LayeringTests
             .Distinct()
             .ToList();
         var offences =
-            from file in Repository.CSharp("RaftNode/")
+            from file in Repository.CSharp("RaftNode/Engine/")
             where file != FeatureList
             let code = Repository.ReadCode(file)
             from feature in features
@@ -139,7 +143,7 @@ public sealed class LayeringTests
     [Fact]
     public void No_floor_of_the_server_names_a_type_of_its_root()
     {
-        var byDepth = Repository.CSharp("RaftNode/Server/").ToLookup(file => file.Split('/').Length == 3);
+        var byDepth = Repository.CSharp("RaftNode/Engine/Server/").ToLookup(file => file.Split('/').Length == 4);
         var rootTypes = $@"\b({string.Join('|', byDepth[true].Select(Path.GetFileNameWithoutExtension))})\b";
 
         Assert.DoesNotContain(

@@ -5,7 +5,7 @@ using RaftNode.Raft.Core.Log;
 namespace RaftNode.Backups;
 
 /// <summary>The backups at a location. Each call has a timeout, and each failure is a <see cref="BackupException"/>.</summary>
-internal sealed class Archive(StoreLocation location, StoreVariables variables) : IDisposable
+internal sealed class Archive(StoreLocation location, StoreVariables variables, CloudStoreFactory? cloudStores) : IDisposable
 {
     /// <summary>The timeout for a page of names, or for an object of the usual size: enough at 70 KB a second.</summary>
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(60);
@@ -13,7 +13,7 @@ internal sealed class Archive(StoreLocation location, StoreVariables variables) 
     /// <summary>The timeout for a download, whose size is not known in advance: a single entry can be a gigabyte.</summary>
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromMinutes(10);
 
-    private readonly IObjectStore _store = Open(location, variables);
+    private readonly IObjectStore _store = Open(location, variables, cloudStores);
 
     /// <inheritdoc cref="IObjectStore.AuthenticateAsync"/>
     public Task AuthenticateAsync() => CallAsync("accessed", CallTimeout, limit => _store.AuthenticateAsync(limit.Token));
@@ -54,11 +54,11 @@ internal sealed class Archive(StoreLocation location, StoreVariables variables) 
 
     public void Dispose() => _store.Dispose();
 
-    private static IObjectStore Open(StoreLocation location, StoreVariables variables)
+    private static IObjectStore Open(StoreLocation location, StoreVariables variables, CloudStoreFactory? cloudStores)
     {
         try
         {
-            return location.Open(variables);
+            return location.Open(variables, cloudStores);
         }
         catch (Exception problem)
         {
@@ -87,7 +87,7 @@ internal sealed class Archive(StoreLocation location, StoreVariables variables) 
         }
         catch (Exception problem) when (problem is not BackupException)
         {
-            // Naming the clients' exception types here would load their packages for a folder too.
+            // Each cloud SDK has its own exception types, which this library doesn't reference.
             var reason = limit.IsCancellationRequested
                 ? $"No response within {timeout.TotalSeconds} s"
                 : StoreErrors.Describe(problem, variables, _store);

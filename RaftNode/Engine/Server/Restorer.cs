@@ -18,7 +18,7 @@ internal static class Restorer
 
     /// <summary>Lists or restores, and only reads the backup.</summary>
     /// <exception cref="IOException">The backup or the folder does not allow it; the message says why.</exception>
-    public static void Run(IEnumerable<string> arguments, TextWriter output)
+    public static void Run(IEnumerable<string> arguments, TextWriter output, CloudStoreFactory? cloudStores = null)
     {
         var options = RestoreOptions.Read(arguments);
 
@@ -31,7 +31,7 @@ internal static class Restorer
             throw new ConfigurationException($"{unknown}: --restore does not know it. It takes --until, --list and a server's settings");
         }
 
-        using var archive = new Archive(options.Location, StoreVariables.OfProcess);
+        using var archive = new Archive(options.Location, StoreVariables.OfProcess, cloudStores);
         var groups = List(archive, options.Group);
         var list = string.Join(Environment.NewLine, groups.Select(group => $"{options.Location}/{group.Id}: {group.Catalog}"));
         switch (groups)

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using RaftNode.Backups.Stores;
 using RaftNode.Server.Configuration;
 using RaftNode.Server.Features;
 using RaftNode.Telemetry.Logging;
@@ -18,10 +19,10 @@ internal sealed record ServerSetup(
     /// <exception cref="ConfigurationException">
     /// A line that counts is wrong. The message has no value of it, which may be a secret.
     /// </exception>
-    public static ServerSetup Read(CommandLine start)
+    public static ServerSetup Read(CommandLine start, CloudStoreFactory? cloudStores = null)
     {
         var configuration = new ServerConfiguration { Path = start.Path };
-        var features = FeatureList.Create();
+        var features = FeatureList.Create(cloudStores);
         var table = new SettingsTable(configuration, features.SelectMany(feature => feature.Settings(configuration)));
         var leftOut = new List<(string, string, string)>();
         var problems = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);

@@ -209,19 +209,11 @@ public sealed class BackupTests : IDisposable
         Assert.Contains("is a file, not a directory", Refusal());
     }
 
-    /// <summary>The server is a process, since other tests load these packages into this one.</summary>
     [Fact]
-    public async Task A_backup_to_a_folder_loads_no_client_of_a_cloud()
-    {
-        await using var group = await RaftGroupServers.FormAsync(1, "--raft.backup", Store);
-        await RaftGroupServers.AskAsync(group.Servers[0], "SET", "key", "value");
-
-        await Eventually.Is(async () => !(await RaftGroupServers.AskAsync(group.Servers[0], BackUp)).IsError);
-
-        var mapped = await File.ReadAllTextAsync($"/proc/{group.Servers[0].ProcessId}/maps");
-        Assert.Contains("/RedisLib.dll", mapped, StringComparison.Ordinal);
-        Assert.DoesNotMatch(@"/(AWSSDK|Azure)\.", mapped);
-    }
+    public void An_in_process_server_rejects_a_cloud_location_and_names_the_alternative() =>
+        Assert.Contains(
+            "Run RaftNode as a process",
+            Assert.ThrowsAny<IOException>(() => Restorer.Run(["--restore", "s3://bucket", "--dir", NewFolder()], TextWriter.Null)).Message);
 
     private string NewFolder() => Directory.CreateDirectory(Path.Combine(_root.Path, $"{Guid.NewGuid():n}")).FullName;
 

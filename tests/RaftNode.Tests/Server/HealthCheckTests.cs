@@ -48,7 +48,7 @@ public sealed class HealthCheckTests
         using var server = new InProcessServer();
         string[] settings = first == HealthCheck.Option ? [first, second, $"{server.Port}"] : [first, $"{server.Port}", second];
 
-        Assert.Equal("", await Tool.RunAsync("dotnet", [typeof(HealthCheck).Assembly.Location, .. settings]));
+        Assert.Equal("", await Tool.RunAsync("dotnet", [Path.Combine(AppContext.BaseDirectory, "RaftNode.dll"), .. settings]));
     }
 
     [Fact]

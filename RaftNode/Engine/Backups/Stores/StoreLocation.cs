@@ -26,12 +26,10 @@ internal sealed record StoreLocation(string Scheme, string Root, string Prefix)
 
     /// <summary>Makes the client, without any request.</summary>
     /// <exception cref="IOException">A variable is missing or wrong.</exception>
-    public IObjectStore Open(StoreVariables variables) => Scheme switch
-    {
-        "s3" => new S3Store(Root, variables),
-        "azure" => new AzureStore(Root, variables),
-        _ => new FolderStore(Root),
-    };
+    public IObjectStore Open(StoreVariables variables, CloudStoreFactory? cloudStores) => Scheme.Length == 0
+        ? new FolderStore(Root)
+        : cloudStores?.Invoke(this, variables)
+            ?? throw new IOException("An in-process server can back up only to a directory. Run RaftNode as a process to use S3 or Azure");
 
     public override string ToString() => Scheme.Length == 0 ? Root : $"{Scheme}://{Root}/{Prefix}".TrimEnd('/');
 }

@@ -6,7 +6,7 @@ using RaftNode.Network.Tls.Engines;
 using RaftNode.Network.Tls.Engines.OpenSsl;
 using RaftNode.Network.Tls.Engines.Portable;
 using RaftNode.Network.Tls.Files;
-using RedisLib.CertificateFiles;
+using RedisTopologies.Shared.CertificateFiles;
 
 namespace RaftNode.Network.Tls;
 

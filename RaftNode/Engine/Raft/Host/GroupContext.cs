@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using RedisLib.NearCaching;
+using RedisTopologies.Shared;
 
 namespace RaftNode.Raft.Host;
 

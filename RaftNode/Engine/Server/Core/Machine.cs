@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using RaftNode.Network;
 using RaftNode.Persistence.Snapshots;
 using RaftNode.Raft.Host;
-using RaftNode.Server.Instrumentation;
 using RaftNode.Server.Memory;
 
 namespace RaftNode.Server.Core;

@@ -1,3 +1,4 @@
+using RaftNode.Backups.Stores;
 using RaftNode.Server.Features.Acl;
 using RaftNode.Server.Features.Backup;
 using RaftNode.Server.Features.ClientCaching;
@@ -27,12 +28,12 @@ namespace RaftNode.Server.Features;
 internal static class FeatureList
 {
     /// <summary>Makes them for one server, in the order in which they begin, and are asked whether a command may run.</summary>
-    public static IReadOnlyList<Feature> Create() =>
+    public static IReadOnlyList<Feature> Create(CloudStoreFactory? cloudStores) =>
     [
         new UsersFeature(),
         new ClientsFeature(),
         new PersistenceFeature(),
-        new BackupFeature(),
+        new BackupFeature(cloudStores),
         new GroupFeature(),
         new MemoryFeature(),
         new ReplicationFeature(),

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using RaftNode.Commands;
 using RaftNode.Server.Configuration;
-using RaftNode.Server.Instrumentation;
 using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Instrumentation;

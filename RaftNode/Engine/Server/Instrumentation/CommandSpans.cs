@@ -2,7 +2,6 @@ using System.Diagnostics;
 using RaftNode.Commands;
 using RaftNode.Server.Configuration;
 using RaftNode.Server.Sessions;
-using RaftNode.Telemetry.Logging;
 using RaftNode.Telemetry.Tracing;
 
 namespace RaftNode.Server.Instrumentation;

@@ -1,7 +1,6 @@
-using RaftNode.Telemetry.Logging;
 using RaftNode.Telemetry.Tracing;
 
-namespace RaftNode.Server.Instrumentation;
+namespace RaftNode.Server.Telemetry;
 
 /// <summary>The stable OpenTelemetry names of the server, for listeners in its process.</summary>
 public static class RaftNodeTelemetry

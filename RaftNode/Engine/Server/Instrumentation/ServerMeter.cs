@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using RaftNode.Server.Telemetry;
 using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Instrumentation;

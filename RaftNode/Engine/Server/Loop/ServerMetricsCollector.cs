@@ -1,7 +1,6 @@
 using System.Text;
 using RaftNode.Commands;
 using RaftNode.Server.Features;
-using RaftNode.Server.Instrumentation;
 using RaftNode.Server.Memory;
 using RaftNode.Store.Keys;
 using RaftNode.Telemetry.Metrics;

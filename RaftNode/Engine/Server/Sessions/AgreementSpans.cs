@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using RaftNode.Telemetry.Logging;
 using RaftNode.Telemetry.Tracing;
 
 namespace RaftNode.Server.Sessions;

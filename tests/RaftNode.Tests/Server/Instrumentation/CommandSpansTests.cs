@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text;
-using RaftNode.Server.Instrumentation;
+using RaftNode.Server.Telemetry;
 using RedisLib.Resp;
 using TestServers;
 

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using RaftNode.Server.Instrumentation;
+using RaftNode.Server.Telemetry;
 
 namespace RaftNode.Tests.Server.Instrumentation;
 

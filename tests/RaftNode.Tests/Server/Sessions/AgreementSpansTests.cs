@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using RaftNode.Server.Sessions;
-using RaftNode.Telemetry.Logging;
 using RaftNode.Telemetry.Tracing;
 
 namespace RaftNode.Tests.Server.Sessions;

@@ -1,5 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
-using RedisLib.CertificateFiles;
+using RedisTopologies.Shared.CertificateFiles;
 
 namespace RaftNode.Network.Tls.Files;
 

@@ -1,4 +1,4 @@
-using RedisLib.CertificateFiles;
+using RedisTopologies.Shared.CertificateFiles;
 
 namespace RaftNode.Network.Tls.Files;
 

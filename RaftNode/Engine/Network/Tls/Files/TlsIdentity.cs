@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using RedisLib.CertificateFiles;
+using RedisTopologies.Shared.CertificateFiles;
 
 namespace RaftNode.Network.Tls.Files;
 

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using RaftNode.Raft.Core.Log;
-using RaftNode.Telemetry.Logging;
 using RaftNode.Telemetry.Tracing;
 
 namespace RaftNode.Raft.Host.Entries;

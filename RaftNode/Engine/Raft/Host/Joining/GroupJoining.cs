@@ -1,6 +1,5 @@
 using RaftNode.Raft.Core.Membership;
 using RaftNode.Telemetry.Logging;
-using RedisLib;
 
 namespace RaftNode.Raft.Host.Joining;
 
@@ -20,7 +19,7 @@ internal sealed class GroupJoining(GroupLifecycle lifecycle, BackgroundWork requ
     public void Join(IReadOnlyList<HostAndPort> addresses, Action<string?> done)
     {
         var own = lifecycle.Endpoints;
-        var command = RedisCommand.Create("RAFT.NODE", "ADD", context.Settings.Id, own.Peer.ToString(), own.Client.ToString());
+        string[] command = ["RAFT.NODE", "ADD", $"{context.Settings.Id}", own.Peer.ToString(), own.Client.ToString()];
         var request = new GroupRequest<Joined>(own.Credentials, command, Joined.Read) { RequiresSamePassword = true, Tls = own.RequestTls };
         _attempt?.Cancel();
         var attempt = _attempt = CancellationTokenSource.CreateLinkedTokenSource(lifecycle.Ending);

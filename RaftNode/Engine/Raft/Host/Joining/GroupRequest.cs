@@ -1,9 +1,8 @@
 using System.Globalization;
+using System.Net.Sockets;
 using System.Security.Authentication;
 using RaftNode.Network.Tls;
 using RaftNode.Raft.Core.Membership;
-using RedisLib;
-using RedisLib.Connections;
 using RedisLib.Resp;
 
 namespace RaftNode.Raft.Host.Joining;
@@ -28,7 +27,7 @@ internal readonly record struct GroupAnswer<T>(T? Answer, string? Problem)
     where T : class;
 
 /// <summary>Sends a command to a group over its members' client ports, and follows redirections.</summary>
-internal sealed class GroupRequest<T>(Credentials credentials, RedisCommand command, Func<RespValue, T?> read)
+internal sealed class GroupRequest<T>(Credentials credentials, string[] command, Func<RespValue, T?> read)
     where T : class
 {
     /// <summary>The pause between attempts, in which an election can end.</summary>
@@ -99,49 +98,57 @@ internal sealed class GroupRequest<T>(Credentials credentials, RedisCommand comm
     private async Task<(T? Answer, HostAndPort? Elsewhere, string Problem)> AskAsync(
         HostAndPort address, TimeSpan timeout, CancellationToken cancellation)
     {
+        var stepTimeout = ConnectTimeout < timeout ? ConnectTimeout : timeout;
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         try
         {
-            var (user, password) = credentials;
-            var isDefault = user == Credentials.DefaultUser;
-            var options = new NodeConnectionOptions
+            using var client = new PeerClient();
+            deadline.CancelAfter(stepTimeout);
+            await client.ConnectAsync(address, Tls, deadline.Token).ConfigureAwait(false);
+            foreach (var step in GetHandshake())
             {
-                Endpoint = new RedisEndpoint(address.Host, address.Port),
-                User = isDefault ? null : user,
-                Password = password.Length > 0 || !isDefault ? password : null,
-                SetupCommands = RequiresSamePassword && isDefault && password.Length > 0 ? [RedisCommand.Create("AUTH", password)] : [],
-                ConnectTimeout = ConnectTimeout < timeout ? ConnectTimeout : timeout,
-                CommandTimeout = timeout,
-                Tls = Tls is { } tls ? new RedisTls { CreateOptions = tls.DialingOptions } : null,
-            };
-            var connection = new NodeConnection(options);
-            await using (connection.ConfigureAwait(false))
-            {
-                await connection.WaitUntilConnectedAsync(cancellation).ConfigureAwait(false);
-                var reply = await connection.SendAsync(command, cancellation).ConfigureAwait(false);
-                return reply.IsError
-                    ? (null, ElsewhereOf(reply.AsString()), reply.AsString())
-                    : (read(reply), null, "it gave another answer than a member gives");
+                if (await client.SendAsync(step, deadline.Token).ConfigureAwait(false) is { IsError: true } error)
+                {
+                    var setting = credentials.User == Credentials.DefaultUser ? "requirepass" : "the user of raft.user and raft.password";
+                    return (null, null, $"{error.AsString()} ({setting} has to be the same on all members)");
+                }
             }
+
+            deadline.CancelAfter(stepTimeout = timeout);
+            var reply = await client.SendAsync(command, deadline.Token).ConfigureAwait(false);
+            return reply.IsError
+                ? (null, ElsewhereOf(reply.AsString()), reply.AsString())
+                : (read(reply), null, "it gave another answer than a member gives");
         }
-        catch (RedisConnectionException problem) when (problem.InnerException is RedisServerException refusal)
-        {
-            var setting = credentials.User == Credentials.DefaultUser ? "requirepass" : "the user of raft.user and raft.password";
-            return (null, null, $"{refusal.ServerMessage} ({setting} has to be the same on all members)");
-        }
-        catch (RedisConnectionException problem) when (problem.InnerException is EndOfStreamException or RespProtocolException)
+        catch (Exception problem) when (problem is EndOfStreamException or RespProtocolException)
         {
             return (null, null, "no Redis server answers there: name the port for clients, which is not raft.port. "
                 + "A tls-port needs tls-cluster yes here, and a certificate that the member trusts");
         }
-        catch (RedisConnectionException problem) when (problem.InnerException is AuthenticationException failure)
+        catch (AuthenticationException failure)
         {
             ConnectTimeout = timeout;
             return (null, null, $"TLS has failed: {failure.GetBaseException().Message} (the address must be a member's tls-port)");
         }
-        catch (Exception problem) when (problem is RedisException or FormatException or InvalidCastException or OverflowException)
+        catch (Exception problem) when (problem is SocketException or IOException or OperationCanceledException or ArgumentException
+            or FormatException or InvalidCastException or OverflowException)
         {
+            cancellation.ThrowIfCancellationRequested();
             ConnectTimeout = ConnectTimeout < timeout ? 2 * ConnectTimeout : timeout;
-            return (null, null, problem.Message);
+            var reason = problem is OperationCanceledException ? $"no reply within {stepTimeout.TotalMilliseconds:F0} ms" : problem.Message;
+            return (null, null, reason);
+        }
+    }
+
+    /// <summary>Returns the commands that authenticate a new connection.</summary>
+    private IEnumerable<string[]> GetHandshake()
+    {
+        var (user, password) = credentials;
+        var isDefault = user == Credentials.DefaultUser;
+        yield return password.Length > 0 || !isDefault ? ["HELLO", "3", "AUTH", user, password] : ["HELLO", "3"];
+        if (RequiresSamePassword && isDefault && password.Length > 0)
+        {
+            yield return ["AUTH", password];
         }
     }
 

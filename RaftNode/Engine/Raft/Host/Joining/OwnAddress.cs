@@ -1,7 +1,6 @@
 using RaftNode.Raft.Core.Membership;
 using RaftNode.Raft.Wal;
 using RaftNode.Telemetry.Logging;
-using RedisLib;
 
 namespace RaftNode.Raft.Host.Joining;
 
@@ -97,7 +96,7 @@ internal sealed class OwnAddress(GroupLifecycle lifecycle, BackgroundWork reques
     {
         _isAnnouncing = true;
         var (id, cluster, ending) = ((long)lifecycle.Identity.MemberId, $"{lifecycle.Identity.ClusterId:x32}", lifecycle.Ending);
-        var command = RedisCommand.Create("RAFT.NODE", "MOVE", id, own.Peer.ToString(), own.Client.ToString(), cluster);
+        string[] command = ["RAFT.NODE", "MOVE", $"{id}", own.Peer.ToString(), own.Client.ToString(), cluster];
         var request = new GroupRequest<string>(own.Credentials, command, static reply => reply.AsString()) { Tls = own.RequestTls };
         requests.BeginRequest(() => request.AskAsync(addresses, limit, LogOnce, ending), outcome =>
         {

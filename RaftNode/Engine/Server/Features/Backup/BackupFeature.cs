@@ -1,12 +1,13 @@
 using RaftNode.Backups.Copying;
 using RaftNode.Backups.Restoring;
+using RaftNode.Backups.Stores;
 using RaftNode.Commands;
 using RaftNode.Server.Configuration;
 
 namespace RaftNode.Server.Features.Backup;
 
 /// <summary>Copies the log and the snapshots of a group to a store.</summary>
-internal sealed class BackupFeature : Feature
+internal sealed class BackupFeature(CloudStoreFactory? cloudStores) : Feature
 {
     private readonly BackupSettings _settings = new();
 
@@ -22,7 +23,7 @@ internal sealed class BackupFeature : Feature
                 : throw new ConfigurationException("raft.backup needs raft.enabled yes: only a group has the log that it copies");
         }
 
-        var backup = new GroupBackup(server, _settings);
+        var backup = new GroupBackup(server, _settings, cloudStores);
         var command = new BackupCommand(server, backup);
         var parts = new FeatureParts
         {

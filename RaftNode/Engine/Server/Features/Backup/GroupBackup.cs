@@ -8,7 +8,7 @@ using RaftNode.Telemetry.Metrics;
 namespace RaftNode.Server.Features.Backup;
 
 /// <summary>Runs the backup while this member leads, and reports its state.</summary>
-internal sealed class GroupBackup(ServerContext server, BackupSettings settings) : IDisposable
+internal sealed class GroupBackup(ServerContext server, BackupSettings settings, CloudStoreFactory? cloudStores) : IDisposable
 {
     /// <summary>The milliseconds between steps while objects are under way. One object a tick would be 40 MB a second at most.</summary>
     private const long BusyInterval = 10;
@@ -44,7 +44,7 @@ internal sealed class GroupBackup(ServerContext server, BackupSettings settings)
     /// <summary>Creates the store's client and checks its credentials, so that a follower reports a problem before it leads.</summary>
     public void Open()
     {
-        var archive = _archive = new Archive(settings.Location!, StoreVariables.OfProcess);
+        var archive = _archive = new Archive(settings.Location!, StoreVariables.OfProcess, cloudStores);
         _authentication = Task.Run(archive.AuthenticateAsync);
     }
 

@@ -1,4 +1,3 @@
-using RaftNode.Server.Instrumentation;
 using RaftNode.Server.Memory;
 
 namespace RaftNode.Server.Features.Memory;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using RaftNode.Commands;
-using RaftNode.Server.Instrumentation;
 using RaftNode.Server.Memory;
 
 namespace RaftNode.Server.Features.Memory;

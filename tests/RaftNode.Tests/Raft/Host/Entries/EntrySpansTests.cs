@@ -2,7 +2,6 @@ using System.Diagnostics;
 using RaftNode.Commands;
 using RaftNode.Raft.Core.Log;
 using RaftNode.Raft.Host.Entries;
-using RaftNode.Telemetry.Logging;
 using RaftNode.Telemetry.Tracing;
 
 namespace RaftNode.Tests.Raft.Host.Entries;

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using RaftNode.Raft.Host.Joining;
-using RedisLib;
 
 namespace RaftNode.Tests.Raft.Host.Joining;
 
@@ -15,7 +14,7 @@ public sealed class GroupRequestTests
         abandoned.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         var port = ((IPEndPoint)abandoned.LocalEndPoint!).Port;
         using var firstFailure = new CancellationTokenSource();
-        var request = new GroupRequest<string>(new("", ""), RedisCommand.Create("PING"), reply => reply.AsString());
+        var request = new GroupRequest<string>(new("", ""), ["PING"], reply => reply.AsString());
         Assert.Equal(TimeSpan.FromMilliseconds(250), request.ConnectTimeout);
 
         var outcome = await request.AskAsync(

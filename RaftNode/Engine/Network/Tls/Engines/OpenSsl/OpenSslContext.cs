@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
 using RaftNode.Network.Tls.Files;
-using RedisLib.CertificateFiles;
+using RedisTopologies.Shared.CertificateFiles;
 using static RaftNode.Network.Tls.Engines.OpenSsl.LibSsl;
 
 namespace RaftNode.Network.Tls.Engines.OpenSsl;

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace RedisLib.CertificateFiles;
+namespace RedisTopologies.Shared.CertificateFiles;
 
 /// <summary>Reads an RSA or ECDSA private key from a PEM, DER or PFX file, and pairs it with its certificate.</summary>
 internal static class PrivateKeyReader

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 
-namespace RedisLib.CertificateFiles;
+namespace RedisTopologies.Shared.CertificateFiles;
 
 /// <summary>
 /// The exception that is thrown when a certificate or key file can't be used. The message is a single line and contains no secrets.

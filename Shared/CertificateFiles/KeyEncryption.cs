@@ -3,7 +3,7 @@ using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Text;
 
-namespace RedisLib.CertificateFiles;
+namespace RedisTopologies.Shared.CertificateFiles;
 
 /// <summary>
 /// Provides support for encrypted private keys in PKCS #8 format, which .NET decrypts, and in OpenSSL's traditional format.

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 
-namespace RedisLib.NearCaching;
+namespace RedisTopologies.Shared;
 
 /// <summary>
 /// A monotonic clock for leases that keeps running while the machine is suspended, so that an expired lease doesn't appear valid after

@@ -1,7 +1,7 @@
 using System.Formats.Asn1;
 using System.Security.Cryptography.X509Certificates;
 
-namespace RedisLib.CertificateFiles;
+namespace RedisTopologies.Shared.CertificateFiles;
 
 /// <summary>Represents a certificate loaded from a file, along with the purposes for which it is trusted as a CA.</summary>
 internal sealed record CertificateEntry(X509Certificate2 Certificate, bool TrustsServers = true, bool TrustsClients = true)

@@ -5,10 +5,12 @@ using OpenTelemetry.Logs;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
+using RaftNode.Server.Instrumentation;
+using RaftNode.Server.Telemetry;
 using RaftNode.Telemetry.Logging.Writers;
 using RaftNode.Telemetry.Metrics;
 
-namespace RaftNode.Server.Instrumentation;
+namespace RaftNode.Otlp;
 
 /// <summary>
 /// Sends metrics, spans and the log over OTLP, as OpenTelemetry's own environment variables say. Nothing of it is loaded where

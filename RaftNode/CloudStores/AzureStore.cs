@@ -6,8 +6,9 @@ using Azure.Storage;
 using Azure.Storage.Blobs;
 using Azure.Storage.Blobs.Models;
 using Azure.Storage.Blobs.Specialized;
+using RaftNode.Backups.Stores;
 
-namespace RaftNode.Backups.Stores;
+namespace RaftNode.CloudStores;
 
 /// <summary>A container of Azure Blob Storage. No other type names the client package, so it is loaded only for this store.</summary>
 internal sealed class AzureStore : IObjectStore

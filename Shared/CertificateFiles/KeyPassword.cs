@@ -1,4 +1,4 @@
-namespace RedisLib.CertificateFiles;
+namespace RedisTopologies.Shared.CertificateFiles;
 
 /// <summary>Holds the password for an encrypted private key or a PFX file.</summary>
 /// <param name="Setting">The name of the setting that provides the password, for error messages.</param>

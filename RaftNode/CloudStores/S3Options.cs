@@ -1,8 +1,9 @@
 using Amazon;
 using Amazon.Runtime;
 using Amazon.S3;
+using RaftNode.Backups.Stores;
 
-namespace RaftNode.Backups.Stores;
+namespace RaftNode.CloudStores;
 
 /// <summary>The options of the S3 client, from environment variables and the AWS profile.</summary>
 internal sealed class S3Options

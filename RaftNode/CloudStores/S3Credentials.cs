@@ -2,8 +2,9 @@ using System.Diagnostics.CodeAnalysis;
 using Amazon.Runtime;
 using Amazon.Runtime.Credentials;
 using Amazon.SecurityToken;
+using RaftNode.Backups.Stores;
 
-namespace RaftNode.Backups.Stores;
+namespace RaftNode.CloudStores;
 
 /// <summary>The keys in the environment or, without them, the AWS SDK's default credential chain, which is searched on first use.</summary>
 internal sealed class S3Credentials : AWSCredentials

@@ -6,8 +6,9 @@ using Amazon;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
+using RaftNode.Backups.Stores;
 
-namespace RaftNode.Backups.Stores;
+namespace RaftNode.CloudStores;
 
 /// <summary>A bucket of S3 or of a compatible store. Only the S3 types name the client package, so it is loaded only for them.</summary>
 internal sealed class S3Store : IObjectStore

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
 
-namespace RedisLib.CertificateFiles;
+namespace RedisTopologies.Shared.CertificateFiles;
 
 /// <summary>
 /// Holds the contents of a certificate or key file. Binary formats are converted to PEM so that parsers need to handle only one format.

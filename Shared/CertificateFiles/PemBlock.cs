@@ -2,7 +2,7 @@ using System.Buffers.Text;
 using System.Formats.Asn1;
 using System.Text.RegularExpressions;
 
-namespace RedisLib.CertificateFiles;
+namespace RedisTopologies.Shared.CertificateFiles;
 
 /// <summary>Represents one block in a PEM file.</summary>
 /// <param name="Label">The label after <c>BEGIN</c>.</param>

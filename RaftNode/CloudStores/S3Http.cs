@@ -3,9 +3,10 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Amazon.Runtime;
+using RaftNode.Backups.Stores;
 using RaftNode.Network.Tls.Files;
 
-namespace RaftNode.Backups.Stores;
+namespace RaftNode.CloudStores;
 
 /// <summary>Creates the HTTP clients of the AWS SDK, which by itself ignores <c>AWS_CA_BUNDLE</c>.</summary>
 internal sealed class S3Http(StoreVariables variables) : HttpClientFactory

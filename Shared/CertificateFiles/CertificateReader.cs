@@ -2,7 +2,7 @@ using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace RedisLib.CertificateFiles;
+namespace RedisTopologies.Shared.CertificateFiles;
 
 /// <summary>Reads certificates from PEM, DER, PKCS #7, and PFX files.</summary>
 internal static class CertificateReader
