@@ -51,7 +51,7 @@ public sealed class MigrationRunTests
         await direct.SendAsync(RedisCommand.Create("REPLICAOF", "NO", "ONE"));
         await application.RunAsync("group-1", "SET", "own", 1);
 
-        Assert.Contains("holds data", (await application.TryExecuteAsync("group", "migrate-in")).Message, StringComparison.Ordinal);
+        Assert.Contains("contains data", (await application.TryExecuteAsync("group", "migrate-in")).Message, StringComparison.Ordinal);
         Assert.Equal(1, (await application.RunAsync("group-1", "DEL", "own")).AsInt64());
         Assert.Contains("old is read-only", (await application.ExecuteAsync("group", "migrate-in")).Message, StringComparison.Ordinal);
 

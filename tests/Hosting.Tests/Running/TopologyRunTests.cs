@@ -102,7 +102,7 @@ public sealed class TopologyRunTests
         await application.WaitForPropertyAsync(
             "cache-1",
             NodeStatus.ProblemProperty,
-            value => value?.Contains("says that it is a master, as cache-2 does", StringComparison.Ordinal) == true);
+            value => value?.Contains("reports the master role, but so does cache-2", StringComparison.Ordinal) == true);
         await application.ExecuteAsync("cache-1", KnownResourceCommands.StopCommand);
         await application.WaitForRoleAsync("cache-1", NodeStatus.SilentRole);
         await application.ExecuteAsync("cache-1", KnownResourceCommands.StartCommand);

@@ -89,7 +89,7 @@ public sealed class LockTests
         var refusal = await Assert.ThrowsAsync<RedisServerException>(
             async () => await inPrefix.GetRequiredService<RedisLocks>().TryAcquireAsync("orders", Lease, TimeSpan.Zero));
         Assert.Contains("AddRedisLocks", refusal.Message, StringComparison.Ordinal);
-        Assert.Single(logs.Entries, line => line.Text.Contains("do not exclude", StringComparison.Ordinal));
+        Assert.Single(logs.Entries, line => line.Text.Contains("don't block apps", StringComparison.Ordinal));
 
         static void WithCache(IHostApplicationBuilder builder) => builder.AddRedisLocks("cache").AddRedisDistributedCache("cache", "shop:");
 

@@ -148,7 +148,7 @@ public sealed class InterruptedSwitchTests
         await RedisMigration.RetireAsync(source.Options);
         await target.AskAsync(command);
 
-        await AssertNotFollowedAsync(source, target, "lacks its data");
+        await AssertNotFollowedAsync(source, target, "is missing its data");
     }
 
     [Theory]

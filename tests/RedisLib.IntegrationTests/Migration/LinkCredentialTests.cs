@@ -61,7 +61,7 @@ public sealed class LinkCredentialTests
         await CatchUpAsync(migration);
         await source.AskAsync("ACL", "SETUSER", "default", "-client|pause");
 
-        await AssertRefusedAsync("given up", migration.SwitchAsync());
+        await AssertRefusedAsync("was aborted", migration.SwitchAsync());
         await source.AskAsync("CLIENT", "KILL", "TYPE", "replica");
         await source.AskAsync("SET", "key", 1);
 

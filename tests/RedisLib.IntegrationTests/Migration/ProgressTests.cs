@@ -44,7 +44,7 @@ public sealed class ProgressTests
         var file = InfoReply.Parse((await target.AskAsync("INFO server"))!)["config_file"];
         Directory.CreateDirectory(Path.Combine(Path.GetDirectoryName(file)!, "dump.rdb"));
 
-        await AssertRefusedAsync("doesn't load or keep the snapshot", migration.RunAsync());
+        await AssertRefusedAsync("failed to load or keep the snapshot", migration.RunAsync());
 
         Assert.Equal(MigrationPhase.TargetRetired, await migration.ReadPhaseAsync());
         Assert.Equal("OK", await source.AskAsync("SET probe 1"));

@@ -67,8 +67,8 @@ public sealed class RestartedSourceTests
 
         await AssertRefusedAsync(nameof(MigrationPhase.SourceRestarted), migration.RunAsync(overwrite: true));
         await migration.CancelAsync();
-        await AssertRefusedAsync("Only a target", migration.KeepTargetAsync());
-        await AssertRefusedAsync("holds data", migration.RunAsync());
+        await AssertRefusedAsync("can be kept only", migration.KeepTargetAsync());
+        await AssertRefusedAsync("contains data", migration.RunAsync());
         Assert.Equal("old", await target.AskAsync("GET key"));
         await migration.RunAsync(overwrite: true);
         Assert.Equal("new", await target.AskAsync("GET key"));

@@ -38,7 +38,7 @@ public sealed class SwitchTests : IAsyncLifetime
             TopologyAdministrator.Create(new() { Mode = RedisMode.MasterReplica, DataNodes = [new(_source.Endpoint)] });
 
         await AssertRefusedAsync("retired", administrator.FormAsync(CancellationToken.None));
-        await AssertRefusedAsync("migrate back", _migration.CancelAsync());
+        await AssertRefusedAsync("Migrate back", _migration.CancelAsync());
         await AssertOnlyWritableAsync(_target);
     }
 
@@ -87,7 +87,7 @@ public sealed class SwitchTests : IAsyncLifetime
         await _source.AskAsync("CLIENT", "PAUSE", 600_000, "WRITE");
         await Eventually.Is(async () => (await _source.AskAsync("INFO", "clients")).Contains("blocked_clients:1"));
 
-        await AssertRefusedAsync("keeps the writes", _migration.SwitchAsync());
+        await AssertRefusedAsync("continues to accept writes", _migration.SwitchAsync());
 
         await writer.WaitForAsync(20);
         Assert.Equal(new WriteCounts(), await writer.CountAsync());
@@ -135,7 +135,7 @@ public sealed class SwitchTests : IAsyncLifetime
     {
         await _target.AskAsync(command, first, second);
 
-        await AssertRefusedAsync("holds data", _migration.RunAsync());
+        await AssertRefusedAsync("contains data", _migration.RunAsync());
 
         Assert.Equal("OK", await _target.AskAsync("SET", "key", "own"));
         await _migration.RunAsync(overwrite: true);
@@ -149,7 +149,7 @@ public sealed class SwitchTests : IAsyncLifetime
         await using var migration = new RedisMigration(
             _source.Options().To(_target.Options()) with { AddressForTarget = _ => closed, LinkTimeout = TimeSpan.FromMilliseconds(100) });
 
-        await AssertRefusedAsync($"no link to {closed}", migration.RunAsync());
+        await AssertRefusedAsync($"could not connect to {closed}", migration.RunAsync());
         await AssertRefusedAsync("catch up first", migration.SwitchAsync());
         await AssertOnlyWritableAsync(_source);
     }
@@ -180,7 +180,7 @@ public sealed class SwitchTests : IAsyncLifetime
 
         await AssertRefusedAsync("SENTINEL REMOVE", _migration.RunAsync());
         await AssertRefusedAsync("SENTINEL REMOVE", fromSentinel.RunAsync());
-        await AssertRefusedAsync("the source itself", circle.RunAsync(overwrite: true));
+        await AssertRefusedAsync("same server as the source", circle.RunAsync(overwrite: true));
     }
 
     [Fact]
@@ -201,7 +201,7 @@ public sealed class SwitchTests : IAsyncLifetime
         await _target.AskAsync("CONFIG", "SET", "maxmemory", "4mb");
         await _source.AskAsync("SET", "long", new string('x', 5_000_000));
 
-        await AssertRefusedAsync("Raise maxmemory", _migration.RunAsync());
+        await AssertRefusedAsync("Increase maxmemory", _migration.RunAsync());
         await AssertOnlyWritableAsync(_source);
     }
 

@@ -30,7 +30,7 @@ public sealed class RedisConnectionStringTests
         Assert.Equal(port, RedisConnectionString.Parse(mode, text).Endpoints[0].Port);
 
     [Theory]
-    [InlineData("host,ssl=true", "missing port is 6380")]
+    [InlineData("host,ssl=true", "default port is 6380")]
     [InlineData("a.redis.azure.net:10000", "ssl=false")]
     [InlineData("host:6380,ssl=true", "^$")]
     public void Implied_TLS_and_its_implied_port_come_with_advice_for_errors(string text, string advice) =>

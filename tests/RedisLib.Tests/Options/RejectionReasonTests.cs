@@ -15,7 +15,7 @@ public sealed class RejectionReasonTests
         AssertRejected(reason, new NodeConnectionOptions { Endpoint = new("localhost", 1), ClientName = name }.Validate);
 
     [Theory]
-    [InlineData("localhost", 0, "no valid port")]
+    [InlineData("localhost", 0, "an invalid port")]
     [InlineData("!redis", 0, "relative Unix socket path")]
     [InlineData("!/", 104, "longer than 103 bytes")]
     public void An_endpoint_is_rejected_for_the_part_that_is_wrong(string host, int padding, string reason)
@@ -27,11 +27,11 @@ public sealed class RejectionReasonTests
     }
 
     [Theory]
-    [InlineData("ConnectionStrings:raft", "my host:6379", "its host must be a name without spaces")]
+    [InlineData("ConnectionStrings:raft", "my host:6379", "The host must be a name without spaces")]
     [InlineData("ConnectionStrings:raft", "host:65536", "a port from 1 to 65535")]
-    [InlineData("ConnectionStrings:raft", "host:1,syncTimeout=99999999999", "under a day")]
-    [InlineData("Redis:raft:CommandTimeout", "99999999999", "Redis:raft:CommandTimeout: '99999999999' is not a time-out")]
-    [InlineData("Redis:raft:ConnectTimeout", "-1", "Redis:raft:ConnectTimeout: '-1' is not a time-out")]
+    [InlineData("ConnectionStrings:raft", "host:1,syncTimeout=99999999999", "less than one day")]
+    [InlineData("Redis:raft:CommandTimeout", "99999999999", "Redis:raft:CommandTimeout: '99999999999' is not a valid timeout")]
+    [InlineData("Redis:raft:ConnectTimeout", "-1", "Redis:raft:ConnectTimeout: '-1' is not a valid timeout")]
     [InlineData("Redis:NearCache", "3000000000", "too large")]
     [InlineData("Redis:NearCache", "99999999999GB", "too large")]
     public void A_setting_is_rejected_for_a_reason_that_applies(string setting, string value, string reason)

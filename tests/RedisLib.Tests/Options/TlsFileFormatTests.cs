@@ -108,7 +108,7 @@ public sealed class TlsFileFormatTests : IDisposable
 
         var error = Assert.Throws<RedisConfigurationException>(() => Read(authority: "out"));
 
-        Assert.Contains("trust settings exclude", error.Message, StringComparison.Ordinal);
+        Assert.Contains("not trusted for TLS server authentication", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

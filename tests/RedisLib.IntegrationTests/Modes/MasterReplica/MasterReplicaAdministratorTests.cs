@@ -230,8 +230,8 @@ public sealed class MasterReplicaAdministratorTests
 
         var refusal = await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FormAsync(CancellationToken.None));
 
-        Assert.StartsWith($"Only {nodes[1]} (keys: 1) and {nodes[2]} (keys: 2) hold data, and had fallen behind", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains("run REPLICAOF on all but the one to go on from, with the address of that one", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"Only {nodes[1]} (keys: 1) and {nodes[2]} (keys: 2) hold data, but that data was behind", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("run REPLICAOF with the address of the node to keep on all others", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -102,7 +102,7 @@ public sealed class MasterReplicaConnectionTests
         var now = (await topology.Administrator.FailOverAsync(null, CancellationToken.None)).NewMaster;
         await topology.WriteToAnotherMasterAsync(old);
         await topology.Server(old).RestartAsync();
-        await Eventually.Is(async () => (await topology.Connection.DescribeAsync()).Problems.Any(problem => problem.StartsWith($"{old}: says that it is a master", StringComparison.Ordinal)));
+        await Eventually.Is(async () => (await topology.Connection.DescribeAsync()).Problems.Any(problem => problem.StartsWith($"{old}: reports the master role", StringComparison.Ordinal)));
 
         await using var master = new NodeConnection(new() { Endpoint = now });
         await master.WaitUntilConnectedAsync();
@@ -126,7 +126,7 @@ public sealed class MasterReplicaConnectionTests
         await topology.WriteToAnotherMasterAsync(old.Endpoint);
 
         old.Resume();
-        await Eventually.Is(async () => (await topology.Connection.DescribeAsync()).Problems.Any(problem => problem.StartsWith($"{old.Endpoint}: says that it is a master", StringComparison.Ordinal)));
+        await Eventually.Is(async () => (await topology.Connection.DescribeAsync()).Problems.Any(problem => problem.StartsWith($"{old.Endpoint}: reports the master role", StringComparison.Ordinal)));
         for (var i = 0; i < 100; i++)
         {
             Assert.Equal(now.Endpoint, (await topology.WriteAsync($"new:{i}", "value")).ServedBy);

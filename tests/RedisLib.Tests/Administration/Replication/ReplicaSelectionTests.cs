@@ -27,7 +27,7 @@ public sealed class ReplicaSelectionTests
         var refusal = Assert.Throws<RedisAdministrationException>(() => ReplicaSelection.ChooseHeir(
             [SilentNode(1), Replica(2, of: 1, isLinkUp: false, offset: 5), Replica(3, of: 1, isLinkUp: false, offset: 7)], At(2)));
 
-        Assert.Equal("h:2 lacks 2 bytes of changes that h:3 has, so it cannot take over: fail over to h:3.", refusal.Message);
+        Assert.Equal("h:2 is 2 bytes behind h:3, so it cannot be promoted. Fail over to h:3 instead.", refusal.Message);
     }
 
     [Fact]
@@ -36,7 +36,7 @@ public sealed class ReplicaSelectionTests
         DataNodeReport[] reports = [SilentNode(1), Copying(2, of: 1), Replica(3, of: 1, isLinkUp: false, offset: 0), Replica(4, of: 1, isLinkUp: false)];
 
         Assert.All([2, 3], port => Assert.EndsWith(
-            "fail over to h:4.", Assert.Throws<RedisAdministrationException>(() => ReplicaSelection.ChooseHeir(reports, At(port))).Message, StringComparison.Ordinal));
+            "Fail over to h:4 instead.", Assert.Throws<RedisAdministrationException>(() => ReplicaSelection.ChooseHeir(reports, At(port))).Message, StringComparison.Ordinal));
     }
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed class ReplicaSelectionTests
         Assert.Equal(At(2), ReplicaSelection.Choose(reports, At(2), Endpoints(2)));
         Assert.Equal(At(3), ReplicaSelection.ChooseHeir(reports, null, Endpoints(2)));
         Assert.Equal(At(2), ReplicaSelection.ChooseHeir(reports, At(2), Endpoints(2)));
-        Assert.Contains("h:2 and h:3 have a replica-priority of 0", Assert.Throws<RedisAdministrationException>(
+        Assert.Contains("(h:2, h:3) has a replica-priority of 0", Assert.Throws<RedisAdministrationException>(
             () => ReplicaSelection.Choose(reports, null, Endpoints(2, 3))).Message, StringComparison.Ordinal);
     }
 

@@ -45,7 +45,7 @@ public sealed class ReplicationJudgeTests
 
         Assert.Equal([At(2)], description.Masters);
         Assert.Equal(TopologyHealth.Degraded, description.Health);
-        Assert.Contains(description.Problems, problem => problem.StartsWith("h:1: says that it is a master", StringComparison.Ordinal));
+        Assert.Contains(description.Problems, problem => problem.StartsWith("h:1: reports the master role", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -55,7 +55,7 @@ public sealed class ReplicationJudgeTests
 
         Assert.Equal([At(1)], description.Masters);
         Assert.Equal([At(2)], description.Replicas);
-        Assert.Contains("h:3: follows h:4, which is a master beside h:1", description.Problems);
+        Assert.Contains("h:3: replicates from a second master, h:4, instead of h:1", description.Problems);
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class ReplicationJudgeTests
     {
         var sentinel = new DataNodeReport(At(3), new RoleReply(NodeRole.Sentinel, null, IsLinkUp: true, IsCopying: false, 0, []), null);
 
-        Assert.Contains(Describe(Master(1, 2), Replica(2, of: 1), sentinel).Problems, problem => problem.StartsWith("h:3: is not a data node", StringComparison.Ordinal));
+        Assert.Contains(Describe(Master(1, 2), Replica(2, of: 1), sentinel).Problems, problem => problem.StartsWith("h:3: expected a data node", StringComparison.Ordinal));
     }
 
     private static TopologyDescription Describe(params DataNodeReport[] reports) => ReplicationJudge.Describe(RedisMode.MasterReplica, reports);
