@@ -139,7 +139,7 @@ public sealed class PeerTransportTests
         using (two.Freeze())
         {
             await Eventually.Is(() => !one.IsConnectedWith(2));
-            Assert.True(one.Log.Has("MemberDisconnected", "nothing came for"));
+            Assert.True(one.Log.Has("MemberDisconnected", "no data was received for"));
             Assert.Contains(2UL, one.Unreachables);
             Assert.Empty(one.Gone);
         }

@@ -118,8 +118,8 @@ public sealed class RefusalTests
         }
 
         Assert.Empty(one.Received);
-        await Eventually.Is(() => one.Log.Has("PeerProtocolBroken", "a message is from member 3 to member 1"));
-        await Eventually.Is(() => one.Log.Has("PeerProtocolBroken", "a message is from member 2 to member 3"));
+        await Eventually.Is(() => one.Log.Has("PeerProtocolBroken", "Unexpected message from node 3 to node 1"));
+        await Eventually.Is(() => one.Log.Has("PeerProtocolBroken", "Unexpected message from node 2 to node 3"));
     }
 
     [Fact]
@@ -183,7 +183,7 @@ public sealed class RefusalTests
         silent.ReceiveTimeout = 10_000;
 
         Assert.Equal(0, silent.Receive(new byte[1]));
-        await Eventually.Is(() => one.Log.Has("MemberDisconnected", "it was not complete after 0.2 seconds"));
+        await Eventually.Is(() => one.Log.Has("MemberDisconnected", "connection setup timed out after 0.2 seconds"));
     }
 
     [Fact]

@@ -101,7 +101,8 @@ public sealed class LogRecoveryTests
 
             var problem = Assert.Throws<LogException>(() => LogWrites.Open(disk));
             Assert.Equal(
-                $"The folder has the file {name}, but no file identity that says whose. Remove the folder, and join the cluster as a new member.",
+                $"The directory contains '{name}' but no 'identity' file, so its owner can't be determined. "
+                + "Delete the directory and join the Raft group as a new node.",
                 problem.Message);
         }
     }
@@ -205,7 +206,9 @@ public sealed class LogRecoveryTests
         LogWrites.Open(disk).Dispose();
 
         var problem = Assert.Throws<LogException>(() => LogWrites.Open(disk, identity: LogWrites.Identity with { MemberId = 9 }));
-        Assert.StartsWith("The folder belongs to member 7 of cluster 0123456789abcdeffedcba9876543210, and this is member 9", problem.Message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "The directory belongs to node 7 of cluster 0123456789abcdeffedcba9876543210, but this is node 9",
+            problem.Message, StringComparison.Ordinal);
     }
 
     [Fact]

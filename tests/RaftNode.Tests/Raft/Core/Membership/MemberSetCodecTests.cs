@@ -53,8 +53,8 @@ public sealed class MemberSetCodecTests
     [Theory]
     [InlineData("02", "version 2")]
     [InlineData("01FFFF", "more than 64")]
-    [InlineData("010100010000000000000007", "role is 7")]
-    [InlineData("010000000000", "follow the members")]
+    [InlineData("010100010000000000000007", "unknown node role 7")]
+    [InlineData("010000000000", "unexpected trailing bytes")]
     public void The_error_says_what_is_wrong(string bytes, string expected)
     {
         var problem = Assert.Throws<FormatException>(() => MemberSetCodec.Decode(Convert.FromHexString(bytes)));

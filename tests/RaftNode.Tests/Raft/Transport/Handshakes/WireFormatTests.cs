@@ -85,7 +85,7 @@ public sealed class WireFormatTests
     [Fact]
     public void A_malformed_greeting_is_told_in_its_own_words()
     {
-        const string NoMember = "the connecting program is no member of a cluster";
+        const string NoMember = "The connecting client is not a Raft node.";
         var hello = Convert.FromHexString(HelloBytes);
         var withoutCluster = hello[..^HandshakePair.Cluster.Length];
         var challenge = Convert.FromHexString(ChallengeBytes);
@@ -93,10 +93,10 @@ public sealed class WireFormatTests
         Assert.Equal(NoMember, ProblemOf(FrameKind.Hello, withoutCluster));
         Assert.Equal(NoMember, ProblemOf(FrameKind.Hello, [.. withoutCluster, .. new byte[65]]));
         Assert.Equal(NoMember, ProblemOf(FrameKind.Hello, [0, .. hello[1..]]));
-        Assert.Equal("the connecting program has no id", ProblemOf(FrameKind.Hello, [.. hello[..12], 0, .. hello[13..]]));
-        Assert.Equal("the listening program is no member of a cluster", ProblemOf(FrameKind.Challenge, challenge[..^1]));
-        Assert.Equal("the listening program is no member of a cluster", ProblemOf(FrameKind.Challenge, [.. challenge, 0]));
-        Assert.Equal("a refusal is cut off", ProblemOf(FrameKind.Refusal, [1]));
+        Assert.Equal("The connecting node sent the invalid node ID 0.", ProblemOf(FrameKind.Hello, [.. hello[..12], 0, .. hello[13..]]));
+        Assert.Equal("The remote server is not a Raft node.", ProblemOf(FrameKind.Challenge, challenge[..^1]));
+        Assert.Equal("The remote server is not a Raft node.", ProblemOf(FrameKind.Challenge, [.. challenge, 0]));
+        Assert.Equal("The rejection frame is truncated.", ProblemOf(FrameKind.Refusal, [1]));
     }
 
     private static void Passes(ProtocolEnd from, ProtocolEnd to, FrameKind kind, string payload) => to.Feed(Sends(from, kind, payload));

@@ -134,7 +134,9 @@ public sealed class FolderDiskTests : IDisposable
         using (new FolderDisk(_folder.Path))
         {
             var problem = Assert.Throws<DiskException>(() => new FolderDisk(_folder.Path));
-            Assert.StartsWith($"{_folder.Path} cannot be used, another process may have it: ", problem.Message, StringComparison.Ordinal);
+            Assert.StartsWith(
+                $"Could not lock {_folder.Path}. Another process may be using the directory: ",
+                problem.Message, StringComparison.Ordinal);
         }
 
         new FolderDisk(_folder.Path).Dispose();

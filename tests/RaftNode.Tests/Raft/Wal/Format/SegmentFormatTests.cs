@@ -71,7 +71,9 @@ public sealed class SegmentFormatTests
         var problem = Assert.Throws<LogException>(() => LogWrites.Open(disk));
 
         Assert.Equal(
-            $"The file {First} is in version 2 of the log's format, and this program reads version 1. Start the version that wrote it.", problem.Message);
+            $"The file {First} uses log format version 2, but this server supports only version 1. "
+            + "Run the server version that wrote the file.",
+            problem.Message);
     }
 
     [Fact]
@@ -97,7 +99,7 @@ public sealed class SegmentFormatTests
         disk.Overwrite(First, other.Read(First));
 
         var problem = Assert.Throws<LogException>(() => LogWrites.Open(disk));
-        Assert.StartsWith($"The file {First} belongs to member 8 of cluster 0123", problem.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"The file {First} belongs to node 8 of cluster 0123", problem.Message, StringComparison.Ordinal);
     }
 
     [Fact]

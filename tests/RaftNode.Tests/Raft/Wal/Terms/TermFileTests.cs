@@ -88,8 +88,8 @@ public sealed class TermFileTests
 
         var problem = Assert.Throws<LogException>(() => TermFile.Open(disk, LogWrites.Identity));
         Assert.Equal(
-            "The file term is damaged, and has only an older state, so this member's vote and promises are unknown. "
-            + "Remove it from the cluster, remove its folder, and join as a new member.",
+            "The file 'term' is corrupt and contains only an outdated state, so this node's term and vote are unknown. "
+            + "Remove the node from the Raft group, delete its directory, and join as a new node.",
             problem.Message);
     }
 

@@ -79,7 +79,7 @@ public sealed class TlsGroupTests : IAsyncLifetime
             Assert.DoesNotContain("state=connected", await AskClearAsync(0, "RAFT.INFO"));
         }
 
-        await LogsAsync(1, "it speaks TLS, and this member has no tls-port");
+        await LogsAsync(1, "The peer uses TLS, but tls-port is not set on this node.");
         await _group.AddServerAsync([.. foreign.Settings, "--tls-port", $"{_ports[2]}", "--tls-cluster", "yes"]);
         Assert.Contains(cases[0].Cause, await AskClearAsync(2, $"RAFT.CLUSTER JOIN 127.0.0.1:{_ports[0]}"));
     }
