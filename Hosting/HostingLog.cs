@@ -2,10 +2,10 @@ using Microsoft.Extensions.Logging;
 
 namespace RedisTopologies.Hosting;
 
-/// <summary>Lines of the hosting package in the AppHost's log and in the console log of a topology.</summary>
+/// <summary>Defines the messages that this package writes to the AppHost log and to the console log of a topology.</summary>
 internal static partial class HostingLog
 {
-    /// <summary>The category of all these lines in the AppHost's log.</summary>
+    /// <summary>The logger category used for these messages in the AppHost log.</summary>
     public const string Category = "Aspire.Hosting.RedisTopologies";
 
     [LoggerMessage(1, LogLevel.Information, "{Topologies}: the nodes run as {Reason}.")]

@@ -1,13 +1,19 @@
 namespace RedisTopologies.Hosting;
 
-/// <summary>The traits of the operating system that the package makes use of.</summary>
+/// <summary>Reports which optional operating system features are available.</summary>
 internal static class Platform
 {
-    /// <summary>The variable has Linux do without these traits, so that the portable code can be tested. RaftNode reads it too.</summary>
+    /// <summary>
+    /// Whether <c>REDIS_TOPOLOGIES_PORTABLE</c> is set to 1. The variable disables platform-specific features so that the portable code
+    /// paths can be tested on Linux. RaftNode reads the same variable.
+    /// </summary>
     private static readonly bool IsPortable = Environment.GetEnvironmentVariable("REDIS_TOPOLOGIES_PORTABLE") == "1";
 
     public static bool HasShell => !OperatingSystem.IsWindows() && !IsPortable;
 
-    /// <summary>Whether containers can run on this kernel. Elsewhere they and their bridge are inside a virtual machine.</summary>
+    /// <summary>
+    /// Gets a value indicating whether containers run directly on the host kernel. On other platforms, containers and their bridge network
+    /// run inside a virtual machine.
+    /// </summary>
     public static bool HasNativeContainers => OperatingSystem.IsLinux() && !IsPortable;
 }

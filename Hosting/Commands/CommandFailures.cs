@@ -1,9 +1,13 @@
 namespace RedisTopologies.Hosting.Commands;
 
-/// <summary>Gives every failure of a command a message. Aspire has none for a command that is cancelled or runs into a timeout.</summary>
+/// <summary>
+/// Ensures that every failed resource command has an error message. Aspire provides no message when a command is canceled or times out.
+/// </summary>
 internal static class CommandFailures
 {
-    /// <summary>Adds a command whose failures say what happened and what to do.</summary>
+    /// <summary>
+    /// Adds a command to a resource and converts exceptions and cancellations into failure results with a helpful message.
+    /// </summary>
     public static void AddCommand<T>(
         this IResourceBuilder<T> resource,
         string name,
@@ -13,7 +17,10 @@ internal static class CommandFailures
         where T : IResource =>
         resource.WithCommand(name, displayName, context => RunAsync(name, resource.Resource, execute, context), options);
 
-    /// <summary>Adds a second name for a command, unless the name is taken. The CLI and tests can use it; the dashboard hides it.</summary>
+    /// <summary>
+    /// Adds an alias for an existing command, unless the name is already in use. The alias is available to the CLI and to tests, but is
+    /// hidden in the dashboard.
+    /// </summary>
     public static void AddAlias(this IResourceBuilder<IResource> resource, string alias, string command)
     {
         var commands = resource.Resource.Annotations.OfType<ResourceCommandAnnotation>().ToArray();
@@ -29,7 +36,7 @@ internal static class CommandFailures
         }
     }
 
-    /// <summary>The result, with a message where it is a failure that has none.</summary>
+    /// <summary>Adds a default error message to a failed command result that has none. Other results are returned unchanged.</summary>
     public static ExecuteCommandResult Explain(ExecuteCommandResult result, string command, IResource resource) =>
         result.Success || !string.IsNullOrWhiteSpace(result.Message)
             ? result

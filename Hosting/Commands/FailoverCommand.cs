@@ -2,13 +2,14 @@ using RedisTopologies.Hosting.Dashboard;
 
 namespace RedisTopologies.Hosting.Commands;
 
-/// <summary>The command that makes another node the master, in the words of its topology.</summary>
-/// <param name="Name">The command on the topology, such as <c>fail-over</c>; that on a node ends with <c>-to-this</c>.</param>
-/// <param name="DisplayName">Such as <c>Fail over</c>; on a node <c>to this node</c> follows.</param>
-/// <param name="Completion">The state of the nodes when the command returns, after "waits until every node".</param>
-/// <param name="Promise">The consequence for writes that were acknowledged.</param>
+/// <summary>Holds the name and display text of a topology's failover command.</summary>
+/// <param name="Name">The command name on the topology, such as <c>fail-over</c>. The command on a node appends <c>-to-this</c>.</param>
+/// <param name="DisplayName">The display name, such as <c>Fail over</c>. The command on a node appends <c>to this node</c>.</param>
+/// <param name="Completion">The phrase that completes "waits until every node" in the command description.</param>
+/// <param name="Promise">A sentence that describes whether acknowledged writes can be lost.</param>
 /// <param name="NeedsMaster">
-/// Whether it is offered only while the topology serves: otherwise it is what brings back one without a master.
+/// Whether the command is enabled only while the topology is serving requests. If false, the command can also recover a topology that has
+/// no master.
 /// </param>
 internal sealed record FailoverCommand(string Name, string DisplayName, string Completion, string Promise, bool NeedsMaster = true)
 {

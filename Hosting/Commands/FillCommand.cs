@@ -8,16 +8,18 @@ using RedisTopologies.Hosting.Lifecycle;
 
 namespace RedisTopologies.Hosting.Commands;
 
-/// <summary>Writes test data through the same client that applications use.</summary>
+/// <summary>Implements the <c>fill</c> command, which writes test data using the same client library as applications.</summary>
 internal static class FillCommand
 {
-    /// <summary>Enough for every master of a cluster to get its share, and done in a second.</summary>
+    /// <summary>
+    /// The number of keys to write. It is large enough to reach every master of a cluster and small enough to finish in about a second.
+    /// </summary>
     public const int Count = 10_000;
 
-    /// <summary>The number of writes that keep one connection busy.</summary>
+    /// <summary>The maximum number of concurrent writes, which is enough to saturate one connection.</summary>
     private const int WritesAtOnce = 64;
 
-    /// <summary>A fill that meets a failover or a busy server waits for it.</summary>
+    /// <summary>The timeout for each write. It is long enough to wait out a failover or a busy server.</summary>
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(10);
 
     public static async Task<ExecuteCommandResult> ExecuteAsync(ExecuteCommandContext context, RedisTopologyResource topology)

@@ -4,17 +4,24 @@ using RedisTopologies.Hosting.Lifecycle;
 
 namespace RedisTopologies.Hosting.Commands;
 
-/// <summary>Stops and starts all nodes of a topology, through the same commands that the dashboard has for one node.</summary>
+/// <summary>
+/// Implements the commands that stop and start all nodes of a topology by running Aspire's stop and start commands on each node.
+/// </summary>
 internal static class LifecycleCommands
 {
-    /// <summary>A topology forms in a few seconds; a minute leaves room for the loading of kept data.</summary>
+    /// <summary>
+    /// The maximum time to wait for the topology to become healthy. Formation takes a few seconds, and the rest allows for loading
+    /// persisted data.
+    /// </summary>
     private static readonly TimeSpan HealthyPatience = TimeSpan.FromMinutes(1);
 
-    /// <summary>A container engine kills a container after ten seconds; the rest is for a busy engine.</summary>
+    /// <summary>
+    /// The step that stops nodes. Its timeout covers the container engine's 10-second grace period, plus a margin for a busy engine.
+    /// </summary>
     internal static readonly NodeStep Stop = new(
         KnownResourceCommands.StopCommand, Runs, KnownResourceStates.TerminalStates, TimeSpan.FromSeconds(30));
 
-    /// <summary>A container may have to wait for its image to be pulled.</summary>
+    /// <summary>The step that starts nodes. Its timeout is long because a container image may have to be pulled first.</summary>
     internal static readonly NodeStep Start = new(
         KnownResourceCommands.StartCommand,
         state => !Runs(state),
@@ -22,7 +29,8 @@ internal static class LifecycleCommands
         TimeSpan.FromMinutes(5));
 
     /// <summary>
-    /// Adds Aspire's <c>start</c>, <c>stop</c> and <c>restart</c>. A topology with an explicit start gets a start button.
+    /// Adds Aspire's standard <c>start</c>, <c>stop</c> and <c>restart</c> commands to a topology. A topology that requires an explicit
+    /// start also gets a start button in the dashboard.
     /// </summary>
     public static void AddStandardNames(IResourceBuilder<RedisTopologyResource> topology)
     {
@@ -43,7 +51,9 @@ internal static class LifecycleCommands
         topology.AddAlias(KnownResourceCommands.RestartCommand, TopologyCommands.RestartAll);
     }
 
-    /// <summary>Stops the masters last, so that no replica takes over: after a restart the roles are as before.</summary>
+    /// <summary>
+    /// Stops all nodes of a topology. Masters are stopped last so that no replica is promoted and the roles are unchanged after a restart.
+    /// </summary>
     public static async Task<ExecuteCommandResult> StopAllAsync(ExecuteCommandContext context, RedisTopologyResource topology)
     {
         var controller = context.Services.GetRequiredKeyedService<TopologyController>(topology.Name);
@@ -53,7 +63,10 @@ internal static class LifecycleCommands
             ?? CommandResults.Success($"All nodes of {topology.Name} are stopped");
     }
 
-    /// <summary>Starts the sentinels last: they take a master that is not up within a second for lost.</summary>
+    /// <summary>
+    /// Starts all nodes of a topology and waits for it to become healthy. Sentinels are started last because they mark a master as down if
+    /// it doesn't respond within about a second.
+    /// </summary>
     public static async Task<ExecuteCommandResult> StartAllAsync(ExecuteCommandContext context, RedisTopologyResource topology)
     {
         var controller = context.Services.GetRequiredKeyedService<TopologyController>(topology.Name);
@@ -80,7 +93,8 @@ internal static class LifecycleCommands
     }
 
     /// <summary>
-    /// Runs a command on each node in whose state it applies, and returns when these have come out of it; null is success.
+    /// Runs a command on every node whose current state it applies to, and waits for the resulting state changes. Returns the first
+    /// failure, or null on success.
     /// </summary>
     internal static async Task<ExecuteCommandResult?> OnEachAsync(
         ExecuteCommandContext context, IEnumerable<IRedisNodeResource> nodes, NodeStep step)
@@ -110,7 +124,7 @@ internal static class LifecycleCommands
                 await notifications.WaitForResourceAsync(node.Name, step.Outcomes, patience).ConfigureAwait(false);
             }
 
-            // A cancellation inside the command leaves only this flag, which does not identify the command.
+            // A cancellation inside the node's command only sets the Canceled flag, without a message that names the command.
             context.CancellationToken.ThrowIfCancellationRequested();
             return result.Canceled ? NoEffect(node, step) : CommandFailures.Explain(result, step.Command, node);
         }
@@ -126,10 +140,12 @@ internal static class LifecycleCommands
     private static bool Runs(string? state) =>
         state is not null && !KnownResourceStates.TerminalStates.Contains(state) && state != KnownResourceStates.NotStarted;
 
-    /// <summary>A command for all nodes that are in a matching state.</summary>
-    /// <param name="Command">The name of Aspire's command.</param>
-    /// <param name="Applies">Whether a node in a state gets it. One that does not is not waited for: nothing moves it.</param>
-    /// <param name="Outcomes">The states of which one ends the wait.</param>
-    /// <param name="Patience">The time that all of them together may take.</param>
+    /// <summary>Describes an Aspire command to run on every node that is in a matching state.</summary>
+    /// <param name="Command">The name of the Aspire command.</param>
+    /// <param name="Applies">
+    /// Returns whether the command applies to a node in the given state. Other nodes are skipped and not waited for.
+    /// </param>
+    /// <param name="Outcomes">The states that indicate that the command has completed on a node.</param>
+    /// <param name="Patience">The overall timeout for all nodes.</param>
     internal sealed record NodeStep(string Command, Func<string?, bool> Applies, IReadOnlyList<string> Outcomes, TimeSpan Patience);
 }

@@ -1,6 +1,6 @@
 namespace RedisTopologies.Hosting.Commands;
 
-/// <summary>A table in Markdown, as the dashboard and the Aspire CLI show it.</summary>
+/// <summary>Formats Markdown tables for display in the dashboard and the Aspire CLI.</summary>
 internal static class MarkdownTable
 {
     public static string Write(IReadOnlyList<string> columns, IEnumerable<IReadOnlyList<string>> rows) => string.Concat(

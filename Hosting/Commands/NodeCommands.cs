@@ -5,14 +5,18 @@ using RedisTopologies.Hosting.Lifecycle;
 
 namespace RedisTopologies.Hosting.Commands;
 
-/// <summary>Commands of a node beside Aspire's own start, stop and restart: it takes over, or fails in the ways nodes do.</summary>
+/// <summary>
+/// Adds the failover and fault injection commands (kill, pause and resume) to a node, alongside Aspire's start, stop and restart commands.
+/// </summary>
 internal static class NodeCommands
 {
     public const string Kill = "kill";
     public const string Pause = "pause";
     public const string Resume = "resume";
 
-    /// <summary>A killed process is seen within a second.</summary>
+    /// <summary>
+    /// The maximum time to wait for Aspire to report that a killed node has exited. This normally takes less than a second.
+    /// </summary>
     private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(15);
 
     public static void Add(IResourceBuilder<IRedisNodeResource> node)

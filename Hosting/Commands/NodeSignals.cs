@@ -7,7 +7,7 @@ using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Commands;
 
-/// <summary>Signals that act on a server without its help.</summary>
+/// <summary>Specifies a signal that can be sent to the process or container of a node.</summary>
 internal enum NodeSignal
 {
     Kill,
@@ -15,16 +15,16 @@ internal enum NodeSignal
     Resume,
 }
 
-/// <summary>Kills, freezes and thaws the server behind a node.</summary>
+/// <summary>Kills, pauses and resumes the process or container of a node.</summary>
 internal static class NodeSignals
 {
-    /// <summary>A container engine takes a moment.</summary>
+    /// <summary>The timeout for a container engine command such as <c>docker kill</c>.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
 
-    /// <summary>Sends the signal. Returns null, or the reason of a failure.</summary>
+    /// <summary>Sends a signal to a node. Returns null on success, or an error message on failure.</summary>
     public static async Task<string?> SendAsync(ExecuteCommandContext context, IRedisNodeResource node, NodeSignal signal)
     {
-        // Aspire publishes the process or container of a resource under these names.
+        // Aspire exposes the process ID or container ID of a resource as a snapshot property.
         var notifications = context.Services.GetRequiredService<ResourceNotificationService>();
         var current = await notifications.WaitForResourceAsync(node.Name, _ => true, context.CancellationToken).ConfigureAwait(false);
         var properties = current.Snapshot.Properties;
@@ -57,7 +57,7 @@ internal static class NodeSignals
 
     private static string? SendToProcess(int id, NodeSignal signal)
     {
-        // A signal to process 0 would go to the AppHost's whole process group.
+        // A signal sent to PID 0 would go to the AppHost's entire process group.
         if (id <= 0)
         {
             return "its process is not known yet. Try again in a moment.";

@@ -4,9 +4,9 @@ using RedisTopologies.Hosting.Lifecycle;
 
 namespace RedisTopologies.Hosting.Commands;
 
-/// <summary>A table of the nodes' own reports, and the command that shows it.</summary>
-/// <param name="name">The command, such as <c>show-replication</c>.</param>
-/// <param name="displayName">Such as <c>Show replication</c>.</param>
+/// <summary>The base class for commands that query the nodes of a topology and display the replies as a table.</summary>
+/// <param name="name">The command name, such as <c>show-replication</c>.</param>
+/// <param name="displayName">The display name, such as <c>Show replication</c>.</param>
 internal abstract class NodeTable(string name, string displayName)
 {
     public string Name => name;
@@ -17,11 +17,13 @@ internal abstract class NodeTable(string name, string displayName)
 
     public abstract RedisCommand QuestionTo(RedisTopologyResource topology);
 
-    /// <summary>The answers in Markdown.</summary>
+    /// <summary>Formats the replies of the nodes as a Markdown table.</summary>
     public abstract string Write(
         IReadOnlyList<NodeAnswer> answers, Func<string, RedisEndpoint> endpointOf, Func<RedisEndpoint, string> nameOf);
 
-    /// <summary>A row for each node, with its reply or with why there is none.</summary>
+    /// <summary>
+    /// Formats a table with one row per node. Each row contains the node's reply, or an error message if the node didn't reply.
+    /// </summary>
     protected static string WriteRows(IReadOnlyList<string> columns, IEnumerable<NodeAnswer> answers, Func<RespValue, string[]> row) =>
         MarkdownTable.Write(
             ["node", .. columns],

@@ -3,15 +3,15 @@ using RedisTopologies.Hosting.Configuration;
 using RedisTopologies.Hosting.Lifecycle;
 using RedisTopologies.Hosting.Runtime;
 
-// Aspire marks its terminals as experimental. This is the only file that uses them.
+// Aspire's terminal API is experimental. This is the only file that uses it.
 #pragma warning disable ASPIRETERMINAL001
 
 namespace RedisTopologies.Hosting.Commands;
 
-/// <summary>Opens redis-cli in the dashboard's terminal, already connected and authenticated.</summary>
+/// <summary>Implements the command that opens an authenticated redis-cli session in the dashboard terminal.</summary>
 internal static class ReplCommand
 {
-    /// <summary>The name that Aspire's <c>WithRepl</c> gives its command.</summary>
+    /// <summary>The command name, which matches the name used by Aspire's <c>WithRepl</c>.</summary>
     public const string Name = "repl";
 
     private const string PasswordVariable = "REDISCLI_AUTH";
@@ -23,8 +23,8 @@ internal static class ReplCommand
 
     public static void Add(IResourceBuilder<IRedisNodeResource> node) => Add(node, "Opens redis-cli on this node.", _ => node.Resource);
 
-    /// <summary>Returns the command that starts a client for a node.</summary>
-    /// <exception cref="DistributedApplicationException">No client is available.</exception>
+    /// <summary>Returns the terminal options that launch redis-cli against a node.</summary>
+    /// <exception cref="DistributedApplicationException">Neither redis-cli nor valkey-cli is installed.</exception>
     internal static async Task<TerminalLaunchOptions> LaunchOptionsAsync(
         IRedisNodeResource node, IServiceProvider services, CancellationToken cancellationToken)
     {
@@ -37,7 +37,7 @@ internal static class ReplCommand
             ? [LocalClient()]
             : [Machine.ContainerRuntime.Command, "exec", "-it", "--env", PasswordVariable, containerId, Clients[0]];
 
-        // -c follows the redirections of a cluster or of a Raft follower.
+        // The -c option makes redis-cli follow redirects from cluster nodes and Raft followers.
         List<string> arguments = [.. command[1..], "-c", "-h", $"{plan.AnnounceAddress}", "-p", $"{plan.PortsOf(node.Name).Port}"];
         if (topology.Settings.Tls == true)
         {

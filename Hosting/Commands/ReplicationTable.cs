@@ -4,7 +4,7 @@ using RedisTopologies.Hosting.Lifecycle;
 
 namespace RedisTopologies.Hosting.Commands;
 
-/// <summary>The nodes by their INFO replication.</summary>
+/// <summary>Displays the <c>INFO replication</c> output of each data node as a table.</summary>
 internal sealed class ReplicationTable() : NodeTable("show-replication", "Show replication")
 {
     private static readonly string[] Columns = ["role", "master", "link", "replicas", "offset"];

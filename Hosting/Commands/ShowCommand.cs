@@ -3,7 +3,7 @@ using RedisTopologies.Hosting.Lifecycle;
 
 namespace RedisTopologies.Hosting.Commands;
 
-/// <summary>Asks every node of a topology and shows its <see cref="NodeTable"/>.</summary>
+/// <summary>Implements the command that queries the nodes of a topology and displays the replies in a <see cref="NodeTable"/>.</summary>
 internal static class ShowCommand
 {
     private static readonly TimeSpan NodePatience = TimeSpan.FromSeconds(2);

@@ -6,10 +6,12 @@ using RedisTopologies.Hosting.Lifecycle;
 
 namespace RedisTopologies.Hosting.Commands;
 
-/// <summary>Commands of a topology in the dashboard and the Aspire CLI. A command ends when the change is complete.</summary>
+/// <summary>
+/// Adds the commands of a topology to the dashboard and the Aspire CLI. Each command returns only after its change is complete.
+/// </summary>
 /// <remarks>
-/// A command that makes no sense now is disabled where it is shown, but can still be called: each handler finds out for
-/// itself and answers with the reason.
+/// A command that is disabled in the dashboard can still be invoked through the API, so each handler checks its own preconditions and
+/// returns an error if they aren't met.
 /// </remarks>
 internal static class TopologyCommands
 {
@@ -45,7 +47,9 @@ internal static class TopologyCommands
         AddLifecycle(topology);
     }
 
-    /// <summary>Fails over, to one node or to the mode's own choice, and reports the old and the new master.</summary>
+    /// <summary>
+    /// Fails over to the specified node, or to an automatically selected node if none is specified, and reports the old and new master.
+    /// </summary>
     public static async Task<ExecuteCommandResult> FailOverAsync(
         ExecuteCommandContext context, RedisTopologyResource topology, string? node)
     {

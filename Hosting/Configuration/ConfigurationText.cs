@@ -3,7 +3,7 @@ using System.Text;
 
 namespace RedisTopologies.Hosting.Configuration;
 
-/// <summary>The text of a redis.conf or sentinel.conf, written line by line.</summary>
+/// <summary>Builds the contents of a redis.conf or sentinel.conf file line by line.</summary>
 internal sealed class ConfigurationText(string remark)
 {
     private readonly StringBuilder _text = new($"# {remark}\n");
@@ -16,7 +16,9 @@ internal sealed class ConfigurationText(string remark)
 
     public ConfigurationText Add(string key, long value) => Add(key, value.ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>Adds a value that may hold any character but a line end, in quotes where it needs them; nothing for null.</summary>
+    /// <summary>
+    /// Adds a setting and quotes its value if necessary. A null value is skipped. The value must not contain line breaks.
+    /// </summary>
     public ConfigurationText AddText(string key, string? value) => value is null ? this : Add(key, Quote(value));
 
     public override string ToString() => _text.ToString();

@@ -3,17 +3,20 @@ using RedisLib;
 namespace RedisTopologies.Hosting.Configuration;
 
 /// <summary>
-/// The connection string and properties of a topology, as expressions that Aspire resolves for each application's network.
+/// Builds the connection string and connection properties of a topology as expressions that Aspire resolves for each app's network.
 /// </summary>
 internal static class ConnectionExpressions
 {
     public static ReferenceExpression ConnectionString(RedisTopologyResource topology, TopologyUser? user = null) =>
         DeferIfPending(topology, () => BuildConnectionString(topology, user));
 
-    /// <summary>Returns the values that a reference puts into the variables <c>NAME_HOST</c>, <c>NAME_URI</c> and so on.</summary>
+    /// <summary>
+    /// Returns the connection properties that <c>WithReference</c> injects as environment variables, such as <c>NAME_HOST</c> and
+    /// <c>NAME_URI</c>.
+    /// </summary>
     /// <param name="topology">The topology.</param>
     /// <param name="user">The user to connect as, or null for the default user.</param>
-    /// <param name="forHandle">Whether the reference is to the topology's <see cref="RedisResource"/>.</param>
+    /// <param name="forHandle">Whether the reference is to the <see cref="RedisResource"/> that represents the topology.</param>
     public static IEnumerable<KeyValuePair<string, ReferenceExpression>> Properties(
         RedisTopologyResource topology, TopologyUser? user = null, bool forHandle = false) => topology.IsPending
         ? BuildProperties(topology, user, forHandle).Select(property => KeyValuePair.Create(property.Key, DeferIfPending(
@@ -56,11 +59,11 @@ internal static class ConnectionExpressions
     private static IEnumerable<KeyValuePair<string, ReferenceExpression>> BuildProperties(
         RedisTopologyResource topology, TopologyUser? user, bool forHandle)
     {
-        // A program that reads a host and a port does not learn of TLS that came on by itself, so the parts name the clear ports then.
+        // An app that reads only a host and port can't tell that TLS was enabled automatically, so use the non-TLS ports in that case.
         var servers = topology.SeedAddresses(RedisTopologyResource.EndpointName);
         var primary = PrimaryOf(topology, servers[0]);
 
-        // Released apps that reference AddRedisSentinel expect a sentinel in Host, Port and Uri.
+        // For backward compatibility, apps that reference AddRedisSentinel get the address of a sentinel in Host, Port and Uri.
         var namesSentinel = topology.Shape.Sentinels > 0 && !forHandle && topology.UpgradedFrom is null;
         var first = namesSentinel ? servers[0] : primary;
         var password = user?.Password ?? topology.PasswordParameter;
@@ -95,7 +98,7 @@ internal static class ConnectionExpressions
         }
     }
 
-    /// <summary>Returns the relay's address while the AppHost runs, or the first data node's if there is no relay.</summary>
+    /// <summary>Returns the address of the relay in run mode, or the address of the first data node if there is no relay.</summary>
     private static SeedAddress PrimaryOf(RedisTopologyResource topology, SeedAddress firstSeed) =>
         topology.Publication?.FirstServerAddress ?? (topology.Shape.HasMovingPrimary ? topology.PrimaryReference.Property : firstSeed);
 
@@ -140,5 +143,5 @@ internal static class ConnectionExpressions
     }
 }
 
-/// <summary>Returns the address of a seed server: the expression of its host, its port, or both.</summary>
+/// <summary>Returns an expression for the host, port, or host and port of a seed server.</summary>
 internal delegate object SeedAddress(EndpointProperty property);

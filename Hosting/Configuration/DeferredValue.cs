@@ -1,9 +1,9 @@
 namespace RedisTopologies.Hosting.Configuration;
 
-/// <summary>A value that depends on nodes that haven't been created yet. It is built when Aspire evaluates it.</summary>
+/// <summary>Represents a value that depends on nodes that haven't been created yet. The value is built when Aspire evaluates it.</summary>
 /// <param name="topology">The topology.</param>
-/// <param name="expected">The expression that the current settings lead to. Only its text is used.</param>
-/// <param name="build">Builds the expression after the nodes exist.</param>
+/// <param name="expected">The expression expected from the current settings. Only its text is used.</param>
+/// <param name="build">Builds the expression after the nodes have been created.</param>
 internal sealed class DeferredValue(RedisTopologyResource topology, ReferenceExpression expected, Func<ReferenceExpression> build)
     : IValueProvider, IManifestExpressionProvider, IValueWithReferences
 {

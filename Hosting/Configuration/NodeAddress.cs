@@ -1,8 +1,8 @@
 namespace RedisTopologies.Hosting.Configuration;
 
-/// <summary>The address at which a node is reached: by clients on the host, by clients in containers, and by the other nodes.</summary>
+/// <summary>Represents the address at which host clients, container clients and other nodes connect to a node.</summary>
 /// <param name="Host">The IP address that the node announces.</param>
-/// <param name="Port">The client port that it announces, the same inside and outside.</param>
-/// <param name="BusPort">The port for its peers, of the cluster bus or of Raft, or 0 where there is none.</param>
-/// <param name="ClearPort">The port without TLS of a node that has both kinds, else 0.</param>
+/// <param name="Port">The client port that the node announces. It is the same inside and outside a container.</param>
+/// <param name="BusPort">The cluster bus port or Raft port, or 0 if the node has none.</param>
+/// <param name="ClearPort">The non-TLS port of a node that has both a TLS and a non-TLS port; otherwise, 0.</param>
 internal readonly record struct NodeAddress(string Host, int Port, int BusPort = 0, int ClearPort = 0);

@@ -2,10 +2,10 @@ using System.Net;
 
 namespace RedisTopologies.Hosting.Configuration;
 
-/// <summary>The facts that a node's configuration file is made of, and the lines that servers of several topologies share.</summary>
+/// <summary>Holds the inputs for a node's configuration file and generates the settings that are shared between topologies.</summary>
 /// <remarks>
-/// All settings are in this file, and none in arguments or the environment. A file can be private to its owner, and a process and a
-/// container then start alike.
+/// All settings go into the file rather than into arguments or environment variables. A file can be made readable only by its owner, and it
+/// lets processes and containers start the same way.
 /// </remarks>
 internal sealed record NodeConfiguration
 {
@@ -14,52 +14,63 @@ internal sealed record NodeConfiguration
 
     public required NodeAddress Address { get; init; }
 
-    /// <summary>The name at which the node is reached where its address changes with each start, or null.</summary>
+    /// <summary>
+    /// Gets the host name of a node whose IP address changes on every start, or null if the node is reached by IP address.
+    /// </summary>
     public string? Name { get; init; }
 
-    /// <summary>The directory of the node's data, as the node sees it.</summary>
+    /// <summary>Gets the path of the data directory in the node's own file system.</summary>
     public required string Directory { get; init; }
 
-    /// <summary>Whether the node runs in a container, where it listens on every address of the container's own network.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the node runs in a container. A container node listens on all of the container's addresses.
+    /// </summary>
     public required bool IsContainer { get; init; }
 
     public required string? Password { get; init; }
 
     public IReadOnlyList<NodeUser> Users { get; init; } = [];
 
-    /// <summary>The rights that clients need beside those of their user.</summary>
+    /// <summary>Gets the ACL rules that are appended to each user's rules so that clients can connect and discover nodes.</summary>
     public string ClientRules { get; init; } = NodeUser.ClientRules;
 
-    /// <summary>The directory of the node's <see cref="TlsFiles"/>, as the node sees it, or null without TLS.</summary>
+    /// <summary>
+    /// Gets the directory that contains the <see cref="TlsFiles"/> in the node's own file system, or null if TLS is disabled.
+    /// </summary>
     public string? TlsDirectory { get; init; }
 
-    /// <summary>The secret that the nodes prove to know to each other, or null.</summary>
+    /// <summary>Gets the shared secret that nodes use to authenticate to each other, or null if there is none.</summary>
     public string? PeerSecret { get; init; }
 
     /// <summary>
-    /// The number of times that the node has left its topology. Its data as a former member is of no use to the one that it becomes.
+    /// Gets the number of times the node has been removed from its topology. A node that rejoins must not reuse its previous data.
     /// </summary>
     public int Departures { get; init; }
 
-    /// <summary>The master that a replica starts with, or null.</summary>
+    /// <summary>Gets the address of the master to replicate at startup, or null if the node doesn't start as a replica.</summary>
     public NodeAddress? Master { get; init; }
 
-    /// <summary>The interval at which the server saves snapshots, or null for never.</summary>
+    /// <summary>Gets the interval at which the server saves snapshots, or null if periodic snapshots are disabled.</summary>
     public SnapshotInterval? Snapshots { get; init; }
 
-    /// <summary>Whether the server is to end on SIGTERM even when it can not save. Redis refuses to once its directory is gone.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the server exits on SIGTERM even if saving fails. By default, Redis refuses to exit when its data
+    /// directory has been deleted.
+    /// </summary>
     public bool EndsUnsaved { get; init; }
 
-    /// <summary>Further lines of the user for servers that hold data.</summary>
+    /// <summary>Gets the additional user-specified redis.conf settings for data nodes.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Extra { get; init; } = [];
 
     public string AnnouncedHost => Name ?? Address.Host;
 
-    /// <summary>Whether the node is reached from this machine only.</summary>
+    /// <summary>Gets a value indicating whether the node is reachable only from the local machine.</summary>
     public bool IsOnLoopback => !IPAddress.TryParse(Address.Host, out var address) || IPAddress.IsLoopback(address);
 
-    /// <summary>The file of a server that holds data.</summary>
-    /// <param name="addLines">Adds the lines of the topology; those of the user come after them, so that they win.</param>
+    /// <summary>Generates the configuration file for a data node.</summary>
+    /// <param name="addLines">
+    /// Adds the topology-specific settings. User-specified settings are written after them and take precedence.
+    /// </param>
     public string Server(Action<ConfigurationText> addLines)
     {
         var text = Begin(Name is null ? "Written by the AppHost at every start of the node." : "Written at every start of the node.")
@@ -79,28 +90,32 @@ internal sealed record NodeConfiguration
         return text.ToString();
     }
 
-    /// <summary>Begins a file with where the node listens and where it has its data.</summary>
+    /// <summary>Starts a configuration file with the node's ports, bind addresses and data directory.</summary>
     public ConfigurationText Begin(string remark) => AddPorts(new ConfigurationText(remark))
         .Add("bind", IsContainer ? "* -::*" : Address.Host is "127.0.0.1" or "::1" ? "127.0.0.1 -::1" : $"127.0.0.1 {Address.Host}")
-        // The bind addresses limit access; protected mode would also refuse the other containers.
+        // The bind addresses already restrict access. Protected mode would also reject connections from other containers.
         .Add("protected-mode", "no")
         .AddText("dir", Directory);
 
     /// <summary>
-    /// Adds persistence: without a file to come back from, a master that is restarted quickly returns empty and its replicas copy that.
+    /// Adds the persistence settings. Without persistence, a master that restarts quickly would come back empty and its replicas would
+    /// replicate the empty dataset.
     /// </summary>
     public ConfigurationText AddPersistence(ConfigurationText text) => text
         .Add("save", Snapshots is { } snapshots ? $"{(long)snapshots.Time.TotalSeconds} {snapshots.Changes}" : "\"\"")
         .Add("appendonly", "yes");
 
-    /// <summary>Adds persistence and the settings of replication.</summary>
+    /// <summary>Adds the persistence and replication settings.</summary>
     public ConfigurationText AddReplication(ConfigurationText text) => AddPersistence(text)
         .AddText("masterauth", Password)
         .Add("replica-serve-stale-data", "yes")
-        // The default waits five seconds for further replicas before it sends the first one its copy.
+        // By default, a master waits five seconds for more replicas before it starts a full resynchronization.
         .Add("repl-diskless-sync-delay", "0");
 
-    /// <summary>Adds the address that a server announces to its master and to sentinels, and the master that it starts with.</summary>
+    /// <summary>
+    /// Adds the address that the server announces to its master and to sentinels, and the <c>replicaof</c> setting if the node starts as a
+    /// replica.
+    /// </summary>
     public ConfigurationText AddRole(ConfigurationText text)
     {
         text.Add("replica-announce-ip", AnnouncedHost).Add("replica-announce-port", Address.Port);

@@ -1,15 +1,17 @@
-// Aspire marks resource lifetimes as experimental. This is the only file that uses them.
+// Aspire's resource lifetime API is experimental. This is the only file that uses it.
 #pragma warning disable ASPIREPERSISTENCE001
 
 namespace RedisTopologies.Hosting.Configuration;
 
-/// <summary>Reads and sets the lifetime of a topology. Aspire's own annotation stores it, and the nodes inherit that annotation.</summary>
+/// <summary>
+/// Gets and sets the lifetime of a topology. The lifetime is stored in Aspire's persistence annotation, which the nodes inherit.
+/// </summary>
 internal static class NodeLifetime
 {
-    /// <summary>The longest chain of <c>WithLifetimeOf</c> calls that is followed. Aspire reports cycles.</summary>
+    /// <summary>The maximum number of chained <c>WithLifetimeOf</c> calls to follow. Aspire itself reports cycles.</summary>
     private const int MaxDepth = 32;
 
-    /// <summary>Whether the resource keeps running after the AppHost exits.</summary>
+    /// <summary>Determines whether a resource keeps running after the AppHost exits.</summary>
     public static bool IsPersistent(IResource resource, int depth = 0) => AnnotationOf(resource) is PersistenceAnnotation lifetime
         && lifetime.Mode switch
         {

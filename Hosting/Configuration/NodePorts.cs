@@ -2,21 +2,23 @@ using System.Text.Json.Serialization;
 
 namespace RedisTopologies.Hosting.Configuration;
 
-/// <summary>The ports of one node, each the same inside and outside.</summary>
+/// <summary>Represents the ports of a node. Each port number is the same inside and outside a container.</summary>
 /// <param name="Port">The client port.</param>
-/// <param name="BusPort">The port of the cluster bus or of Raft, or null where there is none.</param>
+/// <param name="BusPort">The cluster bus port or Raft port, or null if the node has none.</param>
 internal sealed record NodePorts(int Port, int? BusPort)
 {
     private const int Highest = 65_535;
 
-    /// <summary>The further client port of TLS that has come on by itself, in this run or an earlier one; else null.</summary>
+    /// <summary>
+    /// Gets the additional client port that was assigned when TLS was enabled automatically in this or an earlier run, or null.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? TlsPort { get; init; }
 
     [JsonIgnore]
     public IReadOnlyList<int> All => [.. new[] { Port, BusPort, TlsPort }.OfType<int>()];
 
-    /// <summary>Whether there can be such ports.</summary>
+    /// <summary>Gets a value indicating whether all ports are in the valid range of 1 to 65535.</summary>
     [JsonIgnore]
     public bool IsPossible => All.All(port => port is > 0 and <= Highest);
 }

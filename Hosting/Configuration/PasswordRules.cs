@@ -1,9 +1,9 @@
 namespace RedisTopologies.Hosting.Configuration;
 
-/// <summary>Finds passwords that can not stand in a connection string, which has no way to quote one.</summary>
+/// <summary>Validates that a password can be used in a Redis connection string, which doesn't support quoting or escaping.</summary>
 internal static class PasswordRules
 {
-    /// <summary>The fault of a password, as the end of a sentence, or null.</summary>
+    /// <summary>Validates a password. Returns null if it is valid, or a phrase that completes the caller's error message.</summary>
     public static string? Problem(string? password)
     {
         if (string.IsNullOrEmpty(password))

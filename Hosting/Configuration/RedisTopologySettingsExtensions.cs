@@ -4,16 +4,20 @@ using RedisTopologies.Hosting.Configuration;
 
 namespace Aspire.Hosting;
 
-/// <summary>Settings of a Redis topology.</summary>
+/// <summary>Provides extension methods for configuring a Redis topology.</summary>
 /// <remarks>
 /// The nodes are created when the application starts. If you read <see cref="RedisTopologyResource.Nodes"/> earlier to customize a node,
-/// apply all settings first: a later setting replaces the nodes.
+/// apply all settings first, because changing a setting recreates the nodes.
 /// </remarks>
 public static class RedisTopologySettingsExtensions
 {
-    /// <summary>Sets the password of every node. Without this there is a generated one; with null there is none.</summary>
-    /// <param name="builder">The topology.</param>
-    /// <param name="password">The parameter that holds the password; no commas, spaces or control characters. Null for no password.</param>
+    /// <summary>Configures the password of all nodes. By default, a random password is generated.</summary>
+    /// <param name="builder">The topology resource builder.</param>
+    /// <param name="password">
+    /// The parameter that provides the password, or <see langword="null"/> for no password. The password must not contain commas,
+    /// whitespace or control characters.
+    /// </param>
+    /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
     [AspireExport]
     public static IResourceBuilder<T> WithPassword<T>(this IResourceBuilder<T> builder, IResourceBuilder<ParameterResource>? password)
         where T : RedisTopologyResource
@@ -24,26 +28,35 @@ public static class RedisTopologySettingsExtensions
         return builder;
     }
 
-    /// <summary>
-    /// Encrypts all connections of clients and between the nodes, and leaves no clear port. The nodes have the trusted developer
-    /// certificate, else one that is made for the run; published nodes get theirs as parameters.
-    /// </summary>
-    /// <remarks>Without this call, TLS comes on beside the clear ports where that certificate is trusted, but not with sentinels.</remarks>
-    /// <param name="builder">The topology.</param>
-    /// <param name="enabled">False for no TLS on any machine.</param>
+    /// <summary>Requires TLS for all client and node-to-node connections and disables the non-TLS ports.</summary>
+    /// <remarks>
+    /// <para>The nodes use the trusted developer certificate if there is one, or a generated certificate otherwise. Published nodes receive
+    /// their certificates as parameters.</para>
+    /// <para>If you don't call this method and the developer certificate is trusted, TLS is enabled on additional ports alongside the
+    /// non-TLS ports, except for Sentinel topologies.</para>
+    /// </remarks>
+    /// <param name="builder">The topology resource builder.</param>
+    /// <param name="enabled"><see langword="true"/> to require TLS, or <see langword="false"/> to disable TLS entirely.</param>
+    /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
     [AspireExport]
     public static IResourceBuilder<T> WithTls<T>(this IResourceBuilder<T> builder, bool enabled = true)
         where T : RedisTopologyResource => Change(builder, settings => settings.Tls = enabled);
 
-    /// <summary>Sets whether the nodes run as containers, as processes, or as this machine allows.</summary>
+    /// <summary>
+    /// Configures whether the nodes run as containers or as local processes. By default, the runtime is selected automatically.
+    /// </summary>
+    /// <param name="builder">The topology resource builder.</param>
+    /// <param name="runtime">The runtime to use.</param>
+    /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
     [AspireExport]
     public static IResourceBuilder<T> WithRuntime<T>(this IResourceBuilder<T> builder, RedisRuntime runtime)
         where T : RedisTopologyResource => Change(builder, settings => settings.Runtime = runtime);
 
-    /// <summary>Sets the image of container nodes. It must hold Redis 7 or newer, or Valkey.</summary>
-    /// <param name="builder">The topology.</param>
-    /// <param name="image">The image's name, with its registry where that is not the default one.</param>
-    /// <param name="tag">The image's tag.</param>
+    /// <summary>Configures the container image of the nodes. The image must contain Redis 7 or later, or Valkey.</summary>
+    /// <param name="builder">The topology resource builder.</param>
+    /// <param name="image">The image name, including the registry if it isn't the default registry.</param>
+    /// <param name="tag">The image tag.</param>
+    /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
     [AspireExport]
     public static IResourceBuilder<T> WithImage<T>(this IResourceBuilder<T> builder, string image, string tag = "latest")
         where T : RedisTopologyResource
@@ -53,9 +66,13 @@ public static class RedisTopologySettingsExtensions
         return Change(builder, settings => settings.Image = new ContainerImage(image, tag));
     }
 
-    /// <summary>Runs Valkey instead of Redis: its image, or <c>valkey-server</c> for process nodes.</summary>
-    /// <param name="builder">The topology.</param>
-    /// <param name="tag">The version of the image.</param>
+    /// <summary>
+    /// Configures the nodes to run Valkey instead of Redis. Container nodes use the Valkey image, and process nodes run
+    /// <c>valkey-server</c>.
+    /// </summary>
+    /// <param name="builder">The topology resource builder.</param>
+    /// <param name="tag">The image tag.</param>
+    /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
     [AspireExport]
     public static IResourceBuilder<T> WithValkeyImage<T>(this IResourceBuilder<T> builder, string tag = "9.1")
         where T : RedisTopologyResource => Change(builder, settings =>
@@ -65,22 +82,32 @@ public static class RedisTopologySettingsExtensions
             settings.Executable = TopologySettings.ValkeyExecutable;
         });
 
-    /// <summary>
-    /// Runs a single server, or a master with replicas, on RaftNode instead of Redis. The nodes are processes of the RaftNode that comes
-    /// with this package, or containers where <see cref="WithImage"/> names an image of it.
-    /// </summary>
-    /// <remarks>Without this call, RaftNode runs these topologies on a machine that has neither redis-server nor containers.</remarks>
-    /// <param name="builder">The topology.</param>
-    /// <param name="enabled">False for Redis on every machine.</param>
-    /// <exception cref="DistributedApplicationException">The topology needs the other server, as Sentinel and Cluster do.</exception>
+    /// <summary>Configures a single server or a master-replica topology to run RaftNode instead of Redis.</summary>
+    /// <remarks>
+    /// <para>The nodes run as processes of the RaftNode build included in this package, or as containers if <see cref="WithImage"/>
+    /// specifies a RaftNode image.</para>
+    /// <para>If you don't call this method, RaftNode is used as a fallback for these topologies when neither redis-server nor a container
+    /// runtime is available.</para>
+    /// </remarks>
+    /// <param name="builder">The topology resource builder.</param>
+    /// <param name="enabled">
+    /// <see langword="true"/> to use RaftNode, or <see langword="false"/> to never use it, even as a fallback.
+    /// </param>
+    /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
+    /// <exception cref="DistributedApplicationException">
+    /// The topology doesn't support the selected server. For example, Sentinel and Cluster can't run on RaftNode.
+    /// </exception>
     [AspireExport]
     public static IResourceBuilder<T> WithRaftNode<T>(this IResourceBuilder<T> builder, bool enabled = true)
         where T : RedisTopologyResource => Change(builder, _ => builder.Resource.ChooseRaftNode(enabled, nameof(WithRaftNode)));
 
-    /// <summary>
-    /// Sets the server's executable: a name on the PATH, or for process nodes the path of a program or of an assembly, which <c>dotnet</c>
-    /// runs.
-    /// </summary>
+    /// <summary>Configures the server executable that the nodes run.</summary>
+    /// <param name="builder">The topology resource builder.</param>
+    /// <param name="executable">
+    /// The name of an executable on the PATH. For process nodes, this can also be the path of an executable, or of a .NET assembly to run
+    /// with <c>dotnet</c>.
+    /// </param>
+    /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
     [AspireExport]
     public static IResourceBuilder<T> WithExecutable<T>(this IResourceBuilder<T> builder, string executable)
         where T : RedisTopologyResource
@@ -89,10 +116,11 @@ public static class RedisTopologySettingsExtensions
         return Change(builder, settings => settings.Executable = executable);
     }
 
-    /// <summary>
-    /// Gives the nodes fixed ports: <paramref name="first"/> and those after it, in the order of the nodes' names, and for a
-    /// cluster as many more for the bus. Without this the ports are free ones.
-    /// </summary>
+    /// <summary>Assigns consecutive fixed ports to the nodes. By default, free ports are selected automatically.</summary>
+    /// <remarks>Client ports are assigned in node name order. Cluster bus ports and Raft ports follow the client ports.</remarks>
+    /// <param name="builder">The topology resource builder.</param>
+    /// <param name="first">The client port of the first node.</param>
+    /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
     [AspireExport]
     public static IResourceBuilder<T> WithPorts<T>(this IResourceBuilder<T> builder, int first)
         where T : RedisTopologyResource
@@ -103,18 +131,23 @@ public static class RedisTopologySettingsExtensions
         return Change(builder, settings => settings.FirstPort = first);
     }
 
-    /// <summary>Gives the nodes fixed ports as <see cref="WithPorts"/> does; null gives them free ones again.</summary>
-    /// <param name="builder">The topology.</param>
-    /// <param name="port">The port of the first node; those of the others follow it.</param>
+    /// <summary>Assigns consecutive fixed ports to the nodes in the same way as <see cref="WithPorts"/>.</summary>
+    /// <param name="builder">The topology resource builder.</param>
+    /// <param name="port">The client port of the first node, or <see langword="null"/> to select free ports automatically.</param>
+    /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
     [AspireExport]
     public static IResourceBuilder<T> WithHostPort<T>(this IResourceBuilder<T> builder, int? port)
         where T : RedisTopologyResource =>
         port is { } first ? builder.WithPorts(first) : Change(builder, settings => settings.FirstPort = null);
 
-    /// <summary>
-    /// Sets the IP address that the nodes announce to each other and to clients. Without this processes announce the loopback
-    /// address, and containers one of this machine that containers and programs on it both reach.
-    /// </summary>
+    /// <summary>Configures the IP address that the nodes announce to each other and to clients.</summary>
+    /// <remarks>
+    /// By default, process nodes announce the loopback address, and container nodes announce a host address that is reachable from both
+    /// containers and local processes.
+    /// </remarks>
+    /// <param name="builder">The topology resource builder.</param>
+    /// <param name="address">The IP address to announce.</param>
+    /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
     [AspireExport]
     public static IResourceBuilder<T> WithAnnounceAddress<T>(this IResourceBuilder<T> builder, string address)
         where T : RedisTopologyResource
@@ -125,10 +158,13 @@ public static class RedisTopologySettingsExtensions
         return Change(builder, settings => settings.AnnounceAddress = parsed);
     }
 
-    /// <summary>Adds a line to the redis.conf of every node that holds data; it wins over what is written there already.</summary>
-    /// <param name="builder">The topology.</param>
+    /// <summary>
+    /// Adds a setting to the redis.conf file of every data node. The setting takes precedence over the generated configuration.
+    /// </summary>
+    /// <param name="builder">The topology resource builder.</param>
     /// <param name="key">The name of the setting, such as <c>maxmemory</c>.</param>
-    /// <param name="value">The value as it stands in redis.conf, with its quotes where it needs some.</param>
+    /// <param name="value">The value exactly as it should appear in redis.conf, including any required quotes.</param>
+    /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
     [AspireExport]
     public static IResourceBuilder<T> WithRedisConfiguration<T>(this IResourceBuilder<T> builder, string key, string value)
         where T : RedisTopologyResource
@@ -140,11 +176,13 @@ public static class RedisTopologySettingsExtensions
             : throw new ArgumentException("A setting of redis.conf is one line.", nameof(value));
     }
 
-    /// <summary>Loads a Redis module on every data node.</summary>
-    /// <param name="builder">The topology. RaftNode doesn't support modules.</param>
+    /// <summary>Loads a Redis module on every data node. RaftNode doesn't support modules.</summary>
+    /// <param name="builder">The topology resource builder.</param>
     /// <param name="path">
-    /// The module's absolute path: in the image, such as <see cref="RedisModules.Json"/>, or on this machine for process nodes.
+    /// The absolute path of the module. For container nodes, this is a path in the image, such as <see cref="RedisModules.Json"/>. For
+    /// process nodes, it is a path on the host.
     /// </param>
+    /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
     [AspireExport]
     public static IResourceBuilder<T> WithModule<T>(this IResourceBuilder<T> builder, string path)
         where T : RedisTopologyResource
@@ -155,15 +193,16 @@ public static class RedisTopologySettingsExtensions
             : throw new ArgumentException("The module path must be absolute and must not contain line breaks.", nameof(path));
     }
 
-    /// <summary>
-    /// Has the nodes save snapshots of their data, beside the append-only file that they have in any case. Keep the files over restarts of
-    /// the AppHost with <see cref="WithDataVolume{T}(IResourceBuilder{T})"/> or <see cref="WithDataBindMount"/>.
-    /// </summary>
-    /// <param name="builder">
-    /// The topology. A Raft group refuses it: its nodes keep every write in their log and save snapshots by themselves.
-    /// </param>
-    /// <param name="interval">The time between two snapshots; a minute unless set.</param>
-    /// <param name="keysChangedThreshold">The changes without which none is saved.</param>
+    /// <summary>Configures the nodes to save periodic snapshots in addition to the append-only file, which is enabled by default.</summary>
+    /// <remarks>
+    /// <para>To persist the files across AppHost restarts, also call <see cref="WithDataVolume{T}(IResourceBuilder{T})"/> or
+    /// <see cref="WithDataBindMount"/>.</para>
+    /// <para>A Raft group rejects this setting because its nodes log every write and take snapshots automatically.</para>
+    /// </remarks>
+    /// <param name="builder">The topology resource builder.</param>
+    /// <param name="interval">The interval between snapshots. Defaults to one minute.</param>
+    /// <param name="keysChangedThreshold">The number of key changes required to trigger a snapshot at the interval. Defaults to 1.</param>
+    /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
     [AspireExport]
     public static IResourceBuilder<T> WithPersistence<T>(
         this IResourceBuilder<T> builder, TimeSpan? interval = null, long keysChangedThreshold = 1)
@@ -175,11 +214,16 @@ public static class RedisTopologySettingsExtensions
         return Change(builder, settings => settings.Snapshots = saving);
     }
 
-    /// <summary>Sets how quickly nodes are taken for lost. A null argument leaves its setting unchanged.</summary>
-    /// <param name="builder">The topology.</param>
-    /// <param name="downAfter">Sentinel: how long a node stays silent before a sentinel takes it for down; 1.5 s unless set.</param>
-    /// <param name="failoverTimeout">Sentinel: how long a failover may take before another is tried; 5 s unless set.</param>
-    /// <param name="clusterNodeTimeout">Cluster: how long a node stays silent before its peers take it for down; 1.5 s unless set.</param>
+    /// <summary>
+    /// Configures the timeouts for failure detection and failover. A <see langword="null"/> argument leaves that setting unchanged.
+    /// </summary>
+    /// <param name="builder">The topology resource builder.</param>
+    /// <param name="downAfter">The time a node must be unresponsive before a sentinel considers it down. Defaults to 1.5 seconds.</param>
+    /// <param name="failoverTimeout">The time allowed for a Sentinel failover before it is retried. Defaults to 5 seconds.</param>
+    /// <param name="clusterNodeTimeout">
+    /// The time a cluster node must be unresponsive before its peers consider it down. Defaults to 1.5 seconds.
+    /// </param>
+    /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
     [AspireExport]
     public static IResourceBuilder<T> WithFailoverTimes<T>(
         this IResourceBuilder<T> builder, TimeSpan? downAfter = null, TimeSpan? failoverTimeout = null, TimeSpan? clusterNodeTimeout = null)
@@ -191,11 +235,14 @@ public static class RedisTopologySettingsExtensions
         });
 
     /// <summary>
-    /// Keeps the data, the ports and the roles of the nodes in a directory, so that the topology comes back as it was when the
-    /// AppHost starts again. Without this the data lasts as long as the AppHost.
+    /// Persists the data, ports and roles of the nodes in a directory so that the topology is restored when the AppHost restarts. By
+    /// default, the data is deleted when the AppHost exits.
     /// </summary>
-    /// <param name="builder">The topology.</param>
-    /// <param name="path">The directory; a relative one starts at the AppHost's. The topology has it for itself.</param>
+    /// <param name="builder">The topology resource builder.</param>
+    /// <param name="path">
+    /// The directory, which must not be shared with another topology. A relative path is resolved against the AppHost directory.
+    /// </param>
+    /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
     [AspireExport]
     public static IResourceBuilder<T> WithDataDirectory<T>(this IResourceBuilder<T> builder, string path)
         where T : RedisTopologyResource
@@ -209,10 +256,13 @@ public static class RedisTopologySettingsExtensions
         });
     }
 
-    /// <summary>Keeps the data in a directory, as <see cref="WithDataDirectory"/> does.</summary>
-    /// <param name="builder">The topology.</param>
-    /// <param name="source">The directory; a relative one starts at the AppHost's. The topology has it for itself.</param>
-    /// <param name="isReadOnly">Must be false: the nodes keep their roles and their data there.</param>
+    /// <summary>Persists the data in a directory on the host. This method is equivalent to <see cref="WithDataDirectory"/>.</summary>
+    /// <param name="builder">The topology resource builder.</param>
+    /// <param name="source">
+    /// The directory, which must not be shared with another topology. A relative path is resolved against the AppHost directory.
+    /// </param>
+    /// <param name="isReadOnly">Must be <see langword="false"/>, because the nodes write their roles and data to the directory.</param>
+    /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
     [AspireExport]
     public static IResourceBuilder<T> WithDataBindMount<T>(this IResourceBuilder<T> builder, string source, bool isReadOnly = false)
         where T : RedisTopologyResource
@@ -221,10 +271,15 @@ public static class RedisTopologySettingsExtensions
         return builder.WithDataDirectory(source);
     }
 
-    /// <summary>Keeps the data in volumes, as <see cref="WithDataVolume{T}(IResourceBuilder{T})"/> does, with names of your own.</summary>
-    /// <param name="builder">The topology.</param>
-    /// <param name="name">The beginning of the names of the volumes; the names of the nodes follow it. Null for generated names.</param>
-    /// <param name="isReadOnly">Must be false: the nodes keep their roles and their data there.</param>
+    /// <summary>
+    /// Persists the data in volumes with a custom name prefix. See <see cref="WithDataVolume{T}(IResourceBuilder{T})"/> for details.
+    /// </summary>
+    /// <param name="builder">The topology resource builder.</param>
+    /// <param name="name">
+    /// The prefix of the volume names, to which each node's name is appended, or <see langword="null"/> to generate the names.
+    /// </param>
+    /// <param name="isReadOnly">Must be <see langword="false"/>, because the nodes write their roles and data to the volumes.</param>
+    /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
     [AspireExportIgnore(Reason = "WithDataVolumeExport covers both overloads.")]
     public static IResourceBuilder<T> WithDataVolume<T>(this IResourceBuilder<T> builder, string? name, bool isReadOnly = false)
         where T : RedisTopologyResource
@@ -233,10 +288,13 @@ public static class RedisTopologySettingsExtensions
         return Change(builder.WithDataVolume(), settings => settings.VolumeName = name);
     }
 
-    /// <summary>
-    /// Keeps the data as <see cref="WithDataDirectory"/> does, in a volume for each container node, and for process nodes in the
-    /// directory <c>.aspire/redis</c> beside the AppHost, where the ports and the roles are kept in any case.
-    /// </summary>
+    /// <summary>Persists the data across AppHost restarts, using a separate volume for each container node.</summary>
+    /// <remarks>
+    /// Process nodes store their data under <c>.aspire/redis</c> in the AppHost directory. The ports and roles of the nodes are stored
+    /// there for both containers and processes.
+    /// </remarks>
+    /// <param name="builder">The topology resource builder.</param>
+    /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
     [AspireExportIgnore(Reason = "WithDataVolumeExport covers both overloads.")]
     public static IResourceBuilder<T> WithDataVolume<T>(this IResourceBuilder<T> builder)
         where T : RedisTopologyResource
@@ -245,20 +303,21 @@ public static class RedisTopologySettingsExtensions
         return Change(builder, settings => settings.UseDefaultStorage(builder.ApplicationBuilder.AppHostDirectory, builder.Resource.Name));
     }
 
-    /// <summary>Stores the data of each node in a volume, or in a directory if the nodes run as processes.</summary>
-    /// <param name="builder">The topology.</param>
+    /// <summary>Persists the data of each node in a volume, or in a directory if the nodes run as processes.</summary>
+    /// <param name="builder">The topology resource builder.</param>
     /// <param name="name">The prefix of the volume names. By default, the names are generated.</param>
     [AspireExport("withDataVolume")]
     internal static IResourceBuilder<T> WithDataVolumeExport<T>(this IResourceBuilder<T> builder, string? name = null)
         where T : RedisTopologyResource => name is null ? builder.WithDataVolume() : builder.WithDataVolume(name);
 
     /// <summary>
-    /// Reads the settings of the topology from the AppHost's configuration. A section <c>Defaults</c> beside the topology's own supplies
-    /// the missing values.
+    /// Reads the settings of the topology from the AppHost configuration. Missing values are read from a sibling section named
+    /// <c>Defaults</c>.
     /// </summary>
-    /// <param name="builder">The topology.</param>
-    /// <param name="section">The topology's section, such as <c>Topologies:sentinel</c>.</param>
-    /// <exception cref="DistributedApplicationException">A value is not understood; the message names the setting.</exception>
+    /// <param name="builder">The topology resource builder.</param>
+    /// <param name="section">The configuration section of the topology, such as <c>Topologies:sentinel</c>.</param>
+    /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
+    /// <exception cref="DistributedApplicationException">A setting is unknown or has an invalid value.</exception>
     [AspireExport]
     public static IResourceBuilder<T> WithConfiguration<T>(this IResourceBuilder<T> builder, IConfigurationSection section)
         where T : RedisTopologyResource

@@ -5,24 +5,23 @@ using RedisLib;
 
 namespace RedisTopologies.Hosting.Configuration;
 
-/// <summary>Reads the settings of one topology out of the AppHost's configuration.</summary>
+/// <summary>Reads the settings of a topology from the AppHost configuration.</summary>
 /// <remarks>
-/// A value that is not understood ends the AppHost with the full key of the setting, because a typing mistake that is ignored looks like
-/// a setting that works.
+/// An unknown key or invalid value throws an exception that contains the full key, so that typos aren't silently ignored.
 /// </remarks>
-/// <param name="section">The section of the topology.</param>
-/// <param name="defaults">The section with the defaults.</param>
-/// <param name="appHostDirectory">The directory at which relative paths start.</param>
+/// <param name="section">The configuration section of the topology.</param>
+/// <param name="defaults">The configuration section that contains the default values.</param>
+/// <param name="appHostDirectory">The base directory for relative paths.</param>
 internal sealed class SettingsReader(IConfigurationSection section, IConfiguration defaults, string appHostDirectory)
 {
     public const string DefaultsSection = "Defaults";
     public const string PasswordKey = "Password";
     private const int HighestPort = 65_535;
 
-    /// <summary>The highest first port that leaves room for all of a topology's ports.</summary>
+    /// <summary>Returns the highest starting port for a range that contains the given number of consecutive ports.</summary>
     public static int HighestFirstPort(int ports) => HighestPort + 1 - ports;
 
-    /// <summary>Whether a text can stand on a line of redis.conf without starting another one.</summary>
+    /// <summary>Determines whether a string contains no line breaks and can therefore be written to a single line of redis.conf.</summary>
     public static bool IsOneLine(string text) => !text.AsSpan().ContainsAny('\r', '\n');
 
     private static readonly string[] Keys =
@@ -33,15 +32,18 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
         nameof(TopologySettings.Tls), nameof(TopologySettings.RaftNode),
     ];
 
-    /// <summary>Copies the configured values into <paramref name="settings"/>, and leaves the others unchanged.</summary>
-    /// <param name="settings">The settings to change.</param>
+    /// <summary>
+    /// Copies the configured values into <paramref name="settings"/>. Settings that aren't configured are left unchanged.
+    /// </summary>
+    /// <param name="settings">The settings to update.</param>
     /// <param name="topology">The name of the topology.</param>
-    /// <param name="nodePorts">The number of ports that the topology needs from <c>FirstPort</c> on.</param>
-    /// <exception cref="DistributedApplicationException">A value is not understood, or a key is unknown.</exception>
+    /// <param name="nodePorts">The number of consecutive ports that the topology needs, starting at <c>FirstPort</c>.</param>
+    /// <exception cref="DistributedApplicationException">A key is unknown or a value is invalid.</exception>
     public void ReadInto(TopologySettings settings, string topology, int nodePorts)
     {
         RefuseUnknownKeys();
-        // The defaults are meant for Redis. They must not replace another kind of server, which has no known image.
+        // The default runtime, executable and image are meant for Redis. Don't apply them to a server that has no known image, such as
+        // RaftNode.
         (settings.Image is null ? WithoutDefaults() : this).ReadServerInto(settings);
         if (defaults.GetSection(nameof(TopologySettings.FirstPort)) is { } shared && shared.Exists())
         {
@@ -58,7 +60,7 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
         settings.ClusterNodeTimeout = Milliseconds("ClusterNodeTimeoutMilliseconds") ?? settings.ClusterNodeTimeout;
         if (Text(nameof(TopologySettings.DataDirectory)) is { } directory)
         {
-            // The default names the parent directory: each topology has its own below it.
+            // A directory from the Defaults section is a parent directory, so each topology gets its own subdirectory.
             var path = System.IO.Path.GetFullPath(directory, appHostDirectory);
             settings.DataDirectory = IsOwn(nameof(TopologySettings.DataDirectory)) ? path : System.IO.Path.Combine(path, topology);
         }
@@ -75,10 +77,13 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
 
     public bool WantsDataVolume() => Flag("DataVolume") == true;
 
-    /// <summary>The choice of the server, or null. The default is meant for the topologies that have this choice.</summary>
+    /// <summary>
+    /// Returns the configured <c>RaftNode</c> setting, or null if it isn't set. The Defaults section is used only if
+    /// <paramref name="takesDefault"/> is true.
+    /// </summary>
     public bool? WantsRaftNode(bool takesDefault) => (takesDefault ? this : WithoutDefaults()).Flag(nameof(TopologySettings.RaftNode));
 
-    /// <summary>The password: null when it is not configured, empty for no password.</summary>
+    /// <summary>Returns the configured password, an empty string for no password, or null if the setting is absent.</summary>
     public string? Password() => Find(PasswordKey)?.Value?.TrimEnd('\r', '\n');
 
     private SettingsReader WithoutDefaults() => new(section, new ConfigurationBuilder().Build(), appHostDirectory);
@@ -154,7 +159,7 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
     private IConfigurationSection? Find(string key) =>
         new[] { section.GetSection(key), defaults.GetSection(key) }.FirstOrDefault(found => found.Exists());
 
-    /// <summary>Whether the topology's own section has the setting, rather than the one for all.</summary>
+    /// <summary>Determines whether a setting is in the topology's own section rather than in the Defaults section.</summary>
     private bool IsOwn(string key) => section.GetSection(key).Exists();
 
     private string Path(string key) => Find(key)?.Path ?? $"{section.Path}:{key}";

@@ -1,12 +1,12 @@
 namespace RedisTopologies.Hosting.Configuration;
 
-/// <summary>The PEM files of a node with TLS, and its lines of redis.conf.</summary>
+/// <summary>Defines the names of a node's PEM files and generates the TLS settings for redis.conf.</summary>
 internal static class TlsFiles
 {
-    /// <summary>The certificate and key for connections that come in.</summary>
+    /// <summary>The name of the file that contains the certificate and private key for incoming connections.</summary>
     public const string Server = "server.pem";
 
-    /// <summary>The certificate and key for connections to other nodes.</summary>
+    /// <summary>The name of the file that contains the certificate and private key for outgoing connections to other nodes.</summary>
     public const string Peer = "peer.pem";
 
     public const string Authority = "authority.pem";
@@ -19,7 +19,7 @@ internal static class TlsFiles
         .AddText("tls-client-cert-file", $"{directory}/{Peer}")
         .AddText("tls-client-key-file", $"{directory}/{Peer}")
         .AddText("tls-ca-cert-file", $"{directory}/{Authority}")
-        // Clients sign in with passwords.
+        // Clients authenticate with passwords rather than certificates.
         .Add("tls-auth-clients", "no")
         .Add("tls-replication", "yes")
         .Add("tls-cluster", "yes");

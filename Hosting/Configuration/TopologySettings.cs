@@ -2,99 +2,114 @@ using System.Net;
 
 namespace RedisTopologies.Hosting.Configuration;
 
-/// <summary>The settings of a topology, which the WithX extensions change.</summary>
+/// <summary>Holds the settings of a topology, which are configured by the <c>With...</c> extension methods.</summary>
 internal sealed class TopologySettings
 {
     public const string RedisExecutable = "redis-server";
     public const string ValkeyExecutable = "valkey-server";
 
-    /// <summary>The program in the image that RaftNode's Dockerfile makes, and the user that it runs as there.</summary>
+    /// <summary>The path of the executable in the image built by RaftNode's Dockerfile.</summary>
     private const string RaftNodeInImage = "/app/RaftNode";
     private const int UserOfRaftNode = 999;
 
-    /// <summary>The image and version of Aspire's own AddRedis; the engine knows the registry.</summary>
+    /// <summary>
+    /// The default Redis image, which is the same image and tag that Aspire's <c>AddRedis</c> uses. The container engine supplies the
+    /// registry.
+    /// </summary>
     public static readonly ContainerImage RedisImage = new("redis", "8.6");
 
     public RedisRuntime Runtime { get; set; } = RedisRuntime.Auto;
 
-    /// <summary>The image of containers, or null for a server that no image is known of.</summary>
+    /// <summary>Gets or sets the container image, or null if the server has no known image.</summary>
     public ContainerImage? Image { get; set; } = RedisImage;
 
     /// <summary>
-    /// The server's executable: on this machine a name on the PATH, a path, or that of an assembly; in an image its file name.
+    /// Gets or sets the server executable: a name on the PATH, or the path of an executable or .NET assembly. Containers use only the file
+    /// name.
     /// </summary>
     public string Executable { get; set; } = RedisExecutable;
 
-    /// <summary>True for RaftNode as the server, false for never, null for RaftNode where the machine can not run Redis.</summary>
+    /// <summary>Gets or sets whether the nodes run RaftNode. If null, RaftNode is used only when Redis can't run on this machine.</summary>
     public bool? RaftNode { get; set; }
 
-    /// <summary>The server's executable inside the image.</summary>
+    /// <summary>Gets the server executable inside the container image.</summary>
     public string CommandInContainer => RaftNode == true ? RaftNodeInImage : Path.GetFileName(Executable);
 
     /// <summary>
-    /// The image of published nodes: that of containers, else one that has the name of the program and that its operator builds.
+    /// Gets the image for published nodes. If no image is set, this is an image named after the executable, which the operator must build.
     /// </summary>
     public ContainerImage PublishedImage => Image ?? new(Path.GetFileName(CommandInContainer).ToLowerInvariant(), "latest");
 
     /// <summary>
-    /// The user of a server whose image does not start as root, or null. Its configuration must be readable for that user.
+    /// Gets the user ID that the server runs as in its container, or null if the image starts as root. The configuration files must be
+    /// readable by this user.
     /// </summary>
     public int? ContainerUser => RaftNode == true ? UserOfRaftNode : null;
 
-    /// <summary>The port of the first node; the others follow it. Null for free ports.</summary>
+    /// <summary>Gets or sets the first of the consecutive ports assigned to the nodes, or null to use free ports.</summary>
     public int? FirstPort { get; set; }
 
-    /// <summary>The port of the relay that leads to the primary, or null for a free port.</summary>
+    /// <summary>Gets or sets the port of the relay that forwards to the primary, or null to use a free port.</summary>
     public int? RelayPort { get; set; }
 
     /// <summary>
-    /// The port of the managed service that the topology stands for, or null. The first node has it where it is free, and programs get that
-    /// node alone.
+    /// Gets or sets the port of the managed service that the topology emulates, or null. When set, the first node uses this port if it is
+    /// free, and apps receive only that node's address.
     /// </summary>
     public int? ServicePort { get; set; }
 
-    /// <summary>True for TLS alone, false for none, null for TLS beside the clear ports where there is a developer certificate.</summary>
+    /// <summary>
+    /// Gets or sets the TLS mode: true for TLS only, false for no TLS, or null to enable TLS alongside the non-TLS ports when a developer
+    /// certificate is available.
+    /// </summary>
     public bool? Tls { get; set; }
 
     public List<TopologyUser> Users { get; } = [];
 
-    /// <summary>The address that the nodes announce, or null for the default of the runtime.</summary>
+    /// <summary>Gets or sets the address that the nodes announce, or null to use the default for the runtime.</summary>
     public IPAddress? AnnounceAddress { get; set; }
 
-    /// <summary>The directory in which the data is kept over restarts of the AppHost: a full path, or null.</summary>
+    /// <summary>
+    /// Gets or sets the full path of the directory in which data is persisted across AppHost restarts, or null if the data is temporary.
+    /// </summary>
     public string? DataDirectory { get; set; }
 
-    /// <summary>Whether containers keep their data in volumes of their own; processes keep it in <see cref="DataDirectory"/>.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether each container node stores its data in a volume. Process nodes use
+    /// <see cref="DataDirectory"/> regardless.
+    /// </summary>
     public bool UseDataVolumes { get; set; }
 
-    /// <summary>The beginning of the names of those volumes, or null for generated ones.</summary>
+    /// <summary>Gets or sets the prefix of the data volume names, or null to generate the names.</summary>
     public string? VolumeName { get; set; }
 
-    /// <summary>The interval at which the servers save snapshots beside their append-only file, or null for never.</summary>
+    /// <summary>Gets or sets the interval at which the servers save snapshots, or null if they use only the append-only file.</summary>
     public SnapshotInterval? Snapshots { get; set; }
 
-    /// <summary>The paths of the Redis modules that the data nodes load.</summary>
+    /// <summary>Gets the paths of the Redis modules that the data nodes load.</summary>
     public List<string> Modules { get; } = [];
 
-    /// <summary>Further lines of redis.conf for the servers that hold data.</summary>
+    /// <summary>Gets the additional redis.conf settings for the data nodes.</summary>
     public List<KeyValuePair<string, string>> Configuration { get; } = [];
 
-    /// <summary>
-    /// The time that a node stays silent before a sentinel takes it for down: short, since on one machine silence means death.
-    /// <see cref="RedisLib.Administration.TopologySpecification.DownAfter"/> says why it is not shorter.
-    /// </summary>
+    /// <summary>Gets or sets the time a node must be unresponsive before a sentinel considers it down.</summary>
+    /// <remarks>
+    /// The default is short because a local node that doesn't respond has almost certainly crashed. See
+    /// <see cref="RedisLib.Administration.TopologySpecification.DownAfter"/> for why it isn't shorter.
+    /// </remarks>
     public TimeSpan DownAfter { get; set; } = TimeSpan.FromMilliseconds(1500);
 
-    /// <summary>The time that a failover of the sentinels may take before another is tried.</summary>
+    /// <summary>Gets or sets the time allowed for a Sentinel failover before it is retried.</summary>
     public TimeSpan FailoverTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>
-    /// The time that a cluster node stays silent before its peers take it for down. Servers need up to 1.5 times as long to notice, and up
-    /// to 1.9 s more to agree and to elect: with this the shard of a dead master is writable again within 4.5 s, with 2 s not always.
-    /// </summary>
+    /// <summary>Gets or sets the time a cluster node must be unresponsive before its peers consider it down.</summary>
+    /// <remarks>
+    /// Failure detection takes up to 1.5 times this value, and the election takes up to 1.9 seconds more. With the default, the shard of a
+    /// failed master is writable again within 4.5 seconds. A value of 2 seconds doesn't always meet that target.
+    /// </remarks>
     public TimeSpan ClusterNodeTimeout { get; set; } = TimeSpan.FromMilliseconds(1500);
 
-    /// <summary>The user's lines of redis.conf for the data nodes, including those that load modules.</summary>
+    /// <summary>Returns the user-specified redis.conf settings for the data nodes, including the <c>loadmodule</c> lines.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> ExtraLines() =>
     [
         .. Modules.Distinct(StringComparer.Ordinal).Select(path => KeyValuePair.Create("loadmodule", ConfigurationText.Quote(path))),
@@ -103,11 +118,15 @@ internal sealed class TopologySettings
 
     public bool KeepsData => DataDirectory is not null;
 
-    /// <summary>Stores the data in volumes, or for process nodes in a directory next to the AppHost.</summary>
+    /// <summary>
+    /// Configures the topology to store its data in volumes or, for process nodes, under <c>.aspire/redis</c> in the AppHost directory.
+    /// </summary>
     public void UseDefaultStorage(string appHostDirectory, string topology) =>
         (DataDirectory, UseDataVolumes) = (Path.Combine(appHostDirectory, ".aspire", "redis", topology), true);
 
-    /// <summary>Between machines a silence of a second is no death yet, and a failover costs more than it saves.</summary>
+    /// <summary>
+    /// Increases the failure detection timeouts for nodes on separate machines, so that a brief network delay doesn't trigger a failover.
+    /// </summary>
     public void TolerateNetworks()
     {
         DownAfter = ClusterNodeTimeout = TimeSpan.FromSeconds(5);
@@ -115,18 +134,18 @@ internal sealed class TopologySettings
     }
 }
 
-/// <summary>The interval at which a server saves a snapshot of its data.</summary>
-/// <param name="Time">The time between two.</param>
-/// <param name="Changes">The changes without which none is saved.</param>
+/// <summary>Specifies when a server saves a snapshot of its data.</summary>
+/// <param name="Time">The interval between snapshots.</param>
+/// <param name="Changes">The minimum number of changes required to trigger a snapshot.</param>
 internal sealed record SnapshotInterval(TimeSpan Time, long Changes)
 {
-    /// <summary>The interval of Aspire's AddRedis.</summary>
+    /// <summary>The default snapshot interval, which matches Aspire's Redis integration.</summary>
     public static readonly TimeSpan Default = TimeSpan.FromMinutes(1);
 }
 
-/// <summary>A container image by name and tag.</summary>
-/// <param name="Name">With the registry where it is not the default one, such as <c>registry.example/redis</c>.</param>
-/// <param name="Tag">Such as <c>8.6</c>.</param>
+/// <summary>Identifies a container image by name and tag.</summary>
+/// <param name="Name">The image name, including the registry if it isn't the default, such as <c>registry.example/redis</c>.</param>
+/// <param name="Tag">The image tag, such as <c>8.6</c>.</param>
 internal sealed record ContainerImage(string Name, string Tag)
 {
     public override string ToString() => $"{Name}:{Tag}";

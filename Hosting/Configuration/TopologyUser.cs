@@ -1,27 +1,30 @@
 namespace RedisTopologies.Hosting.Configuration;
 
-/// <summary>An ACL user of all nodes of a topology.</summary>
-/// <param name="Name">The name with which clients sign in.</param>
-/// <param name="Rules">The user's rights, as words of a line of redis.conf.</param>
-/// <param name="Password">The parameter that holds its password.</param>
+/// <summary>Represents an ACL user that is defined on all nodes of a topology.</summary>
+/// <param name="Name">The user name.</param>
+/// <param name="Rules">The user's ACL rules, formatted for redis.conf.</param>
+/// <param name="Password">The parameter that provides the user's password.</param>
 internal sealed record TopologyUser(string Name, string Rules, ParameterResource Password);
 
-/// <summary>An ACL user with the value of its password, for a node's file.</summary>
+/// <summary>Represents an ACL user with a resolved password, ready to be written to a node's configuration file.</summary>
 internal sealed record NodeUser(string Name, string Rules, string Password)
 {
     /// <summary>
-    /// The commands with which clients connect and find the nodes. They follow the user's rules, since <c>-@dangerous</c> takes some away.
+    /// The ACL rules that allow the commands clients need to connect and discover nodes. They are appended after the user's rules because
+    /// <c>-@dangerous</c> removes some of these commands.
     /// </summary>
     public const string ClientRules = "+ping +echo +role +info +command +readonly +readwrite +asking +cluster|slots +cluster|nodes "
         + "+cluster|shards +cluster|info +client|setname +client|id +client|tracking +client|caching";
 
-    /// <summary>The read-only SENTINEL subcommands with which clients find the primary and its replicas.</summary>
+    /// <summary>
+    /// The ACL rules that allow the read-only <c>SENTINEL</c> subcommands that clients use to discover the primary and its replicas.
+    /// </summary>
     public const string SentinelQueries =
         "+sentinel|get-master-addr-by-name +sentinel|master +sentinel|masters +sentinel|replicas +sentinel|slaves +sentinel|sentinels";
 
     public void AddTo(ConfigurationText text, string rules) =>
         text.Add("user", $"{Name} on {ConfigurationText.Quote($">{Password}")} {rules}");
 
-    /// <summary>The name alone: the password is a secret.</summary>
+    /// <summary>Returns only the user name, so that the password isn't exposed.</summary>
     public override string ToString() => Name;
 }

@@ -1,6 +1,8 @@
 namespace RedisTopologies.Hosting.Dashboard;
 
-/// <summary>Faults that a command has caused in a node. From outside they look like real ones.</summary>
-/// <param name="IsPaused">Whether the node is frozen.</param>
-/// <param name="IsPartitioned">Whether the node neither sends to its peers nor hears them.</param>
+/// <summary>
+/// Describes the faults that dashboard commands have injected into a node. Clients can't distinguish them from real faults.
+/// </summary>
+/// <param name="IsPaused">Whether the node is paused.</param>
+/// <param name="IsPartitioned">Whether the node is isolated from its peers.</param>
 internal readonly record struct NodeHindrance(bool IsPaused, bool IsPartitioned);

@@ -5,10 +5,10 @@ using RedisLib.Administration;
 
 namespace RedisTopologies.Hosting.Dashboard;
 
-/// <summary>Texts of the dashboard for a node and its topology, as functions of the topology's description.</summary>
+/// <summary>Generates the dashboard text and properties for a topology and its nodes from a topology description.</summary>
 internal static partial class NodeStatus
 {
-    /// <summary>The beginning of the names of all properties that this package shows.</summary>
+    /// <summary>The prefix of the names of the status properties that this package shows in the dashboard.</summary>
     public const string PropertyPrefix = "redis.";
 
     public const string RoleProperty = PropertyPrefix + "role";
@@ -19,25 +19,25 @@ internal static partial class NodeStatus
     public const string TopologyProperty = PropertyPrefix + "topology";
     public const string LastFailoverProperty = PropertyPrefix + "last-failover";
 
-    /// <summary>The properties that an operator looks for first, in that order; the others follow by name.</summary>
+    /// <summary>The most important properties, in display order. The remaining properties are listed after them by name.</summary>
     private static readonly ImmutableArray<string> First =
         [TopologyProperty, RoleProperty, ProblemProperty, PausedProperty, PartitionedProperty, LastFailoverProperty];
 
-    /// <summary>The word in place of the role of a node that does not answer.</summary>
+    /// <summary>The text shown instead of a role when a node doesn't respond.</summary>
     public const string SilentRole = "not answering";
 
     /// <summary>
-    /// The word in place of the role of a node that was cut off from its peers: without them it has none that means anything.
+    /// The text shown instead of a role when a node is partitioned from its peers, because its reported role is then meaningless.
     /// </summary>
     public const string PartitionedRole = "partitioned";
 
-    /// <summary>The word in place of the role of a node that the topology does not consist of.</summary>
+    /// <summary>The text shown instead of a role when a node isn't currently part of the topology.</summary>
     public const string NoMemberRole = "no member";
 
     public const string PausedRole = "paused";
 
     /// <summary>
-    /// A property of a row as the dashboard shows it without being asked for more, such as <c>Last failover</c> for
+    /// Creates a highlighted dashboard property whose display name is derived from its name, such as <c>Last failover</c> for
     /// <c>redis.last-failover</c>.
     /// </summary>
     public static ResourcePropertySnapshot Property(string name, string value)
@@ -51,7 +51,7 @@ internal static partial class NodeStatus
         };
     }
 
-    /// <summary>The properties of a node by name; each is absent while it has nothing to say.</summary>
+    /// <summary>Returns the dashboard properties of a node, keyed by name. Properties that have no value are omitted.</summary>
     public static IReadOnlyDictionary<string, string> Properties(
         RedisTopologyResource topology, NodeDescription node, NodeHindrance hindrance, IReadOnlyDictionary<RedisEndpoint, string> names)
     {
@@ -77,11 +77,11 @@ internal static partial class NodeStatus
         return properties;
     }
 
-    /// <summary>The text of the node's address, such as <c>master 127.0.0.1:6379</c>.</summary>
+    /// <summary>Returns the display text for a node's URL, such as <c>master 127.0.0.1:6379</c>.</summary>
     public static string LinkText(RedisTopologyResource topology, NodeDescription node, NodeHindrance hindrance) =>
         $"{RoleText(topology, node, hindrance)} {node.Endpoint}";
 
-    /// <summary>Returns a line such as <c>3 of 3 up, master sentinel-2</c>.</summary>
+    /// <summary>Returns a one-line summary of the topology, such as <c>3 of 3 up, master sentinel-2</c>.</summary>
     public static string Summary(
         RedisTopologyResource topology, TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names)
     {
@@ -89,7 +89,7 @@ internal static partial class NodeStatus
         return $"{up} of {description.Nodes.Count} up, {Masters(topology, description, names)}{topology.SummaryOf(description)}";
     }
 
-    /// <summary>The nodes that take the writes, such as <c>master sentinel-2</c>.</summary>
+    /// <summary>Returns text that lists the current masters, such as <c>master sentinel-2</c>.</summary>
     public static string Masters(
         RedisTopologyResource topology, TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names) =>
         description.Masters.Select(master => Name(master, names)).ToArray() switch
@@ -103,13 +103,13 @@ internal static partial class NodeStatus
     public static IReadOnlySet<RedisEndpoint> SilentNodes(TopologyDescription description) =>
         description.Nodes.Where(node => node.Role == NodeRole.Unknown).Select(node => node.Endpoint).ToHashSet();
 
-    /// <summary>The role, or the reason why it is unknown.</summary>
+    /// <summary>Returns the role of a node as shown in the dashboard, or a status such as <c>paused</c> if the role is unknown.</summary>
     public static string RoleText(RedisTopologyResource topology, NodeDescription node, NodeHindrance hindrance = default) =>
         node.Role == NodeRole.Unknown ? (hindrance.IsPaused ? PausedRole : SilentRole)
         : hindrance.IsPartitioned ? PartitionedRole
         : topology.RoleOf(node);
 
-    /// <summary>The description with nodes called by their names where it calls them by their addresses.</summary>
+    /// <summary>Replaces node addresses with resource names in error messages.</summary>
     public static TopologyDescription WithNames(TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names) =>
         description with
         {

@@ -1,8 +1,8 @@
 namespace RedisTopologies.Hosting.Dashboard;
 
-/// <summary>A topology's words for the node that takes writes and for those that copy them.</summary>
-/// <param name="Master">Such as <c>master</c>.</param>
-/// <param name="Replica">Such as <c>replica</c>.</param>
+/// <summary>Holds the terms that a topology uses for its node roles.</summary>
+/// <param name="Master">The term for the node that accepts writes, such as <c>master</c> or <c>leader</c>.</param>
+/// <param name="Replica">The term for a node that replicates the writes, such as <c>replica</c> or <c>follower</c>.</param>
 internal sealed record RoleNames(string Master, string Replica)
 {
     public static RoleNames OfRedis { get; } = new("master", "replica");

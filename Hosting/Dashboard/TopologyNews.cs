@@ -3,7 +3,7 @@ using RedisLib.Administration;
 
 namespace RedisTopologies.Hosting.Dashboard;
 
-/// <summary>A change of a topology's health.</summary>
+/// <summary>Specifies a change in the health of a topology.</summary>
 internal enum TopologyEvent
 {
     Nothing,
@@ -11,20 +11,24 @@ internal enum TopologyEvent
     Recovery,
 }
 
-/// <summary>
-/// Decides which of the watcher's observations are logged. A lost node is logged at once, and only once. Its consequences, and role changes
-/// of servers that fail over or come back, are logged only when they last.
-/// </summary>
+/// <summary>Decides which health changes of a topology are logged.</summary>
+/// <remarks>
+/// An unresponsive node is logged immediately, and only once. Other problems, such as role changes during a failover or restart, are logged
+/// only if they persist.
+/// </remarks>
 internal sealed class TopologyNews
 {
-    /// <summary>In so many seconds a failover is over and a replica that was started has its data.</summary>
+    /// <summary>
+    /// The number of consecutive one-second observations after which a problem is logged. This is enough time for a failover to complete or
+    /// a new replica to synchronize.
+    /// </summary>
     private const int SettlingObservations = 5;
 
     private Situation _told = Situation.Fine;
     private Situation _seen = Situation.Fine;
     private int _times;
 
-    /// <summary>Takes the next observation and returns the event to log.</summary>
+    /// <summary>Records an observation of the topology and returns the event to log.</summary>
     public TopologyEvent Of(TopologyDescription description)
     {
         var now = new Situation(description.Health, NodeStatus.SilentNodes(description));

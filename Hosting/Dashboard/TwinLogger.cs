@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace RedisTopologies.Hosting.Dashboard;
 
-/// <summary>Writes to the AppHost's log and to the console log that the dashboard shows of a resource.</summary>
+/// <summary>A logger that writes to both the AppHost log and the console log of a resource in the dashboard.</summary>
 internal sealed class TwinLogger(ILogger appHost, ILogger resource) : ILogger
 {
     public IDisposable? BeginScope<TState>(TState state)

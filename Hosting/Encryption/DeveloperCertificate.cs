@@ -3,16 +3,20 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace RedisTopologies.Hosting.Encryption;
 
-/// <summary>Finds the certificate that <c>dotnet dev-certs https --trust</c> makes.</summary>
-/// <remarks>Aspire's service for it is experimental, and does not exist yet when nodes get their endpoints.</remarks>
+/// <summary>Finds the ASP.NET Core developer certificate created by <c>dotnet dev-certs https --trust</c>.</summary>
+/// <remarks>
+/// Aspire's developer certificate service is experimental, and it isn't available yet when the endpoints of the nodes are created.
+/// </remarks>
 internal static class DeveloperCertificate
 {
-    /// <summary>The extension that marks the certificate. Its content is the version.</summary>
+    /// <summary>
+    /// The OID of the X.509 extension that identifies the developer certificate. The extension's value is the certificate version.
+    /// </summary>
     private const string Mark = "1.3.6.1.4.1.311.84.1.1";
 
     private static readonly Lazy<KeyPair?> Trusted = new(Read);
 
-    /// <summary>The certificate, or null where there is no trusted one or Aspire's settings keep it from servers.</summary>
+    /// <summary>Returns the trusted developer certificate, or null if there is none or Aspire's settings disable its use.</summary>
     public static KeyPair? Find(IDistributedApplicationBuilder builder)
     {
         var options = builder.Services.Select(service => service.ImplementationInstance).OfType<DistributedApplicationOptions>()
@@ -43,7 +47,7 @@ internal static class DeveloperCertificate
         }
         catch (CryptographicException)
         {
-            // The user has no store, or the system does not hand the key out.
+            // The user has no certificate store, or the private key can't be exported.
             return null;
         }
     }
@@ -54,7 +58,10 @@ internal static class DeveloperCertificate
         return chain.Build(certificate);
     }
 
-    /// <summary>Windows hands out keys of its store in encrypted form only.</summary>
+    /// <summary>
+    /// Exports a private key as unencrypted PEM. The key is first exported encrypted, because the Windows certificate store doesn't allow
+    /// plaintext export.
+    /// </summary>
     private static string Export(RSA key)
     {
         var cipher = new PbeParameters(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, iterationCount: 1);

@@ -5,26 +5,34 @@ using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Encryption;
 
-/// <summary>A self-signed certificate for <see cref="Host"/> and its key, both in PEM form.</summary>
+/// <summary>Represents a self-signed certificate for <see cref="Host"/> and its private key, both in PEM format.</summary>
 internal sealed record KeyPair(string Certificate, string Key)
 {
-    /// <summary>The name that all versions of the developer certificate have. Clients check it in place of a node's address.</summary>
+    /// <summary>
+    /// The host name that clients validate instead of a node's address. Every version of the developer certificate contains this name.
+    /// </summary>
     public const string Host = "localhost";
 
-    /// <summary>Longer than any run. It holds for the past too, since the clock of a container engine's machine may be behind.</summary>
+    /// <summary>
+    /// The validity period of a generated certificate. The certificate is also backdated by this amount because the clock of a container
+    /// engine's virtual machine may be behind.
+    /// </summary>
     private static readonly TimeSpan Validity = TimeSpan.FromDays(365);
 
-    /// <summary>Makes a certificate for servers and clients. It is no authority, so its key can sign no other one.</summary>
+    /// <summary>
+    /// Generates a self-signed certificate for server and client authentication. It isn't a CA certificate, so it can't sign other
+    /// certificates.
+    /// </summary>
     public static KeyPair Generate(IPAddress address)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
 
-        // OpenSSL looks trusted certificates up by their subject, and tries only the first of several.
+        // Use a unique subject, because OpenSSL looks up trusted certificates by subject and tries only the first match.
         var request = new CertificateRequest($"CN=Redis topology {Guid.NewGuid():N}", key, HashAlgorithmName.SHA256);
         var names = new SubjectAlternativeNameBuilder();
         names.AddDnsName(Host);
 
-        // Containers reach the relay by this name, or by the second address.
+        // Containers connect to the relay through this host name or through the host address added below.
         names.AddDnsName(AnnounceAddresses.ContainerHost);
         foreach (var one in new[] { address, AnnounceAddresses.ForContainers() }.Distinct())
         {
@@ -40,6 +48,6 @@ internal sealed record KeyPair(string Certificate, string Key)
         return new KeyPair(certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
     }
 
-    /// <summary>The certificate alone: the key is a secret.</summary>
+    /// <summary>Returns only the certificate, so that the private key isn't exposed.</summary>
     public override string ToString() => Certificate;
 }

@@ -5,13 +5,17 @@ using RedisTopologies.Hosting.Files;
 
 namespace RedisTopologies.Hosting.Encryption;
 
-/// <summary>Stores the generated certificate of a persistent topology, whose nodes keep using it after the AppHost exits.</summary>
+/// <summary>
+/// Stores the generated certificate of a persistent topology, because its nodes keep using the certificate after the AppHost exits.
+/// </summary>
 internal static class PersistentKeys
 {
-    /// <summary>Half of a certificate's validity. A new certificate restarts the nodes.</summary>
+    /// <summary>
+    /// The age at which a certificate is renewed, about half of its validity period. Renewing the certificate restarts the nodes.
+    /// </summary>
     private static readonly TimeSpan RenewalAge = TimeSpan.FromDays(180);
 
-    /// <summary>Returns the private directory for the keys that belong to a data directory.</summary>
+    /// <summary>Returns the private directory that stores the TLS keys associated with a data directory.</summary>
     public static string DirectoryOf(string dataDirectory) =>
         Path.Combine(UserState.Find("keys"), Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(dataDirectory)), 0, 8));
 

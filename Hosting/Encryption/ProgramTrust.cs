@@ -2,10 +2,14 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace RedisTopologies.Hosting.Encryption;
 
-/// <summary>Has Aspire add a generated certificate to those that programs trust, as it does with the developer certificate.</summary>
+/// <summary>
+/// Configures apps to trust a generated certificate, in the same way that Aspire configures trust for the developer certificate.
+/// </summary>
 internal static class ProgramTrust
 {
-    /// <summary>Adds the certificate to the programs that refer to a topology, as one of its users too.</summary>
+    /// <summary>
+    /// Adds the certificate to the trusted CAs of every app that references the topology, either directly or through <c>AsUser</c>.
+    /// </summary>
     public static void Add(DistributedApplicationModel model, string topology, KeyPair server)
     {
         var authorities = new CertificateAuthorityCollection($"{topology}-authority");

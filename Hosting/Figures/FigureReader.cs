@@ -3,23 +3,25 @@ using RedisLib.Connections;
 
 namespace RedisTopologies.Hosting.Figures;
 
-/// <summary>Asks the servers of a topology for their figures, every other second and over one connection each.</summary>
+/// <summary>Polls the data nodes of a topology for statistics every two seconds, using one connection per node.</summary>
 /// <param name="topology">The topology.</param>
-/// <param name="connect">Makes the connection to a node by its name.</param>
-/// <param name="time">The clock.</param>
+/// <param name="connect">Creates a connection to the node with the given name.</param>
+/// <param name="time">The time provider.</param>
 internal sealed class FigureReader(
     RedisTopologyResource topology, Func<string, CancellationToken, Task<NodeConnection>> connect, TimeProvider time) : IAsyncDisposable
 {
-    /// <summary>Often enough to watch a load come and go; a server spends some 50 microseconds on an answer.</summary>
+    /// <summary>
+    /// The polling interval. It is short enough to show changes in load, and each poll costs a server about 50 microseconds.
+    /// </summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
     private readonly Dictionary<string, NodeConnection> _connections = new(StringComparer.Ordinal);
     private TopologyFigures _latest = TopologyFigures.None;
 
-    /// <summary>The figures of the last look.</summary>
+    /// <summary>Gets the statistics from the most recent poll.</summary>
     public TopologyFigures Latest => Volatile.Read(ref _latest);
 
-    /// <summary>Reads until it is cancelled. A look that fails shows no figures, and the next one may succeed.</summary>
+    /// <summary>Polls the nodes until canceled. If a poll fails, the statistics are cleared until the next successful poll.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(Interval, time);
@@ -75,7 +77,7 @@ internal sealed class FigureReader(
         return connection;
     }
 
-    /// <summary>The figures of one server, or null while it does not answer.</summary>
+    /// <summary>Queries a server for its statistics. Returns null if the request fails.</summary>
     private static async Task<KeyValuePair<RedisEndpoint, NodeFigures>?> AskAsync(
         NodeConnection connection, CancellationToken cancellationToken)
     {

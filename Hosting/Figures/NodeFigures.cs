@@ -3,24 +3,24 @@ using RedisLib;
 
 namespace RedisTopologies.Hosting.Figures;
 
-/// <summary>The figures of a server that holds data, as its INFO gives them.</summary>
-/// <param name="Keys">The keys in all its databases.</param>
-/// <param name="Memory">The bytes that it has allocated.</param>
-/// <param name="Operations">The commands that it executed in the last second.</param>
-/// <param name="Offset">The position in the stream of replication, in bytes; in a Raft group in entries of the log.</param>
-/// <param name="Master">The master that it copies, or null.</param>
+/// <summary>Holds the statistics that a data node reports through <c>INFO</c>.</summary>
+/// <param name="Keys">The number of keys in all databases.</param>
+/// <param name="Memory">The allocated memory, in bytes.</param>
+/// <param name="Operations">The number of commands processed per second.</param>
+/// <param name="Offset">The replication offset, in bytes. In a Raft group, the unit is log entries.</param>
+/// <param name="Master">The endpoint of the node's master, or null if the node isn't a replica.</param>
 internal sealed record NodeFigures(long Keys, long Memory, long Operations, long Offset, RedisEndpoint? Master)
 {
-    /// <summary>The question to a server: of INFO only the sections that are read here.</summary>
+    /// <summary>Gets the <c>INFO</c> command that requests only the sections needed for these statistics.</summary>
     public static RedisCommand Question { get; } = RedisCommand.Create("INFO", "clients", "memory", "stats", "replication", "keyspace");
 
-    /// <summary>The connections that have CLIENT TRACKING on.</summary>
+    /// <summary>Gets the number of connections that have <c>CLIENT TRACKING</c> enabled.</summary>
     public long CachingClients { get; init; }
 
-    /// <summary>The keys that the server tracks for them.</summary>
+    /// <summary>Gets the number of keys that the server tracks for client-side caching.</summary>
     public long CachedKeys { get; init; }
 
-    /// <summary>Reads the fields of INFO. A field that a server does not have counts as 0.</summary>
+    /// <summary>Parses the statistics from the fields of an <c>INFO</c> reply. Missing fields default to 0.</summary>
     public static NodeFigures Read(IReadOnlyDictionary<string, string> info)
     {
         var isReplica = info.GetValueOrDefault("role") == "slave";
@@ -37,7 +37,7 @@ internal sealed record NodeFigures(long Keys, long Memory, long Operations, long
         };
     }
 
-    /// <summary>Reads <c>keys=12,expires=0,avg_ttl=0</c>.</summary>
+    /// <summary>Parses the key count from a keyspace entry such as <c>keys=12,expires=0,avg_ttl=0</c>.</summary>
     private static long KeysOf(string database) =>
         long.TryParse(database.Split('=', ',').ElementAtOrDefault(1), CultureInfo.InvariantCulture, out var keys) ? keys : 0;
 

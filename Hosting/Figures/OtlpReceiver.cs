@@ -5,20 +5,22 @@ using OpenTelemetry.Exporter;
 
 namespace RedisTopologies.Hosting.Figures;
 
-/// <summary>The dashboard's telemetry endpoint, as Aspire passes it to every program.</summary>
+/// <summary>Represents the dashboard's OTLP endpoint, with the same settings that Aspire passes to apps.</summary>
 internal sealed class OtlpReceiver
 {
-    /// <summary>The name that Aspire gives the dashboard in the application model.</summary>
+    /// <summary>The resource name of the dashboard in the application model.</summary>
     private const string Dashboard = "aspire-dashboard";
 
-    /// <summary>The dashboard is on this machine, and one that is gone must not hold up the end of the AppHost.</summary>
+    /// <summary>
+    /// The export timeout. It is short because the dashboard is local, and an unavailable dashboard must not delay AppHost shutdown.
+    /// </summary>
     private const int TimeoutMilliseconds = 1000;
 
     private readonly IReadOnlyDictionary<string, string?> _variables;
 
     private OtlpReceiver(IReadOnlyDictionary<string, string?> variables) => _variables = variables;
 
-    /// <summary>Finds the dashboard, or returns null where the application has none.</summary>
+    /// <summary>Finds the dashboard's OTLP endpoint. Returns null if the application has no dashboard.</summary>
     public static async Task<OtlpReceiver?> FindAsync(IServiceProvider services, CancellationToken cancellationToken)
     {
         if (services.GetRequiredService<DistributedApplicationModel>().Resources.All(resource => resource.Name != Dashboard))
@@ -52,7 +54,7 @@ internal sealed class OtlpReceiver
         var isHttp = _variables.GetValueOrDefault("OTEL_EXPORTER_OTLP_PROTOCOL") == "http/protobuf";
         var endpoint = _variables["OTEL_EXPORTER_OTLP_ENDPOINT"]!.TrimEnd('/');
         exporter.Protocol = isHttp ? OtlpExportProtocol.HttpProtobuf : OtlpExportProtocol.Grpc;
-        // An exporter adds the path of HTTP only to an address that it has read from the environment itself.
+        // The exporter appends the /v1/metrics path only to endpoints that it reads from environment variables.
         exporter.Endpoint = new Uri(isHttp ? $"{endpoint}/v1/metrics" : endpoint);
         exporter.Headers = _variables.GetValueOrDefault("OTEL_EXPORTER_OTLP_HEADERS");
         exporter.TimeoutMilliseconds = TimeoutMilliseconds;

@@ -3,21 +3,21 @@ using RedisLib.Resp;
 
 namespace RedisTopologies.Hosting.Figures;
 
-/// <summary>Replies that are fields with values, by the names of the fields.</summary>
+/// <summary>Provides helper methods for parsing Redis replies that consist of name-value pairs.</summary>
 internal static class ReplyFields
 {
-    /// <summary>The lines <c>name:value</c> of an INFO reply.</summary>
+    /// <summary>Parses the <c>name:value</c> lines of an <c>INFO</c> reply into a dictionary.</summary>
     public static IReadOnlyDictionary<string, string> OfInfo(RespValue reply) => reply.AsString()
         .Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
         .Select(line => line.Split(':', 2))
         .Where(parts => parts.Length == 2)
         .ToDictionary(parts => parts[0], parts => parts[1], StringComparer.Ordinal);
 
-    /// <summary>The pairs of a map, which RESP2 sends as a flat array.</summary>
+    /// <summary>Converts a map reply into a dictionary. RESP2 sends maps as flat arrays.</summary>
     public static IReadOnlyDictionary<string, string> OfMap(RespValue reply) =>
         reply.AsMap().ToDictionary(field => field.Key, field => field.Value.AsString(), StringComparer.Ordinal);
 
-    /// <summary>The name of the node whose host and port two fields hold.</summary>
+    /// <summary>Returns the name of the node whose address is stored in the given host and port fields.</summary>
     public static string NodeAt(
         this IReadOnlyDictionary<string, string> fields, string host, string port, Func<RedisEndpoint, string> nameOf)
     {

@@ -4,7 +4,7 @@ using RedisTopologies.Hosting.Dashboard;
 
 namespace RedisTopologies.Hosting.Figures;
 
-/// <summary>The figures of all servers of a topology that answered, at one moment.</summary>
+/// <summary>Holds a snapshot of the statistics of all responding servers in a topology.</summary>
 internal sealed class TopologyFigures(IReadOnlyDictionary<RedisEndpoint, NodeFigures> nodes)
 {
     public const string KeysProperty = NodeStatus.PropertyPrefix + "keys";
@@ -14,27 +14,28 @@ internal sealed class TopologyFigures(IReadOnlyDictionary<RedisEndpoint, NodeFig
     public const string NearCachesProperty = NodeStatus.PropertyPrefix + "near-caches";
 
     /// <summary>
-    /// Below it a server does little more than answer this package and sentinels, which would move the figure all the time.
+    /// The rate, in operations per second, below which a server is considered idle. Lower rates are mostly monitoring traffic and would
+    /// make the displayed value fluctuate constantly.
     /// </summary>
     private const int FewOperations = 20;
 
     private static readonly string[] Units = ["B", "kB", "MB", "GB", "TB"];
 
-    /// <summary>No figures, as before the first look.</summary>
+    /// <summary>Gets an empty snapshot, which is used before the first poll and after a failed poll.</summary>
     public static TopologyFigures None { get; } = new(new Dictionary<RedisEndpoint, NodeFigures>());
 
     public IReadOnlyDictionary<RedisEndpoint, NodeFigures> Nodes { get; } = nodes;
 
     /// <summary>
-    /// Returns the bytes of its master's writes that a replica lacks, in a Raft group the entries; null for a master and while the master
-    /// does not answer.
+    /// Returns the replication lag of a replica in bytes, or in log entries for a Raft group. Returns null if the node is a master or its
+    /// master didn't respond.
     /// </summary>
     public long? LagOf(RedisEndpoint node) =>
         Nodes.GetValueOrDefault(node) is { Master: { } endpoint } replica && Nodes.GetValueOrDefault(endpoint) is { } master
             ? Math.Max(0, master.Offset - replica.Offset)
             : null;
 
-    /// <summary>The properties of a node, rounded so that they change only when they say something new.</summary>
+    /// <summary>Returns the statistics of a node as dashboard properties. Values are rounded to avoid insignificant updates.</summary>
     public IReadOnlyDictionary<string, string> PropertiesOf(RedisEndpoint node)
     {
         var properties = Nodes.GetValueOrDefault(node) is { } figures ? Properties(figures.Keys, [figures]) : [];
@@ -46,12 +47,15 @@ internal sealed class TopologyFigures(IReadOnlyDictionary<RedisEndpoint, NodeFig
         return properties;
     }
 
-    /// <summary>The properties of the topology: the keys of its masters, and the other figures of all nodes.</summary>
+    /// <summary>
+    /// Returns the statistics of the whole topology as dashboard properties. Keys are counted on masters only, and the other values are
+    /// summed over all nodes.
+    /// </summary>
     public IReadOnlyDictionary<string, string> PropertiesOf(IReadOnlyList<RedisEndpoint> masters) => Nodes.Count == 0
         ? []
         : Properties(masters.Sum(master => Nodes.GetValueOrDefault(master)?.Keys ?? 0), [.. Nodes.Values]);
 
-    /// <summary>A size with two significant digits, such as <c>1.2 MB</c>.</summary>
+    /// <summary>Formats a byte count as a rounded, human-readable size, such as <c>1.2 MB</c>.</summary>
     internal static string Bytes(long bytes)
     {
         var (size, unit) = ((double)bytes, 0);
@@ -64,7 +68,7 @@ internal sealed class TopologyFigures(IReadOnlyDictionary<RedisEndpoint, NodeFig
             CultureInfo.InvariantCulture, $"{(size < 10 && unit > 0 ? Math.Round(size, 1) : Math.Round(size)):0.#} {Units[unit]}");
     }
 
-    /// <summary>A number of operations with two significant digits, such as <c>12,000</c>.</summary>
+    /// <summary>Formats an operation count with two significant digits, such as <c>12,000</c>.</summary>
     internal static string Operations(long operations)
     {
         if (operations < FewOperations)
@@ -85,7 +89,7 @@ internal sealed class TopologyFigures(IReadOnlyDictionary<RedisEndpoint, NodeFig
             [OperationsProperty] = Operations(servers.Where(server => server.Operations >= FewOperations).Sum(server => server.Operations)),
         };
 
-        // Redis goes on counting the keys of clients that have left, until those keys change.
+        // Redis keeps tracking the keys of disconnected clients until those keys change, so skip servers that have no tracking clients.
         if (Array.FindAll(servers, server => server.CachingClients > 0) is [_, ..] caching)
         {
             var (clients, cached) = (caching.Sum(server => server.CachingClients), caching.Sum(server => server.CachedKeys));

@@ -7,23 +7,25 @@ using RedisLib;
 
 namespace RedisTopologies.Hosting.Figures;
 
-/// <summary>Sends the figures of a topology to the dashboard, whose page of metrics has them under the topology's name.</summary>
+/// <summary>Exports the statistics of a topology to the dashboard as OpenTelemetry metrics, under the name of the topology.</summary>
 internal sealed class TopologyMetrics : IDisposable
 {
-    /// <summary>The dashboard draws points of a few seconds.</summary>
+    /// <summary>The interval between metric exports, which roughly matches the resolution of the dashboard's charts.</summary>
     private const int ExportIntervalMilliseconds = 5000;
 
-    /// <summary>The dashboard starts with the application; one that is not there after that is not worth a wait.</summary>
+    /// <summary>
+    /// The maximum time to wait for the dashboard's endpoint to become available. The dashboard normally starts with the application.
+    /// </summary>
     private static readonly TimeSpan DashboardPatience = TimeSpan.FromMinutes(1);
 
     private readonly Meter _meter;
     private readonly MeterProvider _provider;
 
-    /// <summary>Begins to send.</summary>
+    /// <summary>Creates the instruments and starts exporting metrics.</summary>
     /// <param name="topology">The topology.</param>
-    /// <param name="receiver">The receiver of the figures.</param>
-    /// <param name="figures">The figures of this moment.</param>
-    /// <param name="nameOf">The name of a node.</param>
+    /// <param name="receiver">The OTLP endpoint to export to.</param>
+    /// <param name="figures">Returns the latest statistics.</param>
+    /// <param name="nameOf">Returns the name of the node at an endpoint.</param>
     private TopologyMetrics(
         RedisTopologyResource topology, OtlpReceiver receiver, Func<TopologyFigures> figures, Func<RedisEndpoint, string> nameOf)
     {
@@ -59,7 +61,8 @@ internal sealed class TopologyMetrics : IDisposable
     }
 
     /// <summary>
-    /// Sends until it is cancelled, where the application has a dashboard. A topology works without metrics, so a failure is only logged.
+    /// Exports metrics until canceled, if the application has a dashboard. Failures are logged rather than thrown because metrics are
+    /// optional.
     /// </summary>
     public static async Task SendAsync(
         RedisTopologyResource topology,

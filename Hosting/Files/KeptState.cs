@@ -5,17 +5,15 @@ using RedisTopologies.Hosting.Configuration;
 
 namespace RedisTopologies.Hosting.Files;
 
-/// <summary>The state that a topology with kept data needs when it starts again.</summary>
-/// <param name="Topology">The name of the topology whose data it is.</param>
-/// <param name="Mode">The topology's mode. The servers of one mode can not read the data of another.</param>
-/// <param name="Runtime">The runtime of its nodes; the data of containers may be in volumes and then nowhere else.</param>
-/// <param name="Ports">The ports by node. Nodes know each other by address, so they keep theirs.</param>
-/// <param name="Master">
-/// The name of the node that was the master last, or null in Cluster and Raft, whose nodes remember by themselves.
-/// </param>
+/// <summary>Represents the state that is saved between runs for a topology with persistent data.</summary>
+/// <param name="Topology">The name of the topology that owns the data.</param>
+/// <param name="Mode">The mode of the topology. Data written in one mode can't be used in another.</param>
+/// <param name="Runtime">The runtime of the nodes. Data that containers wrote to volumes isn't available to processes.</param>
+/// <param name="Ports">The ports of each node. Nodes identify each other by address, so the ports are reused.</param>
+/// <param name="Master">The name of the last known master, or null for Cluster and Raft, whose nodes persist their own roles.</param>
 /// <param name="InSync">
-/// The nodes that have had the master's data and took no writes of their own since. A server that comes back from its append-only file has
-/// forgotten of which replication history that is a part, so nothing but this tells a copy from data of its own.
+/// The nodes that have replicated the master's data and haven't accepted writes of their own since. A server that restarts from its
+/// append-only file loses its replication ID, so this list is the only way to distinguish replicated data from diverged data.
 /// </param>
 internal sealed record KeptState(
     string Topology,
@@ -34,27 +32,30 @@ internal sealed record KeptState(
     };
 
     /// <summary>
-    /// The nodes in sync that had not fallen behind when the master was last seen: the ones to go on from. Empty when unknown.
+    /// Gets the in-sync nodes that were up to date when the master was last seen and are therefore safe to restart from. Empty if unknown.
     /// </summary>
     public IReadOnlyList<string> Current { get; init; } = [];
 
-    /// <summary>The nodes that the topology consisted of. Empty when unknown.</summary>
+    /// <summary>Gets the names of the nodes that were part of the topology. Empty if unknown.</summary>
     public IReadOnlyList<string> Members { get; init; } = [];
 
-    /// <summary>The number of times that each node has left the topology, for those that ever did.</summary>
+    /// <summary>Gets the number of times each node has been removed from the topology. Nodes that were never removed are omitted.</summary>
     public IReadOnlyDictionary<string, int> Departures { get; init; } = new Dictionary<string, int>();
 
-    /// <summary>The RDB format of the image that the nodes last ran as containers, or null. Files in volumes are out of sight.</summary>
+    /// <summary>
+    /// Gets the RDB version of the container image that the nodes last ran, or null. It is recorded because files in volumes can't be
+    /// inspected directly.
+    /// </summary>
     public int? ContainerFormat { get; init; }
 
-    /// <summary>The port of the relay that leads to the primary, or null.</summary>
+    /// <summary>Gets the port of the relay that forwards to the primary, or null if no port was saved.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? RelayPort { get; init; }
 
     public string ToJson() => JsonSerializer.Serialize(this, Json);
 
-    /// <summary>Reads what <see cref="ToJson"/> wrote.</summary>
-    /// <exception cref="JsonException">The text has another form.</exception>
+    /// <summary>Parses the JSON produced by <see cref="ToJson"/>.</summary>
+    /// <exception cref="JsonException">The text isn't a valid state file.</exception>
     public static KeptState Parse(string text)
     {
         var state = JsonSerializer.Deserialize<KeptState>(text, Json) ?? throw new JsonException("it is empty");

@@ -1,14 +1,17 @@
 namespace RedisTopologies.Hosting.Files;
 
-/// <summary>
-/// Files whose lock marks something as in use. The system releases a lock however its process ends, so a free lock has no living owner. A
-/// process id proves less: it may have gone to another program.
-/// </summary>
+/// <summary>Acquires file locks that mark a resource as in use.</summary>
+/// <remarks>
+/// The operating system releases a lock when its process exits, even after a crash. This is more reliable than a process ID, which can be
+/// reused.
+/// </remarks>
 internal static class LockFile
 {
-    /// <summary>Holds a file until the result is disposed of. Returns null when it is locked already or can not be opened.</summary>
-    /// <param name="path">The file.</param>
-    /// <param name="mode">Whether the file is made where it is missing.</param>
+    /// <summary>
+    /// Locks a file until the returned stream is disposed. Returns null if the file is already locked or can't be opened.
+    /// </summary>
+    /// <param name="path">The path of the file.</param>
+    /// <param name="mode">The file mode, which determines whether a missing file is created.</param>
     public static FileStream? TryHold(string path, FileMode mode)
     {
         try

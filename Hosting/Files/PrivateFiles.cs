@@ -2,14 +2,14 @@ using System.Text;
 
 namespace RedisTopologies.Hosting.Files;
 
-/// <summary>Files and directories that only the AppHost's user reads or writes, since some hold passwords.</summary>
+/// <summary>Creates files and directories that only the current user can access, because some of them contain passwords.</summary>
 internal static class PrivateFiles
 {
     public const UnixFileMode DirectoryMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     public const UnixFileMode FileMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    /// <summary>Makes a directory where there is none. One that is there keeps its mode: it is its user's.</summary>
+    /// <summary>Creates a private directory if it doesn't exist. The permissions of an existing directory are left unchanged.</summary>
     public static void CreateDirectory(string path)
     {
         if (OperatingSystem.IsWindows())
@@ -22,18 +22,18 @@ internal static class PrivateFiles
         }
     }
 
-    /// <summary>Writes a file anew, so that it has the mode of a private one whatever was there before.</summary>
+    /// <summary>Writes text to a private file. An existing file is deleted first so that its permissions aren't inherited.</summary>
     public static void Write(string path, string text)
     {
         File.Delete(path);
         using var file = new FileStream(path, Options(System.IO.FileMode.CreateNew, FileAccess.Write));
         file.Write(Encoding.UTF8.GetBytes(text));
 
-        // A file that is renamed before it is on the disk can be empty after a loss of power.
+        // Flush to disk, because a file that is renamed before it is flushed can be empty after a power failure.
         file.Flush(flushToDisk: true);
     }
 
-    /// <summary>Returns the options for exclusive access to a file.</summary>
+    /// <summary>Returns options that open a file for exclusive access and create it with owner-only permissions.</summary>
     public static FileStreamOptions Options(FileMode mode, FileAccess access)
     {
         var options = new FileStreamOptions { Mode = mode, Access = access, Share = FileShare.None };

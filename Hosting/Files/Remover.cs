@@ -4,15 +4,17 @@ using System.Diagnostics;
 
 namespace RedisTopologies.Hosting.Files;
 
-/// <summary>
-/// Removes the directories and volumes of temporary data when this process ends, however it ends. Cleanup code does not run in a killed
-/// process, so a small shell waits for the end of its input, which is the end of this process.
-/// </summary>
-/// <remarks>Windows has no such shell: there data goes when this process ends in order, or with the next AppHost's start.</remarks>
-/// <param name="hasShell">Whether the system has the shell.</param>
+/// <summary>Deletes temporary directories and volumes when this process exits, even if it is killed.</summary>
+/// <remarks>
+/// <para>A killed process can't run cleanup code, so a child shell does the cleanup when its standard input closes.</para>
+/// <para>On Windows, which has no such shell, the data is deleted on normal exit or when the next AppHost starts.</para>
+/// </remarks>
+/// <param name="hasShell">Whether a POSIX shell is available.</param>
 internal sealed class Remover(bool hasShell = true) : IDisposable
 {
-    /// <summary>Nodes may still be ending when this process is gone, so that removal is tried again, once a second and 30 times.</summary>
+    /// <summary>
+    /// The cleanup script. It tries once per second, up to 30 times, because nodes may still be shutting down after this process exits.
+    /// </summary>
     private const string Script = """
         trap '' INT TERM HUP
         exec >/dev/null 2>&1
@@ -43,9 +45,9 @@ internal sealed class Remover(bool hasShell = true) : IDisposable
 
     public static Remover Shared { get; } = OfThisProcess();
 
-    /// <summary>Has a directory removed unless it is kept.</summary>
-    /// <param name="directory">The directory.</param>
-    /// <param name="removeVolumes">Removes the volumes that a directory has notes of, where there is no shell.</param>
+    /// <summary>Schedules a directory for deletion when this process exits. Persistent directories are ignored.</summary>
+    /// <param name="directory">The directory to delete.</param>
+    /// <param name="removeVolumes">Deletes the volumes recorded in a directory. Used only when no shell is available.</param>
     public void RemoveDirectoryAtExit(TopologyDirectory directory, Action<string>? removeVolumes = null)
     {
         if (directory.IsKept)
@@ -65,7 +67,7 @@ internal sealed class Remover(bool hasShell = true) : IDisposable
 
     public void RemoveVolumeAtExit(string containerRuntime, string volume) => Add($"{containerRuntime} {volume}");
 
-    /// <summary>Closes the shell's input, as the end of this process does. Without a shell it removes the data itself.</summary>
+    /// <summary>Triggers the cleanup by closing the shell's standard input. If there is no shell, deletes the data directly.</summary>
     public void Dispose()
     {
         _shell?.StandardInput.Dispose();
@@ -82,7 +84,7 @@ internal sealed class Remover(bool hasShell = true) : IDisposable
         var remover = new Remover(Platform.HasShell);
         if (!Platform.HasShell)
         {
-            // An AppHost that just calls Run never disposes of its topologies.
+            // An AppHost that only calls Run never disposes its topologies, so clean up on process exit.
             AppDomain.CurrentDomain.ProcessExit += (_, _) => remover.Dispose();
         }
 

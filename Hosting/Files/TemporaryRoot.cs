@@ -1,30 +1,34 @@
 namespace RedisTopologies.Hosting.Files;
 
 /// <summary>
-/// The directories of this AppHost process for data that is not kept. A process holds a lock in each of its own, so that the
-/// next AppHost can tell the directories of those that are gone and remove them.
+/// Manages the temporary data directories of AppHost processes. Each process holds a lock file in its directories so that a later AppHost
+/// can detect and delete abandoned ones.
 /// </summary>
 internal static class TemporaryRoot
 {
-    /// <summary>The ending of an empty file that has the name of a node whose volume is still to be removed.</summary>
+    /// <summary>The extension of the empty marker file that records a node whose temporary volume hasn't been deleted yet.</summary>
     public const string VolumeNote = ".volume";
 
     private const string Prefix = "redis-topologies-";
 
-    /// <summary>
-    /// A path that no other AppHost, and no other application in this process, uses. The process id in it helps with debugging. The
-    /// directory is not created here. The path is absolute even if TMPDIR is relative, because nodes run in other directories.
-    /// </summary>
+    /// <summary>Returns a unique path for a temporary directory, without creating the directory.</summary>
+    /// <remarks>
+    /// The name includes the process ID to help with debugging. The path is absolute even if TMPDIR is relative, because nodes run in
+    /// different working directories.
+    /// </remarks>
     public static string NewPath() =>
         Path.GetFullPath(Path.Combine(Path.GetTempPath(), $"{Prefix}{Environment.ProcessId}-{Path.GetRandomFileName().Split('.')[0]}"));
 
-    /// <summary>Removes the directories of killed AppHosts: those whose lock is free.</summary>
-    /// <param name="removeVolumes">Removes the volumes that a directory has notes of.</param>
+    /// <summary>
+    /// Deletes temporary directories that were left behind by killed AppHosts. A directory is abandoned if its lock file isn't locked.
+    /// </summary>
+    /// <param name="removeVolumes">Deletes the volumes recorded in a directory.</param>
     public static void SweepAbandoned(Action<string>? removeVolumes = null)
     {
         foreach (var path in Directory.EnumerateDirectories(Path.GetTempPath(), Prefix + "*"))
         {
-            // A directory without the lock's file is being made, or is another program's; one with kept state is the user's.
+            // Skip directories without a lock file, which are still being created or belong to another app.
+            // Also skip directories with a state file, which contain the user's persistent data.
             if (!File.Exists(Path.Combine(path, TopologyDirectory.StateFile))
                 && LockFile.TryHold(Path.Combine(path, TopologyDirectory.TemporaryLockName), FileMode.Open) is { } held)
             {
@@ -35,13 +39,15 @@ internal static class TemporaryRoot
         }
     }
 
-    /// <summary>Removes a directory; one that a node still writes to, or that has notes of volumes, is left to the next sweep.</summary>
+    /// <summary>
+    /// Deletes a temporary directory. If the directory is still in use or contains volume markers, it is left for a later cleanup.
+    /// </summary>
     public static void Remove(string path)
     {
         try
         {
-            // The lock's file goes last: Windows keeps the files of a node that still runs, and a sweep knows the rest by that file.
-            // A link is removed without its target.
+            // Delete the lock file last. Windows can't delete the files of a running node, and a later cleanup needs the lock file to
+            // recognize the directory. If the path is a symbolic link, delete only the link and not its target.
             foreach (var node in new DirectoryInfo(path).LinkTarget is null ? Directory.GetDirectories(path) : [])
             {
                 Directory.Delete(node, recursive: true);

@@ -3,24 +3,28 @@ using RedisLib;
 
 namespace RedisTopologies.Hosting.Files;
 
-/// <summary>
-/// The directory of a topology's files: <c>{topology}/{node}/</c> holds a process's configuration and data,
-/// <c>{topology}/topology.json</c> what must be known before the nodes of kept data start again.
-/// </summary>
-/// <param name="root">The full path.</param>
-/// <param name="topology">The name of the topology that has the directory for itself.</param>
-/// <param name="isKept">Whether the directory outlives the AppHost.</param>
+/// <summary>Manages the directory that contains the files of a topology.</summary>
+/// <remarks>
+/// <c>{topology}/{node}/</c> contains the configuration and data of a process node. <c>{topology}/topology.json</c> contains the state
+/// needed to restart nodes with persistent data.
+/// </remarks>
+/// <param name="root">The full path of the directory.</param>
+/// <param name="topology">The name of the topology that owns the directory.</param>
+/// <param name="isKept">Whether the directory persists after the AppHost exits.</param>
 internal sealed class TopologyDirectory(string root, string topology, bool isKept) : IDisposable
 {
     public const string ConfigurationFile = "redis.conf";
     public const string StateFile = "topology.json";
 
     /// <summary>
-    /// The file that is locked while a temporary directory is in use. A sweep removes the directory when the lock is free.
+    /// The name of the lock file in a temporary directory. A later AppHost deletes the directory if this file isn't locked.
     /// </summary>
     public const string TemporaryLockName = "lock";
 
-    /// <summary>The lock of a kept directory, which is never removed, wherever the user has put it.</summary>
+    /// <summary>
+    /// The name of the lock file in a persistent directory. It has a different name so that cleanup never mistakes the directory for a
+    /// temporary one.
+    /// </summary>
     public const string KeptLockName = "kept.lock";
 
     private readonly Lock _gate = new();
@@ -29,7 +33,7 @@ internal sealed class TopologyDirectory(string root, string topology, bool isKep
 
     public string Path { get; } = root;
 
-    /// <summary>Whether the directory outlives the AppHost.</summary>
+    /// <summary>Gets a value indicating whether the directory persists after the AppHost exits.</summary>
     public bool IsKept { get; } = isKept;
 
     public string OfNode(string node) => System.IO.Path.Combine(Path, node);
@@ -37,10 +41,10 @@ internal sealed class TopologyDirectory(string root, string topology, bool isKep
     public string ConfigurationOf(string node) => System.IO.Path.Combine(OfNode(node), ConfigurationFile);
 
     /// <summary>
-    /// Makes the directory and holds it until this is disposed of or the process ends. Two AppHosts on one directory would run
-    /// two servers on one append-only file.
+    /// Creates the directory and locks it until this instance is disposed or the process exits. The lock prevents two AppHosts from running
+    /// servers on the same append-only file.
     /// </summary>
-    /// <exception cref="DistributedApplicationException">The directory is in use, or can not be written.</exception>
+    /// <exception cref="DistributedApplicationException">The directory is in use or isn't writable.</exception>
     public void Hold()
     {
         lock (_gate)
@@ -68,7 +72,7 @@ internal sealed class TopologyDirectory(string root, string topology, bool isKep
         }
     }
 
-    /// <summary>Writes a node's configuration, readable for the user alone.</summary>
+    /// <summary>Writes the configuration file of a node with owner-only permissions.</summary>
     public async Task WriteConfigurationAsync(string node, string text, CancellationToken cancellationToken)
     {
         PrivateFiles.CreateDirectory(OfNode(node));
@@ -81,9 +85,9 @@ internal sealed class TopologyDirectory(string root, string topology, bool isKep
         }
     }
 
-    /// <summary>The state that the last run left, or null in a new or a temporary directory.</summary>
-    /// <param name="mode">The mode of the topology that is to use the directory.</param>
-    /// <exception cref="DistributedApplicationException">The file is invalid, or another topology's data is here.</exception>
+    /// <summary>Reads the state saved by the previous run. Returns null if the directory is new or temporary.</summary>
+    /// <param name="mode">The mode of the topology that will use the directory.</param>
+    /// <exception cref="DistributedApplicationException">The state file is invalid or belongs to another topology.</exception>
     public KeptState? ReadState(RedisMode mode)
     {
         var path = System.IO.Path.Combine(Path, StateFile);
@@ -101,7 +105,7 @@ internal sealed class TopologyDirectory(string root, string topology, bool isKep
         }
         catch (JsonException damage)
         {
-            // Deleting it wipes no data, but loses the record of which nodes hold copies of the same data.
+            // Deleting the state file wouldn't delete any data, but it would lose the record of which nodes are in sync.
             throw new DistributedApplicationException(
                 $"{path} is damaged ({damage.Message}): restore it. Without it no data is lost, but the nodes get new ports, "
                 + "and REPLICAOF must tell all data nodes but one which to copy.",
@@ -114,9 +118,10 @@ internal sealed class TopologyDirectory(string root, string topology, bool isKep
     }
 
     /// <summary>
-    /// Keeps the state for the next run, where it is new; in one step, so that a crash leaves the old state or the new one.
+    /// Saves the state for the next run if it has changed. The file is replaced atomically, so a crash leaves either the old or the new
+    /// state.
     /// </summary>
-    /// <exception cref="IOException">The state file can not be written.</exception>
+    /// <exception cref="IOException">The state file can't be written.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission to write the state file is denied.</exception>
     public void WriteState(KeptState state)
     {
@@ -133,7 +138,7 @@ internal sealed class TopologyDirectory(string root, string topology, bool isKep
         _written = text;
     }
 
-    /// <summary>Lets go of the directory, and removes it where the data is not kept.</summary>
+    /// <summary>Releases the lock and deletes the directory if it is temporary.</summary>
     public void Dispose()
     {
         _held?.Dispose();
@@ -144,7 +149,7 @@ internal sealed class TopologyDirectory(string root, string topology, bool isKep
         }
     }
 
-    /// <summary>The configuration files of the nodes hold passwords.</summary>
+    /// <summary>Adds a .gitignore file to a persistent directory, because the configuration files of the nodes contain passwords.</summary>
     private void KeepOutOfGit()
     {
         var path = System.IO.Path.Combine(Path, ".gitignore");

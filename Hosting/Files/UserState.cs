@@ -1,12 +1,13 @@
 namespace RedisTopologies.Hosting.Files;
 
-/// <summary>Finds the place for files that the AppHosts of one user share, whichever application they are of.</summary>
+/// <summary>Locates the directory for files that are shared by all AppHosts of the current user.</summary>
 internal static class UserState
 {
     private const string Name = "redis-topologies";
 
     /// <summary>
-    /// The first of the usual places that can be written: it goes with the session, stays with the user, or is a temporary one.
+    /// Returns a per-user directory for the given purpose. Uses <c>XDG_RUNTIME_DIR</c> or the local application data directory, whichever
+    /// is writable first, and falls back to the temp directory.
     /// </summary>
     public static string Find(string purpose) => Find(purpose,
     [

@@ -1,33 +1,33 @@
 namespace RedisTopologies.Hosting.Handles;
 
-/// <summary>The place where an annotation takes effect on a topology.</summary>
+/// <summary>Specifies where an annotation is applied on a topology.</summary>
 internal enum AnnotationTarget
 {
-    /// <summary>The annotation is read where it is, or is converted to a topology setting.</summary>
+    /// <summary>The annotation is read in place or converted to a topology setting.</summary>
     Settings,
     Topology,
     DataNodes,
 
-    /// <summary>The data nodes, which must then run as containers.</summary>
+    /// <summary>The annotation is applied to the data nodes, which must run as containers.</summary>
     ContainerNodes,
 
-    /// <summary>Nowhere. The AppHost stops and says what to use instead.</summary>
+    /// <summary>The annotation isn't supported. The AppHost fails with an error that suggests an alternative.</summary>
     Unsupported,
 
-    /// <summary>Nowhere, but the annotation only matters for publishing, so only publishing stops.</summary>
+    /// <summary>The annotation isn't supported, but it only affects publishing, so it causes an error only in publish mode.</summary>
     UnsupportedInPublish,
 }
 
-/// <summary>The decision about one kind of annotation.</summary>
-/// <param name="Target">The place where it takes effect.</param>
-/// <param name="Methods">The methods that add it, for messages.</param>
-/// <param name="Advice">The alternative, if it is unsupported.</param>
+/// <summary>Describes how one type of annotation is handled.</summary>
+/// <param name="Target">Where the annotation is applied.</param>
+/// <param name="Methods">The names of the methods that add the annotation, for use in messages.</param>
+/// <param name="Advice">The suggested alternative if the annotation is unsupported.</param>
 internal sealed record AnnotationRule(AnnotationTarget Target, string Methods = "", string Advice = "");
 
-/// <summary>
-/// Decides what each annotation from Aspire's extension methods means for a topology. Rules use type names because many of the types are
-/// internal, experimental or missing in some Aspire versions.
-/// </summary>
+/// <summary>Defines how each annotation added by Aspire's extension methods is applied to a topology.</summary>
+/// <remarks>
+/// Rules are keyed by type name because many annotation types are internal, experimental or missing in some Aspire versions.
+/// </remarks>
 internal static class AnnotationRules
 {
     private const string UseImage = "Build and push the image yourself, and pass its full name to WithImage.";
@@ -77,13 +77,16 @@ internal static class AnnotationRules
             new(AnnotationTarget.UnsupportedInPublish, "WithImagePushOptions (or a related method)", UseImage)),
     }.SelectMany(row => row.Types.Split(' ').Select(type => (type, row.Rule))).ToDictionary(StringComparer.Ordinal);
 
-    /// <summary>Returns the name of one of Aspire's annotations without the suffix, or null for an annotation of another package.</summary>
+    /// <summary>
+    /// Returns the type name of an Aspire annotation without the <c>Annotation</c> suffix, or null if the annotation comes from another
+    /// package.
+    /// </summary>
     public static string? NameOf(IResourceAnnotation annotation) =>
         annotation.GetType() is var type && type.Assembly == typeof(IResource).Assembly
         ? type.Name.Replace("Annotation", string.Empty, StringComparison.Ordinal)
         : null;
 
-    /// <summary>Returns the rule for an annotation on a <see cref="RedisResource"/>.</summary>
+    /// <summary>Returns the rule that applies to an annotation on a <see cref="RedisResource"/>.</summary>
     public static AnnotationRule Find(IResourceAnnotation annotation)
     {
         var isOfRedis = annotation.GetType().Assembly == typeof(RedisResource).Assembly;
@@ -92,14 +95,14 @@ internal static class AnnotationRules
             return new(AnnotationTarget.Settings);
         }
 
-        // Other packages look for their annotations on the resources in the model.
+        // Copy annotations from other packages to the topology, because those packages look for them on resources in the model.
         return NameOf(annotation) is not { } name
             ? new(AnnotationTarget.Topology)
             : Rules.GetValueOrDefault(name) ?? Unsupported($"{name}Annotation", "Apply it to the nodes in the topology's DataNodes.");
     }
 
-    /// <summary>Rejects calls that compile on a topology but can't take effect.</summary>
-    /// <exception cref="DistributedApplicationException">The topology has such an annotation.</exception>
+    /// <summary>Throws if the topology was configured with an Aspire extension method that topologies don't support.</summary>
+    /// <exception cref="DistributedApplicationException">The topology has an unsupported annotation.</exception>
     public static void RejectUnsupported(RedisTopologyResource topology, DistributedApplicationExecutionContext context)
     {
         foreach (var rule in topology.Annotations.Select(NameOf).OfType<string>().Select(Rules.GetValueOrDefault).OfType<AnnotationRule>())
@@ -108,8 +111,8 @@ internal static class AnnotationRules
         }
     }
 
-    /// <summary>Throws if a rule rejects its annotation in the current mode.</summary>
-    /// <exception cref="DistributedApplicationException">The rule doesn't allow the annotation.</exception>
+    /// <summary>Throws if a rule marks its annotation as unsupported in the current execution mode.</summary>
+    /// <exception cref="DistributedApplicationException">The annotation isn't supported.</exception>
     public static void Check(IResource resource, AnnotationRule rule, DistributedApplicationExecutionContext context)
     {
         if (rule.Target == AnnotationTarget.Unsupported || (rule.Target == AnnotationTarget.UnsupportedInPublish && context.IsPublishMode))

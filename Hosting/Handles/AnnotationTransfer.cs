@@ -5,14 +5,16 @@ using RedisTopologies.Hosting.Commands;
 
 namespace RedisTopologies.Hosting.Handles;
 
-/// <summary>Copies the annotations of a handle to its topology or to the nodes, as <see cref="AnnotationRules"/> directs.</summary>
+/// <summary>
+/// Copies the annotations of an <c>AddRedis</c> resource to its topology or to the nodes, according to <see cref="AnnotationRules"/>.
+/// </summary>
 internal sealed class AnnotationTransfer(RedisResource redis, IResourceBuilder<RedisTopologyResource> topology, ILogger logger)
 {
     private const int RedisPort = 6379;
 
     private DistributedApplicationExecutionContext Context => topology.ApplicationBuilder.ExecutionContext;
 
-    /// <summary>Checks all annotations, and then copies them.</summary>
+    /// <summary>Validates all annotations and then copies them to the topology or its nodes.</summary>
     /// <exception cref="DistributedApplicationException">An annotation has no equivalent on a topology.</exception>
     public async Task RunAsync(IReadOnlyList<IResourceAnnotation> annotations)
     {
@@ -36,7 +38,9 @@ internal sealed class AnnotationTransfer(RedisResource redis, IResourceBuilder<R
         }
     }
 
-    /// <summary>Checks the calls that change the resource or its endpoint without adding an annotation.</summary>
+    /// <summary>
+    /// Rejects changes to the container's entrypoint or endpoint. These changes don't add an annotation, so they are checked separately.
+    /// </summary>
     private void CheckContainer()
     {
         if (redis.Entrypoint != "/bin/sh")
@@ -80,7 +84,10 @@ internal sealed class AnnotationTransfer(RedisResource redis, IResourceBuilder<R
         }
     }
 
-    /// <summary>Aspire's <c>PublishAsContainer</c> and <c>PublishAsConnectionString</c> differ only in the entry that they write.</summary>
+    /// <summary>
+    /// Runs a manifest callback and returns the resource type that it writes. This is the only way to distinguish Aspire's
+    /// <c>PublishAsContainer</c> from <c>PublishAsConnectionString</c>.
+    /// </summary>
     private async Task<string?> ManifestTypeAsync(Func<ManifestPublishingContext, Task> callback)
     {
         var directory = Directory.CreateTempSubdirectory();

@@ -7,16 +7,16 @@ using RedisTopologies.Hosting.Runtime;
 namespace RedisTopologies.Hosting.Handles;
 
 /// <summary>
-/// Copies the data of an <c>AddRedis</c> resource to the first node before the topology's first start. The source is never modified. If
-/// the data can't be carried over, the AppHost stops with instructions.
+/// Copies the data of an <c>AddRedis</c> resource to the first node before the topology starts for the first time. The source is never
+/// modified. If the data can't be imported, the AppHost fails with an error that explains what to do.
 /// </summary>
-/// <param name="topology">The topology. Its nodes must exist.</param>
+/// <param name="topology">The topology. Its nodes must already have been created.</param>
 /// <param name="source">The volume or directory of the <c>AddRedis</c> resource.</param>
 /// <param name="image">The image of the <c>AddRedis</c> resource, which is used to read its volume.</param>
 /// <param name="logger">The logger.</param>
 internal sealed class DataImport(RedisTopologyResource topology, DataMount source, ContainerImage image, ILogger logger)
 {
-    /// <summary>The file that records which version of the source was imported. Its first line is the format version.</summary>
+    /// <summary>The name of the file that records which source files were imported. Its first line contains the format version.</summary>
     private const string RecordFile = "imported-from-addredis";
     private const string RecordHeader = "version 1\n";
 
@@ -28,19 +28,24 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
 
     private string RecordPath => Path.Combine(Plan.Directory.Path, RecordFile);
 
-    /// <summary>Whether the server was started with <c>--appendonly yes</c>, so that it loaded that file and not the snapshot.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the source server ran with <c>--appendonly yes</c> and therefore loaded the AOF instead of the RDB
+    /// snapshot.
+    /// </summary>
     private bool IsAofEnabled => Setting("appendonly") == "yes";
 
     private string FirstNodeDirectory => Plan.Directory.OfNode(topology.DataNodes[0].Name);
 
-    /// <summary>The volume of the first node, or null if the node stores its data in <see cref="FirstNodeDirectory"/>.</summary>
+    /// <summary>
+    /// Gets the name of the first node's volume, or null if the node stores its data in <see cref="FirstNodeDirectory"/>.
+    /// </summary>
     private string? FirstNodeVolume => topology.DataNodes[0].Annotations.OfType<ContainerMountAnnotation>()
         .FirstOrDefault(mount => DataMount.IsData(mount) && mount.Type == ContainerMountType.Volume)?.Source;
 
     private string SkipAdvice =>
         $"To start the topology without that data, move the {source.Method} call into the callback that configures the topology.";
 
-    /// <summary>Imports the data if there is any and the topology has none yet.</summary>
+    /// <summary>Imports the source data if it exists and the topology has no data yet.</summary>
     /// <exception cref="DistributedApplicationException">The source has data that can't be imported.</exception>
     public void Run()
     {
@@ -51,7 +56,7 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
                 return;
             }
 
-            // A server that is still running has data that isn't in its files yet.
+            // A server that is still running may have data that it hasn't written to disk yet.
             if (Plan.Kept is null && Machine.ContainerRuntime.Problem is null && ContainerVolume.FindUser(source.Source) is { } container)
             {
                 throw Stop($"The container {container} still uses it. Run SAVE on that server, stop the container, and start again.");
@@ -75,7 +80,7 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
             return true;
         }
 
-        // Without an installed runtime, there can be no volume. After the first start, the volume is checked whenever that is possible.
+        // No volume can exist if no container runtime is installed. After the first start, skip the check while the runtime is unavailable.
         if (Plan.Kept is not null || !Machine.ContainerRuntime.IsInstalled)
         {
             return false;
@@ -90,7 +95,7 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
         return false;
     }
 
-    /// <summary>Returns one line with the name, size and modification time of each data file.</summary>
+    /// <summary>Lists the name, size and modification time of each data file in the source, one file per line.</summary>
     private string ListSource()
     {
         if (source.IsVolume)
@@ -143,7 +148,7 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
     }
 
     /// <summary>
-    /// Copies the source into a directory and converts it to an append-only file, which is the only file that nodes load.
+    /// Copies the source data into a staging directory and converts it to the AOF layout, because nodes load only the AOF.
     /// </summary>
     private void Stage(string staging)
     {
@@ -180,7 +185,7 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
         }
     }
 
-    /// <summary>Returns the reason why the first node wouldn't load the imported files, or null.</summary>
+    /// <summary>Returns an error message if the first node wouldn't be able to load the imported files; otherwise, null.</summary>
     private string? LayoutProblem(string files)
     {
         if (Setting("appendonly") == "no" || Setting("appendfilename") is not null || Setting("appenddirname") is not null)
@@ -214,7 +219,8 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
     }
 
     /// <summary>
-    /// Names the topology's own files. A bind mount's directory also holds the source, so it must not be deleted as a whole.
+    /// Lists the topology's files and volumes for an error message that tells the user what to delete. The directory of a bind mount also
+    /// contains the source data, so it must not be deleted entirely.
     /// </summary>
     private string StateOfTopology()
     {

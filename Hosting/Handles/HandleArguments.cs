@@ -3,16 +3,14 @@ using RedisTopologies.Hosting.Configuration;
 
 namespace RedisTopologies.Hosting.Handles;
 
-/// <summary>
-/// Converts the redis-server arguments of an <c>AddRedis</c> resource to topology settings. Besides <c>WithArgs</c>, they include
-/// <c>WithPersistence</c> and <c>WithModule</c>, whose annotations are private.
-/// </summary>
+/// <summary>Converts the redis-server arguments of an <c>AddRedis</c> resource to topology settings.</summary>
+/// <remarks>This covers <c>WithArgs</c>, and also <c>WithPersistence</c> and <c>WithModule</c>, whose annotations aren't public.</remarks>
 internal static class HandleArguments
 {
     private const string PasswordArguments = " --requirepass $REDIS_PASSWORD";
     private const string Advice = "Use WithRedisConfiguration(key, value) on the topology.";
 
-    /// <summary>The settings that the topology must control, with the method that changes each.</summary>
+    /// <summary>Maps each setting that is managed by the topology to the advice shown when a user passes it as an argument.</summary>
     private static readonly Dictionary<string, string> Reserved = new(StringComparer.OrdinalIgnoreCase)
     {
         ["requirepass"] = "Use WithPassword.",
@@ -26,7 +24,7 @@ internal static class HandleArguments
         ["cluster-enabled"] = "Use WithCluster.",
     };
 
-    /// <summary>Evaluates the arguments and adds them to the topology's settings.</summary>
+    /// <summary>Evaluates the command-line arguments of an <c>AddRedis</c> resource and adds them to the topology's settings.</summary>
     /// <exception cref="DistributedApplicationException">An argument has no equivalent on a topology.</exception>
     public static async Task ApplyAsync(
         RedisResource redis, IResourceBuilder<RedisTopologyResource> topology, CancellationToken cancellationToken)
@@ -45,7 +43,7 @@ internal static class HandleArguments
         {
             if (topology.Resource.PersistsEveryWrite && key is "save" or "appendonly" or "appendfsync")
             {
-                // The nodes already give a stronger guarantee than these settings ask for.
+                // Skip these settings because the nodes already persist every write.
                 continue;
             }
 
@@ -69,7 +67,8 @@ internal static class HandleArguments
     }
 
     /// <summary>
-    /// Splits the command line into settings. <c>AddRedis</c> runs it through a shell, so one argument can be several words.
+    /// Parses the redis-server command line into key-value settings. <c>AddRedis</c> runs the command through a shell, so one argument can
+    /// contain several words.
     /// </summary>
     private static IEnumerable<(string Key, string Value)> Parse(RedisResource redis, IEnumerable<object> arguments)
     {

@@ -3,10 +3,16 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace RedisTopologies.Hosting.Handles;
 
-/// <summary>Raises the events of a topology for its handle too, so that handlers such as <c>OnResourceReady</c> run.</summary>
+/// <summary>
+/// Forwards the lifecycle events of a topology to the <see cref="RedisResource"/> that represents it, so that handlers such as
+/// <c>OnResourceReady</c> run.
+/// </summary>
 internal static class HandleEvents
 {
-    /// <summary>Must be called after the AppHost has subscribed its handlers and before the orchestrator subscribes its own.</summary>
+    /// <summary>
+    /// Subscribes to the events of a topology and republishes them for its <see cref="RedisResource"/>. Must be called after the AppHost
+    /// has subscribed its handlers and before the orchestrator subscribes its own.
+    /// </summary>
     public static void Forward(IDistributedApplicationEventing eventing, RedisTopologyResource topology, RedisResource handle)
     {
         Forward<InitializeResourceEvent>(
@@ -20,7 +26,7 @@ internal static class HandleEvents
         void Forward<T>(Func<T, T> forHandle)
             where T : IDistributedApplicationResourceEvent
         {
-            // The orchestrator's handlers throw for a resource that isn't in the model. Only an exception stops an event before them.
+            // The orchestrator's handlers throw for a resource that isn't in the model. Throwing first is the only way to skip them.
             eventing.Subscribe<T>(handle, (_, _) => Task.FromException(new EventHandledException()));
             eventing.Subscribe<T>(topology, async (raised, cancellationToken) =>
             {
@@ -30,7 +36,7 @@ internal static class HandleEvents
                 }
                 catch (EventHandledException)
                 {
-                    // All of the AppHost's handlers have run.
+                    // Expected: all of the AppHost's handlers have run, and the orchestrator's handlers were skipped.
                 }
             });
         }

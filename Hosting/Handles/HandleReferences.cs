@@ -3,10 +3,15 @@ using System.Text.RegularExpressions;
 
 namespace RedisTopologies.Hosting.Handles;
 
-/// <summary>Points the waits, relationships and published values that mention a handle at its topology.</summary>
+/// <summary>
+/// Redirects waits, relationships and published values that refer to a <see cref="RedisResource"/> to the topology that replaced it.
+/// </summary>
 internal sealed partial class HandleReferences(RedisResource handle, RedisTopologyResource topology)
 {
-    /// <summary>The connection properties that a <see cref="RedisResource"/> has by itself. The first one marks a reference.</summary>
+    /// <summary>
+    /// The built-in connection properties of a <see cref="RedisResource"/>. The first property is used to detect references to the
+    /// resource.
+    /// </summary>
     private static readonly string[] OwnProperties = ["Host", "Port", "Password", "Uri"];
 
     private readonly ReferenceExpression _marker = ReferenceExpression.Create($"{handle.Name}");
@@ -30,14 +35,17 @@ internal sealed partial class HandleReferences(RedisResource handle, RedisTopolo
             }
         }
 
-        // In run mode, the handle's endpoint is allocated, so its values need no rewriting.
+        // In run mode, the endpoint of the RedisResource is allocated, so its values don't need to be rewritten.
         if (context.IsPublishMode)
         {
             new HandleReferences(handle, topology).RewriteValues(model);
         }
     }
 
-    /// <summary>Adds callbacks that run after each resource's own, when it is known which servers the topology is published as.</summary>
+    /// <summary>
+    /// Adds callbacks that rewrite the environment variables and arguments of each resource. They run after the resource's own callbacks,
+    /// when the published servers of the topology are known.
+    /// </summary>
     private void RewriteValues(DistributedApplicationModel model)
     {
         handle.Annotations.Add(new ConnectionPropertyAnnotation(OwnProperties[0], _marker));
@@ -86,7 +94,10 @@ internal sealed partial class HandleReferences(RedisResource handle, RedisTopolo
         }
     }
 
-    /// <summary>Whether a reference produced the value. A later <c>WithEnvironment</c> call can have overwritten the variable.</summary>
+    /// <summary>
+    /// Determines whether a variable still has the value that <c>WithReference</c> set. A later <c>WithEnvironment</c> call may have
+    /// overwritten it.
+    /// </summary>
     private bool IsOwnValue(object value) => value is ReferenceExpression expression
         && ((IResourceWithConnectionString)handle).GetConnectionProperties()
             .Any(own => own.Value.ValueExpression == expression.ValueExpression);
@@ -149,7 +160,7 @@ internal sealed partial class HandleReferences(RedisResource handle, RedisTopolo
     private DistributedApplicationException NotPublishable(string value) =>
         new($"{handle.Name}: {value} is used in a variable or an argument and can't be published. Use the connection string instead.");
 
-    /// <summary>An escaped brace, a placeholder such as <c>{0}</c>, or literal text.</summary>
+    /// <summary>Matches a token in a format string: an escaped brace, a placeholder such as <c>{0}</c>, or literal text.</summary>
     [GeneratedRegex(@"\{\{|\}\}|\{(?<index>[0-9]+)\}|[^{}]+|.", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex FormatToken();
 }

@@ -2,19 +2,19 @@ using Microsoft.Extensions.Configuration;
 using RedisTopologies.Hosting.Configuration;
 using RedisTopologies.Hosting.Runtime;
 
-// Aspire marks the certificate annotation as experimental.
+// Aspire's HTTPS certificate annotation is experimental.
 #pragma warning disable ASPIRECERTIFICATES001
 
 namespace RedisTopologies.Hosting.Handles;
 
-/// <summary>The settings of a <see cref="RedisResource"/> that determine how the nodes are created.</summary>
-/// <param name="Image">The image.</param>
-/// <param name="Password">The password.</param>
+/// <summary>Holds the settings of a <see cref="RedisResource"/> that determine how the nodes are created.</summary>
+/// <param name="Image">The container image.</param>
+/// <param name="Password">The password parameter.</param>
 /// <param name="Port">The host port.</param>
-/// <param name="Data">The volume or directory that holds the data.</param>
-/// <param name="Tls">Whether TLS was turned on or off, or null if neither.</param>
-/// <param name="Lifetime">The annotation that sets the lifetime.</param>
-/// <param name="ContainerMethod">A method that was called and that only works on containers.</param>
+/// <param name="Data">The volume or directory that stores the data.</param>
+/// <param name="Tls">Whether TLS was explicitly enabled or disabled, or null if it wasn't configured.</param>
+/// <param name="Lifetime">The annotation that specifies the lifetime.</param>
+/// <param name="ContainerMethod">The name of a method that was called on the resource and requires containers, or null.</param>
 internal sealed record HandleSettings(
     ContainerImage? Image,
     ParameterResource? Password,
@@ -46,7 +46,7 @@ internal sealed record HandleSettings(
             annotations.Select(AnnotationRules.Find).FirstOrDefault(rule => rule.Target == AnnotationTarget.ContainerNodes)?.Methods);
     }
 
-    /// <summary>Applies each setting that differs from <paramref name="previous"/>.</summary>
+    /// <summary>Applies each setting that differs from <paramref name="previous"/> to the topology.</summary>
     public void ApplyTo(IResourceBuilder<RedisTopologyResource> topology, HandleSettings previous)
     {
         if (Image != previous.Image)
@@ -106,7 +106,8 @@ internal sealed record HandleSettings(
         }
         else if (!isUpgrade || !RaftNodeServer.IsOfRedis(Image.Name))
         {
-            // The upgrade itself replaces a stock Redis image. Any other image was chosen for something that RaftNode doesn't have.
+            // Converting the resource to a topology replaces a standard Redis image with RaftNode.
+            // Any other image was presumably chosen for a feature that RaftNode doesn't have, so reject it.
             throw new DistributedApplicationException(
                 $"{topology.Resource.Name} runs RaftNode, so it can't use the image {Image}. Remove the call that sets the image. "
                 + "To run an image of RaftNode, call WithImage on the topology.");
@@ -115,7 +116,7 @@ internal sealed record HandleSettings(
 
     private void ApplyPort(IResourceBuilder<RedisTopologyResource> topology)
     {
-        // Test hosts replace fixed ports with free ones, as they do for AddRedis.
+        // Test hosts replace fixed ports with random ones. Honor that setting, as AddRedis does.
         var port = topology.ApplicationBuilder.Configuration.GetValue<bool>(SecondStart.RandomPortsSetting) ? null : Port;
         if (topology.Resource.Shape.HasMovingPrimary)
         {

@@ -3,17 +3,20 @@ using RedisTopologies.Hosting.Configuration;
 
 namespace RedisTopologies.Hosting.Handles;
 
-/// <summary>
-/// Links Aspire's <see cref="RedisResource"/> to the topology that takes its place in the model. The resource stays outside the model as a
-/// handle: references to it lead to the topology, and calls on it are carried over, whether they come before or after the upgrade.
-/// </summary>
+/// <summary>Links an Aspire <see cref="RedisResource"/> to the topology that replaces it in the application model.</summary>
+/// <remarks>
+/// The resource is removed from the model and acts as a handle for the topology. References to it resolve to the topology, and
+/// configuration calls on it are applied to the topology, whether they are made before or after the conversion.
+/// </remarks>
 internal sealed class RedisHandle : IResourceAnnotation
 {
     private readonly IResourceBuilder<RedisResource> _redis;
     private readonly IResourceBuilder<RedisTopologyResource> _topology;
     private readonly HashSet<IResourceAnnotation> _builtIn;
 
-    /// <summary>The result of a call such as <c>PublishAsContainer</c> that was made for the single server, before the upgrade.</summary>
+    /// <summary>
+    /// The annotation added by a call such as <c>PublishAsContainer</c> before the resource was converted to a topology, or null.
+    /// </summary>
     private readonly IResourceAnnotation? _earlierPublishChoice;
     private HandleSettings _applied;
     private bool _isApplying;
@@ -39,15 +42,15 @@ internal sealed class RedisHandle : IResourceAnnotation
 
     private IResourceAnnotation? PublishChoice => Resource.Annotations.OfType<ManifestPublishingCallbackAnnotation>().LastOrDefault();
 
-    /// <summary>The annotations that the AppHost's own calls have added.</summary>
+    /// <summary>Gets the annotations that were added by the AppHost's code rather than by <c>AddRedis</c>.</summary>
     private IResourceAnnotation[] UserAnnotations => [.. Resource.Annotations.Where(annotation => !_builtIn.Contains(annotation))];
 
-    /// <summary>Returns the topology that a resource is or represents, or null.</summary>
+    /// <summary>Returns the resource itself if it is a topology, the topology that it represents, or null if there is none.</summary>
     public static RedisTopologyResource? TopologyOf(IResource resource) =>
         resource as RedisTopologyResource ?? resource.Annotations.OfType<RedisHandle>().FirstOrDefault()?.Topology;
 
     /// <summary>Replaces an <c>AddRedis</c> resource with a topology of the same name.</summary>
-    /// <exception cref="DistributedApplicationException">The resource is already a topology, or isn't in the model.</exception>
+    /// <exception cref="DistributedApplicationException">The resource is already a topology or isn't in the application model.</exception>
     public static IResourceBuilder<RedisResource> Upgrade<T>(
         IResourceBuilder<RedisResource> redis,
         Func<IDistributedApplicationBuilder, string, IResourceBuilder<T>> add,
@@ -73,10 +76,13 @@ internal sealed class RedisHandle : IResourceAnnotation
         return redis;
     }
 
-    /// <summary>Creates the handle of a topology that was added directly.</summary>
+    /// <summary>
+    /// Creates a <see cref="RedisResource"/> handle for a topology that was added directly rather than converted from <c>AddRedis</c>.
+    /// </summary>
     public static RedisHandle For(IResourceBuilder<RedisTopologyResource> topology)
     {
-        // Only AddRedis creates a resource whose persistence and modules can be read. It needs the name to be free for a moment.
+        // Persistence and module settings can be read only from a resource that AddRedis created.
+        // Temporarily remove the topology from the model so that AddRedis can use its name.
         var resources = topology.ApplicationBuilder.Resources;
         var index = resources.IndexOf(topology.Resource);
         resources.RemoveAt(index);
@@ -92,11 +98,14 @@ internal sealed class RedisHandle : IResourceAnnotation
         return handle;
     }
 
-    /// <summary>Copies the settings that changed on the handle since the last call to the topology, so that the later call wins.</summary>
-    /// <exception cref="DistributedApplicationException">The topology can't have one of the settings.</exception>
+    /// <summary>
+    /// Applies the settings that have changed on the <see cref="RedisResource"/> to the topology, so that the most recent configuration
+    /// call takes precedence.
+    /// </summary>
+    /// <exception cref="DistributedApplicationException">The topology doesn't support one of the settings.</exception>
     public void ApplyChanges()
     {
-        // The topology's own methods call this method first, and applying a setting calls them.
+        // Prevent recursion: applying a setting calls the topology's extension methods, which call this method.
         if (_isApplying)
         {
             return;
@@ -116,8 +125,11 @@ internal sealed class RedisHandle : IResourceAnnotation
         SharePassword();
     }
 
-    /// <summary>Carries all calls over to the topology, and points the rest of the model at it.</summary>
-    /// <exception cref="DistributedApplicationException">A call has no equivalent on a topology.</exception>
+    /// <summary>
+    /// Applies all remaining configuration from the <see cref="RedisResource"/> to the topology and redirects references in the model to
+    /// the topology.
+    /// </summary>
+    /// <exception cref="DistributedApplicationException">A configuration call has no equivalent on a topology.</exception>
     public async Task CompleteAsync(DistributedApplicationModel model, ILogger logger, CancellationToken cancellationToken)
     {
         var context = _redis.ApplicationBuilder.ExecutionContext;
@@ -132,7 +144,9 @@ internal sealed class RedisHandle : IResourceAnnotation
         }
     }
 
-    /// <summary>Imports the data that the resource stored before it became a topology. The nodes must exist.</summary>
+    /// <summary>
+    /// Imports the data that the resource stored before it was converted to a topology. The nodes must already have been created.
+    /// </summary>
     public void ImportData(ILogger logger)
     {
         if (Topology.UpgradedFrom is not null && _applied.Data is { } data)
@@ -146,7 +160,8 @@ internal sealed class RedisHandle : IResourceAnnotation
     }
 
     /// <summary>
-    /// Gives references to the handle the topology's variables. They come first, so that <c>WithConnectionProperty</c> wins.
+    /// Adds the topology's connection properties to the <see cref="RedisResource"/>. They are inserted first so that
+    /// <c>WithConnectionProperty</c> can override them.
     /// </summary>
     public void AddConnectionProperties()
     {
@@ -156,7 +171,11 @@ internal sealed class RedisHandle : IResourceAnnotation
         }
     }
 
-    /// <summary><c>AddRedis</c> adds the first annotation of each of these types. Later calls replace the last two kinds.</summary>
+    /// <summary>Returns the annotations that <c>AddRedis</c> itself added to a resource.</summary>
+    /// <remarks>
+    /// These are the first annotation of each type. The icon and certificate trust annotations are matched by content because later calls
+    /// replace them.
+    /// </remarks>
     private static IEnumerable<IResourceAnnotation> BuiltInAnnotations(RedisResource redis) => redis.Annotations
         .Where(annotation => AnnotationRules.NameOf(annotation) is "Endpoint" or "HealthCheck" or "EnvironmentCallback"
             or "HttpsCertificateConfigurationCallback"

@@ -2,14 +2,17 @@ using RedisTopologies.Hosting.Handles;
 
 namespace Aspire.Hosting;
 
-/// <summary>Converts between a Redis topology and Aspire's <see cref="RedisResource"/>.</summary>
+/// <summary>Provides extension methods for converting between a Redis topology and Aspire's <see cref="RedisResource"/>.</summary>
 public static class RedisTopologyHandleExtensions
 {
     /// <summary>
-    /// Returns a <see cref="RedisResource"/> that represents the topology, for APIs that accept only the result of <c>AddRedis</c>. Calls
-    /// on it apply to the topology, and its host, port and URI lead to the current primary.
+    /// Gets a <see cref="RedisResource"/> that represents the topology, for use with APIs that accept only the result of <c>AddRedis</c>.
     /// </summary>
-    /// <param name="builder">The topology.</param>
+    /// <remarks>
+    /// Configuration calls on the returned builder apply to the topology. Its host, port and URI connect to the current primary.
+    /// </remarks>
+    /// <param name="builder">The topology resource builder.</param>
+    /// <returns>A resource builder for the <see cref="RedisResource"/>.</returns>
     [AspireExport]
     public static IResourceBuilder<RedisResource> AsRedis(this IResourceBuilder<RedisTopologyResource> builder)
     {
@@ -17,9 +20,14 @@ public static class RedisTopologyHandleExtensions
         return builder.ApplicationBuilder.CreateResourceBuilder((builder.Resource.Handle ?? RedisHandle.For(builder)).Resource);
     }
 
-    /// <summary>Returns the topology that a <see cref="RedisResource"/> represents, for methods such as <c>AsUser</c>.</summary>
-    /// <param name="builder">A resource from <c>WithSentinel</c>, <c>WithReplication</c>, <c>WithCluster</c> or <c>WithRaft</c>.</param>
-    /// <exception cref="DistributedApplicationException">The resource isn't a topology.</exception>
+    /// <summary>
+    /// Gets the topology that a <see cref="RedisResource"/> represents, for use with topology methods such as <c>AsUser</c>.
+    /// </summary>
+    /// <param name="builder">
+    /// A resource builder returned by <c>WithSentinel</c>, <c>WithReplication</c>, <c>WithCluster</c> or <c>WithRaft</c>.
+    /// </param>
+    /// <returns>A resource builder for the topology.</returns>
+    /// <exception cref="DistributedApplicationException">The resource doesn't represent a topology.</exception>
     [AspireExport]
     public static IResourceBuilder<RedisTopologyResource> AsTopology(this IResourceBuilder<RedisResource> builder)
     {

@@ -4,41 +4,41 @@ using RedisLib.Administration;
 
 namespace RedisTopologies.Hosting.Lifecycle;
 
-/// <summary>
-/// The master of a topology, and the relation of the others to it, as far as they were seen. A value: each look makes a new one.
-/// </summary>
+/// <summary>An immutable record of the last known master of a topology and the replication state of the other nodes.</summary>
 internal sealed record MasterKnowledge
 {
     /// <summary>
-    /// The time that a node may be away from a live master and still count as having its data. It exceeds the gap between nodes that are
-    /// stopped together, and is short enough to miss few writes.
+    /// The time a node can be disconnected from a running master and still be considered up to date. It is longer than the delay between
+    /// nodes that are stopped together, but short enough that few writes are missed.
     /// </summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    /// <summary>The name of the last node that was the only master, or null before one was seen.</summary>
+    /// <summary>Gets the name of the node that was most recently the only master, or null if no master has been observed.</summary>
     public string? Master { get; init; }
 
     /// <summary>
-    /// The nodes that have had the master's data and have taken no writes of their own since: what they hold is a part of the topology's
-    /// data, old or new.
+    /// Gets the nodes that have replicated the master's data and haven't accepted writes of their own since. Their data may be stale, but
+    /// it hasn't diverged.
     /// </summary>
     public ImmutableHashSet<string> InSync { get; init; } = [];
 
     /// <summary>
-    /// The nodes in sync that lack only the latest writes. They supersede a node that fell behind, and never the reverse.
+    /// Gets the in-sync nodes that are missing at most the latest writes. Their data takes precedence over that of nodes that fell behind.
     /// </summary>
     public ImmutableHashSet<string> Current { get; init; } = [];
 
-    /// <summary>The nodes that were masters beside the master when they answered last: what they hold may be nowhere else.</summary>
+    /// <summary>
+    /// Gets the nodes that were acting as a second master when they last responded. They may have writes that no other node has.
+    /// </summary>
     public ImmutableHashSet<string> OnTheirOwn { get; init; } = [];
 
-    /// <summary>The times since which nodes do not follow the master that answers, by node.</summary>
+    /// <summary>Gets the time at which each lagging node was first seen not replicating from the running master.</summary>
     private ImmutableDictionary<string, TimeSpan> Behind { get; init; } = ImmutableDictionary<string, TimeSpan>.Empty;
 
-    /// <summary>The knowledge after a look.</summary>
-    /// <param name="seen">The observed topology. With no master or several it does not show which nodes have the master's data.</param>
-    /// <param name="names">The names of the nodes.</param>
-    /// <param name="now">The time, on any monotonic clock.</param>
+    /// <summary>Returns the updated state after an observation of the topology.</summary>
+    /// <param name="seen">The observed topology. The replication state is updated only if there is exactly one master.</param>
+    /// <param name="names">The node names, keyed by endpoint.</param>
+    /// <param name="now">The current time on a monotonic clock.</param>
     public MasterKnowledge After(TopologyDescription seen, IReadOnlyDictionary<RedisEndpoint, string> names, TimeSpan now)
     {
         if (seen.Masters is not [var only] || !names.TryGetValue(only, out var master))
@@ -70,7 +70,7 @@ internal sealed record MasterKnowledge
         InSync,
         Behind,
 
-        /// <summary>The node may take writes that the master never sees.</summary>
+        /// <summary>The node is acting as a second master and may accept writes that the real master never receives.</summary>
         OnItsOwn,
     }
 }

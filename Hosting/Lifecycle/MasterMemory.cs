@@ -7,9 +7,9 @@ using RedisTopologies.Hosting.Planning;
 namespace RedisTopologies.Hosting.Lifecycle;
 
 /// <summary>
-/// Remembers which node is the master and which nodes have its data, so that a node that starts copies the right one: within
-/// this run, and over runs where the data is kept. In Cluster and Raft the nodes remember by themselves.
+/// Tracks which node is the master and which nodes are in sync, so that a starting node replicates from the correct node.
 /// </summary>
+/// <remarks>The state is saved between runs if the data is persistent. Cluster and Raft nodes persist their own roles.</remarks>
 internal sealed class MasterMemory(RedisTopologyResource topology, TopologyPlan plan, ILogger logger, TimeProvider time)
 {
     private readonly long _start = time.GetTimestamp();
@@ -17,12 +17,14 @@ internal sealed class MasterMemory(RedisTopologyResource topology, TopologyPlan 
     private int? _containerFormat = plan.Kept?.ContainerFormat;
     private bool _isTold;
 
-    /// <summary>The primary that persistent nodes had when this run started. It can be newer than the one in the saved state.</summary>
+    /// <summary>
+    /// Gets or sets the primary that persistent nodes reported when this run started. It can be more recent than the saved state.
+    /// </summary>
     public string? MasterAtStart { get; set; }
 
     /// <summary>
-    /// The name of the last master known: as it was seen, else as the data of a former run names it, else the first node. Null where the
-    /// nodes remember by themselves.
+    /// Gets the name of the last known master, or null if the nodes persist their own roles. If no master has been observed yet, this is
+    /// the master from the previous run, or the first node.
     /// </summary>
     public string? Master
     {
@@ -39,20 +41,29 @@ internal sealed class MasterMemory(RedisTopologyResource topology, TopologyPlan 
     }
 
     /// <summary>
-    /// The node that a starting node replicates at once, which drops the starting node's data. Null in three cases. The nodes remember
-    /// their roles themselves. Or kept data is not formed yet, since the last master may have lost its own. Or the node was a second master
-    /// without sentinels: the formation judges its writes, and refuses to drop them. Sentinels demote any second master, so with them it
-    /// starts as a replica.
+    /// Returns the master that a starting node should replicate immediately, discarding its own data, or null if there is none.
     /// </summary>
+    /// <remarks>
+    /// Returns null in these cases:
+    /// <list type="bullet">
+    /// <item>The nodes persist their own roles.</item>
+    /// <item>The data is persistent and no master has been observed yet. The previous master may have lost its data.</item>
+    /// <item>The node was a second master in a topology without sentinels. Formation checks its writes and refuses to discard them.
+    /// Sentinels demote any second master, so with sentinels the node starts as a replica.</item>
+    /// </list>
+    /// </remarks>
     public string? MasterToCopy(string node) =>
         (plan.Directory.IsKept && _known.Master is null) || (!topology.DemotesSecondMaster && _known.OnTheirOwn.Contains(node))
             ? null
             : Master;
 
-    /// <summary>Records an observation. Calls come one at a time, the newest last; other threads may read meanwhile.</summary>
+    /// <summary>
+    /// Records an observation of the topology. Calls must be serialized and in chronological order, but other threads can read the state
+    /// concurrently.
+    /// </summary>
     public void Learn(TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names)
     {
-        // The nodes run by now: an image that never started has written nothing.
+        // Record the RDB version only now that the nodes are running. An image that never started hasn't written any files.
         if (plan.Decision.IsContainer)
         {
             _containerFormat = plan.Server?.Format;
@@ -64,7 +75,7 @@ internal sealed class MasterMemory(RedisTopologyResource topology, TopologyPlan 
         }
     }
 
-    /// <summary>Saves the state for the next run, where the data is kept. A failure is logged, and the next call tries again.</summary>
+    /// <summary>Saves the state for the next run if the data is persistent. A failure is logged, and the next call retries.</summary>
     public void Keep()
     {
         if (!plan.Directory.IsKept)
@@ -101,6 +112,6 @@ internal sealed class MasterMemory(RedisTopologyResource topology, TopologyPlan 
         }
     }
 
-    /// <summary>Sorted, so that the file changes only with its content.</summary>
+    /// <summary>Sorts node names so that the state file is rewritten only when its contents change.</summary>
     private static IReadOnlyList<string> Sorted(IEnumerable<string> names) => [.. names.Order(StringComparer.Ordinal)];
 }

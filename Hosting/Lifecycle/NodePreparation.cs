@@ -9,26 +9,28 @@ using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Lifecycle;
 
-/// <summary>Gives each node its configuration, before every start of the node.</summary>
+/// <summary>Generates the configuration files of a node each time the node starts.</summary>
 internal sealed class NodePreparation(RedisTopologyResource topology, TopologyPlan plan, ILogger logger, TimeProvider time)
 {
-    /// <summary>The node that held the port before may still be ending; a stopped Redis is gone within a second or two.</summary>
+    /// <summary>
+    /// The maximum time to wait for a port to become free. The previous server may still be shutting down, which takes a second or two.
+    /// </summary>
     private static readonly TimeSpan PortPatience = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan PortPollInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly ConcurrentDictionary<string, bool> _startedSentinels = new(StringComparer.Ordinal);
 
-    /// <summary>Writes the files of a process node.</summary>
+    /// <summary>Writes the configuration and TLS files of a process node.</summary>
     /// <param name="node">The node that is about to start.</param>
-    /// <param name="master">The name of the master that it is to copy at once, or null.</param>
-    /// <param name="cancellationToken">Cancels the wait for the ports.</param>
-    /// <exception cref="DistributedApplicationException">Another process holds one of the node's ports.</exception>
+    /// <param name="master">The name of the master that the node should replicate at startup, or null.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    /// <exception cref="DistributedApplicationException">Another process is using one of the node's ports.</exception>
     public async Task PrepareProcessAsync(IRedisNodeResource node, string? master, CancellationToken cancellationToken)
     {
         await WaitForPortsUnlessPersistentAsync(node, cancellationToken).ConfigureAwait(false);
 
-        // A sentinel records its peers in its file. The record of a former run is stale; that of this run is valid.
+        // A sentinel saves its peers in its configuration file. Keep the file if it is from this run, but replace one from an earlier run.
         var keepsFile = node.IsSentinel && !_startedSentinels.TryAdd(node.Name, value: true);
         if (!keepsFile || !File.Exists(plan.Directory.ConfigurationOf(node.Name)))
         {
@@ -43,8 +45,8 @@ internal sealed class NodePreparation(RedisTopologyResource topology, TopologyPl
         }
     }
 
-    /// <summary>The configuration file of a node.</summary>
-    /// <exception cref="DistributedApplicationException">The password can not stand in a connection string.</exception>
+    /// <summary>Generates the contents of a node's configuration file.</summary>
+    /// <exception cref="DistributedApplicationException">A password can't be used in a connection string.</exception>
     public async Task<string> TextAsync(IRedisNodeResource node, string? master, CancellationToken cancellationToken)
     {
         var configuration = new NodeConfiguration
@@ -70,7 +72,7 @@ internal sealed class NodePreparation(RedisTopologyResource topology, TopologyPl
         return topology.ConfigurationOf(node, configuration);
     }
 
-    /// <summary>Returns a hash of everything in a node's files except its role.</summary>
+    /// <summary>Computes a hash of a node's configuration and TLS files, excluding its replication role.</summary>
     public async Task<string> FingerprintAsync(IRedisNodeResource node, CancellationToken cancellationToken)
     {
         var text = await TextAsync(node, master: null, cancellationToken).ConfigureAwait(false);
@@ -78,7 +80,8 @@ internal sealed class NodePreparation(RedisTopologyResource topology, TopologyPl
     }
 
     /// <summary>
-    /// Returns the address of a node: by the ports in the model, which stand there before the orchestrator allocates any endpoint.
+    /// Returns the address of a node. The ports are read from the application model, so they are available before the orchestrator
+    /// allocates endpoints.
     /// </summary>
     public NodeAddress AddressOf(IRedisNodeResource node)
     {
@@ -94,12 +97,14 @@ internal sealed class NodePreparation(RedisTopologyResource topology, TopologyPl
     public async Task<string?> PasswordAsync(CancellationToken cancellationToken) =>
         topology.PasswordParameter is { } parameter ? await ValueAsync(parameter, cancellationToken).ConfigureAwait(false) : null;
 
-    /// <summary>A persistent node from an earlier run can be holding its own ports.</summary>
+    /// <summary>
+    /// Waits until a node's ports are free. Persistent nodes don't wait, because they may still be running from an earlier run.
+    /// </summary>
     public Task WaitForPortsUnlessPersistentAsync(IRedisNodeResource node, CancellationToken cancellationToken) =>
         plan.IsPersistent ? Task.CompletedTask : WaitForPortsAsync(node, cancellationToken);
 
-    /// <summary>Waits until the node's ports are free.</summary>
-    /// <exception cref="DistributedApplicationException">Another process keeps one of them.</exception>
+    /// <summary>Waits until a node's ports are free.</summary>
+    /// <exception cref="DistributedApplicationException">A port is still in use after the timeout.</exception>
     public async Task WaitForPortsAsync(IRedisNodeResource node, CancellationToken cancellationToken)
     {
         var address = AddressOf(node);
@@ -110,7 +115,7 @@ internal sealed class NodePreparation(RedisTopologyResource topology, TopologyPl
             {
                 if (time.GetElapsedTime(start) > PortPatience)
                 {
-                    // Aspire logs the exception in the node's own console log only.
+                    // Log the error here too, because Aspire writes the exception only to the node's own console log.
                     var problem = $"{node.Name} can not listen on port {port}: another program does. End it, or choose other ports.";
                     HostingLog.NodeNotStarted(logger, topology.Name, problem);
                     throw new DistributedApplicationException(problem);

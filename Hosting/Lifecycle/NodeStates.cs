@@ -2,21 +2,21 @@ using RedisLib.Administration;
 
 namespace RedisTopologies.Hosting.Lifecycle;
 
-/// <summary>Waits for states of a topology's nodes, as the orchestrator sees them.</summary>
+/// <summary>Provides methods for checking and waiting for the resource states of a topology's nodes.</summary>
 internal static class NodeStates
 {
     /// <summary>
-    /// A state that is shown for a moment when the health of something running has changed. Aspire looks at the health of a
-    /// healthy resource every half minute only, and at once when the text of its state changes.
+    /// A transient state that is published to trigger an immediate health check. Aspire checks a healthy resource only every 30 seconds, or
+    /// when its state text changes.
     /// </summary>
     public const string Checking = "Checking";
 
-    /// <summary>Whether a state is that of something that runs.</summary>
+    /// <summary>Determines whether a resource state indicates that the resource is running.</summary>
     public static bool IsRunning(string? state) => state is Checking || state == KnownResourceStates.Running;
 
     /// <summary>
-    /// Returns when every node runs. Each end of a node is reported once through <paramref name="failed"/>, and the wait goes on: the user
-    /// may start it again.
+    /// Waits until all nodes are running. If a node exits, <paramref name="failed"/> is called and the wait continues, because the user may
+    /// restart the node.
     /// </summary>
     public static async Task WaitUntilAllRunAsync(
         ResourceNotificationService notifications,
@@ -46,7 +46,7 @@ internal static class NodeStates
         }
     }
 
-    /// <summary>Waits for the end of a node and returns why the topology can not be formed without it.</summary>
+    /// <summary>Waits until any node exits and returns an error message that describes the exit.</summary>
     public static async Task<string> WaitUntilOneEndsAsync(
         ResourceNotificationService notifications, RedisTopologyResource topology, CancellationToken cancellationToken)
     {
@@ -63,7 +63,7 @@ internal static class NodeStates
     }
 
     /// <summary>
-    /// Whether nothing of a topology runs any more: no node answers, and the orchestrator says of each that it has ended.
+    /// Determines whether all nodes have stopped, meaning that no node responds and the orchestrator reports that each has exited.
     /// </summary>
     public static async Task<bool> HaveAllEndedAsync(
         ResourceNotificationService notifications,
@@ -101,7 +101,8 @@ internal static class NodeStates
     }
 
     /// <summary>
-    /// Whether a node does not run. Aspire does not count a container whose runtime is gone as ended, but nothing serves there.
+    /// Determines whether a resource state indicates that a node has stopped. This includes <c>RuntimeUnhealthy</c>, which Aspire doesn't
+    /// treat as a terminal state.
     /// </summary>
     public static bool HasEnded(string? state) =>
         state == KnownResourceStates.RuntimeUnhealthy || KnownResourceStates.TerminalStates.Contains(state);

@@ -1,16 +1,18 @@
 namespace RedisTopologies.Hosting.Lifecycle;
 
-/// <summary>
-/// Gives each persistent node a second start. When a node's configuration has changed, the orchestrator starts the new server without
-/// waiting for the old one to exit, so the first start can find its port in use.
-/// </summary>
+/// <summary>Retries the start of each persistent node once.</summary>
+/// <remarks>
+/// When a node's configuration has changed, the orchestrator starts the new server without waiting for the old one to exit, so the first
+/// attempt can fail because the port is in use.
+/// </remarks>
 internal sealed class PersistentRestarts(
     RedisTopologyResource topology, NodePreparation preparation, ResourceNotificationService notifications, ResourceCommandService commands)
 {
     private readonly HashSet<IRedisNodeResource> _restarted = [];
 
     /// <summary>
-    /// Restarts the nodes that have exited. Returns false if they aren't persistent or have already had their second start.
+    /// Restarts the nodes that have exited. Returns false if the nodes aren't persistent, have already been restarted once, or fail to
+    /// start.
     /// </summary>
     public async Task<bool> TryRestartAsync(CancellationToken cancellationToken)
     {

@@ -2,23 +2,25 @@ using RedisLib.Administration;
 
 namespace RedisTopologies.Hosting.Lifecycle;
 
-/// <summary>Decides when a topology that is not healthy is to be formed again.</summary>
+/// <summary>Decides when an unhealthy topology should be repaired by forming it again.</summary>
 /// <remarks>
-/// A repair is for nodes that are all up and still do not come together, such as a container that was made anew without its data. While a
-/// node is down the servers' own failover is at work, and must not be disturbed.
+/// A repair is needed when all nodes are running but don't converge, for example because a container was recreated without its data. While
+/// a node is down, the servers' own failover is in progress and must not be disturbed.
 /// </remarks>
 internal sealed class RepairSchedule(RedisTopologyResource topology, TimeProvider time)
 {
-    /// <summary>The time that a repair may take: some five times what a formation takes.</summary>
+    /// <summary>The timeout for a repair, about five times the normal duration of forming a topology.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(15);
 
-    /// <summary>The time in which a replica that was just started, or sentinels that demote an old master, settle by themselves.</summary>
+    /// <summary>
+    /// The time to wait before repairing. It allows a new replica to synchronize or sentinels to demote an old master without intervention.
+    /// </summary>
     private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(5);
 
     private long _allUpSince;
     private bool _isWaiting;
 
-    /// <summary>Whether to repair now, given the latest observation. Called once per watch interval.</summary>
+    /// <summary>Determines whether a repair should start now, based on the latest observation. Called once per polling interval.</summary>
     public bool IsDue(TopologyDescription description)
     {
         if (description.Health == TopologyHealth.Healthy || !topology.NeedsRepair(description))

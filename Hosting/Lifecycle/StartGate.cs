@@ -1,14 +1,14 @@
 namespace RedisTopologies.Hosting.Lifecycle;
 
 /// <summary>
-/// Keeps the nodes from starting until the topology itself may start: its dependencies are ready and its
-/// <see cref="BeforeResourceStartedEvent"/> handlers have run. After a failure, the next node that starts triggers a new attempt.
+/// Blocks the nodes from starting until the topology's dependencies are ready and its <see cref="BeforeResourceStartedEvent"/> handlers
+/// have run. After a failure, the next node that starts triggers a new attempt.
 /// </summary>
 internal sealed class StartGate
 {
     private volatile Attempt _attempt = new();
 
-    /// <summary>Requests the start, and completes when nodes may start.</summary>
+    /// <summary>Requests that the topology start, and returns a task that completes when nodes are allowed to start.</summary>
     public Task PassAsync(CancellationToken cancellationToken)
     {
         var attempt = _attempt;
@@ -16,10 +16,10 @@ internal sealed class StartGate
         return attempt.Opened.Task.WaitAsync(cancellationToken);
     }
 
-    /// <summary>Requests the start without waiting for it.</summary>
+    /// <summary>Requests that the topology start, without waiting.</summary>
     public void Request() => _attempt.Requested.TrySetResult();
 
-    /// <summary>Runs <paramref name="prepare"/> for each request until it succeeds, and then opens the gate.</summary>
+    /// <summary>Runs <paramref name="prepare"/> on each start request until it succeeds, and then allows the nodes to start.</summary>
     public async Task OpenAsync(Func<Task> prepare, Func<Exception, Task> reportFailure, CancellationToken cancellationToken)
     {
         while (true)
@@ -41,7 +41,7 @@ internal sealed class StartGate
         }
     }
 
-    /// <summary>Fails all current and future starts, unless the gate is already open.</summary>
+    /// <summary>Fails all pending and future node starts with the given exception, unless the gate is already open.</summary>
     public void Close(Exception failure) => _attempt.Opened.TrySetException(failure);
 
     private sealed class Attempt

@@ -15,18 +15,24 @@ using RedisTopologies.Hosting.Runtime;
 namespace RedisTopologies.Hosting.Lifecycle;
 
 /// <summary>
-/// Takes one topology through its life: waits until its nodes run, forms it, and then watches it until the AppHost ends. One
-/// task does all of that, so that formation and repair never meet. A node that starts only looks at the others, at any time.
+/// Manages the lifecycle of a topology: waits for its nodes to start, forms the topology, and monitors it until the AppHost exits.
 /// </summary>
+/// <remarks>
+/// A single task runs these phases in order, so formation and repair never overlap. A starting node only queries the other nodes, which is
+/// safe at any time.
+/// </remarks>
 internal sealed class TopologyController : IAsyncDisposable
 {
-    /// <summary>The interval at which a wait checks the watcher's latest observation.</summary>
+    /// <summary>The interval at which the latest observation is checked while waiting for a topology state.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The time that a server may take to answer with its figures: less than the time between two looks.</summary>
+    /// <summary>The timeout for a statistics query. It is shorter than the polling interval.</summary>
     private static readonly TimeSpan FigurePatience = TimeSpan.FromSeconds(1);
 
-    /// <summary>A handler can start the topology again, which needs the watcher that raised the event.</summary>
+    /// <summary>
+    /// The dispatch behavior for the stopped event. It must not block, because a handler may restart the topology, which depends on the
+    /// watcher that raised the event.
+    /// </summary>
     private const EventDispatchBehavior NotBlocking = EventDispatchBehavior.NonBlockingSequential;
 
     private readonly RedisTopologyResource _topology;
@@ -65,10 +71,10 @@ internal sealed class TopologyController : IAsyncDisposable
         }
     }
 
-    /// <summary>The gate that each node passes before it starts.</summary>
+    /// <summary>Gets the gate that each node must pass before it starts.</summary>
     public StartGate StartGate { get; } = new();
 
-    /// <summary>The topology as the watcher saw it last, or null before it is formed.</summary>
+    /// <summary>Gets the most recent observation of the topology, or null if the topology hasn't been formed yet.</summary>
     public TopologyDescription? Description => Volatile.Read(ref _watcher)?.Description;
 
     public NodeDescription? DescriptionOf(string node) =>
@@ -78,7 +84,7 @@ internal sealed class TopologyController : IAsyncDisposable
                     endpoint, NodeRole.Unknown, MasterEndpoint: null, Slots: [], "The rest of the topology does not know the node.")
             : null;
 
-    /// <summary>Begins the topology's life; it ends when the application stops or this is disposed.</summary>
+    /// <summary>Starts managing the topology in the background until the application stops or this instance is disposed.</summary>
     public void Start(InitializeResourceEvent initialized, CancellationToken stopping)
     {
         var ending = CancellationTokenSource.CreateLinkedTokenSource(_ending.Token, stopping);
@@ -93,7 +99,7 @@ internal sealed class TopologyController : IAsyncDisposable
             CancellationToken.None);
     }
 
-    /// <summary>Gives a process node its files; called before each of its starts.</summary>
+    /// <summary>Creates the directories and configuration files of a process node. Called each time the node is about to start.</summary>
     public async Task PrepareProcessAsync(IRedisNodeResource node, CancellationToken cancellationToken)
     {
         _plan.Membership.Join(node.Name);
@@ -108,7 +114,7 @@ internal sealed class TopologyController : IAsyncDisposable
         await _preparation.PrepareProcessAsync(node, master, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>The configuration of a container node; asked for before each of its starts.</summary>
+    /// <summary>Returns the configuration file contents for a container node. Called each time the node is about to start.</summary>
     public async Task<string> ContainerConfigurationAsync(IRedisNodeResource node, CancellationToken cancellationToken)
     {
         _plan.Membership.Join(node.Name);
@@ -128,22 +134,24 @@ internal sealed class TopologyController : IAsyncDisposable
         return await _preparation.TextAsync(node, master, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Fails the topology over and returns when the roles have moved and are shown.</summary>
-    /// <param name="node">The node to promote, or null for the mode's own choice.</param>
-    /// <param name="cancellationToken">Gives up waiting.</param>
-    /// <exception cref="RedisException">The failover could not be done.</exception>
+    /// <summary>Performs a failover and waits until the new roles are in effect and shown in the dashboard.</summary>
+    /// <param name="node">The name of the node to promote, or null to select one automatically.</param>
+    /// <param name="cancellationToken">A token to cancel the wait.</param>
+    /// <exception cref="RedisException">The failover failed.</exception>
     public Task<FailoverResult> FailOverAsync(string? node, CancellationToken cancellationToken)
     {
         var replica = node is null ? (RedisEndpoint?)null : _publisher.EndpointOf(node);
         return WithClientsPausedAsync(watcher => watcher.FailOverAsync(replica, cancellationToken), cancellationToken);
     }
 
-    /// <summary>Removes a member from its group and returns when that has agreed and it is shown. The node still runs.</summary>
-    /// <exception cref="RedisException">The group can not do without it, or did not agree.</exception>
+    /// <summary>
+    /// Removes a node from its Raft group and waits until the change is committed and shown in the dashboard. The node keeps running.
+    /// </summary>
+    /// <exception cref="RedisException">The group needs the node, or the change wasn't committed.</exception>
     public Task RemoveMemberAsync(string node, CancellationToken cancellationToken) =>
         WithClientsPausedAsync(watcher => watcher.RemoveMemberAsync(node, cancellationToken), cancellationToken);
 
-    /// <summary>Lets a topology that is waiting for other resources start now, as Aspire's start command does for any resource.</summary>
+    /// <summary>Starts a topology without waiting for its dependencies, as Aspire's start command does for other resources.</summary>
     public Task SkipWaitsAsync() => _notifications.PublishUpdateAsync(
         _topology,
         snapshot => snapshot.State?.Text == KnownResourceStates.Waiting
@@ -154,10 +162,10 @@ internal sealed class TopologyController : IAsyncDisposable
     public Task<string> FingerprintAsync(IRedisNodeResource node, CancellationToken cancellationToken) =>
         _preparation.FingerprintAsync(node, cancellationToken);
 
-    /// <summary>Waits until the watcher sees the wanted state. Returns false on a timeout.</summary>
+    /// <summary>Waits until an observation of the topology satisfies a condition. Returns false if the timeout elapses first.</summary>
     public async Task<bool> IsReachedAsync(Func<TopologyDescription, bool> isWanted, TimeSpan patience, CancellationToken cancellationToken)
     {
-        // An observation from before the caller's change does not count.
+        // Ignore the current observation, because it may predate the caller's change.
         var before = Description;
         for (var start = _time.GetTimestamp();
             _time.GetElapsedTime(start) < patience;
@@ -184,7 +192,7 @@ internal sealed class TopologyController : IAsyncDisposable
             Mode = _topology.Mode,
         };
 
-    /// <summary>Asks one node, over a connection that is made for it.</summary>
+    /// <summary>Sends a command to one node over a temporary connection.</summary>
     public async Task<NodeAnswer> AskAsync(string node, RedisCommand command, TimeSpan patience, CancellationToken cancellationToken)
     {
         try
@@ -205,23 +213,29 @@ internal sealed class TopologyController : IAsyncDisposable
 
     public RedisEndpoint EndpointOf(string node) => EndpointOf(_topology.Nodes.First(one => one.Name == node));
 
-    /// <summary>Shows whether a node is paused. From outside, a paused node looks like a busy one.</summary>
+    /// <summary>
+    /// Shows in the dashboard whether a node is paused. This can't be detected by polling, because a paused node looks like a busy one.
+    /// </summary>
     public Task ShowPausedAsync(IRedisNodeResource node, bool isPaused) => _publisher.PausedAsync(node, isPaused);
 
-    /// <summary>Shows whether a node is cut off from its peers.</summary>
+    /// <summary>Shows in the dashboard whether a node is partitioned from its peers.</summary>
     public Task ShowPartitionedAsync(IRedisNodeResource node, bool isPartitioned) => _publisher.PartitionedAsync(node, isPartitioned);
 
-    /// <summary>Shows that a node is neither paused nor cut off. A start or an end clears both states.</summary>
+    /// <summary>
+    /// Clears the paused and partitioned indicators of a node in the dashboard. Called when the node starts or is killed.
+    /// </summary>
     public async Task ShowUnhinderedAsync(IRedisNodeResource node)
     {
         await _publisher.PausedAsync(node, isPaused: false).ConfigureAwait(false);
         await _publisher.PartitionedAsync(node, isPartitioned: false).ConfigureAwait(false);
     }
 
-    /// <summary>The text with nodes called by their names.</summary>
+    /// <summary>Replaces the node addresses in a string with resource names.</summary>
     public string WithNames(string text) => NodeStatus.WithNames(text, _publisher.Names);
 
-    /// <summary>The name of a node, or its address when it is none of ours.</summary>
+    /// <summary>
+    /// Returns the name of the node at an endpoint, or the address itself if the endpoint doesn't belong to this topology.
+    /// </summary>
     public string NameOf(RedisEndpoint endpoint) => NodeStatus.Name(endpoint, _publisher.Names);
 
     public async ValueTask DisposeAsync()
@@ -285,7 +299,7 @@ internal sealed class TopologyController : IAsyncDisposable
 
     private Task<TopologyDescription> LookAsync(CancellationToken cancellationToken) => Formed.LookAsync(cancellationToken);
 
-    /// <summary>Starts the relay, if the topology has one.</summary>
+    /// <summary>Starts the relay that forwards to the primary, if the topology has one.</summary>
     /// <exception cref="DistributedApplicationException">The relay's port is in use.</exception>
     private void StartRelay(CancellationToken cancellationToken)
     {
@@ -332,7 +346,7 @@ internal sealed class TopologyController : IAsyncDisposable
         var (eventing, services) = (initialized.Eventing, initialized.Services);
         await _publisher.PublishUrlsAsync(eventing, services, cancellationToken).ConfigureAwait(false);
 
-        // Aspire's handler waits until the endpoints of all nodes are allocated.
+        // Aspire's handler for this event waits until the endpoints of all nodes are allocated.
         await eventing.PublishAsync(new ConnectionStringAvailableEvent(_topology, services), cancellationToken).ConfigureAwait(false);
         if (!_topology.HasAnnotationOfType<ExplicitStartupAnnotation>())
         {
@@ -351,7 +365,8 @@ internal sealed class TopologyController : IAsyncDisposable
 
     private async Task FormAndWatchAsync(IServiceProvider services, CancellationToken cancellationToken)
     {
-        // Its connections fail while a server is starting. The descriptions report the failures that matter.
+        // The administrator gets no logger because connection failures are expected while servers start.
+        // Failures that matter are reported in the topology descriptions.
         var administrator = TopologyAdministrator.Create(await SpecificationAsync(cancellationToken).ConfigureAwait(false));
         _administrator = administrator;
         var restarts =
@@ -377,14 +392,19 @@ internal sealed class TopologyController : IAsyncDisposable
     private async Task<NodeConnection> ConnectAsync(string node, CancellationToken cancellationToken) =>
         new(await ConnectionOptionsAsync(node, FigurePatience, cancellationToken).ConfigureAwait(false));
 
-    /// <summary>Connects by address, because the primary of a Raft group can be a server that isn't in the model.</summary>
+    /// <summary>
+    /// Creates a connection by endpoint rather than by name, because the leader of a Raft group can be a server that isn't in the
+    /// application model.
+    /// </summary>
     private async Task<NodeConnection> ConnectAsync(RedisEndpoint node) =>
         new(await ConnectionOptionsAsync(_topology.Members[0].Name, FigurePatience, CancellationToken.None).ConfigureAwait(false) with
         {
             Endpoint = node,
         });
 
-    /// <summary>The node that a starting node is to replicate, by the nodes' own reports where possible, or null.</summary>
+    /// <summary>
+    /// Returns the master that a starting node should replicate, or null. If the topology is already formed, the nodes are queried first.
+    /// </summary>
     private async Task<string?> MasterToCopyAsync(IRedisNodeResource node, CancellationToken cancellationToken)
     {
         if (!_topology.RemembersItsRoles && _watcher is { } watcher)
@@ -399,7 +419,7 @@ internal sealed class TopologyController : IAsyncDisposable
     {
         Mode = _topology.Mode,
 
-        // The master first: it is the one that the others are to follow.
+        // List the master first, because the other nodes will replicate from the first node.
         DataNodes =
         [
             .. _topology.Members.Where(node => !node.IsSentinel).OrderByDescending(node => node.Name == _memory.Master).Select(NodeOf),
@@ -412,7 +432,7 @@ internal sealed class TopologyController : IAsyncDisposable
         Password = await _preparation.PasswordAsync(cancellationToken).ConfigureAwait(false),
     });
 
-    /// <summary>The endpoints of those nodes that the topology still has.</summary>
+    /// <summary>Returns the endpoints of the named data nodes, ignoring names that are no longer in the topology.</summary>
     private IReadOnlyList<RedisEndpoint> EndpointsOf(IReadOnlyList<string> names) =>
         [.. _topology.DataNodes.Where(node => names.Contains(node.Name)).Select(EndpointOf)];
 

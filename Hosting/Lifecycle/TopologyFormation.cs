@@ -5,7 +5,7 @@ using RedisTopologies.Hosting.Dashboard;
 
 namespace RedisTopologies.Hosting.Lifecycle;
 
-/// <summary>Brings the nodes of a topology together, however long they take and whatever happens to them meanwhile.</summary>
+/// <summary>Forms a topology from its nodes, retrying indefinitely if nodes are slow to start or exit during formation.</summary>
 internal sealed class TopologyFormation(
     RedisTopologyResource topology,
     ITopologyAdministrator administrator,
@@ -15,12 +15,16 @@ internal sealed class TopologyFormation(
     ILogger logger,
     TimeProvider time)
 {
-    /// <summary>Between two attempts: a node that loads its data answers only when it is done.</summary>
+    /// <summary>
+    /// The delay between attempts. Retries are needed because a node doesn't serve commands until it has loaded its data.
+    /// </summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
     private const string FormingState = "Forming";
 
-    /// <summary>Returns when the topology is formed. An obstacle is shown, and the user has to remove it.</summary>
+    /// <summary>
+    /// Waits until the topology is formed. Errors are shown in the dashboard, and formation is retried until the user fixes them.
+    /// </summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var lastProblem = string.Empty;
@@ -54,7 +58,8 @@ internal sealed class TopologyFormation(
     }
 
     /// <summary>
-    /// Forms the topology and returns true, or returns false as soon as a node ends, without which the nodes would be waited for in vain.
+    /// Attempts to form the topology. Returns true on success, or false as soon as a node exits, because formation can't complete without
+    /// that node.
     /// </summary>
     private async Task<bool> FormUnlessANodeEndsAsync(CancellationToken cancellationToken)
     {

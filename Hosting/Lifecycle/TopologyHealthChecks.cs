@@ -5,10 +5,11 @@ using RedisTopologies.Hosting.Dashboard;
 
 namespace RedisTopologies.Hosting.Lifecycle;
 
-/// <summary>
-/// The health of a topology and of its nodes, as the watcher last saw them. The checks ask no server themselves: the
-/// watcher does so every second, and Aspire runs a check of something healthy every half minute only.
-/// </summary>
+/// <summary>Provides the health checks of a topology and its nodes.</summary>
+/// <remarks>
+/// The checks report the watcher's latest observation instead of querying the servers. The watcher polls every second, whereas Aspire
+/// checks a healthy resource only every 30 seconds.
+/// </remarks>
 internal static class TopologyHealthChecks
 {
     public static string TopologyKey(string topology) => $"{topology}_topology";

@@ -10,13 +10,16 @@ using RedisTopologies.Hosting.Figures;
 namespace RedisTopologies.Hosting.Lifecycle;
 
 /// <summary>
-/// Shows a topology and its nodes in the dashboard. It publishes only what has changed, since each update travels to every viewer.
+/// Updates the state of a topology and its nodes in the dashboard. Only changes are published, because each update is sent to every
+/// dashboard client.
 /// </summary>
 internal sealed class TopologyPublisher(RedisTopologyResource topology, ResourceNotificationService notifications, TimeProvider time)
 {
     private const string StateKey = "/state";
 
-    /// <summary>All nodes have ended. Not one of the states that Aspire takes for final, since the nodes can be started again.</summary>
+    /// <summary>
+    /// The state shown when all nodes have exited. It isn't one of Aspire's terminal states, because the nodes can be restarted.
+    /// </summary>
     private const string StoppedState = "Stopped";
 
     private readonly ConcurrentDictionary<string, bool> _paused = new(StringComparer.Ordinal);
@@ -24,13 +27,13 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
     private readonly Dictionary<string, string> _shown = new(StringComparer.Ordinal);
     private Dictionary<string, RedisEndpoint> _endpoints = new(StringComparer.Ordinal);
 
-    /// <summary>The names of the nodes by where they are.</summary>
+    /// <summary>Gets the node names, keyed by endpoint.</summary>
     public IReadOnlyDictionary<RedisEndpoint, string> Names { get; private set; } = new Dictionary<RedisEndpoint, string>();
 
-    /// <summary>The callback that runs each time the last node has exited.</summary>
+    /// <summary>Gets or sets the callback that is invoked each time the last running node exits.</summary>
     public Func<ResourceEvent, Task>? Stopped { get; set; }
 
-    /// <summary>Learns where the nodes are.</summary>
+    /// <summary>Sets the endpoints of the nodes, keyed by node name.</summary>
     public void Know(Dictionary<string, RedisEndpoint> endpoints)
     {
         Names = endpoints.ToDictionary(node => node.Value, node => node.Key);
@@ -39,7 +42,7 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
 
     public RedisEndpoint? EndpointOf(string node) => _endpoints.TryGetValue(node, out var endpoint) ? endpoint : null;
 
-    /// <summary>Shows the state of the topology and why it is in it.</summary>
+    /// <summary>Publishes the state of the topology together with a summary that explains it.</summary>
     public async Task StateAsync(string state, string summary)
     {
         var isNew = HasChanged(StateKey, state);
@@ -47,7 +50,7 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
         {
             var hasFailed = state == KnownResourceStates.FailedToStart;
 
-            // The source is the only free text in the table of resources, so it shows the cause of a failure without a click.
+            // Show the error in the Source column, which is the only free-text column in the dashboard's resource table.
             ResourcePropertySnapshot[] cause = hasFailed ? [new(CustomResourceKnownProperties.Source, summary)] : [];
             await notifications.PublishUpdateAsync(topology, snapshot => snapshot with
             {
@@ -59,10 +62,10 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
         }
     }
 
-    /// <summary>From this state on Aspire looks at the health of the topology.</summary>
+    /// <summary>Marks the topology as running, which causes Aspire to start running its health checks.</summary>
     public Task RunningAsync() => ShowStateAsync(KnownResourceStates.Running, style: null);
 
-    /// <summary>Shows that nothing of the topology runs, which is neither health nor a fault.</summary>
+    /// <summary>Marks the topology as stopped, which is shown as neither healthy nor failed.</summary>
     public async Task StoppedAsync()
     {
         var wasStopped = _shown.GetValueOrDefault(StateKey) == StoppedState;
@@ -73,7 +76,10 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
         }
     }
 
-    /// <summary>Shows the primary's address and the URLs that the AppHost has added. Aspire 13 evaluates them on the event.</summary>
+    /// <summary>
+    /// Publishes the primary's address and any URLs that the AppHost added. Aspire 13 evaluates the URLs when the endpoints-allocated event
+    /// is raised.
+    /// </summary>
     public async Task PublishUrlsAsync(
         IDistributedApplicationEventing eventing, IServiceProvider services, CancellationToken cancellationToken)
     {
@@ -92,7 +98,7 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
             .ConfigureAwait(false);
     }
 
-    /// <summary>Runs the topology's URL callbacks. Aspire 17 does this only for resources whose endpoints it allocates itself.</summary>
+    /// <summary>Runs the topology's URL callbacks. Aspire 17 runs them only for resources whose endpoints it allocates itself.</summary>
     private async Task<IEnumerable<UrlSnapshot>> EvaluateUrlsAsync(IServiceProvider services, CancellationToken cancellationToken)
     {
         var context = new ResourceUrlsCallbackContext(
@@ -114,17 +120,17 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
 
     public Task SummaryAsync(string summary) => ShowStatusAsync([new(NodeStatus.TopologyProperty, summary)]);
 
-    /// <summary>Shows whether a node is paused.</summary>
+    /// <summary>Shows in the dashboard whether a node is paused.</summary>
     public Task PausedAsync(IRedisNodeResource node, bool isPaused) => MarkAsync(_paused, node, NodeStatus.PausedProperty, isPaused);
 
-    /// <summary>Shows whether a node is cut off from its peers.</summary>
+    /// <summary>Shows in the dashboard whether a node is partitioned from its peers.</summary>
     public Task PartitionedAsync(IRedisNodeResource node, bool isPartitioned) =>
         MarkAsync(_partitioned, node, NodeStatus.PartitionedProperty, isPartitioned);
 
-    /// <summary>Shows the roles, the health and the figures of everything in a description.</summary>
-    /// <param name="description">The topology as it was seen last.</param>
-    /// <param name="figures">The figures of its servers.</param>
-    /// <param name="lastFailover">The last failover, or null.</param>
+    /// <summary>Publishes the roles, health and statistics of the topology and its nodes.</summary>
+    /// <param name="description">The latest observation of the topology.</param>
+    /// <param name="figures">The latest server statistics.</param>
+    /// <param name="lastFailover">A description of the last failover, or null.</param>
     public async Task ShowAsync(TopologyDescription description, TopologyFigures figures, string? lastFailover)
     {
         var status = figures.PropertiesOf(description.Masters)
@@ -179,7 +185,7 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
     {
         var hindrance = new NodeHindrance(_paused.ContainsKey(resource.Name), _partitioned.ContainsKey(resource.Name));
         var properties = NodeStatus.Properties(topology, node, hindrance, Names);
-        // A kind of topology may override a figure.
+        // Topology-specific statistics override the common ones.
         var figures = new SortedDictionary<string, string>(
             topologyFigures.PropertiesOf(node.Endpoint).ToDictionary(), StringComparer.Ordinal);
         foreach (var (name, value) in topology.FiguresOf(node))
@@ -194,7 +200,7 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
             return;
         }
 
-        // Aspire hides the addresses of an ended resource. This one stays: the node comes back at it.
+        // Aspire hides the URLs of a stopped resource. Keep this one visible, because the node restarts at the same address.
         var link = NodeStatus.LinkText(topology, node with { Endpoint = LinkOf(resource) }, hindrance);
         KeepLinkText(resource, link);
         await notifications.PublishUpdateAsync(
@@ -211,7 +217,7 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
         }
     }
 
-    /// <summary>Clears the role that a node had in its group.</summary>
+    /// <summary>Clears the role and statistics of a node that has been removed from its Raft group.</summary>
     private Task ForgetAsync(IRedisNodeResource node)
     {
         if (!_shown.Remove(node.Name))
@@ -233,7 +239,7 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
         });
     }
 
-    /// <summary>The address of a row is the clear one where TLS has come on beside it.</summary>
+    /// <summary>Returns the address to show for a node. If TLS was enabled automatically, this is the non-TLS address.</summary>
     private RedisEndpoint LinkOf(IRedisNodeResource node) => topology.Plan!.Tls is { KeepsClearPorts: true }
         ? _endpoints[node.Name] with { Port = node.GetEndpoint(RedisTopologyResource.EndpointName).Port }
         : _endpoints[node.Name];
@@ -246,8 +252,8 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
         snapshot.Urls.Where(IsAddress).All(url => !url.IsInactive && url.DisplayProperties.DisplayName == link);
 
     /// <summary>
-    /// The role stands in the table of resources as the text of the node's address. Aspire builds the addresses anew from
-    /// the annotations whenever the process or container changes, so the text is kept there too.
+    /// Stores the display text of a node's URL, which includes its role, in the URL annotation. Aspire rebuilds URLs from the annotations
+    /// whenever the process or container changes.
     /// </summary>
     private static void KeepLinkText(IRedisNodeResource resource, string text)
     {
@@ -291,7 +297,9 @@ internal sealed class TopologyPublisher(RedisTopologyResource topology, Resource
         return !isSame;
     }
 
-    /// <summary>Replaces the status properties of a row. The marks that commands have set stay.</summary>
+    /// <summary>
+    /// Replaces the status properties of a resource, preserving the paused and partitioned indicators that commands have set.
+    /// </summary>
     private static ImmutableArray<ResourcePropertySnapshot> WithStatus(
         CustomResourceSnapshot snapshot, IEnumerable<KeyValuePair<string, string>> status) =>
     [

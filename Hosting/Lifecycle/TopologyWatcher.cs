@@ -6,9 +6,7 @@ using RedisTopologies.Hosting.Figures;
 
 namespace RedisTopologies.Hosting.Lifecycle;
 
-/// <summary>
-/// Observes a formed topology once a second, shows and logs its state, and repairs it when it does not recover by itself.
-/// </summary>
+/// <summary>Polls a formed topology every second, publishes and logs its state, and repairs it if it doesn't recover on its own.</summary>
 internal sealed class TopologyWatcher(
     RedisTopologyResource topology,
     ITopologyAdministrator administrator,
@@ -19,13 +17,15 @@ internal sealed class TopologyWatcher(
     ILogger logger,
     TimeProvider time) : IDisposable
 {
-    /// <summary>A failover is to be seen within a second or two.</summary>
+    /// <summary>The polling interval. It is short enough for a failover to be detected within a second or two.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    /// <summary>Held while the topology is changed.</summary>
+    /// <summary>Serializes changes to the topology, such as failovers and repairs.</summary>
     private readonly SemaphoreSlim _turn = new(1, 1);
 
-    /// <summary>Held while an observation is saved, logged and shown: neither the file nor the dashboard may go back.</summary>
+    /// <summary>
+    /// Serializes saving, logging and publishing observations, so that an older observation never overwrites a newer one.
+    /// </summary>
     private readonly SemaphoreSlim _showing = new(1, 1);
     private readonly Lock _gate = new();
     private readonly RepairSchedule _repairs = new(topology, time);
@@ -37,13 +37,13 @@ internal sealed class TopologyWatcher(
     private string? _failure;
     private string? _refusal;
 
-    /// <summary>The topology as it was seen last, or null before the first look.</summary>
+    /// <summary>Gets the most recent observation of the topology, or null before the first poll.</summary>
     public TopologyDescription? Description => Volatile.Read(ref _description);
 
-    /// <summary>Watches the topology until the token is cancelled.</summary>
+    /// <summary>Monitors the topology until the token is canceled.</summary>
     /// <remarks>
-    /// The watch goes on during a failover or a repair, since a new master has to be saved at once. After a run that ends just then, the
-    /// next one starts from the master in the file, and drops the writes of the others.
+    /// Polling continues during a failover or repair so that a new master is saved immediately. If the AppHost exited at that point, the
+    /// next run would start from the saved master and discard the writes of the other nodes.
     /// </remarks>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -76,14 +76,16 @@ internal sealed class TopologyWatcher(
         }
     }
 
-    /// <summary>Fails the topology over, while nothing else is done to it, and shows the new roles.</summary>
-    /// <exception cref="RedisException">The failover could not be done.</exception>
+    /// <summary>Performs a failover and publishes the new roles. No other change to the topology runs concurrently.</summary>
+    /// <exception cref="RedisException">The failover failed.</exception>
     public Task<FailoverResult> FailOverAsync(RedisEndpoint? replica, CancellationToken cancellationToken) => topology.IsRetired
         ? throw new RedisAdministrationException($"{topology.Name} is retired by a migration: migrate to it first.")
         : ChangeAsync(() => administrator.FailOverAsync(replica, cancellationToken), cancellationToken);
 
-    /// <summary>Removes a member of a Raft group, while nothing else is done to it, and shows the remaining ones.</summary>
-    /// <exception cref="RedisException">The group can not do without it, or did not agree.</exception>
+    /// <summary>
+    /// Removes a node from a Raft group and publishes the new membership. No other change to the topology runs concurrently.
+    /// </summary>
+    /// <exception cref="RedisException">The group needs the node, or the change wasn't committed.</exception>
     public Task<string> RemoveMemberAsync(string node, CancellationToken cancellationToken) => ChangeAsync(
         async () =>
         {
@@ -109,14 +111,14 @@ internal sealed class TopologyWatcher(
         }
     }
 
-    /// <summary>Observes the topology, saves the state for the next run, shows it, and logs changes.</summary>
+    /// <summary>Polls the topology, saves its state for the next run, updates the dashboard and logs any changes.</summary>
     private async Task ObserveAsync(CancellationToken cancellationToken)
     {
         await LookAsync(cancellationToken).ConfigureAwait(false);
         await _showing.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            // An observation made during this wait is the newer one.
+            // Use the latest observation, because a newer one may have been made while waiting for the lock.
             var now = Description!;
             memory.Keep();
             Tell(now);
@@ -136,11 +138,11 @@ internal sealed class TopologyWatcher(
         }
     }
 
-    /// <summary>
-    /// Observes the topology and returns the newest observation. A node that has just fallen silent gets a second try: on a busy machine a
-    /// healthy node may miss its half second.
-    /// </summary>
-    /// <remarks>Observations run concurrently: every starting node makes one, and several may start at once.</remarks>
+    /// <summary>Queries the nodes and returns the newest observation.</summary>
+    /// <remarks>
+    /// If a node has just stopped responding, the query is retried once, because a healthy node can miss the half-second timeout on a busy
+    /// machine. This method can run concurrently because each starting node calls it.
+    /// </remarks>
     public async Task<TopologyDescription> LookAsync(CancellationToken cancellationToken)
     {
         var look = Interlocked.Increment(ref _begun);
@@ -155,7 +157,7 @@ internal sealed class TopologyWatcher(
         description = NodeStatus.WithNames(description, publisher.Names);
         lock (_gate)
         {
-            // An observation that began earlier and ended later is stale, and would bring back a former master.
+            // Discard this observation if a newer one has already completed. A stale observation could restore a former master.
             if (look > _newest)
             {
                 _newest = look;
@@ -173,7 +175,10 @@ internal sealed class TopologyWatcher(
         _showing.Dispose();
     }
 
-    /// <summary>A retired topology is meant to have no master: it needs no repair, and programs that wait for it may start.</summary>
+    /// <summary>
+    /// Reports a topology that was retired by a migration as healthy if all nodes respond. It intentionally has no master, so it needs no
+    /// repair and dependent apps can start.
+    /// </summary>
     private static TopologyDescription AsRetired(TopologyDescription seen) => NodeStatus.SilentNodes(seen).Count > 0 ? seen : seen with
     {
         Health = TopologyHealth.Healthy,
@@ -183,7 +188,7 @@ internal sealed class TopologyWatcher(
 
     private void Tell(TopologyDescription now)
     {
-        // Masters are missing during a failover, which is logged as a problem.
+        // Masters are missing during a failover. That is logged as a health problem rather than as a change of master.
         var masters = NodeStatus.Masters(topology, now, publisher.Names);
         if (_failovers.Observe(masters, areComplete: now.Masters.Count >= topology.Shape.Masters) is { } before)
         {
@@ -202,7 +207,7 @@ internal sealed class TopologyWatcher(
         }
     }
 
-    /// <summary>Repairs what is due, and lets go of the turn.</summary>
+    /// <summary>Repairs the topology if a repair is due, and then releases the change lock that the caller acquired.</summary>
     private async Task RepairInTurnAsync(CancellationToken cancellationToken)
     {
         try
@@ -222,7 +227,7 @@ internal sealed class TopologyWatcher(
         }
     }
 
-    /// <summary>Forms the topology again after a node came back empty, or pointing at a former master.</summary>
+    /// <summary>Forms the topology again, for example after a node restarted without data or as a replica of a former master.</summary>
     private async Task RepairAsync(CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -246,7 +251,9 @@ internal sealed class TopologyWatcher(
         }
     }
 
-    /// <summary>The next observation may succeed, so no failure may end the watch.</summary>
+    /// <summary>
+    /// Logs a monitoring failure unless it is the same as the previous one. Monitoring continues because the next poll may succeed.
+    /// </summary>
     private void TellFailure(Exception failure)
     {
         if (failure.Message != _failure)
@@ -257,7 +264,10 @@ internal sealed class TopologyWatcher(
         _failure = failure.Message;
     }
 
-    /// <summary>Once: the repair is tried again every few seconds, and mostly ends for the same reason.</summary>
+    /// <summary>
+    /// Logs why a repair failed, unless the reason is unchanged. Repairs are retried every few seconds and usually fail for the same
+    /// reason.
+    /// </summary>
     private void TellRefusal(string reason)
     {
         if (reason != _refusal)

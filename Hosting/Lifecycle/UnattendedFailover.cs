@@ -6,13 +6,17 @@ using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Lifecycle;
 
-/// <summary>
-/// Finds the primary of a persistent topology before any of its nodes is restarted. The nodes can fail over while no AppHost runs, and
-/// starting from the primary in the saved state would then discard all writes since that failover.
-/// </summary>
+/// <summary>Finds the primary of a persistent topology before any of its nodes is restarted.</summary>
+/// <remarks>
+/// The nodes can fail over while no AppHost is running. Starting from the primary in the saved state would then discard all writes since
+/// that failover.
+/// </remarks>
 internal static class UnattendedFailover
 {
-    /// <summary>Returns the primary that the running nodes report, or else the one that the sentinels last saved, or null.</summary>
+    /// <summary>
+    /// Returns the primary that the running nodes report. Falls back to the primary in the sentinels' configuration files, or null if there
+    /// is none.
+    /// </summary>
     public static async Task<RedisEndpoint?> FindPrimaryAsync(
         RedisTopologyResource topology, TopologySpecification specification, CancellationToken cancellationToken)
     {

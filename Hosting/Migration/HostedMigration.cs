@@ -9,15 +9,23 @@ using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Migration;
 
-/// <summary>Runs <see cref="RedisMigration"/> between two resources, and keeps the AppHost from reviving the retired one.</summary>
+/// <summary>
+/// Runs a <see cref="RedisMigration"/> between two resources and prevents the AppHost from making the retired resource writable again.
+/// </summary>
 internal sealed class HostedMigration(IResourceWithConnectionString origin, RedisTopologyResource target) : IResourceAnnotation
 {
     private bool _isRunning;
 
-    /// <summary>The old side. An <c>AddRedis</c> resource can become a topology after the migration is declared.</summary>
+    /// <summary>
+    /// Gets the source of the migration. It is resolved on each access because an <c>AddRedis</c> resource can be converted to a topology
+    /// after the migration is declared.
+    /// </summary>
     private IResourceWithConnectionString Source => RedisHandle.TopologyOf(origin) ?? origin;
 
-    /// <summary>This file says that the source is retired. It lies beside the target's data, so it lasts as long as that data.</summary>
+    /// <summary>
+    /// Gets the path of the marker file that records that the source is retired. It is stored with the target's data so that both have the
+    /// same lifetime.
+    /// </summary>
     private string RecordPath => Path.Combine(target.Plan!.Directory.Path, $"migrated-from-{Source.Name}");
 
     public Task<ExecuteCommandResult> MoveInAsync(ExecuteCommandContext context) => ExecuteAsync(context, Source, MoveAsync);
@@ -28,7 +36,10 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
 
     public Task<ExecuteCommandResult> KeepCopyAsync(ExecuteCommandContext context) => ExecuteAsync(context, from: null, KeepCopyAsync);
 
-    /// <summary>Retires a source again that has started as a master. Programs that wait for it start afterwards.</summary>
+    /// <summary>
+    /// Makes a retired source read-only again after it has restarted as a master. Apps that wait for the source start only after this
+    /// completes.
+    /// </summary>
     public async Task KeepRetiredAsync(CancellationToken cancellationToken)
     {
         if (File.Exists(RecordPath) && !Volatile.Read(ref _isRunning))
@@ -45,7 +56,9 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
     private static bool IsInContainers(IResource side) =>
         side is ContainerResource or RedisTopologyResource { Plan.Decision.IsContainer: true };
 
-    /// <summary>Runs a command on the migration from one side, or on the unfinished one if <paramref name="from"/> is null.</summary>
+    /// <summary>
+    /// Runs a command on the migration whose source is <paramref name="from"/>, or on the unfinished migration if it is null.
+    /// </summary>
     private async Task<ExecuteCommandResult> ExecuteAsync(
         ExecuteCommandContext context, IResourceWithConnectionString? from, Func<Way, CancellationToken, Task<string>> command)
     {
@@ -111,7 +124,7 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
         var phase = await migration.ReadPhaseAsync(cancellationToken).ConfigureAwait(false);
         if (phase is MigrationPhase.Apart or MigrationPhase.TargetRetired && to == Source && !File.Exists(RecordPath))
         {
-            // A target without a data directory starts empty, and the source then has the only copy.
+            // A target without a data directory starts empty, in which case the source has the only copy of the data.
             throw new RedisAdministrationException(
                 $"There is nothing to migrate back: the present data of {from.Name} did not come from {to.Name} by migrate-in. "
                 + $"If {to.Name} is read-only, REPLICAOF NO ONE makes it writable with the data that it has.");
@@ -129,7 +142,7 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
         }
         catch (Exception failure) when (failure is RedisException or OperationCanceledException)
         {
-            // The first failure is the one to report. A migration that cannot be cancelled goes on with the next command.
+            // Report the original failure even if cleanup fails. A migration that can't be canceled resumes with the next command.
             var ending = EndAfterFailureAsync(way);
             await ((Task)ending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (ending.IsCompletedSuccessfully && await ending.ConfigureAwait(false) is { } advice)
@@ -141,7 +154,9 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
         }
     }
 
-    /// <summary>Cancels a failed migration, unless the user has to choose the data to keep. Returns advice in that case.</summary>
+    /// <summary>
+    /// Cancels a failed migration, unless the user must choose which data to keep. In that case, returns advice for the error message.
+    /// </summary>
     private async Task<string?> EndAfterFailureAsync(Way way)
     {
         switch (await way.Migration.ReadPhaseAsync(CancellationToken.None).ConfigureAwait(false))
@@ -169,7 +184,7 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
     private async Task<string> KeepCopyAsync(Way way, CancellationToken cancellationToken) =>
         Complete(way, await way.Migration.KeepTargetAsync(cancellationToken).ConfigureAwait(false));
 
-    /// <summary>Records a switch, and returns the message for the user.</summary>
+    /// <summary>Records that writes have switched to the target and returns the result message for the user.</summary>
     private string Complete(Way way, SwitchResult result)
     {
         var (_, from, to) = way;
@@ -184,7 +199,7 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
 
     private void Record(IResource side, bool isRetired)
     {
-        // The log of a group has its role.
+        // Skip Raft groups, which store their role in the Raft log.
         if (side is RedisTopologyResource { RemembersItsRoles: false } topology)
         {
             topology.IsRetired = isRetired;
@@ -206,7 +221,7 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
         var topology = side as RedisTopologyResource;
         var text = await side.GetConnectionStringAsync(cancellationToken).ConfigureAwait(false);
 
-        // A migration finds out from the servers whether a foreign connection string names a group, sentinels or a cluster.
+        // For a resource that isn't a topology, the migration queries the servers to detect Raft, Sentinel or Cluster mode.
         var options = RedisConnectionString.Parse(topology?.Mode ?? default, text ?? string.Empty, $"ConnectionStrings:{side.Name}");
         var tls = topology?.Tls ?? options.Tls;
         if (tls is not null && side is ContainerResource && target.FindDeveloperCertificate() is { } certificate)
@@ -217,6 +232,6 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
         return options with { Name = side.Name, Tls = tls };
     }
 
-    /// <summary>A migration in one of the two directions.</summary>
+    /// <summary>Holds a migration together with its source and target resources.</summary>
     private sealed record Way(RedisMigration Migration, IResource From, IResource To);
 }

@@ -2,11 +2,15 @@ using RedisLib.Administration.Migration;
 
 namespace RedisTopologies.Hosting.Migration;
 
-/// <summary>Shows the progress of a migration as a property of a resource in the dashboard, until it is disposed.</summary>
+/// <summary>
+/// Shows the progress of a migration as a resource property in the dashboard. The property is removed when this instance is disposed.
+/// </summary>
 internal sealed class ProgressProperty(ResourceNotificationService notifications, IResource resource)
     : IProgress<MigrationProgress>, IAsyncDisposable
 {
-    /// <summary>The name has no <c>redis.</c> prefix, because each status update replaces those properties.</summary>
+    /// <summary>
+    /// The name of the property. It has no <c>redis.</c> prefix because each status update replaces the properties with that prefix.
+    /// </summary>
     public const string Name = "migration.progress";
 
     private Task _publishing = Task.CompletedTask;

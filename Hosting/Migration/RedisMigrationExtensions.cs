@@ -4,18 +4,27 @@ using RedisTopologies.Hosting.Migration;
 
 namespace Aspire.Hosting;
 
-/// <summary>Moves the data of a running application from another Redis into a topology, and back.</summary>
+/// <summary>
+/// Provides extension methods for migrating the data of a running application between another Redis server and a topology.
+/// </summary>
 public static class RedisMigrationExtensions
 {
     /// <summary>
-    /// Adds the commands <c>migrate-in</c> and <c>migrate-back</c>. Each copies the data, waits until the copy has caught up, switches the
-    /// writes, and leaves the other side read-only. A program that refers to both sides gets <c>Redis:{source}:MigrationTarget</c>, by
-    /// which RedisLib follows without a restart. <c>migrate-cancel</c> and <c>migrate-keep-copy</c> resolve a migration in which one side
-    /// has restarted.
+    /// Adds dashboard commands that migrate data from another Redis resource to this topology while applications keep running.
     /// </summary>
-    /// <param name="builder">The new side, such as a Raft group.</param>
-    /// <param name="source">The old side: a topology, Aspire's own Redis resource, or a connection string.</param>
-    /// <exception cref="DistributedApplicationException">The topology is its own source, or has a source already.</exception>
+    /// <remarks>
+    /// <para>The <c>migrate-in</c> and <c>migrate-back</c> commands copy the data, wait for the copy to catch up, switch writes to it, and
+    /// leave the other resource read-only. The <c>migrate-cancel</c> and <c>migrate-keep-copy</c> commands resolve a migration that was
+    /// interrupted by a restart.</para>
+    /// <para>An app that references both resources receives the <c>Redis:{source}:MigrationTarget</c> setting, which lets RedisLib switch
+    /// to the target without a restart.</para>
+    /// </remarks>
+    /// <param name="builder">The resource builder of the target topology, such as a Raft group.</param>
+    /// <param name="source">The resource to migrate from: a topology, an Aspire Redis resource or a connection string.</param>
+    /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
+    /// <exception cref="DistributedApplicationException">
+    /// The source is the topology itself, or the topology already has a source.
+    /// </exception>
     [AspireExport]
     public static IResourceBuilder<T> WithMigrationFrom<T>(
         this IResourceBuilder<T> builder, IResourceBuilder<IResourceWithConnectionString> source)
@@ -77,7 +86,10 @@ public static class RedisMigrationExtensions
         UpdateState = TopologyCommands.WhenServing,
     };
 
-    /// <summary>Gives the setting only to programs that have both connection strings, so no program gains a password by it.</summary>
+    /// <summary>
+    /// Adds the <c>MigrationTarget</c> setting to apps that already have both connection strings, so that no app gains access to an
+    /// additional password.
+    /// </summary>
     private static void TellPrograms(DistributedApplicationModel model, string from, string to)
     {
         foreach (var program in model.Resources.OfType<IResourceWithEnvironment>())

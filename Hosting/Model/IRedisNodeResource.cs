@@ -1,14 +1,14 @@
 namespace Aspire.Hosting.ApplicationModel;
 
-/// <summary>One server of a Redis topology, whether it runs as a process or as a container.</summary>
+/// <summary>Represents a server in a Redis topology, running as either a process or a container.</summary>
 /// <remarks>
-/// A node's name carries no role, since roles move. The live role is the property <c>redis.role</c> of the resource.
+/// Node names don't indicate a role, because roles can change. The current role is available in the <c>redis.role</c> resource property.
 /// </remarks>
 public interface IRedisNodeResource : IResourceWithEndpoints, IResourceWithArgs, IResourceWithWaitSupport
 {
-    /// <summary>The topology that this node is part of.</summary>
+    /// <summary>Gets the topology that this node belongs to.</summary>
     RedisTopologyResource Topology { get; }
 
-    /// <summary>Whether the node is a sentinel rather than a server that holds data.</summary>
+    /// <summary>Gets a value indicating whether the node is a sentinel rather than a data node.</summary>
     bool IsSentinel { get; }
 }

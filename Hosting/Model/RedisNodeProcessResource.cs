@@ -1,10 +1,10 @@
 namespace Aspire.Hosting.ApplicationModel;
 
-/// <summary>A node of a Redis topology that runs as a process on this machine.</summary>
+/// <summary>A resource that represents a Redis topology node running as a local process.</summary>
 /// <param name="name">The name of the resource.</param>
-/// <param name="command">The server's executable, such as <c>redis-server</c>.</param>
-/// <param name="workingDirectory">The node's own directory, which holds its configuration file and its data.</param>
-/// <param name="topology">The topology that the node is part of.</param>
+/// <param name="command">The server executable, such as <c>redis-server</c>.</param>
+/// <param name="workingDirectory">The directory that contains the node's configuration file and data.</param>
+/// <param name="topology">The topology that the node belongs to.</param>
 /// <param name="isSentinel">Whether the node is a sentinel.</param>
 public sealed class RedisNodeProcessResource(
     string name, string command, string workingDirectory, RedisTopologyResource topology, bool isSentinel)

@@ -11,13 +11,13 @@ using RedisTopologies.Hosting.Runtime;
 
 namespace Aspire.Hosting;
 
-/// <summary>Adds groups of Redis servers that work together to an application.</summary>
+/// <summary>Provides extension methods for adding Redis topologies to the application model.</summary>
 public static partial class RedisTopologyBuilderExtensions
 {
-    /// <summary>Aspire's setting for whether an AppHost ends only when all that it started has ended.</summary>
+    /// <summary>The Aspire configuration key that makes the AppHost wait for all of its resources to stop before it exits.</summary>
     private const string WaitForCleanup = "DcpPublisher:WaitForResourceCleanup";
 
-    /// <summary>Adds a topology of whichever kind, with its nodes, commands and health checks.</summary>
+    /// <summary>Adds a topology of any type to the application, along with its nodes, commands and health checks.</summary>
     private static IResourceBuilder<T> Add<T>(IDistributedApplicationBuilder builder, T topology)
         where T : RedisTopologyResource
     {
@@ -30,7 +30,7 @@ public static partial class RedisTopologyBuilderExtensions
     private static IResourceBuilder<T> AddForRun<T>(IDistributedApplicationBuilder builder, T topology)
         where T : RedisTopologyResource
     {
-        // The next start would otherwise run a second server on the data of one that is still ending.
+        // Wait for the nodes to stop on shutdown. Otherwise, the next run could start a server on data that is still in use.
         builder.Configuration[WaitForCleanup] ??= "true";
         topology.PasswordParameter =
             ParameterResourceBuilderExtensions.CreateDefaultPasswordParameter(builder, $"{topology.Name}-password", special: false);

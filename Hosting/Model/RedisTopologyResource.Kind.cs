@@ -11,100 +11,114 @@ using RedisTopologies.Hosting.Publishing.Azure;
 
 namespace Aspire.Hosting.ApplicationModel;
 
-/// <content>
-/// The questions that the shared mechanism asks a topology. Each kind overrides those whose common answer does not fit, in its own
-/// folder; nothing outside that folder asks which kind a topology is.
-/// </content>
+/// <summary>
+/// <content>Contains the members that each topology type can override. Shared code uses these members instead of checking the type of a
+/// topology.</content>
+/// </summary>
 public abstract partial class RedisTopologyResource
 {
-    /// <summary>The number of nodes of each sort.</summary>
+    /// <summary>Gets the number of data nodes, sentinels and masters in the topology.</summary>
     internal abstract TopologyShape Shape { get; }
 
-    /// <summary>The icon of the topology's row in the dashboard.</summary>
+    /// <summary>Gets the name of the icon shown for the topology in the dashboard.</summary>
     internal abstract string Icon { get; }
 
-    /// <summary>The command that shows the nodes' own reports.</summary>
+    /// <summary>Gets the command that displays the status reported by each node.</summary>
     internal virtual NodeTable NodeTable => ReplicationTable.Instance;
 
     internal virtual RoleNames RoleNames => RoleNames.OfRedis;
 
-    /// <summary>The command that makes another node the master.</summary>
+    /// <summary>Gets the name and display text of the topology's failover command.</summary>
     internal virtual FailoverCommand Failover => FailoverCommand.OfRedis;
 
-    /// <summary>The name of the endpoint at which the nodes talk to each other, where they have one.</summary>
+    /// <summary>Gets the name of the endpoint used for node-to-node communication, if the topology has one.</summary>
     internal virtual string BusEndpointName => "bus";
 
-    /// <summary>The unit in which servers count how far a replica is behind, as OpenTelemetry writes it.</summary>
+    /// <summary>Gets the OpenTelemetry unit of the replication lag metric.</summary>
     internal virtual string LagUnit => "By";
 
-    /// <summary>Whether both Redis and RaftNode can be the server of the nodes.</summary>
+    /// <summary>Gets a value indicating whether the nodes can run either Redis or RaftNode.</summary>
     internal virtual bool RunsOnEitherServer => false;
 
-    /// <summary>Whether clients of the clear ports still find the nodes when there are ports of TLS beside them.</summary>
+    /// <summary>Gets a value indicating whether non-TLS clients can still discover the nodes when TLS ports are also enabled.</summary>
     internal virtual bool ServesClearAndTlsClients => true;
 
-    /// <summary>The secret that the nodes prove to know when they connect to each other, or null.</summary>
+    /// <summary>Gets the shared secret that nodes use to authenticate to each other, or null if there is none.</summary>
     internal virtual ParameterResource? PeerSecret => null;
 
-    /// <summary>Whether the nodes keep their roles themselves, rather than getting them at every start.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the nodes persist their own roles instead of being assigned a role on every start.
+    /// </summary>
     internal virtual bool RemembersItsRoles => false;
 
-    /// <summary>Whether the servers make a master beside the master its replica, whatever that one has taken meanwhile.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the servers automatically demote a second master to a replica, discarding any writes that it
+    /// accepted.
+    /// </summary>
     internal virtual bool DemotesSecondMaster => false;
 
-    /// <summary>Whether a repair that is due waits for the servers to settle by themselves first.</summary>
+    /// <summary>Gets a value indicating whether a repair is delayed to give the servers time to recover on their own.</summary>
     internal virtual bool SettlesByItself => true;
 
-    /// <summary>The consequence of a crash of one node, as a sentence.</summary>
+    /// <summary>
+    /// Gets a sentence that describes what data is lost when a node crashes. It is shown in the confirmation for the kill command.
+    /// </summary>
     internal virtual string LossInCrash => "What it has not yet written to disk or sent to a replica is lost.";
 
-    /// <summary>A setting that means nothing to this kind of topology, and what to do instead, as a sentence; or null.</summary>
+    /// <summary>Gets an error message if a configured setting isn't supported by this type of topology; otherwise, null.</summary>
     internal virtual string? SettingsProblem => null;
 
-    /// <summary>Whether the nodes write every change to disk before they reply, and take snapshots without being configured to.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the nodes write every change to disk before replying and take snapshots automatically.
+    /// </summary>
     internal virtual bool PersistsEveryWrite => false;
 
-    /// <summary>The name by which Sentinel clients find the primary, or null if the topology doesn't serve such clients.</summary>
+    /// <summary>
+    /// Gets the service name that Sentinel clients use to discover the primary, or null if the topology doesn't support Sentinel clients.
+    /// </summary>
     internal virtual string? DiscoveryName => ServiceName;
 
-    /// <summary>The command that a node needs before it serves clients of the relay, or null.</summary>
+    /// <summary>Gets the command that must be sent to a node before the relay forwards clients to it, or null if none is needed.</summary>
     internal virtual RedisCommand? RelayPreparation => null;
 
-    /// <summary>The way to move the data of a single server into this topology, or null if its files can simply be copied.</summary>
+    /// <summary>
+    /// Gets instructions for moving the data of a single server into this topology, or null if its data files can be imported directly.
+    /// </summary>
     internal virtual string? ImportAdvice => null;
 
-    /// <summary>The arguments of a node's server after its configuration file.</summary>
+    /// <summary>Returns the command-line arguments that are passed to a node's server after the configuration file path.</summary>
     internal virtual IReadOnlyList<string> ArgumentsOf(IRedisNodeResource node) => [];
 
     internal abstract string ConfigurationOf(IRedisNodeResource node, NodeConfiguration configuration);
 
-    /// <summary>The functions with which a published node forms the topology, mends it and leaves it.</summary>
+    /// <summary>Returns the shell functions that a published node uses to form, repair and leave the topology.</summary>
     internal virtual NodeScript ScriptOf(IRedisNodeResource node) => NodeScript.OfServer;
 
-    /// <summary>The managed Redis of Azure that does what this topology does, or null when none does.</summary>
+    /// <summary>Gets the Azure Managed Redis configuration that is equivalent to this topology, or null if there is none.</summary>
     internal virtual ManagedRedis? ManagedRedis => null;
 
-    /// <summary>The reason why the nodes can not be Azure Container Apps, and what to take instead, as a sentence; or null.</summary>
+    /// <summary>Gets an error message that explains why the nodes can't be deployed to Azure Container Apps, or null if they can.</summary>
     internal virtual string? ContainerAppsProblem => null;
 
-    /// <summary>Adds what the administrator of the mode has to know beside the nodes.</summary>
+    /// <summary>Adds the mode-specific settings to the specification that is passed to the topology administrator.</summary>
     internal virtual TopologySpecification Specify(TopologySpecification common) => common;
 
     /// <summary>
-    /// The files that nodes have lost without which they must not come back at their old address, by the names of the nodes.
+    /// Finds nodes that have lost required files and therefore must not restart at their previous address. Returns the missing files, keyed
+    /// by node name.
     /// </summary>
-    /// <param name="directory">The directory of the kept files.</param>
-    /// <param name="ports">The ports that the nodes had.</param>
+    /// <param name="directory">The persistent directory of the topology.</param>
+    /// <param name="ports">The ports that the nodes used in the previous run.</param>
     internal virtual IReadOnlyDictionary<string, string> LostFiles(
         TopologyDirectory directory, IReadOnlyDictionary<string, NodePorts> ports) =>
         ImmutableDictionary<string, string>.Empty;
 
     /// <summary>
-    /// Whether a topology that is not healthy has to be formed again: by default when all nodes are up and still do not come together.
+    /// Determines whether an unhealthy topology should be formed again. By default, this is the case when all nodes are responding.
     /// </summary>
     internal virtual bool NeedsRepair(TopologyDescription description) => description.Nodes.All(node => node.Role != NodeRole.Unknown);
 
-    /// <summary>The role of a node that answers, as the dashboard shows it.</summary>
+    /// <summary>Returns the role of a responding node as shown in the dashboard.</summary>
     internal virtual string RoleOf(NodeDescription node) => node.Role switch
     {
         NodeRole.Master => RoleNames.Master,
@@ -112,18 +126,18 @@ public abstract partial class RedisTopologyResource
         _ => "sentinel",
     };
 
-    /// <summary>The end of the topology's summary in the dashboard, or empty.</summary>
+    /// <summary>Returns additional text to append to the topology's summary in the dashboard, or an empty string.</summary>
     internal virtual string SummaryOf(TopologyDescription description) => string.Empty;
 
-    /// <summary>The figures of a node that the dashboard shows beside its role, by the names of their properties.</summary>
+    /// <summary>Returns the topology-specific statistics to show for a node in the dashboard, keyed by property name.</summary>
     internal virtual IReadOnlyDictionary<string, string> FiguresOf(NodeDescription node) => ImmutableDictionary<string, string>.Empty;
 
-    /// <summary>Adds the commands that only this kind of topology has.</summary>
+    /// <summary>Adds the commands that are specific to this type of topology.</summary>
     internal virtual void AddCommands(IResourceBuilder<RedisTopologyResource> topology)
     {
     }
 
-    /// <summary>Adds the commands that only nodes of this kind of topology have.</summary>
+    /// <summary>Adds the node commands that are specific to this type of topology.</summary>
     internal virtual void AddNodeCommands(IResourceBuilder<IRedisNodeResource> node)
     {
     }

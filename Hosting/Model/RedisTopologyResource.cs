@@ -11,62 +11,73 @@ using RedisTopologies.Hosting.Runtime;
 
 namespace Aspire.Hosting.ApplicationModel;
 
-/// <summary>
-/// A group of Redis servers that is used as one. It is the parent of its nodes, has a connection string, and is healthy
-/// only while the contract of its mode holds, so that a <c>WaitFor</c> on it is all that an application needs.
-/// </summary>
-/// <param name="name">The name of the resource, which is also the default name of its connection string.</param>
-/// <param name="mode">The mode in which the servers work together.</param>
+/// <summary>A resource that represents a group of Redis servers that applications use as a single service.</summary>
+/// <remarks>
+/// The topology is the parent of its nodes and provides the connection string. It is healthy only when all nodes have their expected roles,
+/// so an application only needs to call <c>WaitFor</c> on the topology.
+/// </remarks>
+/// <param name="name">The name of the resource, which is also the default connection string name.</param>
+/// <param name="mode">The mode of the topology.</param>
 [AspireExport]
 public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     : Resource(name), IResourceWithConnectionString, IResourceWithWaitSupport
 {
     internal const string EndpointName = "tcp";
 
-    /// <summary>The further endpoint of nodes whose TLS has come on by itself.</summary>
+    /// <summary>The name of the additional endpoint that nodes have when TLS is enabled automatically.</summary>
     internal const string TlsEndpointName = "tls";
 
     private readonly Dictionary<string, NodePorts> _chosenPorts = new(StringComparer.Ordinal);
 
-    /// <summary>The mode in which the servers work together.</summary>
+    /// <summary>Gets the mode of the topology, such as Sentinel or Cluster.</summary>
     public RedisMode Mode { get; } = mode;
 
-    /// <summary>The servers that hold data, including spare Raft nodes, in name order. Empty in publish mode.</summary>
+    /// <summary>Gets the data nodes, including spare Raft nodes, in name order. The list is empty in publish mode.</summary>
     /// <remarks>
     /// Nodes are normally created when the application starts. Reading <see cref="DataNodes"/>, <see cref="Sentinels"/> or
-    /// <see cref="Nodes"/> earlier creates them at that point, and a later setting replaces them.
+    /// <see cref="Nodes"/> earlier creates them immediately, and changing a setting afterward recreates them.
     /// </remarks>
     public IReadOnlyList<IRedisNodeResource> DataNodes => NodesInModel?.Create().DataNodes ?? [];
 
-    /// <summary>The sentinels, in the order of their names; empty outside <see cref="RedisMode.Sentinel"/>.</summary>
+    /// <summary>Gets the sentinel nodes in name order. The list is empty unless the mode is <see cref="RedisMode.Sentinel"/>.</summary>
     public IReadOnlyList<IRedisNodeResource> Sentinels => NodesInModel?.Create().Sentinels ?? [];
 
-    /// <summary>All nodes: the servers that hold data, then the sentinels.</summary>
+    /// <summary>Gets all nodes of the topology: the data nodes followed by the sentinels.</summary>
     public IEnumerable<IRedisNodeResource> Nodes => DataNodes.Concat(Sentinels);
 
-    /// <summary>The password of every node, or null when they have none.</summary>
+    /// <summary>Gets the parameter that contains the password of the nodes, or <see langword="null"/> if they have no password.</summary>
     public ParameterResource? PasswordParameter { get; internal set; }
 
-    /// <summary>The name under which the sentinels watch the master; null outside <see cref="RedisMode.Sentinel"/>.</summary>
+    /// <summary>
+    /// Gets the name under which the sentinels monitor the master, or <see langword="null"/> unless the mode is
+    /// <see cref="RedisMode.Sentinel"/>.
+    /// </summary>
     public virtual string? ServiceName => null;
 
     /// <summary>
-    /// <c>host:port,host:port,serviceName=mymaster,password=...</c>, which RedisLib and StackExchange.Redis both read. It
-    /// names the servers that hold data, or the sentinels where there are some.
+    /// Gets the connection string expression for the topology, in a format that both RedisLib and StackExchange.Redis accept.
     /// </summary>
+    /// <remarks>
+    /// The format is <c>host:port,host:port,serviceName=mymaster,password=...</c>. It lists the sentinels if the topology has any, or the
+    /// data nodes otherwise.
+    /// </remarks>
     public ReferenceExpression ConnectionStringExpression => this.TryGetLastAnnotation<ConnectionStringRedirectAnnotation>(out var redirect)
         ? redirect.Resource.ConnectionStringExpression
         : Publication?.ConnectionString ?? ConnectionExpressions.ConnectionString(this);
 
     /// <summary>
-    /// The options with which RedisLib trusts the servers of the connection string; null without TLS, and in publish mode.
+    /// Gets the TLS options that RedisLib needs to trust the nodes, or <see langword="null"/> if TLS is disabled or the app is being
+    /// published.
     /// </summary>
     public RedisTls? Tls => NodesInModel?.Runtime.Tls.Value?.Client;
 
     /// <summary>
-    /// The reason why this machine can not run the nodes, and what to install, in one line; null where it can, and in publish mode. A
-    /// program that can do without the topology leaves out its <c>WaitFor</c> then. Read it after the last setting.
+    /// Gets a message that explains why the nodes can't run on this machine and what to install. The value is <see langword="null"/> if the
+    /// nodes can run, and in publish mode.
     /// </summary>
+    /// <remarks>
+    /// Use this property to skip <c>WaitFor</c> in an app that can run without the topology. Read it after applying all settings.
+    /// </remarks>
     public string? StartProblem => NodesInModel?.Runtime.Decision.Problem;
 
     internal ClientTls? ClientTls => (NodesInModel, Plan?.Tls?.Client) switch
@@ -78,54 +89,65 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
 
     internal Func<KeyPair?> FindDeveloperCertificate { get; set; } = () => null;
 
-    /// <summary>The scheme of the endpoint <see cref="EndpointName"/>.</summary>
+    /// <summary>Gets the URI scheme of the <see cref="EndpointName"/> endpoint.</summary>
     internal string Scheme => Settings.Tls == true ? "rediss" : "redis";
 
-    /// <summary>The endpoint by which nodes know each other, and which the connection string names.</summary>
+    /// <summary>Gets the name of the endpoint that nodes announce to each other and that the connection string uses.</summary>
     internal string AnnouncedEndpointName => Plan?.Tls is { KeepsClearPorts: true } ? TlsEndpointName : EndpointName;
 
-    /// <summary>The published form of the topology; absent when the application runs.</summary>
+    /// <summary>Gets or sets the publishing configuration of the topology. The value is null in run mode.</summary>
     internal Publication? Publication { get; set; }
 
-    /// <summary>The <c>AddRedis</c> resource that this topology replaced, or null if the topology was added directly.</summary>
+    /// <summary>
+    /// Gets or sets the <c>AddRedis</c> resource that this topology replaced, or null if the topology was added directly.
+    /// </summary>
     internal RedisResource? UpgradedFrom { get; set; }
 
-    /// <summary>The <see cref="RedisResource"/> that represents this topology, or null if there is none.</summary>
+    /// <summary>Gets or sets the link to the <see cref="RedisResource"/> that represents this topology, or null if there is none.</summary>
     internal RedisHandle? Handle { get; set; }
 
-    /// <summary>The topology's single address. It is set when the application starts, and is null in publish mode.</summary>
+    /// <summary>
+    /// Gets or sets the single endpoint through which clients reach the primary. It is set when the application starts and is null in
+    /// publish mode.
+    /// </summary>
     internal PrimaryEndpoint? Primary { get; set; }
 
-    /// <summary>The endpoint of <see cref="Primary"/>. It is allocated when the application starts.</summary>
+    /// <summary>Gets a reference to the <see cref="Primary"/> endpoint, which is allocated when the application starts.</summary>
     internal EndpointReference PrimaryReference { get; } = PrimaryEndpoint.Declare(name);
 
-    /// <summary>Whether the topology runs locally and its nodes haven't been created yet.</summary>
+    /// <summary>Gets a value indicating whether the topology is in run mode and its nodes haven't been created yet.</summary>
     internal bool IsPending => NodesInModel is { Created: null };
 
-    /// <summary>The topology on the other side of a migration, or null.</summary>
+    /// <summary>Gets or sets the other topology in a migration, or null if there is none.</summary>
     internal RedisTopologyResource? MigrationPartner { get; set; }
 
-    /// <summary>Whether a migration has the writes elsewhere, so that no node may become a master.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether a migration has moved writes to another resource. No node of a retired topology may become a
+    /// master.
+    /// </summary>
     internal bool IsRetired { get; set; }
 
-    /// <summary>The certificates and keys of each node by their file names. Nodes also trust the other side of a migration.</summary>
+    /// <summary>
+    /// Gets the contents of each node's certificate and key files, keyed by file name. The nodes also trust the certificate of a migration
+    /// partner.
+    /// </summary>
     internal IReadOnlyDictionary<string, string> TlsFiles => Plan!.Tls?.FilesTrusting(MigrationPartner?.Plan!.Tls) ?? [];
 
     internal TopologySettings Settings { get; } = new();
 
-    /// <summary>The nodes in the application model; absent when the application is published.</summary>
+    /// <summary>Gets or sets the object that creates the nodes in the application model. The value is null in publish mode.</summary>
     internal TopologyNodes? NodesInModel { get; set; }
 
-    /// <summary>The decisions about the nodes, or null before the nodes are created and in publish mode.</summary>
+    /// <summary>Gets the plan for running the nodes. The value is null before the nodes are created and in publish mode.</summary>
     internal TopologyPlan? Plan => NodesInModel?.Created?.Plan;
 
-    /// <summary>The directory of this run for data that is not kept.</summary>
+    /// <summary>Gets the path of the directory that stores the temporary data of this run.</summary>
     internal string TemporaryPath { get; } = TemporaryRoot.NewPath();
 
-    /// <summary>The nodes that the topology consists of now.</summary>
+    /// <summary>Gets the nodes that are currently part of the topology, excluding spare and removed Raft nodes.</summary>
     internal IReadOnlyList<IRedisNodeResource> Members => [.. Nodes.Where(node => Plan!.Membership.Includes(node.Name))];
 
-    /// <summary>The addresses of one endpoint of the nodes in the connection string.</summary>
+    /// <summary>Returns the seed addresses to include in the connection string, using the specified endpoint of each node.</summary>
     internal IReadOnlyList<SeedAddress> SeedAddresses(string endpoint)
     {
         if (Publication is { } publication)
@@ -133,7 +155,7 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
             return publication.SeedAddresses;
         }
 
-        // Before the nodes exist, placeholders with the same names produce the same expression text.
+        // The nodes may not exist yet. Placeholders with the same names produce the same expression text.
         IResourceWithEndpoints[] members = IsPending
             ? [.. Shape.NodeNames(Name).Where((_, index) => !Shape.IsSpareAt(index)).Select(node => new ContainerResource(node))]
             : [.. Members];
@@ -141,16 +163,19 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
         return [.. seeds.Select(SeedAddress (node) => new EndpointReference(node, endpoint).Property)];
     }
 
-    /// <summary>The connection properties for a reference to the handle. Its host, port and URI are always those of a data node.</summary>
+    /// <summary>
+    /// Returns the connection properties for the <see cref="RedisResource"/> that represents this topology. Its host, port and URI never
+    /// refer to a sentinel.
+    /// </summary>
     internal IEnumerable<KeyValuePair<string, ReferenceExpression>> PropertiesForHandle() =>
         Publication is { HasOwnServers: false } publication
             ? publication.Properties
             : ConnectionExpressions.Properties(this, user: null, forHandle: true);
 
-    /// <summary>Makes RaftNode the server of the nodes, or rules it out.</summary>
-    /// <param name="isWanted">True for RaftNode.</param>
-    /// <param name="setting">The method or key that asks for it, for the message.</param>
-    /// <exception cref="DistributedApplicationException">This kind of topology needs the other server.</exception>
+    /// <summary>Enables or disables RaftNode as the server that the nodes run.</summary>
+    /// <param name="isWanted">Whether to use RaftNode.</param>
+    /// <param name="setting">The name of the method or configuration key that made the request, for use in error messages.</param>
+    /// <exception cref="DistributedApplicationException">This type of topology doesn't support the requested server.</exception>
     internal void ChooseRaftNode(bool isWanted, string setting)
     {
         if (!RunsOnEitherServer && isWanted != (Settings.RaftNode == true))
@@ -171,7 +196,7 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
         }
     }
 
-    /// <summary>Free ports for a node, the same ones whenever the nodes are made anew.</summary>
+    /// <summary>Allocates free ports for a node. The ports are cached so that they don't change when the nodes are recreated.</summary>
     internal NodePorts ChosenPorts(string node, int index)
     {
         if (!_chosenPorts.TryGetValue(node, out var ports))

@@ -3,18 +3,31 @@ using RedisTopologies.Hosting.Model;
 
 namespace Aspire.Hosting;
 
-/// <summary>ACL users of a Redis topology.</summary>
+/// <summary>Provides extension methods for adding ACL users to a Redis topology.</summary>
 public static class RedisTopologyUserExtensions
 {
-    /// <summary>Rules that would undo the password that programs get, or put another one into published files.</summary>
+    /// <summary>The ACL rules that are rejected because they would remove the password that apps receive.</summary>
     private static readonly string[] PasswordRules = ["nopass", "resetpass", "reset"];
 
-    /// <summary>Adds an ACL user to every node. It may also run the commands with which clients connect and find the nodes.</summary>
-    /// <param name="builder">The topology.</param>
-    /// <param name="name">The user's name: letters and digits, with single hyphens or underscores between them.</param>
-    /// <param name="rules">The user's rights as for <c>ACL SETUSER</c>, such as <c>~orders:* +@read +@write -@dangerous</c>.</param>
-    /// <param name="password">The parameter that holds its password; null for a generated <c>{topology}-{name}-user-password</c>.</param>
-    /// <exception cref="DistributedApplicationException">The name is taken or not such a name, or a rule is about passwords.</exception>
+    /// <summary>Adds an ACL user to every node of the topology.</summary>
+    /// <remarks>
+    /// In addition to the specified rules, the user is allowed to run the commands that clients need to connect and discover nodes.
+    /// </remarks>
+    /// <param name="builder">The topology resource builder.</param>
+    /// <param name="name">
+    /// The user name. It must consist of ASCII letters and digits, optionally separated by single hyphens or underscores.
+    /// </param>
+    /// <param name="rules">
+    /// The user's permissions in <c>ACL SETUSER</c> syntax, such as <c>~orders:* +@read +@write -@dangerous</c>.
+    /// </param>
+    /// <param name="password">
+    /// The parameter that provides the password. If <see langword="null"/>, a parameter named <c>{topology}-{name}-user-password</c> is
+    /// generated.
+    /// </param>
+    /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
+    /// <exception cref="DistributedApplicationException">
+    /// The name is invalid or already in use, or a rule sets or removes a password.
+    /// </exception>
     [AspireExport]
     public static IResourceBuilder<T> WithUser<T>(
         this IResourceBuilder<T> builder, string name, string rules, IResourceBuilder<ParameterResource>? password = null)
@@ -36,12 +49,14 @@ public static class RedisTopologyUserExtensions
         return builder;
     }
 
-    /// <summary>
-    /// The topology as one of its users, for <c>WithReference</c>. The program gets the same variables, with that user's name and password.
-    /// </summary>
-    /// <param name="builder">The topology.</param>
-    /// <param name="name">A user that <see cref="WithUser"/> has added.</param>
-    /// <exception cref="DistributedApplicationException">The topology has no such user.</exception>
+    /// <summary>Gets a resource that connects to the topology as the specified ACL user, for use with <c>WithReference</c>.</summary>
+    /// <remarks>
+    /// The app receives the same environment variables as for the topology itself, but with this user's name and password.
+    /// </remarks>
+    /// <param name="builder">The topology resource builder.</param>
+    /// <param name="name">The name of a user that was added with <see cref="WithUser"/>.</param>
+    /// <returns>A resource builder that provides the user's connection string.</returns>
+    /// <exception cref="DistributedApplicationException">The topology has no user with that name.</exception>
     [AspireExport]
     public static IResourceBuilder<IResourceWithConnectionString> AsUser(this IResourceBuilder<RedisTopologyResource> builder, string name)
     {

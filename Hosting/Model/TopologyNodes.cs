@@ -11,21 +11,25 @@ namespace RedisTopologies.Hosting.Model;
 
 /// <summary>Creates the nodes of a topology and adds them to the application model.</summary>
 /// <remarks>
-/// Nodes hang under their topology by relationship. <see cref="IResourceWithParent"/> would make a node inherit the health
-/// checks of the topology, which is not healthy before its nodes are: neither would ever start.
+/// Nodes are linked to their topology by a parent relationship instead of <see cref="IResourceWithParent"/>. With that interface, a node
+/// would inherit the topology's health checks, which depend on the nodes, and neither would ever start.
 /// </remarks>
 internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, RedisTopologyResource topology)
 {
-    /// <summary>The variable that makes Aspire restart a persistent node when the node's configuration has changed.</summary>
+    /// <summary>
+    /// The environment variable that holds a hash of a persistent node's configuration. Aspire restarts the node when the value changes.
+    /// </summary>
     private const string FingerprintVariable = "REDIS_TOPOLOGIES_CONFIGURATION";
 
     private readonly List<Action<IResourceBuilder<IRedisNodeResource>>> _customizations = [];
     private RuntimePlan? _runtime;
 
-    /// <summary>The nodes, or null before they are created.</summary>
+    /// <summary>Gets the nodes, or null if they haven't been created yet.</summary>
     public PlacedNodes? Created { get; private set; }
 
-    /// <summary>The way this machine runs the nodes with the current settings. Reading it can probe the machine.</summary>
+    /// <summary>
+    /// Gets the plan for running the nodes on this machine with the current settings. The first access may probe for installed software.
+    /// </summary>
     public RuntimePlan Runtime
     {
         get
@@ -43,7 +47,7 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
         }
     }
 
-    /// <summary>Creates the nodes, unless the AppHost has already asked for them.</summary>
+    /// <summary>Creates the nodes if they don't already exist, and returns them.</summary>
     public PlacedNodes Create()
     {
         if (Created is null)
@@ -56,13 +60,15 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
         return Created;
     }
 
-    /// <summary>Registers a change that <see cref="Complete"/> applies to each node.</summary>
+    /// <summary>Registers a callback that <see cref="Complete"/> invokes for each node.</summary>
     public void Configure(Action<IResourceBuilder<IRedisNodeResource>> customize) => _customizations.Add(customize);
 
-    /// <summary>Creates the nodes and applies everything that they inherit from the topology. Called once, before the start.</summary>
+    /// <summary>
+    /// Creates the nodes and applies the configuration that they inherit from the topology. Called once, before the application starts.
+    /// </summary>
     public void Complete()
     {
-        // Aspire's own methods can change the lifetime without resetting the plan.
+        // Aspire's own extension methods can change the lifetime without resetting the plan, so check for that here.
         if (_runtime is not null && _runtime.IsPersistent != NodeLifetime.IsPersistent(topology))
         {
             Reset();
@@ -87,10 +93,10 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
         LifecycleCommands.AddStandardNames(builder.CreateResourceBuilder(topology));
     }
 
-    /// <summary>Discards the plan unless nodes have been created from it.</summary>
+    /// <summary>Discards the cached runtime plan, unless nodes have already been created from it.</summary>
     public void ResetPlan() => _runtime = Created is null ? null : _runtime;
 
-    /// <summary>Discards the plan, and any nodes that the AppHost asked for early, because a setting has changed.</summary>
+    /// <summary>Discards the runtime plan and removes any existing nodes from the model. Called when a setting changes.</summary>
     public void Reset()
     {
         foreach (var node in Created?.All ?? [])
@@ -117,7 +123,7 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
         var resource = builder.AddResource(node);
         Describe(resource, plan, plan.AnnounceAddress.ToString());
         resource.WithArgs([.. CommandLineOf(plan)[1..], plan.Directory.ConfigurationOf(node.Name)]);
-        // The dashboard's address changes between runs, and a changed variable would restart a persistent node.
+        // Skip telemetry for persistent nodes. The dashboard's address changes between runs, which would restart them.
         if (!plan.IsPersistent && (topology.Settings.RaftNode == true || plan.Decision.Substitute is not null))
         {
             resource.WithOtlpExporter();
@@ -131,7 +137,7 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
 
     private RedisNodeContainerResource AddContainer(TopologyPlan plan, RedisNodeContainerResource node)
     {
-        // A node without an image is never started, but the model needs a name.
+        // A node without an image is never started, but the application model still requires an image name.
         var image = topology.Settings.PublishedImage;
         var resource = builder.AddResource(node).WithImage($"{image}");
         Describe(resource, plan, AnnounceAddresses.PublishedOn(plan.AnnounceAddress));
@@ -143,7 +149,7 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
             return topology.TlsFiles.Prepend(new(TopologyDirectory.ConfigurationFile, text))
                 .Select(file => new ContainerFile { Name = file.Key, Contents = file.Value, Mode = PrivateFiles.FileMode });
         }, defaultOwner: topology.Settings.ContainerUser, defaultGroup: topology.Settings.ContainerUser);
-        // An image's own check starts a program every few seconds, which asks at the port that the image has by default.
+        // Disable the image's health check, which starts a process every few seconds and probes the default port instead of the node's.
         resource.WithContainerRuntimeArgs("--no-healthcheck");
         if (topology.Settings is { KeepsData: true, UseDataVolumes: false })
         {
@@ -151,14 +157,14 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
         }
         else
         {
-            // A container that is started again is a new one: without a volume of its own it would come back empty.
+            // Aspire recreates a container when it restarts, so even temporary data needs a volume to survive a node restart.
             resource.WithVolume(plan.VolumeOf(resource, topology.Settings.VolumeName), NodeConfiguration.ContainerDataDirectory);
         }
 
         return node;
     }
 
-    /// <summary>Adds the annotations that process nodes and container nodes share.</summary>
+    /// <summary>Adds the annotations that are common to process nodes and container nodes.</summary>
     private void Describe<T>(IResourceBuilder<T> node, TopologyPlan plan, string host)
         where T : class, IRedisNodeResource, IResourceWithEnvironment
     {
@@ -194,7 +200,9 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
         NodeCommands.Add(node);
     }
 
-    /// <summary>An endpoint without a proxy and with the same port inside and outside, since nodes tell each other their ports.</summary>
+    /// <summary>
+    /// Adds an unproxied endpoint whose host port and target port are equal, because nodes announce their own ports to each other.
+    /// </summary>
     private static void WithPort<T>(IResourceBuilder<T> node, string name, string scheme, int? port, string host)
         where T : IResourceWithEndpoints
     {
@@ -206,9 +214,9 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
         services.GetRequiredKeyedService<TopologyController>(topology.Name);
 }
 
-/// <summary>The nodes of a topology as they are in the model.</summary>
-/// <param name="Plan">The decisions about them.</param>
-/// <param name="All">The servers that hold data, then the sentinels, each in the order of their names.</param>
+/// <summary>Holds the nodes of a topology that have been added to the application model.</summary>
+/// <param name="Plan">The plan that the nodes were created from.</param>
+/// <param name="All">The data nodes followed by the sentinels, each in name order.</param>
 internal sealed record PlacedNodes(TopologyPlan Plan, IReadOnlyList<IRedisNodeResource> All)
 {
     public IReadOnlyList<IRedisNodeResource> DataNodes { get; } = [.. All.Where(node => !node.IsSentinel)];

@@ -9,9 +9,9 @@ using RedisTopologies.Hosting.Tools;
 namespace RedisTopologies.Hosting.Model;
 
 /// <summary>
-/// The step that completes the application model: it applies the calls that were made on <c>AddRedis</c> resources and creates the nodes.
-/// Aspire runs subscribers after the AppHost's code has finished and before anything else reads the model.
+/// Finalizes the application model by applying the configuration of converted <c>AddRedis</c> resources and creating the nodes.
 /// </summary>
+/// <remarks>Aspire runs eventing subscribers after the AppHost's code has finished and before anything else reads the model.</remarks>
 internal sealed class TopologyPreparation(DistributedApplicationModel model, ILoggerFactory loggers)
     : IDistributedApplicationEventingSubscriber
 {
@@ -47,7 +47,8 @@ internal sealed class TopologyPreparation(DistributedApplicationModel model, ILo
         var containers = model.Resources.Where(resource => resource.IsContainer() && resource is not IRedisNodeResource).ToArray();
         foreach (var topology in topologies)
         {
-            // AddRedis changes its endpoint in a BeforeStartEvent handler if a developer certificate is trusted. This handler runs later.
+            // AddRedis changes its endpoint in a BeforeStartEvent handler if a developer certificate is trusted.
+            // Subscribing here ensures that this handler runs after that one.
             eventing.Subscribe<BeforeStartEvent>((_, _) =>
             {
                 topology.Primary = PrimaryEndpoint.Allocate(topology, topology.Handle?.Resource, containers);
@@ -64,7 +65,7 @@ internal sealed class TopologyPreparation(DistributedApplicationModel model, ILo
         AspireTools.Connect(model, eventing, [.. topologies.Where(topology => topology.Handle is not null)]);
     }
 
-    /// <summary>Two servers on the same port would each wait for the other to exit.</summary>
+    /// <summary>Throws if two nodes or relays are assigned the same port. Otherwise, each would wait for the other to release it.</summary>
     private static void RejectSharedPorts(IEnumerable<RedisTopologyResource> topologies)
     {
         var ports = topologies.Where(topology => topology.StartProblem is null).SelectMany(topology => topology.Members

@@ -2,22 +2,30 @@ using RedisTopologies.Hosting.Configuration;
 
 namespace RedisTopologies.Hosting.Model;
 
-/// <summary>A topology as one of its users. It is outside the model, and has the topology's name so that variables keep theirs.</summary>
+/// <summary>
+/// Represents a connection to a topology as a specific ACL user. It isn't added to the model, and it uses the topology's name so that
+/// environment variable names stay the same.
+/// </summary>
 internal sealed class UserConnection(RedisTopologyResource topology, TopologyUser user) : IResourceWithConnectionString
 {
     public string Name => topology.Name;
 
-    /// <summary>A wait for this resource finds the topology's health check here.</summary>
+    /// <summary>Gets the topology's annotations, so that <c>WaitFor</c> on this resource uses the topology's health check.</summary>
     public ResourceAnnotationCollection Annotations => topology.Annotations;
 
     public ReferenceExpression ConnectionStringExpression =>
         HasUser ? ConnectionExpressions.ConnectionString(topology, user) : topology.ConnectionStringExpression;
 
-    /// <summary>The usual expression names the topology's connection string, which is that of the default user.</summary>
+    /// <summary>
+    /// Gets the manifest expression for the user's connection string. The default expression would refer to the connection string of the
+    /// default user.
+    /// </summary>
     string IManifestExpressionProvider.ValueExpression =>
         HasUser ? ConnectionStringExpression.ValueExpression : ((IManifestExpressionProvider)topology).ValueExpression;
 
-    /// <summary>Managed and existing servers have their own users.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the ACL user exists on the servers. Managed and existing servers define their own users.
+    /// </summary>
     private bool HasUser => topology.Publication?.HasOwnServers != false;
 
     public IEnumerable<KeyValuePair<string, ReferenceExpression>> GetConnectionProperties() =>

@@ -3,20 +3,18 @@ using RedisTopologies.Hosting.Files;
 
 namespace RedisTopologies.Hosting.Planning;
 
-/// <summary>
-/// The nodes that a topology consists of. These are all its nodes, except in a Raft group: spare nodes wait until they are added, and
-/// members can be removed. Thread-safe.
-/// </summary>
+/// <summary>Tracks which nodes are currently part of a topology. This class is thread-safe.</summary>
+/// <remarks>All nodes are included, except in a Raft group, where spare nodes wait to be added and nodes can be removed.</remarks>
 internal sealed class Membership
 {
     private readonly IReadOnlyList<string> _nodes;
     private ImmutableSortedSet<string> _members;
     private ImmutableSortedDictionary<string, int> _departures;
 
-    /// <summary>Begins with the known members.</summary>
-    /// <param name="nodes">All nodes.</param>
-    /// <param name="members">The nodes that the topology consists of at first.</param>
-    /// <param name="departures">The number of times that each has left before; nothing for never.</param>
+    /// <summary>Initializes a new instance with the given membership.</summary>
+    /// <param name="nodes">The names of all nodes.</param>
+    /// <param name="members">The names of the nodes that are initially part of the topology.</param>
+    /// <param name="departures">The number of times each node has been removed. Nodes that were never removed are omitted.</param>
     public Membership(IReadOnlyList<string> nodes, IEnumerable<string> members, IReadOnlyDictionary<string, int> departures)
     {
         _nodes = nodes;
@@ -24,24 +22,26 @@ internal sealed class Membership
         _departures = departures.ToImmutableSortedDictionary(StringComparer.Ordinal);
     }
 
-    /// <summary>The members, in an order that changes only with them.</summary>
+    /// <summary>Gets the sorted names of the nodes that are currently part of the topology.</summary>
     public IReadOnlyList<string> Members => _members;
 
     /// <summary>
-    /// The number of times that each node has left. A returning node is a new member, and must not find the former one's data.
+    /// Gets the number of times each node has been removed. A node that rejoins is treated as a new node and must not reuse its old data.
     /// </summary>
     public IReadOnlyDictionary<string, int> Departures => _departures;
 
-    /// <summary>Whether there is a node that could be added.</summary>
+    /// <summary>Gets a value indicating whether a spare node is available to be added.</summary>
     public bool HasSpare => _members.Count < _nodes.Count;
 
-    /// <summary>The members at the start of a topology: as its kept data has them, else all but the spare nodes.</summary>
+    /// <summary>
+    /// Creates the initial membership from the saved state. If there is no saved state, all nodes except the spares are included.
+    /// </summary>
     public static Membership Of(TopologyShape shape, string topology, KeptState? kept)
     {
         var nodes = shape.NodeNames(topology);
         var founders = nodes.Where((_, index) => !shape.IsSpareAt(index)).ToArray();
 
-        // A node that the last run did not have was declared since.
+        // Also include non-spare nodes that were added to the AppHost since the last run.
         var members = kept is { Members.Count: > 0 }
             ? nodes.Where(node => kept.Members.Contains(node) || (founders.Contains(node) && !kept.Ports.ContainsKey(node))).ToArray()
             : [];
@@ -50,11 +50,11 @@ internal sealed class Membership
 
     public bool Includes(string node) => _members.Contains(node);
 
-    /// <summary>Counts a node among the members; false when it was one already.</summary>
+    /// <summary>Adds a node to the membership. Returns false if it was already included.</summary>
     public bool Join(string node) => ImmutableInterlocked.Update(ref _members, members => members.Add(node));
 
     /// <summary>
-    /// Counts the next spare node among the members and returns its name, or null when there is none. None is given twice.
+    /// Atomically adds the next spare node to the membership and returns its name, or returns null if there are no spares.
     /// </summary>
     public string? TakeSpare()
     {

@@ -6,19 +6,24 @@ using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Planning;
 
-/// <summary>The way this machine would run a topology. Creating it probes the machine, but adds no resources and takes no ports.</summary>
-/// <param name="Decision">Whether the nodes are containers or processes.</param>
-/// <param name="Directory">The topology's directory.</param>
+/// <summary>
+/// Describes how a topology would run on this machine. Creating the plan probes for installed software but doesn't add resources or reserve
+/// ports.
+/// </summary>
+/// <param name="Decision">Whether the nodes run as containers or processes.</param>
+/// <param name="Directory">The directory of the topology.</param>
 /// <param name="Kept">The state that the previous run saved, or null.</param>
 /// <param name="AnnounceAddress">The address that the nodes announce to each other and to clients.</param>
-/// <param name="Tls">The TLS configuration, or null without TLS. It is lazy because deciding it can start a server.</param>
+/// <param name="Tls">
+/// The TLS configuration, or null if TLS is disabled. It is evaluated lazily because probing for TLS support starts a server.
+/// </param>
 internal sealed record RuntimePlan(
     RuntimeDecision Decision, TopologyDirectory Directory, KeptState? Kept, IPAddress AnnounceAddress, Lazy<TlsPlan?> Tls)
 {
-    /// <summary>Whether the nodes keep running after the AppHost exits.</summary>
+    /// <summary>Gets a value indicating whether the nodes keep running after the AppHost exits.</summary>
     public bool IsPersistent { get; private init; }
 
-    /// <summary>Creates the plan from the current settings.</summary>
+    /// <summary>Creates a runtime plan from the current settings of a topology.</summary>
     /// <exception cref="DistributedApplicationException">The settings conflict with each other or with the saved state.</exception>
     public static RuntimePlan Make(RedisTopologyResource topology)
     {

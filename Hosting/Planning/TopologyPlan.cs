@@ -8,7 +8,9 @@ using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Planning;
 
-/// <summary>The decisions about the nodes of a topology, made when they are put into the model.</summary>
+/// <summary>
+/// Holds the runtime, ports, directories and TLS configuration that are chosen for a topology when its nodes are created.
+/// </summary>
 internal sealed class TopologyPlan
 {
     private readonly IReadOnlyDictionary<string, NodePorts> _ports;
@@ -35,35 +37,38 @@ internal sealed class TopologyPlan
 
     public TopologyDirectory Directory { get; }
 
-    /// <summary>The state that the last run left, or null without kept data.</summary>
+    /// <summary>Gets the state that the previous run saved, or null if there is none.</summary>
     public KeptState? Kept { get; }
 
-    /// <summary>The address that the nodes announce to each other and to clients.</summary>
+    /// <summary>Gets the address that the nodes announce to each other and to clients.</summary>
     public IPAddress AnnounceAddress { get; }
 
-    /// <summary>The server's executable inside the image.</summary>
+    /// <summary>Gets the server executable inside the container image.</summary>
     public string ContainerCommand { get; }
 
-    /// <summary>The nodes that are members. The others start only when they are added.</summary>
+    /// <summary>Gets the current membership of the topology. Nodes outside it start only when they are added.</summary>
     public Membership Membership { get; }
 
-    /// <summary>The release of Redis or Valkey that the nodes run, or null where that is not known.</summary>
+    /// <summary>Gets the Redis or Valkey version that the nodes run, or null if it is unknown.</summary>
     public ServerRelease? Server { get; private init; }
 
-    /// <summary>The encryption, or null for none.</summary>
+    /// <summary>Gets the TLS configuration, or null if TLS is disabled.</summary>
     public TlsPlan? Tls { get; private init; }
 
-    /// <summary>The directory for the TLS keys of process nodes. It is outside the data directory, which people copy and share.</summary>
+    /// <summary>
+    /// Gets the directory for the TLS keys of process nodes. It is separate from a persistent data directory, which users may copy or
+    /// share.
+    /// </summary>
     public required TopologyDirectory KeyDirectory { get; init; }
 
-    /// <summary>The port of the relay that leads to the primary, or null if the topology has no relay.</summary>
+    /// <summary>Gets the port of the relay that forwards to the primary, or null if the topology has no relay.</summary>
     public int? RelayPort { get; private init; }
 
-    /// <summary>Whether the nodes keep running after the AppHost exits.</summary>
+    /// <summary>Gets a value indicating whether the nodes keep running after the AppHost exits.</summary>
     public bool IsPersistent { get; private init; }
 
-    /// <summary>Completes a runtime plan by reserving ports.</summary>
-    /// <exception cref="DistributedApplicationException">The settings conflict with the stored data.</exception>
+    /// <summary>Creates a topology plan from a runtime plan and reserves the ports of the nodes.</summary>
+    /// <exception cref="DistributedApplicationException">The settings conflict with the persisted data.</exception>
     public static TopologyPlan Make(RedisTopologyResource topology, RuntimePlan runtime)
     {
         var settings = topology.Settings;
@@ -95,19 +100,21 @@ internal sealed class TopologyPlan
 
     public NodePorts PortsOf(string node) => _ports[node];
 
-    /// <summary>The volume of a container's data: one that outlives the AppHost where the data is kept, else one of this run.</summary>
-    /// <param name="node">The container.</param>
-    /// <param name="name">The beginning of the name of a volume that outlives the AppHost, or null for a generated name.</param>
+    /// <summary>
+    /// Returns the name of a container node's data volume. The volume is temporary unless the topology persists its data.
+    /// </summary>
+    /// <param name="node">The container node.</param>
+    /// <param name="name">The name prefix for a persistent volume, or null to generate the name.</param>
     public string VolumeOf<T>(IResourceBuilder<T> node, string? name)
         where T : IResource =>
         !Directory.IsKept ? TemporaryVolumeOf(node.Resource.Name)
         : name is not null ? $"{name}-{node.Resource.Name}"
         : VolumeNameGenerator.Generate(node, "data");
 
-    /// <summary>A volume that is removed with this process.</summary>
+    /// <summary>Returns the name of a node's temporary volume, which is deleted when this process exits.</summary>
     public string TemporaryVolumeOf(string node) => TemporaryVolumes.NameOf(Directory.Path, node);
 
-    /// <summary>Writes the certificates that a local client must trust, and returns their directory.</summary>
+    /// <summary>Writes the CA certificates that a local client must trust to a file, and returns the directory that contains it.</summary>
     public string WriteAuthority(RedisTopologyResource topology)
     {
         KeyDirectory.Hold();
@@ -116,7 +123,9 @@ internal sealed class TopologyPlan
         return KeyDirectory.Path;
     }
 
-    /// <summary>Returns the relay's port of the previous run if it is still free, so that persistent apps keep their address.</summary>
+    /// <summary>
+    /// Selects the relay's port. The port from the previous run is reused if it is free, so that persistent apps can keep the same address.
+    /// </summary>
     private static int RelayPortOf(KeptState? kept, Dictionary<string, NodePorts> nodes)
     {
         int[] taken = [.. nodes.Values.SelectMany(node => node.All)];
@@ -129,7 +138,10 @@ internal sealed class TopologyPlan
         return port;
     }
 
-    /// <summary>Adds kept or free ports for TLS. Those behind fixed ports may belong to the next topology.</summary>
+    /// <summary>
+    /// Assigns a TLS port to each node, reusing the saved port or selecting a free one. Consecutive ports aren't used because the ports
+    /// after a fixed range may belong to another topology.
+    /// </summary>
     private static Dictionary<string, NodePorts> WithTlsPorts(Dictionary<string, NodePorts> ports, KeptState? kept)
     {
         FreePorts.LeaveOut(ports.Values.SelectMany(node => node.All));
@@ -152,17 +164,17 @@ internal sealed class TopologyPlan
     }
 
     /// <summary>
-    /// The ports of the nodes: fixed ones, else those that they had, else free ones. A node that must not come back at its address gets
-    /// others.
+    /// Assigns ports to the nodes, preferring fixed ports, then saved ports, then free ports. A node that has lost required files gets new
+    /// ports.
     /// </summary>
-    /// <exception cref="DistributedApplicationException">Such a node would come back at its address, because that is fixed.</exception>
+    /// <exception cref="DistributedApplicationException">A node has lost required files, but its port is fixed.</exception>
     private static Dictionary<string, NodePorts> Ports(
         RedisTopologyResource topology, TopologyDirectory directory, KeptState? kept, RuntimeDecision decision)
     {
         var had = kept?.Ports ?? new Dictionary<string, NodePorts>();
         FreePorts.LeaveOut(had.Values.SelectMany(node => node.All));
 
-        // The content of a volume is not known.
+        // Files in volumes can't be inspected, so skip the check for lost files.
         var isSeen = !(decision.IsContainer && topology.Settings.UseDataVolumes);
         var lost = isSeen ? topology.LostFiles(directory, had) : ImmutableDictionary<string, string>.Empty;
         var names = topology.Shape.NodeNames(topology.Name);

@@ -3,43 +3,44 @@ using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Planning;
 
-/// <summary>The number of nodes of each kind in a topology.</summary>
-/// <param name="DataNodes">Servers that hold data.</param>
-/// <param name="Sentinels">Sentinels.</param>
+/// <summary>Describes the number and types of nodes in a topology.</summary>
+/// <param name="DataNodes">The number of data nodes.</param>
+/// <param name="Sentinels">The number of sentinels.</param>
 /// <param name="Masters">The number of data nodes that start as masters.</param>
-/// <param name="HasBus">
-/// Whether the data nodes have a port for each other beside the one for clients: the bus of a cluster, or that of Raft.
-/// </param>
+/// <param name="HasBus">Whether each data node has a separate port for node-to-node traffic, such as the cluster bus or Raft port.</param>
 internal sealed record TopologyShape(int DataNodes, int Sentinels, int Masters, bool HasBus)
 {
-    /// <summary>The number of data nodes, the last ones, that wait until they are added.</summary>
+    /// <summary>Gets the number of spare data nodes. Spares come last in name order and don't start until they are added.</summary>
     public int Spares { get; init; }
 
     public int Nodes => DataNodes + Sentinels;
 
-    /// <summary>Whether there is a replica that could take over.</summary>
+    /// <summary>Gets a value indicating whether the topology has a replica that could be promoted.</summary>
     public bool HasReplicas => DataNodes > Masters;
 
-    /// <summary>Whether one node accepts all writes and another node can take over that role.</summary>
+    /// <summary>Gets a value indicating whether the topology has a single primary that can fail over to another node.</summary>
     public bool HasMovingPrimary => Masters == 1 && HasReplicas;
 
-    /// <summary>The number of ports that the nodes need in all.</summary>
+    /// <summary>Gets the total number of ports that the nodes need.</summary>
     public int Ports => HasBus ? Nodes + DataNodes : Nodes;
 
-    /// <summary>Whether the node at this index has a port for the others.</summary>
+    /// <summary>Determines whether the node at the given index has a port for node-to-node traffic.</summary>
     public bool HasBusAt(int index) => HasBus && index < DataNodes;
 
-    /// <summary>Whether the node at this index waits until it is added.</summary>
+    /// <summary>Determines whether the node at the given index is a spare.</summary>
     public bool IsSpareAt(int index) => index >= DataNodes - Spares && index < DataNodes;
 
-    /// <summary>The names of the nodes: the data nodes', then the sentinels'.</summary>
+    /// <summary>Returns the names of the data nodes followed by the names of the sentinels.</summary>
     public IReadOnlyList<string> NodeNames(string topology) =>
     [
         .. Enumerable.Range(1, DataNodes).Select(number => $"{topology}-{number}"),
         .. Enumerable.Range(1, Sentinels).Select(number => $"{topology}-sentinel-{number}"),
     ];
 
-    /// <summary>Client ports follow each other from the first one on, and then the bus ports do.</summary>
+    /// <summary>
+    /// Returns the fixed ports of the node at the given index. Client ports are consecutive from <paramref name="firstPort"/>, and bus
+    /// ports follow them.
+    /// </summary>
     public NodePorts FixedPortsAt(int firstPort, int index) =>
         new(firstPort + index, HasBusAt(index) ? firstPort + Nodes + index : null);
 

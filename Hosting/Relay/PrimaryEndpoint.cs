@@ -4,23 +4,29 @@ using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Relay;
 
-/// <summary>
-/// The single address of a topology, as an Aspire endpoint. It is the relay's address, or that of the first node if the topology has no
-/// relay. The orchestrator doesn't know this endpoint, so this class allocates it.
-/// </summary>
-/// <param name="Port">The port.</param>
-/// <param name="ContainerAddress">The address of this machine that containers connect to, or null if they use a host name.</param>
+/// <summary>Represents the single Aspire endpoint through which clients reach the primary of a topology.</summary>
+/// <remarks>
+/// This is the address of the relay, or of the first node if the topology has no relay. The orchestrator doesn't manage this endpoint, so
+/// this class allocates it.
+/// </remarks>
+/// <param name="Port">The port of the endpoint.</param>
+/// <param name="ContainerAddress">The host address that containers connect to, or null if they use a host name.</param>
 internal sealed record PrimaryEndpoint(int Port, IPAddress? ContainerAddress)
 {
     private const string LocalHost = "localhost";
 
-    /// <summary>The endpoint that <c>AddRedis</c> adds for clients without TLS when a developer certificate is trusted.</summary>
+    /// <summary>The name of the endpoint that <c>AddRedis</c> adds for non-TLS clients when a developer certificate is trusted.</summary>
     private const string SecondaryName = "secondary";
 
-    /// <summary>Allocates the endpoint of a topology whose nodes exist, and the endpoints of its handle.</summary>
+    /// <summary>
+    /// Allocates the primary endpoint of a topology and the endpoints of the <see cref="RedisResource"/> that represents it. The nodes must
+    /// already have been created.
+    /// </summary>
     /// <param name="topology">The topology.</param>
     /// <param name="handle">The resource that represents the topology, or null.</param>
-    /// <param name="containers">The containers other than nodes. Without any, the relay listens on loopback only.</param>
+    /// <param name="containers">
+    /// The containers in the model, excluding nodes. If there are none, the relay listens only on loopback.
+    /// </param>
     public static PrimaryEndpoint Allocate(RedisTopologyResource topology, RedisResource? handle, IReadOnlyList<IResource> containers)
     {
         var plan = topology.Plan!;
@@ -48,8 +54,10 @@ internal sealed record PrimaryEndpoint(int Port, IPAddress? ContainerAddress)
         return primary;
     }
 
-    /// <summary>Creates the endpoint on a resource outside the model.</summary>
-    /// <remarks>The image makes Aspire treat that resource as a container. Otherwise, it would try to tunnel the endpoint.</remarks>
+    /// <summary>Declares the primary endpoint on a placeholder resource that isn't part of the application model.</summary>
+    /// <remarks>
+    /// The image annotation makes Aspire treat the placeholder as a container. Otherwise, Aspire would try to tunnel the endpoint.
+    /// </remarks>
     public static EndpointReference Declare(string topology) => new RedisResource(topology)
     {
         Annotations =
@@ -59,10 +67,13 @@ internal sealed record PrimaryEndpoint(int Port, IPAddress? ContainerAddress)
         },
     }.PrimaryEndpoint;
 
-    /// <summary>Returns the address at which containers reach this machine, or null where a host name leads to loopback.</summary>
+    /// <summary>
+    /// Returns the address at which containers reach the host, or null if they should use a host name that maps to loopback.
+    /// </summary>
     private static IPAddress? AddressOfHost(RedisTopologyResource topology, IEnumerable<IResource> containers)
     {
-        // Without Docker's bridge, only the machine's network address works. That exposes the relay, so it needs an actual reference.
+        // Without the Docker bridge, only the machine's network address works. Listening there exposes the relay to the network,
+        // so do it only if a container references the topology.
         var isReferenced = containers.SelectMany(container => container.Annotations.OfType<ResourceRelationshipAnnotation>())
             .Any(relation => relation.Resource.Name == topology.Name);
         var address = AnnounceAddresses.OfBridge()

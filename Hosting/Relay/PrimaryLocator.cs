@@ -6,9 +6,11 @@ using RedisLib.Resp;
 
 namespace RedisTopologies.Hosting.Relay;
 
-/// <summary>Finds the current primary. In the common case, this takes one <c>ROLE</c> command to the last known primary.</summary>
+/// <summary>
+/// Finds the current primary of a topology. In the common case, this requires a single <c>ROLE</c> command to the last known primary.
+/// </summary>
 /// <param name="topology">The topology.</param>
-/// <param name="latest">Returns the last observation of the topology, or null before the topology is formed.</param>
+/// <param name="latest">Returns the latest observation of the topology, or null before the topology is formed.</param>
 /// <param name="observe">Queries all nodes.</param>
 /// <param name="connect">Creates a connection to a node.</param>
 internal sealed class PrimaryLocator(
@@ -21,7 +23,7 @@ internal sealed class PrimaryLocator(
 
     private readonly ConcurrentDictionary<RedisEndpoint, Lazy<Task<NodeConnection>>> _connections = new();
 
-    /// <summary>Queries the nodes and returns the change to apply to the route.</summary>
+    /// <summary>Locates the primary and returns a function that updates the relay's route accordingly.</summary>
     public async Task<Func<RelayRoute, RelayRoute>> LocateAsync(CancellationToken cancellationToken)
     {
         if (latest() is not { } last)
@@ -29,7 +31,7 @@ internal sealed class PrimaryLocator(
             return route => route;
         }
 
-        // After a migration, no node is the primary. Any node still serves reads.
+        // A topology that was retired by a migration has no primary, but any of its nodes can still serve reads.
         if (topology.IsRetired && last.Nodes.FirstOrDefault(node => node.Role == NodeRole.Replica) is { } reader)
         {
             return route => route.To(reader.Endpoint);
@@ -47,12 +49,15 @@ internal sealed class PrimaryLocator(
         }
         catch (Exception) when (!cancellationToken.IsCancellationRequested)
         {
-            // The watcher makes the same call and logs its failures.
+            // Don't log the failure here. The watcher runs the same query and logs its own failures.
             return route => route with { IsReachable = false };
         }
     }
 
-    /// <summary>Prepares a node to serve a client of the relay. An older server can reject the command, which is harmless.</summary>
+    /// <summary>
+    /// Sends the command that a node needs before the relay forwards a client to it. Errors are ignored because older servers may not
+    /// support the command.
+    /// </summary>
     public async Task PrepareAsync(RedisEndpoint node, CancellationToken cancellationToken)
     {
         if (topology.RelayPreparation is { } command)
@@ -73,7 +78,7 @@ internal sealed class PrimaryLocator(
         (await TryExecuteAsync(node, Role, waitToConnect: false, cancellationToken).ConfigureAwait(false)).AsArray() is [var role, ..]
         && role.AsString() == "master";
 
-    /// <summary>Returns the reply, or a null value if the command failed.</summary>
+    /// <summary>Sends a command to a node and returns the reply, or a RESP null if the command failed.</summary>
     private async Task<RespValue> TryExecuteAsync(
         RedisEndpoint node, RedisCommand command, bool waitToConnect, CancellationToken cancellationToken)
     {

@@ -5,15 +5,17 @@ using RedisLib;
 namespace RedisTopologies.Hosting.Relay;
 
 /// <summary>
-/// Gives a topology one address that always leads to its primary, for clients that know nothing about topologies. When the primary
-/// changes, the relay closes their connections, and they reach the new primary by reconnecting.
+/// A TCP proxy that forwards connections to the current primary, for clients that aren't topology-aware. When the primary changes, the
+/// relay closes client connections so that clients reconnect to the new primary.
 /// </summary>
 internal sealed class PrimaryRelay : IAsyncDisposable
 {
-    /// <summary>The interval at which the primary is checked while clients are connected.</summary>
+    /// <summary>The interval at which the relay checks which node is the primary while clients are connected.</summary>
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The longest time that a new client waits for a primary. Failovers take less than five seconds.</summary>
+    /// <summary>
+    /// The maximum time that a new client waits for a primary to become available. Failovers normally take less than five seconds.
+    /// </summary>
     private static readonly TimeSpan PrimaryTimeout = TimeSpan.FromSeconds(15);
 
     private readonly TcpRelay _relay;
@@ -30,7 +32,10 @@ internal sealed class PrimaryRelay : IAsyncDisposable
         _time = time;
     }
 
-    /// <summary>Listens on the loopback addresses and, for containers, on one more address. Runs until the token is canceled.</summary>
+    /// <summary>
+    /// Starts listening on the loopback addresses and, optionally, on an address for containers. The relay runs until the token is
+    /// canceled.
+    /// </summary>
     /// <exception cref="SocketException">The port is in use.</exception>
     public void Start(int port, IPAddress? containerAddress, CancellationToken cancellationToken)
     {
@@ -45,17 +50,19 @@ internal sealed class PrimaryRelay : IAsyncDisposable
             }
             catch (SocketException failure) when (failure.SocketErrorCode != SocketError.AddressAlreadyInUse)
             {
-                // IPv6 is disabled, or the nodes announce an address that a router forwards to this machine.
+                // Ignore the error. Either IPv6 is disabled, or the announced address isn't local because a router forwards it to this
+                // machine.
             }
         }
 
         _ = MonitorAsync(cancellationToken);
     }
 
-    /// <summary>
-    /// Holds back requests while a planned failover runs. They never reach the old primary, so clients get no <c>READONLY</c> or
-    /// <c>MOVED</c> errors, and a request that is sent again after the reconnect runs only once.
-    /// </summary>
+    /// <summary>Pauses client requests while a planned failover runs.</summary>
+    /// <remarks>
+    /// The paused requests never reach the old primary, so clients don't receive <c>READONLY</c> or <c>MOVED</c> errors, and a request that
+    /// is resent after reconnecting runs only once.
+    /// </remarks>
     public async Task<T> PauseDuringAsync<T>(Func<Task<T>> failover, CancellationToken cancellationToken)
     {
         await _pausing.WaitAsync(cancellationToken).ConfigureAwait(false);
@@ -110,7 +117,10 @@ internal sealed class PrimaryRelay : IAsyncDisposable
         return null;
     }
 
-    /// <summary>Updates the route from a check that starts after this call. Concurrent callers share one check.</summary>
+    /// <summary>
+    /// Checks which node is the primary and updates the route. Concurrent callers can share a check, provided that it starts after their
+    /// call.
+    /// </summary>
     private async Task CheckAsync(CancellationToken cancellationToken)
     {
         var startedBefore = Volatile.Read(ref _checksStarted);

@@ -5,17 +5,24 @@ using RedisLib;
 
 namespace RedisTopologies.Hosting.Relay;
 
-/// <summary>Forwards TCP connections as a <see cref="RelayRoute"/> directs. It doesn't parse the bytes, so TLS passes through.</summary>
-/// <param name="findTarget">Waits until a new client can be served and returns its node, or null to close the connection.</param>
+/// <summary>
+/// Forwards TCP connections according to a <see cref="RelayRoute"/>. The traffic isn't parsed, so TLS passes through unchanged.
+/// </summary>
+/// <param name="findTarget">
+/// Waits for a node that can serve a new client and returns its endpoint, or returns null to close the connection.
+/// </param>
 internal sealed class TcpRelay(Func<CancellationToken, Task<RedisEndpoint?>> findTarget) : IDisposable
 {
-    /// <summary>The default of Redis's <c>maxclients</c>. Additional connections are closed immediately.</summary>
+    /// <summary>
+    /// The maximum number of client connections, which matches the Redis <c>maxclients</c> default. Additional connections are closed
+    /// immediately.
+    /// </summary>
     private const int MaxConnections = 10_000;
 
-    /// <summary>The most bytes in transit for one direction of a connection. Idle connections hold no buffer.</summary>
+    /// <summary>The size of the buffer for each direction of a connection, in bytes. Idle connections don't hold a buffer.</summary>
     private const int BufferBytes = 64 * 1024;
 
-    /// <summary>The delay after a failed accept, which usually means that the process is out of file descriptors.</summary>
+    /// <summary>The delay before retrying a failed accept. A failure usually means that the process is out of file descriptors.</summary>
     private static readonly TimeSpan AcceptRetryDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock _gate = new();
@@ -27,7 +34,7 @@ internal sealed class TcpRelay(Func<CancellationToken, Task<RedisEndpoint?>> fin
 
     public bool HasClients => Volatile.Read(ref _connections) > 0;
 
-    /// <summary>Changes the route and applies it to all open connections.</summary>
+    /// <summary>Updates the route and applies the change to all open connections.</summary>
     public void Update(Func<RelayRoute, RelayRoute> change)
     {
         lock (_gate)
@@ -41,7 +48,7 @@ internal sealed class TcpRelay(Func<CancellationToken, Task<RedisEndpoint?>> fin
         }
     }
 
-    /// <summary>Starts to accept clients on an address. Canceling the token closes their connections.</summary>
+    /// <summary>Starts accepting clients on an address. Canceling the token closes their connections.</summary>
     /// <exception cref="SocketException">The address can't be bound.</exception>
     public void Listen(IPEndPoint address, CancellationToken cancellationToken)
     {
@@ -84,7 +91,7 @@ internal sealed class TcpRelay(Func<CancellationToken, Task<RedisEndpoint?>> fin
         }
         catch (Exception failure) when (IsDisconnect(failure))
         {
-            // The client sees a closed connection, as it would without the relay.
+            // Ignore the error. The client sees a closed connection, as it would without the relay.
         }
         finally
         {

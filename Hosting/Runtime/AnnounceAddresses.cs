@@ -4,33 +4,37 @@ using System.Net.Sockets;
 
 namespace RedisTopologies.Hosting.Runtime;
 
-/// <summary>
-/// The one IP address that the nodes of a topology announce. Clients take the addresses that the nodes tell each other,
-/// so it must be reached from this machine and from containers alike; host names are no way out, since
-/// StackExchange.Redis reads the addresses in CLUSTER NODES.
-/// </summary>
+/// <summary>Selects the IP address that the nodes of a topology announce.</summary>
+/// <remarks>
+/// Clients connect to the addresses that nodes announce, so the address must be reachable from both the host and containers. Host names
+/// can't be used because StackExchange.Redis reads the IP addresses from <c>CLUSTER NODES</c>.
+/// </remarks>
 internal static class AnnounceAddresses
 {
-    /// <summary>The name at which containers reach this machine with Docker Desktop.</summary>
+    /// <summary>The host name that containers use to reach the host under Docker Desktop.</summary>
     public const string ContainerHost = "host.docker.internal";
 
-    /// <summary>The bridge that Docker on Linux makes; its gateway address is this machine, as every container sees it.</summary>
+    /// <summary>The name of Docker's default bridge interface on Linux. Containers reach the host at this interface's address.</summary>
     private const string DockerBridge = "docker0";
 
-    /// <summary>The address for processes: only this machine reaches them.</summary>
+    /// <summary>Gets the address that process nodes announce, which is the loopback address.</summary>
     public static IPAddress ForProcesses => IPAddress.Loopback;
 
-    /// <summary>The address for containers: the gateway of Docker's bridge on Linux, else this machine's address in its network.</summary>
+    /// <summary>
+    /// Returns the address that container nodes announce: the Docker bridge gateway on Linux, or the machine's network address otherwise.
+    /// </summary>
     public static IPAddress ForContainers() => ForContainers(Adapters(), Platform.HasNativeContainers);
 
-    /// <summary>The address of this machine on Docker's bridge, or null if there is no bridge.</summary>
+    /// <summary>Returns the host's address on the Docker bridge, or null if there is no bridge.</summary>
     public static IPAddress? OfBridge() =>
         Platform.HasNativeContainers ? Array.Find(Adapters(), adapter => adapter.Name == DockerBridge)?.Address : null;
 
-    /// <summary>The same among given adapters; the loopback address where none will do.</summary>
+    /// <summary>
+    /// Selects the address that container nodes announce from the given network adapters. Falls back to the loopback address.
+    /// </summary>
     /// <remarks>
-    /// A VPN often drops the traffic of containers, the switches of virtual machines have no gateway, and an adapter without a network
-    /// gives itself an address in 169.254.
+    /// Physical adapters with a gateway are preferred, because VPNs often drop container traffic and virtual switches have no gateway.
+    /// Link-local addresses (169.254.x.x) are skipped because they indicate a disconnected adapter.
     /// </remarks>
     internal static IPAddress ForContainers(IReadOnlyList<Adapter> adapters, bool usesBridge)
     {
@@ -42,9 +46,12 @@ internal static class AnnounceAddresses
         return bridges.Concat(networks).FirstOrDefault()?.Address ?? IPAddress.Loopback;
     }
 
-    /// <summary>On which address the host publishes the port of a container that announces <paramref name="announced"/>.</summary>
+    /// <summary>
+    /// Returns the host address on which to publish the ports of a container that announces <paramref name="announced"/>.
+    /// </summary>
     /// <remarks>
-    /// The bridge's address is local to this machine, so publishing there exposes nothing; any other is published on all.
+    /// Bridge and loopback addresses are local to this machine and are used as is. For any other address, the ports are published on all
+    /// interfaces.
     /// </remarks>
     public static string PublishedOn(IPAddress announced)
     {
@@ -63,6 +70,6 @@ internal static class AnnounceAddresses
 
     private static bool IsIPv4(IPAddress address) => address.AddressFamily == AddressFamily.InterNetwork && !address.Equals(IPAddress.Any);
 
-    /// <summary>A network interface with one of its IPv4 addresses.</summary>
+    /// <summary>Represents a network interface and one of its IPv4 addresses.</summary>
     internal sealed record Adapter(string Name, NetworkInterfaceType Type, IPAddress Address, bool IsUp, bool HasGateway);
 }

@@ -3,10 +3,12 @@ using System.Diagnostics;
 
 namespace RedisTopologies.Hosting.Runtime;
 
-/// <summary>Runs a short command and waits for its end, but not for ever.</summary>
+/// <summary>Runs a short-lived command with a timeout and captures its output.</summary>
 internal static class BoundedProcess
 {
-    /// <summary>The output of a command and its end; <see cref="ExitCode"/> is null when it could not be started or did not end.</summary>
+    /// <summary>
+    /// Represents the result of running a command. <see cref="ExitCode"/> is null if the command couldn't be started or timed out.
+    /// </summary>
     internal readonly record struct Result(int? ExitCode, string Output, string Problem)
     {
         public bool Succeeded => ExitCode == 0;

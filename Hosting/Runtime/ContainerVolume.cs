@@ -2,28 +2,28 @@ using RedisTopologies.Hosting.Configuration;
 
 namespace RedisTopologies.Hosting.Runtime;
 
-/// <summary>Reads and writes the files in a volume through a short-lived container.</summary>
+/// <summary>Reads and writes the files in a volume by using a short-lived container.</summary>
 /// <param name="name">The name of the volume.</param>
-/// <param name="image">An image that has a shell.</param>
+/// <param name="image">A container image that includes a shell.</param>
 internal sealed class ContainerVolume(string name, ContainerImage image)
 {
     private const string MountPath = NodeConfiguration.ContainerDataDirectory;
 
-    /// <summary>Long enough to pull the image or to copy several gigabytes.</summary>
+    /// <summary>The timeout for container runtime commands. It is long enough to pull the image or copy several gigabytes.</summary>
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromMinutes(10);
 
-    /// <summary>Whether the volume exists.</summary>
+    /// <summary>Determines whether a volume exists.</summary>
     /// <exception cref="IOException">The container runtime reported an error.</exception>
     public static bool Exists(string name) =>
         Run("volume", "ls", "--quiet").Split('\n', StringSplitOptions.TrimEntries).Contains(name, StringComparer.Ordinal);
 
-    /// <summary>Returns the name of a running container that has the volume or directory mounted, or null.</summary>
+    /// <summary>Returns the name of a running container that has the volume or directory mounted, or null if there is none.</summary>
     /// <inheritdoc cref="Exists"/>
     public static string? FindUser(string name) => Run("ps", "--format", "{{.Names}}", "--filter", $"volume={name}")
         .Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).FirstOrDefault();
 
-    /// <summary>Reads a file from the newest container, running or not, that has the volume or directory mounted.</summary>
-    /// <returns>The lines of the file, or none if there is no such container.</returns>
+    /// <summary>Reads a file from the newest running or stopped container that has the volume or directory mounted.</summary>
+    /// <returns>The lines of the file, or an empty array if there is no such container.</returns>
     /// <inheritdoc cref="Exists"/>
     public static string[] ReadFromUser(string name, string path)
     {
@@ -45,17 +45,17 @@ internal sealed class ContainerVolume(string name, ContainerImage image)
         }
     }
 
-    /// <summary>Returns one line with the name, size and modification time of each file that matches the shell patterns.</summary>
+    /// <summary>Lists the name, size and modification time of each file that matches the shell patterns, one file per line.</summary>
     /// <inheritdoc cref="Exists"/>
     public string List(string patterns) => Run(
         "run", "--rm", "--network", "none", "--volume", $"{name}:{MountPath}:ro", "--entrypoint", "/bin/sh", $"{image}",
         "-c", $"cd {MountPath} && for file in {patterns}; do [ ! -f \"$file\" ] || stat -c '%n %s %Y' \"$file\" || exit; done");
 
-    /// <summary>Copies all files of the volume into a directory.</summary>
+    /// <summary>Copies all files from the volume to a local directory.</summary>
     /// <inheritdoc cref="Exists"/>
     public void CopyTo(string directory) => WithContainer(container => Run("cp", $"{container}:{MountPath}/.", directory));
 
-    /// <summary>Copies a directory into the volume, and creates the volume if necessary.</summary>
+    /// <summary>Copies a local directory into the volume, creating the volume if necessary.</summary>
     /// <inheritdoc cref="Exists"/>
     public void CopyFrom(string directory) => WithContainer(container => Run("cp", directory, $"{container}:{MountPath}"));
 

@@ -3,18 +3,19 @@ using System.Net.Sockets;
 
 namespace RedisTopologies.Hosting.Runtime;
 
-/// <summary>
-/// Free ports for nodes. They are chosen here and not by the orchestrator: a container's inner and outer port must be equal,
-/// kept data needs its addresses again, and the orchestrators of several AppHosts choose the same ports at the same time.
-/// </summary>
+/// <summary>Allocates free ports for nodes.</summary>
+/// <remarks>
+/// The orchestrator's port allocation isn't used for three reasons: a container's host port and target port must be equal, persistent data
+/// needs the same ports on every run, and concurrent AppHosts can pick the same ports.
+/// </remarks>
 internal static class FreePorts
 {
     private static readonly Lock Gate = new();
     private static readonly Queue<int> Left = [];
     private static readonly HashSet<int> LeftOut = [];
 
-    /// <summary>Takes free ports; none is given twice in the life of this process, nor to two processes at a time.</summary>
-    /// <exception cref="DistributedApplicationException">There are not so many.</exception>
+    /// <summary>Allocates free ports. A port is never allocated twice in this process, or to two running AppHosts.</summary>
+    /// <exception cref="DistributedApplicationException">Not enough ports are available.</exception>
     public static IReadOnlyList<int> Take(int count)
     {
         lock (Gate)
@@ -41,7 +42,10 @@ internal static class FreePorts
         }
     }
 
-    /// <summary>Takes the first port of a block, unless a program, another topology or another AppHost has it.</summary>
+    /// <summary>
+    /// Tries to reserve a specific port, which must be the first port of a block. Returns false if another process, topology or AppHost is
+    /// using it.
+    /// </summary>
     public static bool TryTake(int port)
     {
         lock (Gate)
@@ -50,7 +54,9 @@ internal static class FreePorts
         }
     }
 
-    /// <summary>Reserves the ports of kept data, against this process and other AppHosts, while this process lives.</summary>
+    /// <summary>
+    /// Reserves the given ports for the lifetime of this process so that neither this nor another AppHost allocates them.
+    /// </summary>
     public static void LeaveOut(IEnumerable<int> ports)
     {
         lock (Gate)
@@ -63,11 +69,12 @@ internal static class FreePorts
         }
     }
 
-    /// <summary>Whether the port has no listener at this moment.</summary>
+    /// <summary>Determines whether a port is currently free.</summary>
     /// <remarks>
-    /// This does not listen itself. A program that is being started just now has a copy of this process's sockets for a moment,
-    /// and with a listening one the port would stay taken beyond the answer. Windows and macOS grant all addresses beside a
-    /// listener on the loopback address, and the reverse, so both are tried.
+    /// <para>The test socket binds but doesn't listen. A child process that is starting briefly inherits this process's sockets, and a
+    /// listening socket would keep the port busy after this method returns.</para>
+    /// <para>Both the wildcard and loopback addresses are tested because Windows and macOS allow binding one while the other is in
+    /// use.</para>
     /// </remarks>
     public static bool IsFree(int port) => CanBind(IPAddress.Any, port) && CanBind(IPAddress.Loopback, port);
 

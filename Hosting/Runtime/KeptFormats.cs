@@ -3,17 +3,17 @@ using RedisTopologies.Hosting.Configuration;
 
 namespace RedisTopologies.Hosting.Runtime;
 
-/// <summary>Finds kept data that the chosen server can not open, before any node starts with it.</summary>
+/// <summary>Detects persisted data whose RDB version the selected server can't load, before any node starts.</summary>
 internal static class KeptFormats
 {
-    /// <summary>An RDB file begins with <c>REDIS0013</c> or <c>VALKEY080</c>.</summary>
+    /// <summary>The length of the RDB file header, such as <c>REDIS0013</c> or <c>VALKEY080</c>, in bytes.</summary>
     private const int HeadBytes = 9;
 
-    /// <summary>Why the server can not go on with the data and what to do, or null.</summary>
-    /// <param name="server">The server that is to run.</param>
+    /// <summary>Returns an error message if the server can't load the persisted data; otherwise, null.</summary>
+    /// <param name="server">The server version that will run.</param>
     /// <param name="settings">The settings of the topology.</param>
-    /// <param name="files">The directories of the nodes; none where the data is in volumes.</param>
-    /// <param name="noted">The format that the last run noted for containers, whose files may be out of sight.</param>
+    /// <param name="files">The data directories of the nodes. Empty if the data is stored in volumes.</param>
+    /// <param name="noted">The RDB version that the previous run recorded for containers, whose files may be inaccessible.</param>
     public static string? ProblemOf(ServerRelease server, TopologySettings settings, IEnumerable<string> files, int? noted) =>
         RefusedFormat(server, settings, files, noted) is { } format
             ? $"the kept data has RDB format {format}, which {server} does not open. Run {ServerRelease.NeededFor(format)} (the settings "
@@ -21,11 +21,11 @@ internal static class KeptFormats
                 + (settings.UseDataVolumes ? " and the volumes of the nodes." : ".")
             : null;
 
-    /// <summary>Returns the newest RDB format in the data that the server can't load, or null.</summary>
+    /// <summary>Returns the highest RDB version in the data that the server can't load, or null if it can load all of the data.</summary>
     /// <inheritdoc cref="ProblemOf" path="/param"/>
     public static int? RefusedFormat(ServerRelease server, TopologySettings settings, IEnumerable<string> files, int? noted)
     {
-        // With this setting Valkey tries files of any version.
+        // With this setting, Valkey attempts to load RDB files of any version.
         var lines = settings.Configuration.Select(line => $"{line.Key} {line.Value}");
         if (lines.Contains("rdb-version-check relaxed", StringComparer.OrdinalIgnoreCase))
         {
@@ -36,7 +36,9 @@ internal static class KeptFormats
         return (seen.Length > 0 ? seen : [noted]).Where(one => one is { } known && server.Refuses(known)).Max();
     }
 
-    /// <summary>The formats of the bases of a node's append-only file, which is the one that a node starts from.</summary>
+    /// <summary>
+    /// Returns the RDB versions of the AOF base files in a node's directory. These are the files that the node loads at startup.
+    /// </summary>
     private static int?[] FormatsIn(string node)
     {
         try
@@ -45,7 +47,7 @@ internal static class KeptFormats
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // The node is new, or the files belong to the user of its container.
+            // The node has no data yet, or its files are owned by the container's user.
             return [];
         }
     }

@@ -3,17 +3,24 @@ using RedisTopologies.Hosting.Configuration;
 
 namespace RedisTopologies.Hosting.Runtime;
 
-/// <summary>Finds the programs of this machine that can run nodes. It asks once a process, since asking takes a program's start.</summary>
+/// <summary>
+/// Detects the container runtime and server executables on this machine. Results are cached because each probe starts a process.
+/// </summary>
 internal static class Machine
 {
-    /// <summary>A runtime that is up answers in a tenth of a second; one that is stuck must not hold the AppHost.</summary>
-    /// <remarks>Docker Desktop may have to wake its virtual machine first.</remarks>
+    /// <summary>The timeout for probing the container runtime, so that a hung runtime doesn't block the AppHost.</summary>
+    /// <remarks>A running engine responds in about 100 ms, but Docker Desktop may have to resume its virtual machine first.</remarks>
     private static readonly TimeSpan RuntimeProbeLimit = TimeSpan.FromSeconds(Platform.HasNativeContainers ? 3 : 20);
 
-    /// <summary>Asking a registry for an image takes about a second; without a network the answer is no.</summary>
+    /// <summary>
+    /// The timeout for looking up an image in a registry, which normally takes about a second. On timeout, the image is treated as
+    /// unavailable.
+    /// </summary>
     private static readonly TimeSpan RegistryProbeLimit = TimeSpan.FromSeconds(5);
 
-    /// <summary>The first start of a program waits for the virus scanner on Windows and macOS.</summary>
+    /// <summary>
+    /// The timeout for probing a server executable. It is long because antivirus scanning can delay the first launch on Windows and macOS.
+    /// </summary>
     private static readonly TimeSpan VersionProbeLimit = TimeSpan.FromSeconds(20);
 
     private static readonly Lazy<ContainerRuntime> RuntimeFound = new(FindRuntime);
@@ -21,31 +28,31 @@ internal static class Machine
     private static readonly ConcurrentDictionary<string, ServerProgram> Programs = new(StringComparer.Ordinal);
     private static readonly ConcurrentDictionary<string, bool> TlsOfPrograms = new(StringComparer.Ordinal);
 
-    /// <summary>The container runtime, or why there is none.</summary>
+    /// <summary>Gets the detected container runtime, including an error message if it can't be used.</summary>
     public static ContainerRuntime ContainerRuntime => RuntimeFound.Value;
 
-    /// <summary>Why the image can not be had, or null when it is here or can be pulled.</summary>
+    /// <summary>Returns an error message if an image is unavailable, or null if it exists locally or can be pulled.</summary>
     public static string? WhyNoImage(ContainerRuntime runtime, ContainerImage image) =>
         Images.GetOrAdd(image.ToString(), name => ProbeImage(runtime, name));
 
-    /// <summary>The server's executable on this machine, or why there is none.</summary>
+    /// <summary>Probes a server executable and returns its version, or the reason it can't be used.</summary>
     public static ServerProgram ServerProgram(string command) => Programs.GetOrAdd(command, ProbeProgram);
 
-    /// <summary>Whether a server was built with TLS, which Redis's own build leaves out unless asked.</summary>
+    /// <summary>Determines whether a server executable was built with TLS support, which is optional when building Redis.</summary>
     public static bool HasTls(string command) => TlsOfPrograms.GetOrAdd(command, ProbeTls);
 
-    /// <summary>Whether a command is on the PATH.</summary>
+    /// <summary>Determines whether a command is on the PATH.</summary>
     public static bool IsInstalled(string command) => (Environment.GetEnvironmentVariable("PATH") ?? string.Empty)
         .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
         .Any(directory => File.Exists(Path.Combine(directory, OperatingSystem.IsWindows() ? $"{command}.exe" : command)));
 
-    /// <summary>Returns the command line that starts an executable: itself, or dotnet when it is an assembly.</summary>
+    /// <summary>Returns the command line that starts an executable. A .NET assembly is started with <c>dotnet exec</c>.</summary>
     public static string[] CommandLineOf(string executable) =>
         executable.EndsWith(".dll", StringComparison.OrdinalIgnoreCase) ? ["dotnet", "exec", Path.GetFullPath(executable)] : [executable];
 
     private static ContainerRuntime FindRuntime()
     {
-        // Aspire's orchestrator reads the same variable.
+        // Use the same environment variable as Aspire's orchestrator to select the runtime.
         var chosen = Environment.GetEnvironmentVariable("ASPIRE_CONTAINER_RUNTIME");
         string[] candidates = string.IsNullOrEmpty(chosen) ? ["docker", "podman"] : [chosen];
         var problems = new List<string>();
@@ -78,7 +85,10 @@ internal static class Machine
             : $"the image {image} is not on this machine and can not be pulled";
     }
 
-    /// <summary>No server starts with these settings, and only one with TLS misses its certificate.</summary>
+    /// <summary>
+    /// Detects TLS support by starting the server with a TLS port but no certificate. Startup always fails, but only a server with TLS
+    /// support reports the missing certificate.
+    /// </summary>
     private static bool ProbeTls(string command)
     {
         var line = CommandLineOf(command);
@@ -95,17 +105,17 @@ internal static class Machine
     }
 }
 
-/// <summary>A container runtime's command line.</summary>
-/// <param name="Command">Such as <c>docker</c>.</param>
-/// <param name="Problem">Why it can not be used, or null.</param>
+/// <summary>Describes the command-line tool of a container runtime.</summary>
+/// <param name="Command">The command name, such as <c>docker</c>.</param>
+/// <param name="Problem">The reason the runtime can't be used, or null if it is available.</param>
 internal sealed record ContainerRuntime(string Command, string? Problem)
 {
-    /// <summary>Whether the command exists, even if its engine isn't running.</summary>
+    /// <summary>Gets a value indicating whether the command is installed, even if its engine isn't running.</summary>
     public bool IsInstalled { get; init; } = true;
 }
 
-/// <summary>A Redis server that is installed on this machine.</summary>
-/// <param name="Command">Such as <c>redis-server</c>.</param>
-/// <param name="Problem">Why it can not be used, or null.</param>
-/// <param name="Release">The server's release, or null when the program is neither Redis nor Valkey.</param>
+/// <summary>Describes a Redis server executable on this machine.</summary>
+/// <param name="Command">The command name, such as <c>redis-server</c>.</param>
+/// <param name="Problem">The reason the executable can't be used, or null if it is usable.</param>
+/// <param name="Release">The server version, or null if the executable is neither Redis nor Valkey.</param>
 internal sealed record ServerProgram(string Command, string? Problem, ServerRelease? Release);

@@ -2,34 +2,35 @@ using RedisTopologies.Hosting.Files;
 
 namespace RedisTopologies.Hosting.Runtime;
 
-/// <summary>
-/// Shares ports out among the AppHosts that run at the same time. A process takes its ports from blocks that it holds by a
-/// lock on a file for as long as it lives, so that no two choose the same port, which is free for both until one listens.
-/// </summary>
+/// <summary>Divides a port range into blocks so that concurrently running AppHosts never choose the same port.</summary>
 /// <remarks>
-/// The system releases a lock however its process ends. The files stay: between the removal of a locked file and its
-/// making anew two processes could hold the same block.
+/// A process reserves a block by locking a file, and the operating system releases the lock when the process exits. Lock files are never
+/// deleted, because deleting and recreating one could let two processes reserve the same block.
 /// </remarks>
-/// <param name="directory">The directory of the files; processes that are to leave each other's ports alone have the same one.</param>
+/// <param name="directory">The directory of the lock files, which is shared by all cooperating processes.</param>
 internal sealed class PortBlocks(string directory) : IDisposable
 {
-    /// <summary>The range that Aspire takes such ports from: below the ports that Linux hands out to outgoing connections.</summary>
+    /// <summary>
+    /// The first port of the range. Aspire allocates from the same range, which is below the ephemeral port range of Linux.
+    /// </summary>
     public const int Lowest = 10_000;
 
-    /// <summary>A cluster of 50 nodes, or all topologies of most AppHosts, fit into one.</summary>
+    /// <summary>
+    /// The number of ports in a block. One block is enough for a 50-node cluster, or for all topologies of a typical AppHost.
+    /// </summary>
     public const int Size = 100;
 
-    /// <summary>The number of blocks up to port 32,767, and so of files at most.</summary>
+    /// <summary>The number of blocks that fit below port 32768, which is also the maximum number of lock files.</summary>
     public const int Count = 227;
 
     private readonly List<FileStream> _held = [];
     private int _next = Random.Shared.Next(Count);
 
-    /// <summary>The blocks of this user's processes.</summary>
+    /// <summary>Gets the instance that coordinates ports between the processes of the current user.</summary>
     public static PortBlocks OfThisUser { get; } = new(UserState.Find("ports"));
 
-    /// <summary>Takes a free block and returns its ports.</summary>
-    /// <exception cref="DistributedApplicationException">All blocks are held.</exception>
+    /// <summary>Reserves a free block and returns its ports.</summary>
+    /// <exception cref="DistributedApplicationException">All blocks are reserved.</exception>
     public IEnumerable<int> Take()
     {
         for (var tried = 0; tried < Count; tried++)
@@ -47,7 +48,7 @@ internal sealed class PortBlocks(string directory) : IDisposable
             + "which must be writable): end some, or choose the ports yourself (WithPorts).");
     }
 
-    /// <summary>Reserves the block of a port, unless it is held already.</summary>
+    /// <summary>Reserves the block that contains a port, unless the block is already reserved.</summary>
     public void Hold(int port)
     {
         if (port is >= Lowest and < Lowest + (Count * Size))
@@ -58,7 +59,7 @@ internal sealed class PortBlocks(string directory) : IDisposable
 
     public void Dispose() => _held.ForEach(file => file.Dispose());
 
-    /// <summary>Reserves the block that begins with a port; false where it is held already.</summary>
+    /// <summary>Tries to reserve the block that starts at the given port. Returns false if the block is already reserved.</summary>
     public bool TryHold(int first)
     {
         PrivateFiles.CreateDirectory(directory);

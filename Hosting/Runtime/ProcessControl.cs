@@ -6,21 +6,21 @@ using Microsoft.Win32.SafeHandles;
 
 namespace RedisTopologies.Hosting.Runtime;
 
-/// <summary>Freezes and thaws a process, for which .NET has no call.</summary>
+/// <summary>Suspends and resumes processes through native calls, because .NET has no API for this.</summary>
 internal static partial class ProcessControl
 {
-    // macOS and the BSDs have other numbers than Linux.
+    // SIGSTOP and SIGCONT have different numbers on Linux than on macOS and the BSDs.
     private static int StopSignal => OperatingSystem.IsLinux() ? 19 : 17;
 
     private static int ContinueSignal => OperatingSystem.IsLinux() ? 18 : 19;
 
-    /// <summary>Freezes a process. Windows counts the calls: each needs its own <see cref="Resume"/>.</summary>
-    /// <exception cref="Win32Exception">The system refuses.</exception>
+    /// <summary>Suspends a process. On Windows, each call must be matched by a call to <see cref="Resume"/>.</summary>
+    /// <exception cref="Win32Exception">The system call failed.</exception>
     public static void Pause(Process process) =>
         Check(OperatingSystem.IsWindows() ? NtSuspendProcess(process.SafeHandle) : Signal(process.Id, StopSignal));
 
-    /// <summary>Thaws a process.</summary>
-    /// <exception cref="Win32Exception">The system refuses.</exception>
+    /// <summary>Resumes a suspended process.</summary>
+    /// <exception cref="Win32Exception">The system call failed.</exception>
     public static void Resume(Process process) =>
         Check(OperatingSystem.IsWindows() ? NtResumeProcess(process.SafeHandle) : Signal(process.Id, ContinueSignal));
 

@@ -2,29 +2,30 @@ using RedisTopologies.Hosting.Configuration;
 
 namespace RedisTopologies.Hosting.Runtime;
 
-/// <summary>RaftNode as the server of nodes.</summary>
+/// <summary>Locates the RaftNode executable and configures topologies to use it.</summary>
 internal static class RaftNodeServer
 {
     public const string Installation = "install it with 'dotnet tool install --global RaftNode', or name the program with WithExecutable";
 
-    /// <summary>The build of RaftNode that comes with this library. It runs on all systems through <c>dotnet</c>.</summary>
+    /// <summary>The file name of the RaftNode assembly included in this package. It runs on any platform through <c>dotnet</c>.</summary>
     private const string PackagedAssembly = "RaftNode.dll";
 
-    /// <summary>The program as it is published, and the command of the .NET tool.</summary>
+    /// <summary>The possible executable names: the name of the published app and the command name of the .NET tool.</summary>
     private static readonly string[] Names = ["RaftNode", "raftnode"];
 
-    /// <summary>The directory of the RaftNode build that comes with this library.</summary>
+    /// <summary>The directory that contains the RaftNode build included in this package.</summary>
     public static readonly string PackagedDirectory =
         FindPackagedDirectory(AppContext.BaseDirectory, typeof(RaftNodeServer).Assembly.Location);
 
     public static readonly string Found =
         Find(AppContext.BaseDirectory, PackagedDirectory, Environment.GetEnvironmentVariable("PATH") ?? "");
 
-    /// <summary>
-    /// Returns the directory into which the build of a C# AppHost copies RaftNode. A TypeScript AppHost has no such build: it loads this
-    /// library from the extracted NuGet package, so the package's <c>tools</c> directory is used.
-    /// </summary>
-    /// <param name="folder">The folder of the AppHost's program.</param>
+    /// <summary>Finds the directory that contains the packaged RaftNode build.</summary>
+    /// <remarks>
+    /// Building a C# AppHost copies RaftNode to the output directory. A TypeScript AppHost loads this library from the extracted NuGet
+    /// package instead, so the package's <c>tools</c> directory is used.
+    /// </remarks>
+    /// <param name="folder">The base directory of the AppHost.</param>
     /// <param name="library">The path of this assembly, which is empty in a single-file app.</param>
     internal static string FindPackagedDirectory(string folder, string library)
     {
@@ -34,12 +35,12 @@ internal static class RaftNodeServer
     }
 
     /// <summary>
-    /// The program that an AppHost has beside it when it references RaftNode, else the one of this library, whose version fits, else the
-    /// one on the PATH.
+    /// Finds the RaftNode executable. Looks in the AppHost's output directory first, then for the build included in this package, and
+    /// finally on the PATH.
     /// </summary>
-    /// <param name="folder">The folder of the AppHost's program.</param>
-    /// <param name="packaged">The directory of the build that comes with this library.</param>
-    /// <param name="path">The folders in which the system looks for programs.</param>
+    /// <param name="folder">The base directory of the AppHost.</param>
+    /// <param name="packaged">The directory of the build included in this package.</param>
+    /// <param name="path">The value of the PATH environment variable.</param>
     internal static string Find(string folder, string packaged, string path)
     {
         var ending = OperatingSystem.IsWindows() ? ".exe" : "";
@@ -50,7 +51,9 @@ internal static class RaftNodeServer
             ?? Names[0];
     }
 
-    /// <summary>Makes RaftNode the server of a topology. It replaces the programs and images of Redis and Valkey; others stay.</summary>
+    /// <summary>
+    /// Configures a topology to run RaftNode. Standard Redis and Valkey executables and images are replaced, but custom ones are kept.
+    /// </summary>
     public static void RunIn(TopologySettings settings)
     {
         settings.RaftNode = true;
@@ -58,7 +61,9 @@ internal static class RaftNodeServer
         settings.Image = settings.Image is { } image && IsOfRedis(image.Name) ? null : settings.Image;
     }
 
-    /// <summary>Keeps RaftNode from a topology. One that has it goes back to Redis.</summary>
+    /// <summary>
+    /// Prevents a topology from using RaftNode. If RaftNode was already selected, the default Redis executable and image are restored.
+    /// </summary>
     public static void KeepFrom(TopologySettings settings)
     {
         if (settings.RaftNode == true)
@@ -69,7 +74,7 @@ internal static class RaftNodeServer
         settings.RaftNode = false;
     }
 
-    /// <summary>Whether an executable or an image is the stock one of Redis or Valkey.</summary>
+    /// <summary>Determines whether a name refers to a standard Redis or Valkey executable or image.</summary>
     public static bool IsOfRedis(string path) => Path.GetFileNameWithoutExtension(path)
         is "redis" or "valkey" or TopologySettings.RedisExecutable or TopologySettings.ValkeyExecutable;
 }

@@ -1,17 +1,17 @@
 namespace Aspire.Hosting.ApplicationModel;
 
-/// <summary>The way in which the nodes of a Redis topology run.</summary>
+/// <summary>Specifies how the nodes of a Redis topology are run.</summary>
 public enum RedisRuntime
 {
     /// <summary>
-    /// Containers when a container runtime answers and the image is there or can be pulled, else processes of a Redis
-    /// that is installed on this machine. The AppHost's log says which and why.
+    /// Runs the nodes as containers if a container runtime and the image are available, or as local processes otherwise. The choice and the
+    /// reason for it are written to the AppHost log.
     /// </summary>
     Auto,
 
-    /// <summary>Processes of <c>redis-server</c> (or <c>valkey-server</c>), found on the PATH.</summary>
+    /// <summary>Runs the nodes as local processes of <c>redis-server</c> or <c>valkey-server</c>, found on the PATH.</summary>
     Process,
 
-    /// <summary>Containers of the topology's image.</summary>
+    /// <summary>Runs the nodes as containers, using the topology's image.</summary>
     Container,
 }

@@ -3,13 +3,15 @@ using Microsoft.Extensions.Logging;
 
 namespace RedisTopologies.Hosting.Runtime;
 
-/// <summary>
-/// Logs the runtime of the nodes: in the AppHost's log one line for all topologies with the same decision, and one in each topology's
-/// console log.
-/// </summary>
+/// <summary>Logs whether the nodes of each topology run as containers or processes.</summary>
+/// <remarks>
+/// Topologies with the same decision share one line in the AppHost log. Each topology also gets a line in its console log.
+/// </remarks>
 internal static class RuntimeAnnouncement
 {
-    /// <summary>Called for each topology; the first one arranges it for all.</summary>
+    /// <summary>
+    /// Registers the startup callback that logs the runtime of all topologies. Only the call for the first topology has an effect.
+    /// </summary>
     public static void AddOnce(IDistributedApplicationBuilder builder)
     {
         if (!builder.Resources.OfType<RedisTopologyResource>().Any())

@@ -3,30 +3,34 @@ using RedisTopologies.Hosting.Configuration;
 
 namespace RedisTopologies.Hosting.Runtime;
 
-/// <summary>The way in which the nodes of a topology run, and its reason.</summary>
-/// <param name="IsContainer">Containers rather than processes.</param>
-/// <param name="Reason">The reason in one sentence, for the log.</param>
-/// <param name="Problem">Why the nodes can not run at all and what to install, or null.</param>
+/// <summary>Describes whether the nodes of a topology run as containers or processes, and why.</summary>
+/// <param name="IsContainer">Whether the nodes run as containers.</param>
+/// <param name="Reason">A phrase that describes the decision, for use in log messages.</param>
+/// <param name="Problem">An error message that explains why the nodes can't run and what to install, or null.</param>
 internal sealed partial record RuntimeDecision(bool IsContainer, string Reason, string? Problem = null)
 {
-    /// <summary>Redis 7.0 brought the setting of the cluster bus port that every node here needs.</summary>
+    /// <summary>
+    /// The minimum supported major version of Redis. Version 7.0 introduced the <c>cluster-port</c> setting that the nodes need.
+    /// </summary>
     private const int LowestServerVersion = 7;
 
-    /// <summary>The orchestrator refuses older clients.</summary>
+    /// <summary>The minimum major version of the Docker client that Aspire's orchestrator accepts.</summary>
     private const int LowestDockerVersion = 25;
 
-    /// <summary>The program of RaftNode where it runs in the place of a missing redis-server, or null.</summary>
+    /// <summary>
+    /// Gets the RaftNode executable that is used as a fallback when redis-server is unavailable, or null if there is no fallback.
+    /// </summary>
     public string? Substitute { get; private init; }
 
-    /// <summary>The program of process nodes.</summary>
+    /// <summary>Returns the executable that process nodes run.</summary>
     public string ExecutableOf(TopologySettings settings) => Substitute ?? settings.Executable;
 
     /// <summary>
-    /// Takes RaftNode where redis-server can not run. A program that the settings name is never replaced. Neither are containers, whose
-    /// kept data may be in volumes.
+    /// Falls back to RaftNode if redis-server can't run. A custom executable is never replaced, and neither are containers, whose persisted
+    /// data may be in volumes.
     /// </summary>
     /// <param name="settings">The settings of the topology.</param>
-    /// <param name="problemOf">Says why a program can not run on this machine, or null.</param>
+    /// <param name="problemOf">Returns the reason an executable can't run on this machine, or null if it can.</param>
     public RuntimeDecision OrRaftNode(TopologySettings settings, Func<string, string?> problemOf) =>
         !IsContainer
         && settings is { RaftNode: null, Executable: TopologySettings.RedisExecutable }
@@ -35,10 +39,10 @@ internal sealed partial record RuntimeDecision(bool IsContainer, string Reason, 
             ? new(IsContainer: false, $"processes of RaftNode, because {missing}") { Substitute = RaftNodeServer.Found }
             : this;
 
-    /// <summary>The decision for this machine.</summary>
+    /// <summary>Selects the runtime for a topology on this machine.</summary>
     /// <param name="settings">The settings of the topology.</param>
     /// <param name="kept">
-    /// The runtime of the nodes whose data is kept, or null. Automatically nodes stay with that: elsewhere they would not find their data.
+    /// The runtime that wrote the persisted data, or null. In automatic mode, the same runtime is reused so that the nodes find their data.
     /// </param>
     public static RuntimeDecision Decide(TopologySettings settings, RedisRuntime? kept)
     {
@@ -60,14 +64,16 @@ internal sealed partial record RuntimeDecision(bool IsContainer, string Reason, 
         settings.Executable,
         settings.RaftNode == true ? RaftNodeServer.Installation : null);
 
-    /// <summary>The decision as a function of what the machine offers; the lazy values are asked for only where they matter.</summary>
-    /// <param name="runtime">The runtime that the settings name.</param>
-    /// <param name="engineProblem">Why no container can run, or null.</param>
-    /// <param name="imageProblem">Why the image is unavailable, as far as that is known without a pull, or null.</param>
-    /// <param name="processProblem">Why the executable can not run, or null.</param>
-    /// <param name="image">The image of containers, or null.</param>
-    /// <param name="executable">The program of processes.</param>
-    /// <param name="installation">The advice for where the executable can not run, or null for what Redis takes.</param>
+    /// <summary>Selects the runtime based on what is available on the machine. The lazy probes are evaluated only when needed.</summary>
+    /// <param name="runtime">The configured runtime.</param>
+    /// <param name="engineProblem">The reason containers can't run, or null.</param>
+    /// <param name="imageProblem">The reason the image is unavailable, as far as can be determined without pulling it, or null.</param>
+    /// <param name="processProblem">The reason the executable can't run, or null.</param>
+    /// <param name="image">The container image, or null.</param>
+    /// <param name="executable">The executable for process nodes.</param>
+    /// <param name="installation">
+    /// Installation instructions to show if the executable can't run, or null to use the instructions for Redis.
+    /// </param>
     internal static RuntimeDecision Decide(
         RedisRuntime runtime,
         Lazy<string?> engineProblem,
@@ -86,14 +92,14 @@ internal sealed partial record RuntimeDecision(bool IsContainer, string Reason, 
                     "containers, as the settings say",
                     "no image of this server is known: set one (WithImage, or the settings Image and Tag)");
             case RedisRuntime.Container:
-                // Whether the image can be had is left to the engine, which knows registries and credentials that a look does not.
+                // Don't check the image here. The engine may have registries and credentials that the probe doesn't use.
                 return Container($"containers of {image}, as the settings say", engineProblem.Value);
             case RedisRuntime.Process:
                 return Process($"processes of {executable}, as the settings say", processProblem.Value, installation);
             case RedisRuntime.Auto when image is null:
                 return Process($"processes of {executable}, because no image of it is known", processProblem.Value, installation);
             case RedisRuntime.Auto when engineProblem.Value is null && imageProblem.Value is not null && processProblem.Value is not null:
-                // A slow registry fails the look too. Without a server on the machine, as on Windows, the pull is the only chance.
+                // The image probe also fails when the registry is slow. With no local server, as on Windows, pulling is the only option.
                 return Container($"containers of {image}, because {processProblem.Value}", problem: null);
             default:
                 return (engineProblem.Value ?? imageProblem.Value) is { } problem
@@ -102,7 +108,9 @@ internal sealed partial record RuntimeDecision(bool IsContainer, string Reason, 
         }
     }
 
-    /// <summary>Why a container runtime can not be used, from what its <c>version</c> command said; null when it can.</summary>
+    /// <summary>
+    /// Checks the result of a container runtime's <c>version</c> command. Returns the reason the runtime can't be used, or null if it can.
+    /// </summary>
     internal static string? WhyRuntimeIsUnfit(string command, BoundedProcess.Result result)
     {
         if (!result.Succeeded)
@@ -119,7 +127,9 @@ internal sealed partial record RuntimeDecision(bool IsContainer, string Reason, 
         return isOld ? $"the docker client is older than version {LowestDockerVersion}, which Aspire needs" : null;
     }
 
-    /// <summary>Why a server can not be used, from what its <c>--version</c> said; null when it can.</summary>
+    /// <summary>
+    /// Checks the result of running a server with <c>--version</c>. Returns the reason the server can't be used, or null if it can.
+    /// </summary>
     internal static string? WhyServerIsUnfit(string command, BoundedProcess.Result result)
     {
         if (!result.Succeeded)

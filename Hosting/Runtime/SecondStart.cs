@@ -7,19 +7,23 @@ using Microsoft.Extensions.Configuration;
 namespace RedisTopologies.Hosting.Runtime;
 
 /// <summary>
-/// Ends an AppHost whose dashboard's port is in use. Aspire would report a start, and its login link would lead to the other AppHost.
+/// Fails AppHost startup if the dashboard's port is already in use. Otherwise, Aspire would report a successful start and its login link
+/// would open the other AppHost's dashboard.
 /// </summary>
 internal sealed class SecondStart(DistributedApplicationOptions options, IConfiguration configuration)
     : IDistributedApplicationEventingSubscriber
 {
     private const string UrlsSetting = "ASPNETCORE_URLS";
 
-    /// <summary>Aspire's setting that replaces all fixed ports by free ones, as in tests.</summary>
+    /// <summary>The Aspire configuration key that replaces all fixed ports with random ones. Test hosts set this key.</summary>
     public const string RandomPortsSetting = "DcpPublisher:RandomizePorts";
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>An IDE restarts an AppHost by killing it, and the former orchestrator keeps the port for some seconds.</summary>
+    /// <summary>
+    /// Gets the maximum time to wait for the port to become free. When an IDE restarts an AppHost by killing it, the old orchestrator holds
+    /// the port for a few seconds.
+    /// </summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(10);
 
     public async Task SubscribeAsync(

@@ -4,27 +4,31 @@ using RedisTopologies.Hosting.Configuration;
 
 namespace RedisTopologies.Hosting.Runtime;
 
-/// <summary>A release of Redis or Valkey, and the versions of the RDB format that it writes and opens.</summary>
-/// <param name="IsValkey">Valkey rather than Redis.</param>
-/// <param name="Major">The first number of the version.</param>
-/// <param name="Minor">The second one, or null for a tag such as <c>8</c>, which can be any release of its line.</param>
+/// <summary>Represents a Redis or Valkey version and the RDB versions that it can read and write.</summary>
+/// <param name="IsValkey">Whether the server is Valkey rather than Redis.</param>
+/// <param name="Major">The major version.</param>
+/// <param name="Minor">The minor version, or null for a tag such as <c>8</c>, which can refer to any minor version.</param>
 internal sealed partial record ServerRelease(bool IsValkey, int Major, int? Minor)
 {
     private const int LastSharedFormat = 11;
     private const int FirstValkeyFormat = 80;
 
-    /// <summary>The releases that brought a format. A release after the last one of its table may open any format of its server.</summary>
+    /// <summary>
+    /// The Redis releases that introduced each RDB version. Releases newer than the last entry are assumed to load any Redis RDB version.
+    /// </summary>
     private static readonly (Version Since, int Format)[] RedisFormats =
         [(new(7, 0), 10), (new(7, 2), 11), (new(7, 4), 12), (new(8, 6), 13), (new(8, 8), 14), (new(8, 10), 15)];
 
     private static readonly (Version Since, int Format)[] ValkeyFormats = [(new(7, 2), 11), (new(9, 0), FirstValkeyFormat)];
 
-    /// <summary>The format that the release writes, or the oldest that it may write where that is not known.</summary>
+    /// <summary>
+    /// Gets the RDB version that this release writes. If the minor version is unknown, this is the lowest RDB version that it might write.
+    /// </summary>
     public int Format => FormatOf(new Version(Major, Minor ?? 0));
 
     private (Version Since, int Format)[] Formats => IsValkey ? ValkeyFormats : RedisFormats;
 
-    /// <summary>Reads the answer to <c>--version</c>; null for another server, such as RaftNode.</summary>
+    /// <summary>Parses the output of <c>--version</c>. Returns null for servers other than Redis and Valkey, such as RaftNode.</summary>
     public static ServerRelease? OfProgram(string answer) => answer.Split(' ') switch
     {
         [.., var last] when last.StartsWith("RaftNode=", StringComparison.Ordinal) => null,
@@ -34,7 +38,9 @@ internal sealed partial record ServerRelease(bool IsValkey, int Major, int? Mino
         _ => null,
     };
 
-    /// <summary>The release that an image's name and tag stand for; null for another image, or a tag such as <c>latest</c>.</summary>
+    /// <summary>
+    /// Determines the server version from an image name and tag. Returns null for an unknown image or a tag such as <c>latest</c>.
+    /// </summary>
     public static ServerRelease? OfImage(ContainerImage? image) => image?.Name.Split('/')[^1] switch
     {
         "redis" => Parse(isValkey: false, image.Tag),
@@ -42,7 +48,7 @@ internal sealed partial record ServerRelease(bool IsValkey, int Major, int? Mino
         _ => null,
     };
 
-    /// <summary>Names the oldest server that opens a format.</summary>
+    /// <summary>Returns text that describes the minimum server version needed to load an RDB version.</summary>
     public static string NeededFor(int format)
     {
         var (name, formats) = format >= FirstValkeyFormat ? ("Valkey", ValkeyFormats) : ("Redis", RedisFormats);
@@ -51,7 +57,7 @@ internal sealed partial record ServerRelease(bool IsValkey, int Major, int? Mino
             : $"a {name} newer than {formats[^1].Since}";
     }
 
-    /// <summary>Whether the release certainly does not open a format.</summary>
+    /// <summary>Determines whether this release is known to be unable to load an RDB version.</summary>
     public bool Refuses(int format)
     {
         var newest = new Version(Major, Minor ?? int.MaxValue);

@@ -2,13 +2,16 @@ using RedisTopologies.Hosting.Files;
 
 namespace RedisTopologies.Hosting.Runtime;
 
-/// <summary>
-/// The volumes of containers whose data is not kept. A system without the shell of <see cref="Remover"/> has notes of them in the
-/// topology's temporary directory. The end of the topology removes them by those notes, and after a kill the next AppHost does.
-/// </summary>
+/// <summary>Deletes the volumes of container nodes whose data is temporary.</summary>
+/// <remarks>
+/// On systems without the shell that <see cref="Remover"/> uses, each volume is recorded by a marker file in the topology's temporary
+/// directory. The volumes are deleted when the topology is disposed, or by the next AppHost if this one is killed.
+/// </remarks>
 internal static class TemporaryVolumes
 {
-    /// <summary>An engine removes the volumes of a topology within a second or two. A stuck one must not hold up the end.</summary>
+    /// <summary>
+    /// The timeout for deleting the volumes, which normally takes a second or two. It prevents a hung engine from blocking shutdown.
+    /// </summary>
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
 
     public static string NameOf(string directory, string node) => $"{Path.GetFileName(directory)}-{node}";
@@ -25,7 +28,9 @@ internal static class TemporaryVolumes
         Remover.Shared.RemoveDirectoryAtExit(directory, RemoveNoted);
     }
 
-    /// <summary>Removes the volumes that a directory has notes of. The notes stay for the next sweep when that fails.</summary>
+    /// <summary>
+    /// Deletes the volumes that are recorded in a directory. On failure, the marker files are kept so that a later cleanup can retry.
+    /// </summary>
     public static void RemoveNoted(string directory) => RemoveNoted(
         directory, volumes => BoundedProcess.Run(Limit, Machine.ContainerRuntime.Command, ["volume", "rm", "-f", .. volumes]).Succeeded);
 
@@ -47,7 +52,7 @@ internal static class TemporaryVolumes
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // The directory was never made, or another AppHost has just swept it.
+            // The directory was never created, or another AppHost has just deleted it.
         }
     }
 }

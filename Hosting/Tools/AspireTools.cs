@@ -3,10 +3,11 @@ using Aspire.Hosting.Redis;
 
 namespace RedisTopologies.Hosting.Tools;
 
-/// <summary>
-/// Adds topologies to the RedisInsight and Redis Commander containers of Aspire's Redis integration. These tools only discover the
-/// <see cref="RedisResource"/> instances in the model, and an upgraded resource is no longer in it.
-/// </summary>
+/// <summary>Adds topologies to the RedisInsight and Redis Commander containers of Aspire's Redis integration.</summary>
+/// <remarks>
+/// These tools discover only the <see cref="RedisResource"/> instances in the model, and a resource is removed from the model when it is
+/// converted to a topology.
+/// </remarks>
 internal static class AspireTools
 {
     private const string CommanderHosts = "REDIS_HOSTS";
@@ -32,7 +33,7 @@ internal static class AspireTools
             Link(commander, "Manage (Commander)", topologies);
             commander.Annotations.Add(CommanderCallback(topologies));
 
-            // Aspire overwrites the variable with its own servers just before the container starts.
+            // Aspire overwrites REDIS_HOSTS just before the container starts, so add the callback again at that point.
             eventing.Subscribe<BeforeResourceStartedEvent>(commander, (_, _) =>
             {
                 commander.Annotations.Add(CommanderCallback(topologies));
@@ -52,7 +53,10 @@ internal static class AspireTools
             }
         });
 
-    /// <summary>Aspire hides the tool's own row and links to the tool from each server.</summary>
+    /// <summary>
+    /// Adds a link to the tool on each topology. Aspire hides the tool's resource in the dashboard and links to it from each server
+    /// instead.
+    /// </summary>
     private static void Link(IResourceWithEndpoints tool, string text, IEnumerable<RedisTopologyResource> topologies)
     {
         foreach (var topology in topologies)

@@ -6,16 +6,19 @@ using RedisTopologies.Hosting.Tools;
 
 namespace Aspire.Hosting;
 
-/// <summary>Adds tools to topologies in which people browse their data.</summary>
+/// <summary>Provides extension methods for adding data browsing tools to a Redis topology.</summary>
 /// <remarks>
-/// They run as containers only. Where no container runtime answers, they are left out, and one line of the AppHost's log says so.
+/// The tools run only as containers. If no container runtime is available, they are skipped and a message is written to the AppHost log.
 /// </remarks>
 public static class RedisTopologyToolExtensions
 {
-    /// <summary>Adds RedisInsight, which knows all servers of the topology. Topologies share one.</summary>
-    /// <param name="builder">The topology.</param>
-    /// <param name="configureContainer">Configures the container.</param>
-    /// <param name="containerName">The name of the resource, where <c>redis-insight</c> is taken.</param>
+    /// <summary>
+    /// Adds a RedisInsight container that is preconfigured with the data nodes of the topology. Multiple topologies share one container.
+    /// </summary>
+    /// <param name="builder">The topology resource builder.</param>
+    /// <param name="configureContainer">A callback that configures the RedisInsight container resource.</param>
+    /// <param name="containerName">The name of the container resource. Defaults to <c>redis-insight</c>.</param>
+    /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
     [AspireExport(RunSyncOnBackgroundThread = true)]
     public static IResourceBuilder<T> WithRedisInsight<T>(
         this IResourceBuilder<T> builder,
@@ -28,11 +31,14 @@ public static class RedisTopologyToolExtensions
             new ContainerTool("redis/redisinsight", "3.4", 5540, ToolConnections.OfRedisInsight),
             configureContainer);
 
-    /// <summary>Adds Redis Commander, which knows all servers of the topology. Topologies share one.</summary>
-    /// <remarks>It reads the servers from a list whose fields are parted by colons, so that a password should have none.</remarks>
-    /// <param name="builder">The topology.</param>
-    /// <param name="configureContainer">Configures the container.</param>
-    /// <param name="containerName">The name of the resource, where <c>redis-commander</c> is taken.</param>
+    /// <summary>
+    /// Adds a Redis Commander container that is preconfigured with the data nodes of the topology. Multiple topologies share one container.
+    /// </summary>
+    /// <remarks>Redis Commander uses colons as separators in its server list, so the password should not contain a colon.</remarks>
+    /// <param name="builder">The topology resource builder.</param>
+    /// <param name="configureContainer">A callback that configures the Redis Commander container resource.</param>
+    /// <param name="containerName">The name of the container resource. Defaults to <c>redis-commander</c>.</param>
+    /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
     [AspireExport(RunSyncOnBackgroundThread = true)]
     public static IResourceBuilder<T> WithRedisCommander<T>(
         this IResourceBuilder<T> builder,
@@ -45,7 +51,10 @@ public static class RedisTopologyToolExtensions
             new ContainerTool("rediscommander/redis-commander", "latest", 8081, ToolConnections.OfRedisCommander),
             configureContainer);
 
-    /// <summary>Sets the port of this machine at which the tool is reached; null for a free one.</summary>
+    /// <summary>Configures the host port on which the tool is exposed.</summary>
+    /// <param name="builder">The tool resource builder.</param>
+    /// <param name="port">The port to bind on the host, or <see langword="null"/> to use a random port.</param>
+    /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
     [AspireExport("withToolHostPort", MethodName = "withHostPort")]
     public static IResourceBuilder<RedisTopologyToolResource> WithHostPort(
         this IResourceBuilder<RedisTopologyToolResource> builder, int? port)
@@ -96,11 +105,11 @@ public static class RedisTopologyToolExtensions
         return container;
     }
 
-    /// <summary>A tool as a container.</summary>
-    /// <param name="Image">The image's name.</param>
-    /// <param name="Tag">The image's tag.</param>
-    /// <param name="Port">The port on which the tool listens in its container.</param>
-    /// <param name="Describe">Writes the servers into the variables of the container.</param>
+    /// <summary>Describes the container of a data browsing tool.</summary>
+    /// <param name="Image">The image name.</param>
+    /// <param name="Tag">The image tag.</param>
+    /// <param name="Port">The port on which the tool listens inside its container.</param>
+    /// <param name="Describe">Adds the servers to the container's environment variables.</param>
     private sealed record ContainerTool(
         string Image, string Tag, int Port, Action<IDictionary<string, object>, IEnumerable<RedisTopologyResource>> Describe);
 }

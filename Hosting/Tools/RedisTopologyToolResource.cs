@@ -1,11 +1,11 @@
 namespace Aspire.Hosting.ApplicationModel;
 
-/// <summary>A web application, as a container, in which people browse the data of topologies.</summary>
+/// <summary>A resource that represents a containerized web tool for browsing the data of Redis topologies.</summary>
 /// <param name="name">The name of the resource.</param>
 public sealed class RedisTopologyToolResource(string name) : ContainerResource(name)
 {
     internal const string EndpointName = "http";
 
-    /// <summary>The topologies whose servers the tool knows.</summary>
+    /// <summary>Gets the topologies that the tool is configured to connect to.</summary>
     internal List<RedisTopologyResource> Topologies { get; } = [];
 }

@@ -2,14 +2,17 @@ using System.Globalization;
 
 namespace RedisTopologies.Hosting.Tools;
 
-/// <summary>The servers of topologies as the environment variables that tools read them from.</summary>
+/// <summary>Generates the environment variables that configure data browsing tools to connect to the nodes of topologies.</summary>
 internal static class ToolConnections
 {
-    /// <summary>RedisInsight reads numbered variables, from 1 on.</summary>
+    /// <summary>Adds the numbered environment variables that RedisInsight reads for each server, starting at 1.</summary>
     public static void OfRedisInsight(IDictionary<string, object> variables, IEnumerable<RedisTopologyResource> topologies) =>
         OfRedisInsight(variables, topologies, firstNumber: 1);
 
-    /// <summary>Numbers the servers after those that RedisInsight already has.</summary>
+    /// <summary>
+    /// Adds the RedisInsight environment variables for each server, numbered from <paramref name="firstNumber"/> so that they follow any
+    /// existing servers.
+    /// </summary>
     public static void OfRedisInsight(IDictionary<string, object> variables, IEnumerable<RedisTopologyResource> topologies, int firstNumber)
     {
         foreach (var (index, server) in Servers(topologies).Index())
@@ -32,7 +35,9 @@ internal static class ToolConnections
         }
     }
 
-    /// <summary>Redis Commander reads one list: <c>label:host:port:database:password,...</c>.</summary>
+    /// <summary>
+    /// Sets the <c>REDIS_HOSTS</c> variable for Redis Commander, in the format <c>label:host:port:database:password,...</c>.
+    /// </summary>
     public static void OfRedisCommander(IDictionary<string, object> variables, IEnumerable<RedisTopologyResource> topologies)
     {
         var hosts = new ReferenceExpressionBuilder();
@@ -60,7 +65,7 @@ internal static class ToolConnections
         variables["REDIS_HOSTS"] = hosts.Build();
     }
 
-    /// <summary>Sentinels hold no data to look at.</summary>
+    /// <summary>Returns the data nodes of the topologies. Sentinels are excluded because they have no data to browse.</summary>
     private static IEnumerable<IRedisNodeResource> Servers(IEnumerable<RedisTopologyResource> topologies) =>
         topologies.SelectMany(topology => topology.Members).Where(node => !node.IsSentinel);
 }
