@@ -14,7 +14,7 @@ internal static partial class HostingLog
     [LoggerMessage(18, LogLevel.Information, "{Topologies}: the nodes would run as {Reason}.")]
     public static partial void RuntimeMissing(ILogger logger, string topologies, string reason);
 
-    [LoggerMessage(17, LogLevel.Information, "{Topology}: TLS with {Description}.")]
+    [LoggerMessage(17, LogLevel.Information, "{Topology}: TLS is enabled with {Description}.")]
     public static partial void Encrypted(ILogger logger, string topology, string description);
 
     [LoggerMessage(2, LogLevel.Information, "{Topology}: formed in {Seconds:0.0} s.")]
@@ -26,13 +26,13 @@ internal static partial class HostingLog
     [LoggerMessage(4, LogLevel.Error, "{Topology}: failed to start: {Reason}")]
     public static partial void Failed(ILogger logger, string topology, string reason);
 
-    [LoggerMessage(5, LogLevel.Information, "{Topology}: {Masters} (before: {Before}).")]
+    [LoggerMessage(5, LogLevel.Information, "{Topology}: failed over to {Masters} (previously {Before}).")]
     public static partial void MastersChanged(ILogger logger, string topology, string masters, string before);
 
-    [LoggerMessage(6, LogLevel.Information, "{Topology}: all nodes belong together now.")]
+    [LoggerMessage(6, LogLevel.Information, "{Topology}: the topology was repaired and is healthy.")]
     public static partial void Repaired(ILogger logger, string topology);
 
-    [LoggerMessage(7, LogLevel.Warning, "{Topology}: not healthy and not repaired: {Reason}")]
+    [LoggerMessage(7, LogLevel.Warning, "{Topology}: the topology is unhealthy and the repair failed: {Reason}")]
     public static partial void NotRepaired(ILogger logger, string topology, string reason);
 
     [LoggerMessage(8, LogLevel.Warning, "{Topology}: {Problems}")]
@@ -42,38 +42,38 @@ internal static partial class HostingLog
     public static partial void Healthy(ILogger logger, string topology);
 
     [LoggerMessage(
-        10, LogLevel.Warning, "{Topology}: what the next run must know can not be written to {Path}, and is tried again: {Reason}")]
+        10, LogLevel.Warning, "{Topology}: failed to save the topology state to {Path} and will retry: {Reason}")]
     public static partial void NotKept(ILogger logger, string topology, string path, string reason);
 
-    [LoggerMessage(11, LogLevel.Warning, "{Topology}: could not be looked at, and is tried again: {Reason}")]
+    [LoggerMessage(11, LogLevel.Warning, "{Topology}: failed to check the topology status and will retry: {Reason}")]
     public static partial void NotSeen(ILogger logger, string topology, string reason);
 
     [LoggerMessage(14, LogLevel.Error, "{Topology}: {Reason}")]
     public static partial void NodeNotStarted(ILogger logger, string topology, string reason);
 
-    [LoggerMessage(13, LogLevel.Warning, "{Topology}: the dashboard gets no metrics: {Reason}")]
+    [LoggerMessage(13, LogLevel.Warning, "{Topology}: failed to export metrics to the dashboard: {Reason}")]
     public static partial void MetricsNotSent(ILogger logger, string topology, string reason);
 
-    [LoggerMessage(12, LogLevel.Information, "{Tool}: left out, because {Reason}. It runs as a container only.")]
+    [LoggerMessage(12, LogLevel.Information, "{Tool}: skipped because it requires a container runtime, but {Reason}.")]
     public static partial void ToolLeftOut(ILogger logger, string tool, string reason);
 
-    [LoggerMessage(19, LogLevel.Information, "{Topology}: copied the data from {Source}, which is left unchanged.")]
+    [LoggerMessage(19, LogLevel.Information, "{Topology}: imported the data from {Source}. The source was not modified.")]
     public static partial void DataImported(ILogger logger, string topology, object source);
 
     [LoggerMessage(
-        20, LogLevel.Warning, "{Topology}: starts without the data in the volume {Volume}, if that volume exists, because {Reason}.")]
+        20, LogLevel.Warning, "{Topology}: starting without importing any data from the volume {Volume}, because {Reason}.")]
     public static partial void VolumeNotChecked(ILogger logger, string topology, string volume, string reason);
 
     [LoggerMessage(
         21,
         LogLevel.Warning,
-        "{Topology}: {Method} applies only while the AppHost runs. Use WithImage or WithRedisConfiguration for published nodes.")]
+        "{Topology}: {Method} applies only in run mode. Use WithImage or WithRedisConfiguration for published nodes.")]
     public static partial void NotPublished(ILogger logger, string topology, string method);
 
     [LoggerMessage(
         22,
         LogLevel.Warning,
-        "{Topology}: starts empty. If its persistent AddRedis container holds data, that data stays in the container and isn't imported.")]
+        "{Topology}: starting with no data. Any data in the persistent AddRedis container stays there and isn't imported.")]
     public static partial void ContainerNotImported(ILogger logger, string topology);
 
     [LoggerMessage(15, LogLevel.Information, "Published to {Folder}")]
@@ -82,7 +82,7 @@ internal static partial class HostingLog
     [LoggerMessage(
         16,
         LogLevel.Information,
-        "{Topology}: no servers are published, and the application uses existing ones, because {Reason}. "
-        + "PublishAsContainer() publishes new, empty ones.")]
+        "{Topology}: the published application will use existing servers because {Reason}. "
+        + "To publish new, empty servers instead, call PublishAsContainer().")]
     public static partial void ExistingServersKept(ILogger logger, string topology, string reason);
 }

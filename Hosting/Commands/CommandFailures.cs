@@ -40,7 +40,7 @@ internal static class CommandFailures
     public static ExecuteCommandResult Explain(ExecuteCommandResult result, string command, IResource resource) =>
         result.Success || !string.IsNullOrWhiteSpace(result.Message)
             ? result
-            : Failure(command, resource, result.Canceled ? "was cancelled" : "failed", result.Canceled);
+            : Failure(command, resource, result.Canceled ? "was canceled" : "failed", result.Canceled);
 
     private static async Task<ExecuteCommandResult> RunAsync(
         string command, IResource resource, Func<ExecuteCommandContext, Task<ExecuteCommandResult>> execute, ExecuteCommandContext context)
@@ -63,7 +63,7 @@ internal static class CommandFailures
     {
         Success = false,
         Canceled = isCancelled,
-        Message = $"The command {command} on {resource.Name} {outcome}, and may be partly done. "
+        Message = $"The command {command} on {resource.Name} {outcome} and may have partially completed. "
             + "Check the state and the console logs of the nodes before you run it again.",
     };
 }

@@ -17,15 +17,15 @@ internal sealed record FailoverCommand(string Name, string DisplayName, string C
         "fail-over",
         "Fail over",
         "has its new role",
-        "A master that answers hands over without losing a write; of one that has ended, what it had not sent is lost.");
+        "No writes are lost if the master is responding. If it is down, any writes that it hadn't replicated are lost.");
 
     public string NameOnNode => $"{Name}-to-this";
 
     public string DisplayNameOnNode => $"{DisplayName} to this node";
 
     public string Description(RoleNames roles) =>
-        $"Makes a {roles.Replica} the {roles.Master} and waits until every node {Completion}. {Promise}";
+        $"Promotes a {roles.Replica} to {roles.Master} and waits until every node {Completion}. {Promise}";
 
     public string DescriptionOnNode(RoleNames roles) =>
-        $"Makes this {roles.Replica} the {roles.Master} and waits until every node {Completion}. {Promise}";
+        $"Promotes this {roles.Replica} to {roles.Master} and waits until every node {Completion}. {Promise}";
 }

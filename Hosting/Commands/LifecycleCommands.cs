@@ -80,10 +80,10 @@ internal static class LifecycleCommands
 
         return await controller.IsReachedAsync(now => now.Health == TopologyHealth.Healthy, HealthyPatience, context.CancellationToken)
             .ConfigureAwait(false)
-            ? CommandResults.Success($"All nodes of {topology.Name} run and the topology is healthy")
+            ? CommandResults.Success($"All nodes of {topology.Name} are running and the topology is healthy")
             : CommandResults.Failure(
-                $"The nodes of {topology.Name} were started, but it was not healthy within {HealthyPatience.TotalSeconds} s. "
-                + "Its console log says what is missing.");
+                $"The nodes of {topology.Name} started, but the topology didn't become healthy within {HealthyPatience.TotalSeconds} s. "
+                + "Check its console log for details.");
     }
 
     public static async Task<ExecuteCommandResult> RestartAllAsync(ExecuteCommandContext context, RedisTopologyResource topology)
@@ -135,7 +135,7 @@ internal static class LifecycleCommands
     }
 
     private static ExecuteCommandResult NoEffect(IRedisNodeResource node, NodeStep step) => CommandResults.Failure(
-        $"The command {step.Command} had no effect on {node.Name} within {step.Patience.TotalSeconds} s: its console log may say why.");
+        $"The command {step.Command} had no effect on {node.Name} within {step.Patience.TotalSeconds} s. Check the node's console log.");
 
     private static bool Runs(string? state) =>
         state is not null && !KnownResourceStates.TerminalStates.Contains(state) && state != KnownResourceStates.NotStarted;

@@ -29,21 +29,21 @@ internal static class NodeCommands
         node.Resource.Topology.AddNodeCommands(node);
         node.AddCommand(Kill, "Kill", context => KillAsync(context, node.Resource), new CommandOptions
         {
-            Description = "Ends the server without warning, as a crash would.",
+            Description = "Kills the server immediately to simulate a crash.",
             ConfirmationMessage = $"Kill {node.Resource.Name}? {node.Resource.Topology.LossInCrash}",
             IconName = "Flash",
             UpdateState = WhenRunning,
         });
         node.AddCommand(Pause, "Pause", context => PauseAsync(context, node.Resource), new CommandOptions
         {
-            Description = "Freezes the server: connections stay open and nothing answers, as when a machine hangs.",
-            ConfirmationMessage = $"Pause {node.Resource.Name}? It does not answer until it is resumed.",
+            Description = "Suspends the server to simulate a hang. Connections stay open, but the server doesn't respond.",
+            ConfirmationMessage = $"Pause {node.Resource.Name}? It won't respond until you resume it.",
             IconName = "Pause",
             UpdateState = context => IsPaused(context.ResourceSnapshot) ? ResourceCommandState.Hidden : WhenRunning(context),
         });
         node.AddCommand(Resume, "Resume", context => ResumeAsync(context, node.Resource), new CommandOptions
         {
-            Description = "Lets a paused server go on.",
+            Description = "Resumes a paused server.",
             IconName = "PlayCircle",
             UpdateState = context => IsPaused(context.ResourceSnapshot) ? ResourceCommandState.Enabled : ResourceCommandState.Hidden,
         });
@@ -68,7 +68,7 @@ internal static class NodeCommands
         var role = Controller(context, node).DescriptionOf(node.Name)?.Role;
         return role == NodeRole.Replica
             ? await TopologyCommands.FailOverAsync(context, node.Topology, node.Name).ConfigureAwait(false)
-            : CommandResults.Failure($"{node.Name} is not a {node.Topology.RoleNames.Replica} now, so it can not be promoted.");
+            : CommandResults.Failure($"{node.Name} can't be promoted because it isn't currently a {node.Topology.RoleNames.Replica}.");
     }
 
     private static async Task<ExecuteCommandResult> KillAsync(ExecuteCommandContext context, IRedisNodeResource node)
@@ -83,7 +83,7 @@ internal static class NodeCommands
         var notifications = context.Services.GetRequiredService<ResourceNotificationService>();
         await notifications.WaitForResourceAsync(node.Name, KnownResourceStates.TerminalStates, patience.Token).ConfigureAwait(false);
         await Controller(context, node).ShowUnhinderedAsync(node).ConfigureAwait(false);
-        return CommandResults.Success($"{node.Name} is dead");
+        return CommandResults.Success($"{node.Name} was killed");
     }
 
     private static async Task<ExecuteCommandResult> PauseAsync(ExecuteCommandContext context, IRedisNodeResource node)
@@ -105,7 +105,7 @@ internal static class NodeCommands
         }
 
         await Controller(context, node).ShowPausedAsync(node, isPaused: false).ConfigureAwait(false);
-        return CommandResults.Success($"{node.Name} goes on");
+        return CommandResults.Success($"{node.Name} has resumed");
     }
 
     internal static bool IsPaused(CustomResourceSnapshot snapshot) => Property(snapshot, NodeStatus.PausedProperty) is not null;

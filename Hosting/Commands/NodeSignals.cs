@@ -32,7 +32,7 @@ internal static class NodeSignals
         if (!NodeStates.IsRunning(current.Snapshot.State?.Text)
             || Convert.ToString(where, CultureInfo.InvariantCulture) is not { Length: > 0 } id)
         {
-            return $"{node.Name} is not running: start it first.";
+            return $"{node.Name} is not running. Start it first.";
         }
 
         if (signal == NodeSignal.Pause && NodeCommands.IsPaused(current.Snapshot))
@@ -60,7 +60,7 @@ internal static class NodeSignals
         // A signal sent to PID 0 would go to the AppHost's entire process group.
         if (id <= 0)
         {
-            return "its process is not known yet. Try again in a moment.";
+            return "the process ID isn't available yet. Try again in a moment.";
         }
 
         Action<Process> send = signal switch
@@ -77,7 +77,7 @@ internal static class NodeSignals
         }
         catch (Exception failure) when (failure is Win32Exception or ArgumentException or InvalidOperationException)
         {
-            return $"its process {id} was not reached ({failure.Message}). Start the node again if it has ended.";
+            return $"failed to signal process {id} ({failure.Message}). If the node has exited, start it again.";
         }
     }
 }

@@ -16,7 +16,7 @@ internal static class ShowCommand
         var answers = await Task.WhenAll(table.NodesOf(topology).Select(node =>
             controller.AskAsync(node.Name, question, NodePatience, context.CancellationToken))).ConfigureAwait(false);
         return CommandResults.Success(
-            $"What the nodes of {topology.Name} say",
+            $"Node status for {topology.Name}",
             table.Write(answers, controller.EndpointOf, controller.NameOf),
             CommandResultFormat.Markdown,
             displayImmediately: true);

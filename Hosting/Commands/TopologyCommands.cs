@@ -30,7 +30,7 @@ internal static class TopologyCommands
         topology.Resource.AddCommands(topology);
         topology.AddCommand(Fill, "Fill with test data", context => FillCommand.ExecuteAsync(context, topology.Resource), new CommandOptions
         {
-            Description = $"Writes {FillCommand.Count:N0} keys of test data and says how many went to which master.",
+            Description = $"Writes {FillCommand.Count:N0} test keys and shows how many were stored on each master.",
             IconName = "DatabaseArrowUp",
             UpdateState = WhenServing,
         });
@@ -40,7 +40,7 @@ internal static class TopologyCommands
             context => ShowCommand.ExecuteAsync(context, topology.Resource),
             new CommandOptions
             {
-                Description = "Asks every node and shows what it says.",
+                Description = "Queries each node and shows its status.",
                 IconName = "TextBulletListSquare",
                 UpdateState = WhenRunning,
             });
@@ -62,15 +62,15 @@ internal static class TopologyCommands
             var (before, now) = (controller.NameOf(result.OldMaster), controller.NameOf(result.NewMaster));
             var word = topology.RoleNames.Master;
             var loss = result.MayHaveLostWrites
-                ? $"What {before} acknowledged before it ended and had not sent to {now} is lost"
-                : "No write is lost";
-            return CommandResults.Success($"{now} is {word} now. {loss}.", $"""
+                ? $"Any writes that {before} acknowledged but hadn't replicated to {now} before it stopped were lost"
+                : "No writes were lost";
+            return CommandResults.Success($"{now} is now the {word}. {loss}.", $"""
                 | | node | address |
                 | --- | --- | --- |
-                | {word} before | {before} | {result.OldMaster} |
-                | {word} now | {now} | {result.NewMaster} |
+                | previous {word} | {before} | {result.OldMaster} |
+                | new {word} | {now} | {result.NewMaster} |
 
-                Every node had its new role after {seconds:0.0} s. {loss}.
+                The failover completed on all nodes in {seconds:0.0} s. {loss}.
                 """, CommandResultFormat.Markdown, displayImmediately: true);
         }
         catch (RedisException refusal)
@@ -99,7 +99,7 @@ internal static class TopologyCommands
             StopAll, "Stop all nodes", context => LifecycleCommands.StopAllAsync(context, topology.Resource), new CommandOptions
             {
                 Description = "Stops every node of the topology.",
-                ConfirmationMessage = $"Stop every node of {topology.Resource.Name}? Nothing is served until they are started again.",
+                ConfirmationMessage = $"Stop every node of {topology.Resource.Name}? It will be unavailable until you start it again.",
                 IconName = "Stop",
                 UpdateState = WhenRunning,
             });
@@ -116,7 +116,7 @@ internal static class TopologyCommands
             RestartAll, "Restart all nodes", context => LifecycleCommands.RestartAllAsync(context, topology.Resource), new CommandOptions
             {
                 Description = "Stops every node, starts them again, and waits until the topology is healthy.",
-                ConfirmationMessage = $"Restart every node of {topology.Resource.Name}? Nothing is served meanwhile.",
+                ConfirmationMessage = $"Restart every node of {topology.Resource.Name}? It will be unavailable during the restart.",
                 IconName = "ArrowCounterclockwise",
                 UpdateState = WhenRunning,
             });

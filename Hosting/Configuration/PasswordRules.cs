@@ -8,11 +8,11 @@ internal static class PasswordRules
     {
         if (string.IsNullOrEmpty(password))
         {
-            return "is empty: give it a value, or take the password away with WithPassword(null)";
+            return "is empty. Set a value, or call WithPassword(null) to disable the password";
         }
 
         return password.Any(character => character == ',' || char.IsWhiteSpace(character) || char.IsControl(character))
-            ? "holds a comma, a space or a control character, which a Redis connection string can not carry"
+            ? "contains a comma, whitespace or a control character, which isn't allowed in a Redis connection string"
             : null;
     }
 }

@@ -173,7 +173,7 @@ public static class RedisTopologySettingsExtensions
         ArgumentNullException.ThrowIfNull(value);
         return SettingsReader.IsOneLine(key) && SettingsReader.IsOneLine(value)
             ? Change(builder, settings => settings.Configuration.Add(new(key, value)))
-            : throw new ArgumentException("A setting of redis.conf is one line.", nameof(value));
+            : throw new ArgumentException("A redis.conf setting must not contain line breaks.", nameof(value));
     }
 
     /// <summary>Loads a Redis module on every data node. RaftNode doesn't support modules.</summary>
@@ -355,8 +355,8 @@ public static class RedisTopologySettingsExtensions
         if (isReadOnly)
         {
             throw new DistributedApplicationException(
-                $"{builder.Resource.Name}: {method} can not be read-only, since the nodes of a topology keep their roles and their data "
-                + "there. Leave isReadOnly out.");
+                $"{builder.Resource.Name}: {method} can't be read-only because the nodes must write their roles and data. "
+                + "Remove the isReadOnly argument.");
         }
     }
 

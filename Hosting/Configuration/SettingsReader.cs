@@ -49,7 +49,7 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
         {
             throw Wrong(
                 shared.Path,
-                $"two topologies can not have the same ports; set {section.Path}:{nameof(TopologySettings.FirstPort)} for each");
+                $"topologies can't share ports. Set {section.Path}:{nameof(TopologySettings.FirstPort)} instead");
         }
 
         settings.FirstPort = Number(nameof(TopologySettings.FirstPort), 1, HighestFirstPort(nodePorts)) ?? settings.FirstPort;
@@ -70,8 +70,8 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
             settings.Configuration.Add(line.Value is { } value && IsOneLine(value)
                 ? new(line.Key, value)
                 : throw Wrong(line.Path, line.Value is null
-                    ? "a setting of redis.conf takes one string, not an array, an object or null"
-                    : "a setting of redis.conf is one line"));
+                    ? "a redis.conf setting must be a string, not an array, an object or null"
+                    : "a redis.conf setting must not contain line breaks"));
         }
     }
 
@@ -98,7 +98,7 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
         }
         else if (Text("Tag") is not null)
         {
-            throw Wrong(Path("Tag"), $"no image of this server is known; set {section.Path}:Image as well");
+            throw Wrong(Path("Tag"), $"this server has no default image. Set {section.Path}:Image as well");
         }
     }
 
@@ -107,7 +107,7 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
         var children = section.GetChildren().Concat(defaults.GetChildren());
         if (children.FirstOrDefault(child => !Keys.Contains(child.Key, StringComparer.OrdinalIgnoreCase)) is { } unknown)
         {
-            throw Wrong(unknown.Path, $"there is no such setting; the settings are {string.Join(", ", Keys)}");
+            throw Wrong(unknown.Path, $"unknown setting. Valid settings are {string.Join(", ", Keys)}");
         }
     }
 
@@ -122,11 +122,11 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
 
         return Enum.TryParse<TEnum>(text, ignoreCase: true, out var value) && Enum.IsDefined(value)
             ? value
-            : throw Wrong(Path(key), $"'{text}' is none of {string.Join(", ", Enum.GetNames<TEnum>())}");
+            : throw Wrong(Path(key), $"'{text}' is not one of {string.Join(", ", Enum.GetNames<TEnum>())}");
     }
 
     private bool? Flag(string key) => Text(key) is not { } text ? null
-        : bool.TryParse(text, out var value) ? value : throw Wrong(Path(key), $"'{text}' is neither true nor false");
+        : bool.TryParse(text, out var value) ? value : throw Wrong(Path(key), $"'{text}' is not a valid Boolean. Use true or false");
 
     private int? Number(string key, int lowest, int highest)
     {

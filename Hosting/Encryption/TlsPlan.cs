@@ -51,8 +51,10 @@ internal sealed record TlsPlan(KeyPair Server, KeyPair Peer, bool KeepsClearPort
         return new TlsPlan(topology.FindDeveloperCertificate() ?? generated, generated, KeepsClearPorts: topology.Settings.Tls is null);
     }
 
-    public override string ToString() => $"{(IsGenerated ? "a certificate of this run" : "the developer certificate")}, "
-        + (KeepsClearPorts ? "beside the clear ports; WithTls(false) or the setting Tls switches it off" : "and no clear ports");
+    public override string ToString() => $"{(IsGenerated ? "a generated certificate" : "the developer certificate")}, "
+        + (KeepsClearPorts
+            ? "alongside the non-TLS ports. To disable TLS, call WithTls(false) or set Tls to false"
+            : "and the non-TLS ports are disabled");
 
     /// <summary>
     /// Determines whether TLS can be enabled automatically. This requires a developer certificate, a server with TLS support, no manual TLS

@@ -30,9 +30,9 @@ internal sealed class TopologyMetrics : IDisposable
         RedisTopologyResource topology, OtlpReceiver receiver, Func<TopologyFigures> figures, Func<RedisEndpoint, string> nameOf)
     {
         _meter = new Meter($"RedisTopologies.Hosting.{topology.Name}");
-        Add("redis.keys", "{key}", "Keys in all databases of a server.", (all, node) => all.Nodes[node].Keys);
-        Add("redis.memory.used", "By", "Memory that a server has allocated.", (all, node) => all.Nodes[node].Memory);
-        Add("redis.operations", "{operation}/s", "Commands that a server executes a second.", (all, node) => all.Nodes[node].Operations);
+        Add("redis.keys", "{key}", "The number of keys in all databases of a server.", (all, node) => all.Nodes[node].Keys);
+        Add("redis.memory.used", "By", "The amount of memory allocated by a server.", (all, node) => all.Nodes[node].Memory);
+        Add("redis.operations", "{operation}/s", "The number of commands processed per second.", (all, node) => all.Nodes[node].Operations);
         Add("redis.replication.lag", topology.LagUnit, "How far a replica is behind its master.", (all, node) => all.LagOf(node));
         _provider = Sdk.CreateMeterProviderBuilder()
             .AddMeter(_meter.Name)

@@ -58,9 +58,9 @@ internal sealed record KeptState(
     /// <exception cref="JsonException">The text isn't a valid state file.</exception>
     public static KeptState Parse(string text)
     {
-        var state = JsonSerializer.Deserialize<KeptState>(text, Json) ?? throw new JsonException("it is empty");
+        var state = JsonSerializer.Deserialize<KeptState>(text, Json) ?? throw new JsonException("the file contains no state");
         return state.Ports.FirstOrDefault(node => node.Value?.IsPossible != true) is { Key: { } wrong }
-            ? throw new JsonException($"the ports of {wrong} are none")
+            ? throw new JsonException($"the ports of {wrong} are invalid")
             : state;
     }
 }

@@ -60,14 +60,14 @@ internal sealed class TopologyDirectory(string root, string topology, bool isKep
                 PrivateFiles.CreateDirectory(Path);
                 _held = LockFile.TryHold(System.IO.Path.Combine(Path, name), FileMode.OpenOrCreate)
                     ?? throw new DistributedApplicationException(
-                        $"Another AppHost or topology that runs now uses {Path}, or its file '{name}' can not be written: "
-                        + $"end the other one, or give {topology} a directory of its own (DataDirectory).");
+                        $"Another AppHost or topology is using {Path}, or the lock file '{name}' isn't writable. "
+                        + $"Stop the other AppHost, or set a different DataDirectory for {topology}.");
                 KeepOutOfGit();
             }
             catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
             {
                 throw new DistributedApplicationException(
-                    $"{Path} can not be written ({failure.Message}): give {topology} a directory that can (DataDirectory).", failure);
+                    $"{Path} isn't writable ({failure.Message}). Set a writable DataDirectory for {topology}.", failure);
             }
         }
     }
@@ -100,20 +100,20 @@ internal sealed class TopologyDirectory(string root, string topology, bool isKep
         {
             var state = KeptState.Parse(File.ReadAllText(path));
             return state.Topology == topology && state.Mode == mode ? state : throw new DistributedApplicationException(
-                $"{Path} has the data of '{state.Topology}' ({state.Mode}): "
-                + $"give {topology} ({mode}) a directory of its own (DataDirectory).");
+                $"{Path} contains the data of '{state.Topology}' ({state.Mode}). "
+                + $"Set a different DataDirectory for {topology} ({mode}).");
         }
         catch (JsonException damage)
         {
             // Deleting the state file wouldn't delete any data, but it would lose the record of which nodes are in sync.
             throw new DistributedApplicationException(
-                $"{path} is damaged ({damage.Message}): restore it. Without it no data is lost, but the nodes get new ports, "
-                + "and REPLICAOF must tell all data nodes but one which to copy.",
+                $"{path} is corrupt ({damage.Message}). Restore it from a backup. If you delete it instead, no data is lost, but the "
+                + "nodes get new ports and you must choose a master by running REPLICAOF on the other data nodes.",
                 damage);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            throw new DistributedApplicationException($"{path} can not be read: {failure.Message}", failure);
+            throw new DistributedApplicationException($"Failed to read {path}: {failure.Message}", failure);
         }
     }
 

@@ -59,7 +59,7 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
             // A server that is still running may have data that it hasn't written to disk yet.
             if (Plan.Kept is null && Machine.ContainerRuntime.Problem is null && ContainerVolume.FindUser(source.Source) is { } container)
             {
-                throw Stop($"The container {container} still uses it. Run SAVE on that server, stop the container, and start again.");
+                throw Stop($"The container {container} is still using that data. Run SAVE on it, stop the container, and try again.");
             }
 
             if (ListSource() is { Length: > 0 } files)
@@ -69,7 +69,7 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            throw Stop($"Importing it failed: {failure.Message.TrimEnd('.')}. Fix that and start again.");
+            throw Stop($"The import failed: {failure.Message.TrimEnd('.')}. Fix the error and try again.");
         }
     }
 

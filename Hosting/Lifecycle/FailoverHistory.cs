@@ -29,7 +29,8 @@ internal sealed class FailoverHistory(TimeProvider time)
         {
             // The failover happened between two observations, so only an upper bound on its duration is known.
             var limit = time.GetElapsedTime(_seenAt).TotalSeconds;
-            Last = string.Create(CultureInfo.InvariantCulture, $"within {limit:0.0} s at {time.GetLocalNow():HH:mm:ss}, before: {before}");
+            Last = string.Create(
+                CultureInfo.InvariantCulture, $"within {limit:0.0} s at {time.GetLocalNow():HH:mm:ss}, previously {before}");
         }
 
         _masters = masters;

@@ -116,7 +116,7 @@ internal sealed class NodePreparation(RedisTopologyResource topology, TopologyPl
                 if (time.GetElapsedTime(start) > PortPatience)
                 {
                     // Log the error here too, because Aspire writes the exception only to the node's own console log.
-                    var problem = $"{node.Name} can not listen on port {port}: another program does. End it, or choose other ports.";
+                    var problem = $"{node.Name} can't listen on port {port} because it is in use. Free the port or choose another.";
                     HostingLog.NodeNotStarted(logger, topology.Name, problem);
                     throw new DistributedApplicationException(problem);
                 }
@@ -130,7 +130,7 @@ internal sealed class NodePreparation(RedisTopologyResource topology, TopologyPl
     {
         var password = await parameter.GetValueAsync(cancellationToken).ConfigureAwait(false);
         return PasswordRules.Problem(password) is { } problem
-            ? throw new DistributedApplicationException($"The password of {topology.Name}, parameter {parameter.Name}, {problem}.")
+            ? throw new DistributedApplicationException($"The password of {topology.Name} (parameter {parameter.Name}) {problem}.")
             : password!;
     }
 

@@ -92,12 +92,12 @@ internal static class NodeStates
     {
         if (snapshot.State?.Text == KnownResourceStates.RuntimeUnhealthy)
         {
-            return $"{node} does not run: the container runtime does not answer. Start that first.";
+            return $"{node} isn't running because the container runtime isn't responding. Start the container runtime.";
         }
 
-        var how = snapshot.State?.Text == KnownResourceStates.FailedToStart ? "did not start" : "ended before the topology was formed";
+        var how = snapshot.State?.Text == KnownResourceStates.FailedToStart ? "failed to start" : "exited before the topology was formed";
         var code = snapshot.ExitCode is { } exitCode ? $" with exit code {exitCode}" : string.Empty;
-        return $"{node} {how}{code}: its console log says why.";
+        return $"{node} {how}{code}. Check its console log for details.";
     }
 
     /// <summary>

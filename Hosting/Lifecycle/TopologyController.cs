@@ -81,7 +81,7 @@ internal sealed class TopologyController : IAsyncDisposable
         Description is { } description && _publisher.EndpointOf(node) is { } endpoint
             ? description.Nodes.FirstOrDefault(one => one.Endpoint == endpoint)
                 ?? new NodeDescription(
-                    endpoint, NodeRole.Unknown, MasterEndpoint: null, Slots: [], "The rest of the topology does not know the node.")
+                    endpoint, NodeRole.Unknown, MasterEndpoint: null, Slots: [], "The node is unknown to the rest of the topology.")
             : null;
 
     /// <summary>Starts managing the topology in the background until the application stops or this instance is disposed.</summary>

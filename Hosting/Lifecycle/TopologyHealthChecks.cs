@@ -36,7 +36,7 @@ internal static class TopologyHealthChecks
         var problems = description.ProblemText;
         return description.Health switch
         {
-            TopologyHealth.Healthy => HealthCheckResult.Healthy("Every node is up and in its role."),
+            TopologyHealth.Healthy => HealthCheckResult.Healthy("All nodes are running and have their expected roles."),
             TopologyHealth.Degraded => HealthCheckResult.Degraded(problems),
             _ => HealthCheckResult.Unhealthy(problems),
         };
@@ -45,7 +45,7 @@ internal static class TopologyHealthChecks
     internal static HealthCheckResult OfNode(RedisTopologyResource topology, NodeDescription? node) => node switch
     {
         null => HealthCheckResult.Unhealthy("The topology is not formed yet."),
-        { Role: NodeRole.Unknown } => HealthCheckResult.Unhealthy(node.Problem ?? "The node does not answer."),
+        { Role: NodeRole.Unknown } => HealthCheckResult.Unhealthy(node.Problem ?? "The node isn't responding."),
         { Problem: { } problem } => HealthCheckResult.Degraded(problem),
         _ => HealthCheckResult.Healthy($"The node is a {NodeStatus.RoleText(topology, node)}."),
     };

@@ -79,7 +79,7 @@ internal sealed class TopologyWatcher(
     /// <summary>Performs a failover and publishes the new roles. No other change to the topology runs concurrently.</summary>
     /// <exception cref="RedisException">The failover failed.</exception>
     public Task<FailoverResult> FailOverAsync(RedisEndpoint? replica, CancellationToken cancellationToken) => topology.IsRetired
-        ? throw new RedisAdministrationException($"{topology.Name} is retired by a migration: migrate to it first.")
+        ? throw new RedisAdministrationException($"{topology.Name} was retired by a migration. Migrate data back to it first.")
         : ChangeAsync(() => administrator.FailOverAsync(replica, cancellationToken), cancellationToken);
 
     /// <summary>
@@ -247,7 +247,7 @@ internal sealed class TopologyWatcher(
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            TellRefusal($"it took longer than {RepairSchedule.Limit.TotalSeconds} s");
+            TellRefusal($"it timed out after {RepairSchedule.Limit.TotalSeconds} s");
         }
     }
 

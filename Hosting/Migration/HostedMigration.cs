@@ -64,7 +64,7 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
     {
         if (Interlocked.Exchange(ref _isRunning, value: true))
         {
-            return CommandResults.Failure($"A migration is under way. The details and the console log of {target.Name} show its progress.");
+            return CommandResults.Failure($"A migration is already in progress. See the details and console log of {target.Name}.");
         }
 
         try
@@ -126,8 +126,8 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
         {
             // A target without a data directory starts empty, in which case the source has the only copy of the data.
             throw new RedisAdministrationException(
-                $"There is nothing to migrate back: the present data of {from.Name} did not come from {to.Name} by migrate-in. "
-                + $"If {to.Name} is read-only, REPLICAOF NO ONE makes it writable with the data that it has.");
+                $"There is nothing to migrate back because the current data in {from.Name} wasn't migrated from {to.Name}. "
+                + $"If {to.Name} is read-only, run REPLICAOF NO ONE on it to make it writable with its existing data.");
         }
 
         if (phase is MigrationPhase.Apart or MigrationPhase.TargetRetired)
@@ -162,9 +162,9 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
         switch (await way.Migration.ReadPhaseAsync(CancellationToken.None).ConfigureAwait(false))
         {
             case MigrationPhase.SourceRestarted:
-                return "The commands are migrate-keep-copy and migrate-cancel.";
+                return "Run migrate-keep-copy or migrate-cancel to continue.";
             case MigrationPhase.TargetLostData:
-                return "The command is migrate-cancel.";
+                return "Run migrate-cancel to continue.";
             case MigrationPhase.Switched:
                 return Complete(way, await way.Migration.SwitchAsync(CancellationToken.None).ConfigureAwait(false));
             default:
@@ -178,7 +178,7 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
         await way.Migration.CancelAsync(cancellationToken).ConfigureAwait(false);
         Record(way.From, isRetired: false);
         Record(way.To, isRetired: true);
-        return $"{way.From.Name} takes the writes. {way.To.Name} is read-only.";
+        return $"{way.From.Name} accepts writes. {way.To.Name} is read-only.";
     }
 
     private async Task<string> KeepCopyAsync(Way way, CancellationToken cancellationToken) =>
@@ -192,9 +192,11 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
         Record(from, isRetired: true);
         var warning = result.IsSaved || from is RedisTopologyResource or ContainerResource
             ? string.Empty
-            : $" {from.Name} could not save its role: add 'replicaof 127.0.0.1 0' to its configuration before it restarts.";
-        var when = result.Pause == TimeSpan.Zero ? " already" : $", after a pause of {result.Pause.TotalMilliseconds:F0} ms";
-        return $"{to.Name} takes the writes{when}. {from.Name} is read-only.{warning}";
+            : $" {from.Name} couldn't save its role. Add 'replicaof 127.0.0.1 0' to its configuration before it restarts.";
+        var when = result.Pause == TimeSpan.Zero
+            ? "already accepts writes"
+            : $"now accepts writes, after a pause of {result.Pause.TotalMilliseconds:F0} ms";
+        return $"{to.Name} {when}. {from.Name} is read-only.{warning}";
     }
 
     private void Record(IResource side, bool isRetired)

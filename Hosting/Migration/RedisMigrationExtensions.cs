@@ -35,7 +35,7 @@ public static class RedisMigrationExtensions
         var (from, to) = (source.Resource.Name, builder.Resource.Name);
         if (from == to || builder.Resource.HasAnnotationOfType<HostedMigration>())
         {
-            throw new DistributedApplicationException($"{to}: call {nameof(WithMigrationFrom)} once, and with another resource.");
+            throw new DistributedApplicationException($"{to}: call {nameof(WithMigrationFrom)} only once, with a different resource.");
         }
 
         var application = builder.ApplicationBuilder;
@@ -61,15 +61,15 @@ public static class RedisMigrationExtensions
         builder.AddCommand("migrate-back", $"Migrate back to {from}", migration.MoveBackAsync, Options(to, from, "ArrowExport"));
         builder.AddCommand("migrate-cancel", "Cancel unfinished migration", migration.CancelAsync, new()
         {
-            Description = "Gives the writes to the source of an unfinished migration, and leaves its target read-only.",
-            ConfirmationMessage = "Go on with the data of the migration's source? The next migration replaces the target's data.",
+            Description = "Cancels an unfinished migration. The source accepts writes, and the target stays read-only.",
+            ConfirmationMessage = "Continue with the data in the source? The next migration will replace the data in the target.",
             IconName = "ArrowUndo",
             UpdateState = TopologyCommands.WhenServing,
         });
         builder.AddCommand("migrate-keep-copy", "Finish migration with the copy", migration.KeepCopyAsync, new()
         {
-            Description = "Switches to the target's copy after the source of a migration has restarted.",
-            ConfirmationMessage = "Go on with the target's copy? It lacks the writes that the source has accepted since its restart.",
+            Description = "Completes a migration using the data already copied to the target, after the source has restarted.",
+            ConfirmationMessage = "Continue with the data in the target? It doesn't include writes made since the source restarted.",
             IconName = "Checkmark",
             UpdateState = TopologyCommands.WhenServing,
         });
@@ -78,10 +78,10 @@ public static class RedisMigrationExtensions
 
     private static CommandOptions Options(string from, string to, string icon) => new()
     {
-        Description = $"Copies the data of {from} to {to} while applications run, and switches the writes with a pause below a second. "
+        Description = $"Copies the data of {from} to {to} while apps keep running, then switches writes with a sub-second pause. "
             + "The resource's details and console log show the progress.",
-        ConfirmationMessage = $"Move the data and the writes from {from} to {to}? {from} is read-only afterwards. "
-            + $"Data that an earlier migration left in {to} is replaced.",
+        ConfirmationMessage = $"Migrate the data from {from} to {to}? {from} will become read-only. "
+            + $"Any data that an earlier migration left in {to} will be replaced.",
         IconName = icon,
         UpdateState = TopologyCommands.WhenServing,
     };

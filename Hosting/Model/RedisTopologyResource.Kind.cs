@@ -63,7 +63,7 @@ public abstract partial class RedisTopologyResource
     /// <summary>
     /// Gets a sentence that describes what data is lost when a node crashes. It is shown in the confirmation for the kill command.
     /// </summary>
-    internal virtual string LossInCrash => "What it has not yet written to disk or sent to a replica is lost.";
+    internal virtual string LossInCrash => "Any data that it hasn't written to disk or replicated will be lost.";
 
     /// <summary>Gets an error message if a configured setting isn't supported by this type of topology; otherwise, null.</summary>
     internal virtual string? SettingsProblem => null;

@@ -181,9 +181,9 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
         if (!RunsOnEitherServer && isWanted != (Settings.RaftNode == true))
         {
             throw new DistributedApplicationException(isWanted
-                ? $"{setting}: {Name} needs Redis or Valkey, since RaftNode has no {ModeNames.Of(Mode)} mode. Leave the setting out, or "
-                    + "take AddRedisRaft, which fails over by itself."
-                : $"{setting}: {Name} runs on RaftNode only. Leave the setting out, or take AddRedisServer or AddRedisSentinel.");
+                ? $"{setting}: {Name} requires Redis or Valkey because RaftNode has no {ModeNames.Of(Mode)} mode. Remove the setting, "
+                    + "or use AddRedisRaft, which provides automatic failover."
+                : $"{setting}: {Name} requires RaftNode. Remove the setting, or use AddRedisServer or AddRedisSentinel.");
         }
 
         if (isWanted)

@@ -62,7 +62,7 @@ public static class RedisTopologyUserExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         var user = builder.Resource.Settings.Users.Find(one => one.Name == name) ?? throw new DistributedApplicationException(
-            $"{builder.Resource.Name} has no user '{name}': add it with {nameof(WithUser)} first.");
+            $"{builder.Resource.Name} has no user '{name}'. Add the user with {nameof(WithUser)} first.");
         return builder.ApplicationBuilder.CreateResourceBuilder(new UserConnection(builder.Resource, user));
     }
 
@@ -70,11 +70,11 @@ public static class RedisTopologyUserExtensions
 
     private static string? ProblemOf(string name, string[] rules, List<TopologyUser> others) =>
         !name.Split('-', '_').All(part => part.Length > 0 && part.All(char.IsAsciiLetterOrDigit))
-            ? "write a name of ASCII letters and digits, with single hyphens or underscores between them"
-        : name == "default" ? "the nodes and the AppHost sign in as this user; choose another name"
+            ? "the name must consist of ASCII letters and digits, optionally separated by single hyphens or underscores"
+        : name == "default" ? "this user is reserved for the nodes and the AppHost. Choose another name"
         : others.Find(other => InParameter(other.Name) == InParameter(name)) is { } same
-            ? $"there is the user '{same.Name}' already; choose another name"
+            ? $"the user '{same.Name}' already exists. Choose another name"
         : rules.Any(rule => rule[0] is '>' or '<' or '#' or '!' || PasswordRules.Contains(rule, StringComparer.OrdinalIgnoreCase))
-            ? "a rule sets or removes passwords; leave it out, and give the password as a parameter"
+            ? "rules must not set or remove passwords. Pass the password as a parameter instead"
         : null;
 }

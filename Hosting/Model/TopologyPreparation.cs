@@ -74,9 +74,9 @@ internal sealed class TopologyPreparation(DistributedApplicationModel model, ILo
         if (ports.GroupBy(one => one.Port, one => one.Name).FirstOrDefault(port => port.Key is not null && port.Count() > 1) is { } shared)
         {
             throw new DistributedApplicationException(
-                $"{string.Join(" and ", shared)} have the same port {shared.Key}: "
-                + "leave more room between the first ports of their topologies (WithPorts, WithHostPort or FirstPort), "
-                + "or start again where both are free ones.");
+                $"{string.Join(" and ", shared)} have the same port {shared.Key}. "
+                + "Assign non-overlapping port ranges to their topologies (WithPorts, WithHostPort or FirstPort). "
+                + "If both ports were selected automatically, restart the AppHost.");
         }
     }
 }

@@ -55,7 +55,7 @@ internal sealed record RuntimePlan(
         if (decision.IsContainer)
         {
             return topology.Settings.AnnounceAddress is null && IPAddress.IsLoopback(announced) && topology.Shape.Nodes > 1
-                ? "this machine has no address at which containers reach each other: join a network, or set AnnounceAddress"
+                ? "this machine has no address that containers can use to reach each other. Connect to a network, or set AnnounceAddress"
                 : null;
         }
 

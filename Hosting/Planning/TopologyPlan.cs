@@ -184,10 +184,10 @@ internal sealed class TopologyPlan
                 ? names.Index()
                     .ToDictionary(node => node.Item, node => topology.Shape.FixedPortsAt(first, node.Index), StringComparer.Ordinal)
                 : throw new DistributedApplicationException(
-                    $"{string.Join(" and ", lost.Keys)} of the kept {ModeNames.Of(topology.Mode)} {topology.Name} lost its files "
-                    + $"({lost.Values.First()}). Empty and at its fixed port it would be copied by its replicas: "
-                    + "restore the files; or leave out FirstPort, so that it gets another port, the others keep theirs and a "
-                    + $"replica takes its place; or, if no data is wanted any more, delete {directory.Path}.");
+                    $"{string.Join(" and ", lost.Keys)} in the {ModeNames.Of(topology.Mode)} {topology.Name} lost its files "
+                    + $"({lost.Values.First()}). If it restarted empty on its fixed port, its replicas would lose their data too. "
+                    + "Restore the files, or remove FirstPort so that only this node gets a new port and a replica replaces it. "
+                    + $"If you no longer need the data, delete {directory.Path}.");
         }
 
         return names.Index().ToDictionary(

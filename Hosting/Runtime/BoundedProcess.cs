@@ -35,7 +35,7 @@ internal static class BoundedProcess
             if (!process.WaitForExit(limit))
             {
                 process.Kill(entireProcessTree: true);
-                return new(null, string.Empty, $"{command} gave no answer within {limit.TotalSeconds} s");
+                return new(null, string.Empty, $"{command} timed out after {limit.TotalSeconds} s");
             }
 
             return new(process.ExitCode, output.GetAwaiter().GetResult().Trim(), FirstLine(error.GetAwaiter().GetResult()));

@@ -16,8 +16,8 @@ internal static class KeptFormats
     /// <param name="noted">The RDB version that the previous run recorded for containers, whose files may be inaccessible.</param>
     public static string? ProblemOf(ServerRelease server, TopologySettings settings, IEnumerable<string> files, int? noted) =>
         RefusedFormat(server, settings, files, noted) is { } format
-            ? $"the kept data has RDB format {format}, which {server} does not open. Run {ServerRelease.NeededFor(format)} (the settings "
-                + $"Image, Tag and Executable). To begin without the data, delete {settings.DataDirectory}"
+            ? $"the persisted data has RDB format {format}, which {server} can't load. Use {ServerRelease.NeededFor(format)} (see the "
+                + $"Image, Tag and Executable settings). To start without the data, delete {settings.DataDirectory}"
                 + (settings.UseDataVolumes ? " and the volumes of the nodes." : ".")
             : null;
 

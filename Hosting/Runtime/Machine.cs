@@ -82,7 +82,7 @@ internal static class Machine
 
         return BoundedProcess.Run(RegistryProbeLimit, runtime.Command, "manifest", "inspect", image).Succeeded
             ? null
-            : $"the image {image} is not on this machine and can not be pulled";
+            : $"the image {image} isn't available locally and can't be pulled";
     }
 
     /// <summary>

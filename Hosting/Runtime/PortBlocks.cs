@@ -44,8 +44,8 @@ internal sealed class PortBlocks(string directory) : IDisposable
         }
 
         throw new DistributedApplicationException(
-            $"All ports from {Lowest} to {Lowest + (Count * Size) - 1} are held by running AppHosts (by locks on the files in {directory}, "
-            + "which must be writable): end some, or choose the ports yourself (WithPorts).");
+            $"All ports from {Lowest} to {Lowest + (Count * Size) - 1} are reserved by running AppHosts, or the lock files in "
+            + $"{directory} aren't writable. Stop some AppHosts, or assign fixed ports with WithPorts.");
     }
 
     /// <summary>Reserves the block that contains a port, unless the block is already reserved.</summary>

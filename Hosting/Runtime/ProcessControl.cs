@@ -28,7 +28,7 @@ internal static partial class ProcessControl
     {
         if (result < 0)
         {
-            throw OperatingSystem.IsWindows() ? new Win32Exception($"Windows refuses with status 0x{result:X8}.") : new Win32Exception();
+            throw OperatingSystem.IsWindows() ? new Win32Exception($"The call failed with NTSTATUS 0x{result:X8}.") : new Win32Exception();
         }
     }
 

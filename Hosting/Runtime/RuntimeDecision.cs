@@ -52,7 +52,7 @@ internal sealed partial record RuntimeDecision(bool IsContainer, string Reason, 
         }
 
         var what = former == RedisRuntime.Container ? $"containers of {settings.Image}" : $"processes of {settings.Executable}";
-        return Decide(settings, former) with { Reason = $"{what}, as those did whose data is kept" };
+        return Decide(settings, former) with { Reason = $"{what}, because the persisted data was written by that runtime" };
     }
 
     private static RuntimeDecision Decide(TopologySettings settings, RedisRuntime runtime) => Decide(
@@ -89,15 +89,15 @@ internal sealed partial record RuntimeDecision(bool IsContainer, string Reason, 
             case RedisRuntime.Container when image is null:
                 return new(
                     IsContainer: true,
-                    "containers, as the settings say",
-                    "no image of this server is known: set one (WithImage, or the settings Image and Tag)");
+                    "containers, as configured",
+                    "this server has no default image. Call WithImage, or configure the Image and Tag settings");
             case RedisRuntime.Container:
                 // Don't check the image here. The engine may have registries and credentials that the probe doesn't use.
-                return Container($"containers of {image}, as the settings say", engineProblem.Value);
+                return Container($"containers of {image}, as configured", engineProblem.Value);
             case RedisRuntime.Process:
-                return Process($"processes of {executable}, as the settings say", processProblem.Value, installation);
+                return Process($"processes of {executable}, as configured", processProblem.Value, installation);
             case RedisRuntime.Auto when image is null:
-                return Process($"processes of {executable}, because no image of it is known", processProblem.Value, installation);
+                return Process($"processes of {executable}, because no image is configured", processProblem.Value, installation);
             case RedisRuntime.Auto when engineProblem.Value is null && imageProblem.Value is not null && processProblem.Value is not null:
                 // The image probe also fails when the registry is slow. With no local server, as on Windows, pulling is the only option.
                 return Container($"containers of {image}, because {processProblem.Value}", problem: null);
@@ -115,7 +115,7 @@ internal sealed partial record RuntimeDecision(bool IsContainer, string Reason, 
     {
         if (!result.Succeeded)
         {
-            return result.ExitCode is null ? result.Problem : $"{command} does not answer";
+            return result.ExitCode is null ? result.Problem : $"{command} isn't responding";
         }
 
         if (result.Output.EndsWith(" windows", StringComparison.Ordinal))
@@ -134,14 +134,14 @@ internal sealed partial record RuntimeDecision(bool IsContainer, string Reason, 
     {
         if (!result.Succeeded)
         {
-            return result.ExitCode is null ? result.Problem : $"{command} --version ended with exit code {result.ExitCode}";
+            return result.ExitCode is null ? result.Problem : $"{command} --version failed with exit code {result.ExitCode}";
         }
 
         var version = ServerVersion().Match(result.Output) is { Success: true } match ? FirstNumber(match.Groups["major"].Value) : null;
         return version switch
         {
-            null => $"{command} --version does not answer like a Redis server",
-            < LowestServerVersion => $"{command} has version {version}, and version {LowestServerVersion} or newer is needed",
+            null => $"{command} --version didn't report a Redis server version",
+            < LowestServerVersion => $"{command} is version {version}, but version {LowestServerVersion} or newer is required",
             _ => null,
         };
     }

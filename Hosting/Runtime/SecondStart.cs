@@ -41,7 +41,7 @@ internal sealed class SecondStart(DistributedApplicationOptions options, IConfig
             if (waited >= Patience)
             {
                 throw new DistributedApplicationException(
-                    $"The dashboard's port {url.Port} is in use, probably by another start of this AppHost: end the process that has it, "
+                    $"The dashboard's port {url.Port} is in use, probably by another instance of this AppHost. Stop that process, "
                     + $"or choose another port (applicationUrl in Properties/launchSettings.json, or {UrlsSetting}).");
             }
 

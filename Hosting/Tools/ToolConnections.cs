@@ -47,7 +47,7 @@ internal static class ToolConnections
             if (endpoint.TlsEnabled)
             {
                 throw new DistributedApplicationException(
-                    $"{server.Topology.Name} takes TLS alone, which Redis Commander's list of servers can not say: take WithRedisInsight.");
+                    $"{server.Topology.Name} requires TLS, which Redis Commander's server list doesn't support. Use WithRedisInsight.");
             }
 
             hosts.AppendLiteral($"{(index > 0 ? "," : "")}{server.Name}:");
