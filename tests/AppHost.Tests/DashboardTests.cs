@@ -108,7 +108,7 @@ public sealed class DashboardTests(SharedRun run)
     {
         var dashboard = await OpenAsync("/metrics/resource/sentinel");
         await dashboard.Instrument("redis.operations").ClickAsync();
-        await Assertions.Expect(dashboard.Page.GetByText("Commands that a server executes a second.")).ToBeVisibleAsync();
+        await Assertions.Expect(dashboard.Page.GetByText("The number of commands processed per second.")).ToBeVisibleAsync();
         await Assertions.Expect(dashboard.Page.GetByText("sentinel-3", new PageGetByTextOptions { Exact = true }).First).ToBeVisibleAsync();
     }
 
@@ -178,7 +178,7 @@ public sealed class DashboardTests(SharedRun run)
 
         await Assertions.Expect(dashboard.Link(before)).ToContainTextAsync("replica");
         Assert.NotEqual(before, await MasterAsync(dashboard));
-        await Assertions.Expect(dashboard.Page.GetByText("Every node had its new role after")).ToBeVisibleAsync();
+        await Assertions.Expect(dashboard.Page.GetByText("The failover completed on all nodes in")).ToBeVisibleAsync();
         await dashboard.ScreenshotAsync("failed-over");
     }
 
@@ -213,7 +213,7 @@ public sealed class DashboardTests(SharedRun run)
 
         await Assertions.Expect(dashboard.Link(before)).ToContainTextAsync("follower");
         Assert.NotEqual(before, await LeaderAsync(dashboard));
-        await Assertions.Expect(dashboard.Page.GetByText("Every node had its new role after")).ToBeVisibleAsync();
+        await Assertions.Expect(dashboard.Page.GetByText("The failover completed on all nodes in")).ToBeVisibleAsync();
         await dashboard.ScreenshotAsync("leader-transferred");
     }
 

@@ -5,7 +5,7 @@ namespace Hosting.Tests.Commands;
 public sealed class CommandFailuresTests
 {
     [Theory]
-    [InlineData("was cancelled")]
+    [InlineData("was canceled")]
     [InlineData("timed out")]
     [InlineData("failed (no room)")]
     [InlineData("failed")]
@@ -20,11 +20,12 @@ public sealed class CommandFailuresTests
         var result = await application.ResourceCommands.ExecuteCommandAsync(topology.Resource, "probe", caller.Token);
 
         Assert.Equal((false, caller.IsCancellationRequested), (result.Success, result.Canceled));
-        Assert.StartsWith($"The command probe on cache {outcome}, and may be partly done. Check", result.Message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"The command probe on cache {outcome} and may have partially completed. Check", result.Message, StringComparison.Ordinal);
 
         async Task<ExecuteCommandResult> FailAsync(ExecuteCommandContext context)
         {
-            await (outcome == "was cancelled" ? caller.CancelAsync() : Task.CompletedTask);
+            await (outcome == "was canceled" ? caller.CancelAsync() : Task.CompletedTask);
             return outcome switch
             {
                 "failed" => CommandResults.Failure(""),

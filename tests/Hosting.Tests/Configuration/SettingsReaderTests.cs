@@ -64,7 +64,7 @@ public sealed class SettingsReaderTests
     {
         var thrown = Assert.Throws<DistributedApplicationException>(
             () => Reader(("Topologies:cache:Tag", "9")).ReadInto(new TopologySettings { Image = null }, "cache", Ports));
-        Assert.Equal("Topologies:cache:Tag: no image of this server is known; set Topologies:cache:Image as well.", thrown.Message);
+        Assert.Equal("Topologies:cache:Tag: this server has no default image. Set Topologies:cache:Image as well.", thrown.Message);
     }
 
     [Fact]
@@ -80,14 +80,14 @@ public sealed class SettingsReaderTests
     }
 
     [Theory]
-    [InlineData("Runtime", "docker", "'docker' is none of Auto, Process, Container")]
-    [InlineData("Runtime", "7", "'7' is none of Auto, Process, Container")]
+    [InlineData("Runtime", "docker", "'docker' is not one of Auto, Process, Container")]
+    [InlineData("Runtime", "7", "'7' is not one of Auto, Process, Container")]
     [InlineData("FirstPort", "0", "'0' is not a number from 1 to 65524")]
     [InlineData("FirstPort", "65525", "'65525' is not a number from 1 to 65524")]
     [InlineData("FirstPort", "many", "'many' is not a number from 1 to 65524")]
     [InlineData("AnnounceAddress", "my-machine", "'my-machine' is not an IP address")]
     [InlineData("DownAfterMilliseconds", "-1", "'-1' is not a number")]
-    [InlineData("Pasword", "x", "there is no such setting")]
+    [InlineData("Pasword", "x", "unknown setting")]
     public void A_value_that_is_not_understood_names_the_setting(string key, string value, string problem)
     {
         var thrown = Assert.Throws<DistributedApplicationException>(() => Read(($"Topologies:cache:{key}", value)));

@@ -58,7 +58,7 @@ public sealed class TlsModelTests
     }
 
     [Theory]
-    [InlineData("default", "+get", "choose another name")]
+    [InlineData("default", "+get", "Choose another name")]
     [InlineData("Shop", "+get", "'shop' already")]
     [InlineData("a,b", "+get", "letters and digits")]
     [InlineData("other", "+get >hidden", "as a parameter")]

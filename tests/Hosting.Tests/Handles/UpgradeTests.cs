@@ -103,7 +103,7 @@ public sealed class UpgradeTests
     [InlineData("WithArgs with a parameter")]
     [InlineData("requires containers")]
     [InlineData("after its nodes were read")]
-    [InlineData("can not be read-only")]
+    [InlineData("can't be read-only")]
     public async Task A_mistake_is_reported_with_its_cause(string cause)
     {
         var redis = _builder.AddRedis("cache");
@@ -120,7 +120,7 @@ public sealed class UpgradeTests
                 "requires containers" =>
                     redis.WithBindMount(".", "/own").WithSentinel(topology => topology.WithRuntime(RedisRuntime.Process)),
                 "after its nodes were read" => redis.WithSentinel(topology => Assert.NotEmpty(topology.Resource.Nodes)).WithHostPort(7000),
-                "can not be read-only" => redis.WithDataVolume(isReadOnly: true).WithSentinel(),
+                "can't be read-only" => redis.WithDataVolume(isReadOnly: true).WithSentinel(),
                 _ => redis.WithArgs("--port", "7000").WithSentinel(),
             };
             return _builder.PrepareAsync();

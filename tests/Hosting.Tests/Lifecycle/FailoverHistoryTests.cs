@@ -16,7 +16,7 @@ public sealed class FailoverHistoryTests
         Assert.Null(history.Observe("no master", areComplete: false));
         _time.Advance(TimeSpan.FromSeconds(0.4));
         Assert.Equal("master cache-1", history.Observe("master cache-2", areComplete: true));
-        Assert.Matches("^within 1.4 s at [0-9:]{8}, before: master cache-1$", history.Last);
+        Assert.Matches("^within 1.4 s at [0-9:]{8}, previously master cache-1$", history.Last);
     }
 
     [Fact]

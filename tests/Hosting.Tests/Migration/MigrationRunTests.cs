@@ -47,7 +47,8 @@ public sealed class MigrationRunTests
         await using var direct = new NodeConnection(new() { Endpoint = server.Endpoint });
         await direct.WaitUntilConnectedAsync();
         await direct.SendAsync(RedisCommand.Create("REPLICAOF", "127.0.0.1", 0));
-        Assert.Contains("did not come", (await application.TryExecuteAsync("group", "migrate-back")).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "wasn't migrated", (await application.TryExecuteAsync("group", "migrate-back")).Message, StringComparison.Ordinal);
         await direct.SendAsync(RedisCommand.Create("REPLICAOF", "NO", "ONE"));
         await application.RunAsync("group-1", "SET", "own", 1);
 

@@ -41,7 +41,7 @@ public sealed class FamiliarSettingsTests : IDisposable
         var topology = TestApplication.NewBuilder().AddRedisReplication("cache");
         var refusal = Assert.Throws<DistributedApplicationException>(() =>
             isVolume ? topology.WithDataVolume("data", isReadOnly: true) : topology.WithDataBindMount(_path, isReadOnly: true));
-        Assert.Contains("can not be read-only", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("can't be read-only", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -90,7 +90,7 @@ public sealed class ContainerRunTests
             .WithPorts(((IPEndPoint)other.LocalEndpoint).Port));
         var failed = await application.WaitForStateAsync("cache", KnownResourceStates.FailedToStart);
         Assert.StartsWith(
-            "cache-1 did not start",
+            "cache-1 failed to start",
             (string)failed.Properties.Single(one => one.Name == NodeStatus.TopologyProperty).Value!,
             StringComparison.Ordinal);
     }

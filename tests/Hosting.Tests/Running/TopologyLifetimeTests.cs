@@ -75,7 +75,7 @@ public sealed class TopologyLifetimeTests : IDisposable
             other.Start();
             await using var first = await TestApplication.BeginAsync(builder =>
                 Keep(builder, builder.AddRedisCluster("cache")).WithPorts(firstPort));
-            Assert.Contains("cache-2 did not start", await WaitUntilFailedAsync(first), StringComparison.Ordinal);
+            Assert.Contains("cache-2 failed to start", await WaitUntilFailedAsync(first), StringComparison.Ordinal);
             await Eventually.Is(() => File.Exists(Path.Combine(_path, "cache-1", ClusterFiles.Name)));
         }
 
@@ -181,7 +181,7 @@ public sealed class TopologyLifetimeTests : IDisposable
         await using var first = await StartKeptAsync(builder => builder.AddRedisReplication("cache"));
         await using var second = await TestApplication.BeginAsync(builder => Keep(builder, builder.AddRedisReplication("cache")));
         Assert.Contains(
-            $"Another AppHost or topology that runs now uses {_path}", await WaitUntilFailedAsync(second), StringComparison.Ordinal);
+            $"Another AppHost or topology is using {_path}", await WaitUntilFailedAsync(second), StringComparison.Ordinal);
         Assert.Equal(3, ProcessesIn(_path).Count);
     }
 
@@ -231,7 +231,7 @@ public sealed class TopologyLifetimeTests : IDisposable
         var port = ((IPEndPoint)other.LocalEndpoint).Port;
         await using var application = await TestApplication.BeginAsync(builder => builder.AddRedisReplication("cache", replicas: 0)
             .WithPorts(port).WithRuntime(RedisRuntime.Process));
-        Assert.Contains("cache-1 did not start", await WaitUntilFailedAsync(application), StringComparison.Ordinal);
+        Assert.Contains("cache-1 failed to start", await WaitUntilFailedAsync(application), StringComparison.Ordinal);
     }
 
     public void Dispose() => TemporaryRoot.Remove(_path);

@@ -39,7 +39,7 @@ public sealed class TopologyRunTests
         Assert.Equal(["cache-3"], await MastersAsync(application));
         var refused = await application.TryExecuteAsync("cache-3", "fail-over-to-this");
         Assert.False(refused.Success);
-        Assert.Equal("cache-3 is not a replica now, so it can not be promoted.", refused.Message);
+        Assert.Equal("cache-3 can't be promoted because it isn't currently a replica.", refused.Message);
     }
 
     [Fact]

@@ -12,10 +12,10 @@ public sealed class KeptFormatsTests : IDisposable
     private readonly TemporaryDirectory _folder = new();
 
     [Theory]
-    [InlineData("REDIS0013", "redis", "8.4", "format 13, which Redis 8.4 does not open. Run Redis 8.6 or newer")]
-    [InlineData("REDIS0013", "redis", "7-alpine", "format 13, which Redis 7 does not open")]
-    [InlineData("REDIS0012", "valkey/valkey", "9.1", "format 12, which Valkey 9.1 does not open. Run Redis 7.4 or newer")]
-    [InlineData("VALKEY080", "registry.example/redis", "9.0.1", "format 80, which Redis 9.0 does not open. Run Valkey 9.0 or newer")]
+    [InlineData("REDIS0013", "redis", "8.4", "format 13, which Redis 8.4 can't load. Use Redis 8.6 or newer")]
+    [InlineData("REDIS0013", "redis", "7-alpine", "format 13, which Redis 7 can't load")]
+    [InlineData("REDIS0012", "valkey/valkey", "9.1", "format 12, which Valkey 9.1 can't load. Use Redis 7.4 or newer")]
+    [InlineData("VALKEY080", "registry.example/redis", "9.0.1", "format 80, which Redis 9.0 can't load. Use Valkey 9.0 or newer")]
     [InlineData("REDIS0016", "redis", "8.10", "Run a Redis newer than 8.10")]
     public void Data_that_the_image_does_not_open_is_refused_by_name(string head, string image, string tag, string problem)
     {

@@ -16,7 +16,7 @@ public sealed class KeptRuntimeTests : IDisposable
     {
         var topology = Add(kept).Resource;
         Assert.All(topology.Nodes, node => Assert.Equal(kept == RedisRuntime.Container, node is RedisNodeContainerResource));
-        Assert.EndsWith("as those did whose data is kept", topology.CreatePlan().Decision.Reason);
+        Assert.EndsWith("because the persisted data was written by that runtime", topology.CreatePlan().Decision.Reason);
     }
 
     [Fact]

@@ -27,10 +27,10 @@ public sealed class RaftNodeChoiceTests
         static void Refuses(string text, Func<object> choose) =>
             Assert.StartsWith(text, Assert.Throws<DistributedApplicationException>(choose).Message, StringComparison.Ordinal);
 
-        Refuses("WithRaftNode: watched needs Redis or Valkey", () => builder.AddRedisSentinel("watched").WithRaftNode());
-        Refuses("WithRaftNode: group runs on RaftNode only", () => builder.AddRedisRaft("group").WithRaftNode(enabled: false));
+        Refuses("WithRaftNode: watched requires Redis or Valkey", () => builder.AddRedisSentinel("watched").WithRaftNode());
+        Refuses("WithRaftNode: group requires RaftNode", () => builder.AddRedisRaft("group").WithRaftNode(enabled: false));
         Refuses(
-            "Topologies:cluster:RaftNode: cluster needs Redis or Valkey",
+            "Topologies:cluster:RaftNode: cluster requires Redis or Valkey",
             () => builder.AddRedisCluster("cluster").WithConfiguration(builder.Configuration.GetSection("Topologies:cluster")));
     }
 
@@ -44,7 +44,7 @@ public sealed class RaftNodeChoiceTests
 
         Assert.All(
             [before, after], one => Assert.Equal("registry.example/ours /app/RaftNode", $"{one.Image!.Name} {one.CommandInContainer}"));
-        Assert.StartsWith("no image of this server is known: set one", without.StartProblem, StringComparison.Ordinal);
+        Assert.StartsWith("this server has no default image. Call WithImage", without.StartProblem, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -52,7 +52,7 @@ public sealed class RaftNodeServerTests : IDisposable
         var settings = TestApplication.NewBuilder().AddRedisRaft("cache").WithExecutable("no-such-raftnode").Resource.Settings;
         Assert.Equal(
             "no-such-raftnode is not installed: install it with 'dotnet tool install --global RaftNode', "
-            + "or name the program with WithExecutable",
+            + "or specify its path with WithExecutable",
             RuntimeDecision.Decide(settings, kept: null).Problem);
     }
 

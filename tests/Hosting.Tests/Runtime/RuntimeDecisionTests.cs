@@ -44,10 +44,10 @@ public sealed class RuntimeDecisionTests
     public void Containers_that_are_asked_for_where_no_engine_runs_are_a_problem_that_says_what_to_start()
     {
         var decision = RuntimeDecision.Decide(
-            RedisRuntime.Container, new("docker does not answer"), NotAsked, NotAsked, Image, "redis-server");
+            RedisRuntime.Container, new("docker isn't responding"), NotAsked, NotAsked, Image, "redis-server");
         Assert.True(decision.IsContainer);
         Assert.Equal(
-            "docker does not answer: start a container runtime (Docker 25 or newer, or Podman), or set Runtime to Process",
+            "docker isn't responding: start a container runtime (Docker 25 or newer, or Podman), or set Runtime to Process",
             decision.Problem);
     }
 
@@ -57,9 +57,9 @@ public sealed class RuntimeDecisionTests
     {
         var decision = RuntimeDecision.Decide(RedisRuntime.Auto, NotAsked, NotAsked, None, image: null, "RaftNode");
         Assert.False(decision.IsContainer);
-        Assert.Equal("processes of RaftNode, because no image of it is known", decision.Reason);
+        Assert.Equal("processes of RaftNode, because no image is configured", decision.Reason);
         Assert.Contains(
-            "set one",
+            "Call WithImage",
             RuntimeDecision.Decide(RedisRuntime.Container, NotAsked, NotAsked, NotAsked, image: null, "RaftNode").Problem,
             StringComparison.Ordinal);
 
@@ -70,8 +70,8 @@ public sealed class RuntimeDecisionTests
     [Fact]
     public void An_image_is_looked_for_only_where_an_engine_runs()
     {
-        var decision = RuntimeDecision.Decide(RedisRuntime.Auto, new("docker does not answer"), NotAsked, None, Image, "redis-server");
-        Assert.Equal("processes of redis-server, because docker does not answer", decision.Reason);
+        var decision = RuntimeDecision.Decide(RedisRuntime.Auto, new("docker isn't responding"), NotAsked, None, Image, "redis-server");
+        Assert.Equal("processes of redis-server, because docker isn't responding", decision.Reason);
     }
 
     [Fact]
@@ -98,7 +98,7 @@ public sealed class RuntimeDecisionTests
 
     [Fact]
     public void A_runtime_without_an_engine_does_not_count() => Assert.Equal(
-        "docker does not answer",
+        "docker isn't responding",
         RuntimeDecision.WhyRuntimeIsUnfit("docker", new BoundedProcess.Result(1, string.Empty, string.Empty)));
 
     [Fact]
@@ -111,8 +111,8 @@ public sealed class RuntimeDecisionTests
     [InlineData("Server v=8.1.1 sha=00000000:0 malloc=jemalloc-5.3.0 bits=64", null)]
     [InlineData(
         "Redis server v=6.0.16 sha=00000000:0 malloc=jemalloc-5.2.1 bits=64",
-        "redis-server has version 6, and version 7 or newer is needed")]
-    [InlineData("hello", "redis-server --version does not answer like a Redis server")]
+        "redis-server is version 6, but version 7 or newer is required")]
+    [InlineData("hello", "redis-server --version didn't report a Redis server version")]
     public void A_server_must_be_a_redis_of_version_7_or_newer(string output, string? problem) =>
         Assert.Equal(problem, RuntimeDecision.WhyServerIsUnfit("redis-server", new BoundedProcess.Result(0, output, string.Empty)));
 
@@ -121,7 +121,7 @@ public sealed class RuntimeDecisionTests
     {
         var result = BoundedProcess.Run(TimeSpan.FromMilliseconds(100), "sleep", "60");
         Assert.False(result.Succeeded);
-        Assert.Equal("sleep gave no answer within 0.1 s", result.Problem);
+        Assert.Equal("sleep timed out after 0.1 s", result.Problem);
     }
 
     private static Lazy<string?> None => new((string?)null);

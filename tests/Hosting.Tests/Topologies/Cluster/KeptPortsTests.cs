@@ -28,8 +28,8 @@ public sealed class KeptPortsTests : IDisposable
     {
         Keep(remembering: Names[1..]);
         var refusal = Assert.Throws<DistributedApplicationException>(() => Ports(Add().WithPorts(FirstPort)));
-        Assert.StartsWith("cache-1 of the kept cluster cache lost its files", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains("leave out FirstPort", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith("cache-1 in the cluster cache lost its files", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("remove FirstPort", refusal.Message, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -46,7 +46,7 @@ public sealed class RaftRunTests
 
         var now = await LeaderAsync(application);
         Assert.NotEqual(before, now);
-        Assert.Equal($"{now} is leader now. No write is lost.", result.Message);
+        Assert.Equal($"{now} is now the leader. No writes were lost.", result.Message);
         Assert.Equal("follower", await application.PropertyAsync(before, NodeStatus.RoleProperty));
         Assert.Equal("value", (await application.RunAsync(now, "GET", "key")).AsString());
     }
@@ -60,7 +60,7 @@ public sealed class RaftRunTests
         Assert.Equal(follower, await LeaderAsync(application));
         var refused = await application.TryExecuteAsync(follower, "transfer-leader-to-this");
         Assert.False(refused.Success);
-        Assert.Equal($"{follower} is not a follower now, so it can not be promoted.", refused.Message);
+        Assert.Equal($"{follower} can't be promoted because it isn't currently a follower.", refused.Message);
     }
 
     [Fact]
