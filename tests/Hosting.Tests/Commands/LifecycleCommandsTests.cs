@@ -50,7 +50,8 @@ public sealed class LifecycleCommandsTests : IDisposable
 
         var result = await application.ResourceCommands.ExecuteCommandAsync(topology, "probe", _limit.Token);
 
-        Assert.Equal("The command stop-without-effect had no effect on cache-1 within 0.2 s. Check the node's console log.", result.Message);
+        Assert.Equal(
+            "The command stop-without-effect had no effect on cache-1 within 0.2 s. Check the node's console log.", result.Message);
     }
 
     public void Dispose() => _limit.Dispose();

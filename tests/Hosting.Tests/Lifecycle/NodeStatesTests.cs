@@ -16,7 +16,8 @@ public sealed class NodeStatesTests
         Assert.Equal(isRunning, NodeStates.IsRunning(state));
 
     [Theory]
-    [InlineData("RuntimeUnhealthy", null, "cache-2 isn't running because the container runtime isn't responding. Start the container runtime.")]
+    [InlineData(
+        "RuntimeUnhealthy", null, "cache-2 isn't running because the container runtime isn't responding. Start the container runtime.")]
     [InlineData("FailedToStart", null, "cache-2 failed to start. Check its console log for details.")]
     [InlineData("Exited", 1, "cache-2 exited before the topology was formed with exit code 1. Check its console log for details.")]
     public async Task A_node_that_does_not_run_ends_the_wait_and_says_why(string state, int? exitCode, string reason)
