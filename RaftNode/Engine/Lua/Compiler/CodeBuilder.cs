@@ -3,10 +3,12 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Compiler;
 
-/// <summary>Gathers the instructions of a function.</summary>
+/// <summary>Builds the bytecode and the constant table of a Lua function.</summary>
 internal sealed class CodeBuilder
 {
-    /// <summary>A register's number is a byte, and some values of it are reserved.</summary>
+    /// <summary>
+    /// The maximum number of registers in a function. A register number must fit in a byte, and some values are reserved.
+    /// </summary>
     private const int MaxRegisters = 250;
 
     private static readonly LuaString Unknown = LuaString.Of("?"u8);
@@ -19,12 +21,12 @@ internal sealed class CodeBuilder
     private readonly Dictionary<LuaType, int> _others = [];
     private readonly Dictionary<(int, int), ValueName> _names = [];
 
-    /// <summary>The next register that is free.</summary>
+    /// <summary>Gets or sets the number of the next free register.</summary>
     public int Free { get; set; }
 
     public int RegisterCount { get; private set; }
 
-    /// <summary>The position of the next instruction.</summary>
+    /// <summary>Gets the index of the next instruction to be emitted.</summary>
     public int Next => _code.Count;
 
     public Instruction[] Code => [.. _code];
@@ -35,8 +37,8 @@ internal sealed class CodeBuilder
 
     public IReadOnlyDictionary<(int, int), ValueName> Names => _names;
 
-    /// <summary>Takes the next registers.</summary>
-    /// <returns>The first of them.</returns>
+    /// <summary>Reserves the next free registers.</summary>
+    /// <returns>The number of the first reserved register.</returns>
     public int Reserve(int count = 1)
     {
         var first = Free;
@@ -45,8 +47,8 @@ internal sealed class CodeBuilder
         return Free <= MaxRegisters ? first : throw new LuaSyntaxException("function or expression too complex");
     }
 
-    /// <summary>Adds an instruction.</summary>
-    /// <returns>The position of the instruction.</returns>
+    /// <summary>Emits an instruction.</summary>
+    /// <returns>The index of the instruction.</returns>
     public int Emit(Operation operation, int a, int b, int c, int line)
     {
         _code.Add(new Instruction(operation, a, b, c));
@@ -54,13 +56,13 @@ internal sealed class CodeBuilder
         return _code.Count - 1;
     }
 
-    /// <summary>Adds a jump whose target <see cref="Land(int, int?)"/> sets.</summary>
+    /// <summary>Emits a jump whose target is patched later by <see cref="Land(int, int?)"/>.</summary>
     public int Jump(int line, Operation operation = Operation.Jump, int a = 0) => Emit(operation, a, 0, 0, line);
 
-    /// <summary>Adds a jump to an instruction that is there already.</summary>
+    /// <summary>Emits a jump to an instruction that has already been emitted.</summary>
     public void JumpTo(int target, int line) => Land(Jump(line), target);
 
-    /// <summary>Has a jump go to the next instruction, or to another one.</summary>
+    /// <summary>Patches a jump to point to the given target, which defaults to the next instruction.</summary>
     public void Land(int jump, int? target = null)
     {
         var instruction = _code[jump];
@@ -75,7 +77,7 @@ internal sealed class CodeBuilder
         }
     }
 
-    /// <summary>The place of a constant.</summary>
+    /// <summary>Returns the index of a value in the constant table, adding the value if necessary.</summary>
     public int Constant(in LuaValue value)
     {
         if (value.Is<LuaString>(out var text))
@@ -89,12 +91,12 @@ internal sealed class CodeBuilder
             return _numbers.TryGetValue(bits, out var known) ? known : _numbers[bits] = Add(value);
         }
 
-        // Nil, true and false: false is marked by a type that no constant has.
+        // Look up nil, true, and false by type. False uses UserData as its key because no constant has that type.
         var kind = value.IsNil ? LuaType.Nil : value.IsFalse ? LuaType.UserData : LuaType.Boolean;
         return _others.TryGetValue(kind, out var index) ? index : _others[kind] = Add(value);
     }
 
-    /// <summary>Records the name of an operand of the last instruction.</summary>
+    /// <summary>Records the source name of an operand of the last instruction, for use in error messages.</summary>
     public void Name(int operand, Expression expression)
     {
         if (NameOf(expression) is { } name)
@@ -103,7 +105,7 @@ internal sealed class CodeBuilder
         }
     }
 
-    /// <summary>Notes that the last instruction calls a method.</summary>
+    /// <summary>Records the name of the method that the last instruction calls, for use in error messages.</summary>
     public void NameMethod(LuaString name) => _names[(_code.Count - 1, 0)] = new ValueName("method", name);
 
     private static ValueName? NameOf(Expression expression) => expression switch

@@ -2,7 +2,7 @@ using RaftNode.Lua.Syntax;
 
 namespace RaftNode.Lua.Compiler;
 
-/// <summary>Compiles assignments.</summary>
+/// <summary>Compiles assignment statements.</summary>
 internal sealed partial class FunctionCompiler
 {
     private void CompileAssignment(AssignmentStatement assignment)
@@ -27,7 +27,7 @@ internal sealed partial class FunctionCompiler
         {
             if (IsMadeInSteps(value))
             {
-                // One of the later steps may need the variable's former value.
+                // Evaluate into a temporary register, because later instructions of the expression may need the variable's old value.
                 _builder.Emit(Operation.Move, variable.Register, Push(value), 0, line);
             }
             else
@@ -54,9 +54,9 @@ internal sealed partial class FunctionCompiler
         _ => value is CallExpression or TableExpression,
     };
 
-    /// <summary>Finds out container and key of a target before its value is known.</summary>
-    /// <param name="target">The target.</param>
-    /// <param name="all">All targets of the statement. A variable that one of them changes is copied first.</param>
+    /// <summary>Evaluates the table and the key of an assignment target before the assigned value is evaluated.</summary>
+    /// <param name="target">The assignment target.</param>
+    /// <param name="all">All targets of the statement. A local variable that is also assigned by the statement is copied first.</param>
     private (int Container, int Key) PlaceOf(Expression target, IReadOnlyList<Expression> all)
     {
         return target is IndexExpression index ? (Kept(index.Container, isOperand: false), Kept(index.Key, isOperand: true)) : default;

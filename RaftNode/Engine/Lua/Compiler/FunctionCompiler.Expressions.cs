@@ -6,16 +6,17 @@ namespace RaftNode.Lua.Compiler;
 /// <summary>Compiles expressions.</summary>
 internal sealed partial class FunctionCompiler
 {
-    /// <summary>Elements of a table that are put into it at a time: as many registers are taken.</summary>
+    /// <summary>The number of list items that a table constructor stores per batch. Each pending item occupies a register.</summary>
     private const int ElementsAtOnce = 50;
 
-    /// <summary>
-    /// Whether an operand is read just before its use, out of turn. That holds for a local variable, since the instruction names its
-    /// register. A variable shared with inner functions lies in a box, and code in between may change it.
-    /// </summary>
+    /// <summary>Returns whether an operand must be read just before it is used, instead of in source order.</summary>
+    /// <remarks>
+    /// Lua reads a local variable when the instruction executes, because the instruction refers to its register. A captured variable is
+    /// stored in a box, so its load must be delayed to observe changes made by the other operand.
+    /// </remarks>
     private static bool IsReadLate(Expression expression) => Plain(expression) is LocalExpression { Variable.IsShared: true };
 
-    /// <summary>An expression without brackets that change nothing.</summary>
+    /// <summary>Strips redundant parentheses from an expression.</summary>
     private static Expression Plain(Expression expression)
     {
         while (expression is BracketedExpression { Inner: { IsOpen: false } inner })
@@ -26,17 +27,22 @@ internal sealed partial class FunctionCompiler
         return expression;
     }
 
-    /// <summary>Returns a register with the value of an expression: its own, or a new one.</summary>
+    /// <summary>
+    /// Returns a register that holds the value of an expression. A local variable uses its own register, and other values are loaded into a
+    /// new one.
+    /// </summary>
     private int Register(Expression expression) =>
         Plain(expression) is LocalExpression { Variable: { IsShared: false } variable } ? variable.Register : Push(expression);
 
-    /// <summary>Works as <see cref="Register"/> does, but leaves a constant in the table of constants.</summary>
+    /// <summary>
+    /// Returns an operand for an expression. A constant is referenced in the constant table, and any other value is placed in a register.
+    /// </summary>
     private int Operand(Expression expression) =>
         Plain(expression) is ConstantExpression constant
             ? Instruction.FirstConstant + _builder.Constant(constant.Value)
             : Register(expression);
 
-    /// <summary>Two operands, in the order in which Lua reads them.</summary>
+    /// <summary>Compiles two operands in the order in which Lua evaluates them.</summary>
     private (int Left, int Right) Operands(Expression left, Expression right)
     {
         if (IsReadLate(left))
@@ -49,7 +55,7 @@ internal sealed partial class FunctionCompiler
         return (first, Operand(right));
     }
 
-    /// <summary>Puts the value of an expression into the next register.</summary>
+    /// <summary>Compiles an expression into the next free register and returns that register.</summary>
     private int Push(Expression expression)
     {
         if (expression is CallExpression call)
@@ -65,8 +71,8 @@ internal sealed partial class FunctionCompiler
         return _builder.Reserve();
     }
 
-    /// <summary>Puts values into the next registers, all that the last one has.</summary>
-    /// <returns>The number of values plus 1; 0 if it is known only at run time.</returns>
+    /// <summary>Compiles a list of expressions into the next free registers, keeping all results of the last expression.</summary>
+    /// <returns>The number of values plus 1, or 0 if the number is known only at run time.</returns>
     private int PushOpen(IReadOnlyList<Expression> expressions)
     {
         for (var i = 0; i < expressions.Count; i++)
@@ -83,8 +89,8 @@ internal sealed partial class FunctionCompiler
         return expressions.Count + 1;
     }
 
-    /// <summary>Puts exactly so many values into the next registers: nil for those that lack.</summary>
-    /// <returns>The first of the registers.</returns>
+    /// <summary>Compiles a list of expressions into exactly <paramref name="count"/> registers, padding with nil if necessary.</summary>
+    /// <returns>The first register.</returns>
     private int PushExactly(IReadOnlyList<Expression> expressions, int count, int line)
     {
         var first = _builder.Free;
@@ -110,7 +116,10 @@ internal sealed partial class FunctionCompiler
         return first;
     }
 
-    /// <summary>Puts so many values of an expression into the next registers; all it has if that is -1.</summary>
+    /// <summary>
+    /// Compiles a call or a vararg expression so that it produces <paramref name="wanted"/> values in the next free registers. Pass -1 to
+    /// keep all values.
+    /// </summary>
     private void PushMany(Expression expression, int wanted)
     {
         var first = _builder.Free;
@@ -127,8 +136,8 @@ internal sealed partial class FunctionCompiler
         _builder.Reserve(Math.Max(0, wanted));
     }
 
-    /// <summary>Calls a function.</summary>
-    /// <returns>The register of the first result.</returns>
+    /// <summary>Compiles a function call.</summary>
+    /// <returns>The register that receives the first result.</returns>
     private int CompileCall(CallExpression call, int wanted)
     {
         var function = PushCall(call, out var count);
@@ -137,9 +146,9 @@ internal sealed partial class FunctionCompiler
         return function;
     }
 
-    /// <summary>Puts a function and its arguments into the next registers.</summary>
-    /// <param name="call">The call.</param>
-    /// <param name="count">The number of arguments plus 1; 0 if it is known only at run time.</param>
+    /// <summary>Compiles a function and its arguments into the next free registers.</summary>
+    /// <param name="call">The call expression.</param>
+    /// <param name="count">The number of arguments plus 1, or 0 if the number is known only at run time.</param>
     private int PushCall(CallExpression call, out int count)
     {
         int function;
@@ -171,11 +180,11 @@ internal sealed partial class FunctionCompiler
         }
     }
 
-    /// <summary>
-    /// Compiles an expression into the next free register. Its operands may use that register first, so a long sum needs no more registers
-    /// than a short one. The target may also be a variable's register, unless <see cref="IsMadeInSteps"/>: the operands are read before it
-    /// is written.
-    /// </summary>
+    /// <summary>Compiles an expression into the target register, which is usually the next free register.</summary>
+    /// <remarks>
+    /// Operands can use the target as a temporary, so a long sum needs no more registers than a short one. The target can also be a
+    /// variable's register unless <see cref="IsMadeInSteps"/> is true, because the operands are read before the target is written.
+    /// </remarks>
     private void Compile(Expression expression, int target)
     {
         _nesting.Enter();
@@ -269,7 +278,7 @@ internal sealed partial class FunctionCompiler
             RoundedSize(table.Items.Count - elements),
             table.Line);
 
-        // The elements to append follow their table.
+        // Reserve the table's register so that the list items go into the registers after it.
         _builder.Reserve();
         var (appended, waiting) = (0, 0);
         for (var i = 0; i < table.Items.Count; i++)
@@ -315,7 +324,7 @@ internal sealed partial class FunctionCompiler
         }
     }
 
-    /// <summary>Sizes of tables as Lua 5.1 writes them into its code, in eight bits: rounded up to four significant ones.</summary>
+    /// <summary>Rounds a table size up to four significant bits, matching the 8-bit size encoding in Lua 5.1 bytecode.</summary>
     private static int RoundedSize(int size)
     {
         var shift = 0;

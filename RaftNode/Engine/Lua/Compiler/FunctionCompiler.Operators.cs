@@ -3,7 +3,7 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Compiler;
 
-/// <summary>Compiles operators with two operands, and conditions.</summary>
+/// <summary>Compiles binary operators and conditions.</summary>
 internal sealed partial class FunctionCompiler
 {
     private void CompileBinary(BinaryExpression binary, int target)
@@ -38,7 +38,7 @@ internal sealed partial class FunctionCompiler
         }
     }
 
-    /// <summary>The operands of a concatenation lie in consecutive registers.</summary>
+    /// <summary>Compiles a chain of concatenations into a single instruction whose operands are in consecutive registers.</summary>
     private void CompileConcat(BinaryExpression binary, int target)
     {
         var operands = new List<Expression> { binary.Left };
@@ -59,7 +59,7 @@ internal sealed partial class FunctionCompiler
         }
     }
 
-    /// <summary>Jumps if a condition has the given outcome, and falls through otherwise.</summary>
+    /// <summary>Emits code that jumps if a condition has the given truth value and falls through otherwise.</summary>
     private void JumpWhen(Expression condition, bool isTrue, List<int> jumps)
     {
         _nesting.Enter();
@@ -80,7 +80,7 @@ internal sealed partial class FunctionCompiler
                 JumpWhen(not.Operand, !isTrue, jumps);
                 break;
             case BinaryExpression { Operator: BinaryOperator.And or BinaryOperator.Or } both:
-                // 'and' is decided by a left side that is false, 'or' by one that is true.
+                // 'and' short-circuits when the left operand is false, and 'or' short-circuits when it is true.
                 var decides = both.Operator == BinaryOperator.Or;
                 var decided = decides == isTrue ? jumps : [];
                 JumpWhen(both.Left, decides, decided);

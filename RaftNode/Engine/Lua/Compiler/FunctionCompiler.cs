@@ -2,7 +2,7 @@ using RaftNode.Lua.Syntax;
 
 namespace RaftNode.Lua.Compiler;
 
-/// <summary>Compiles the syntax tree of a function into instructions.</summary>
+/// <summary>Compiles the syntax tree of a Lua function into bytecode.</summary>
 internal sealed partial class FunctionCompiler
 {
     private readonly CodeBuilder _builder = new();
@@ -13,9 +13,9 @@ internal sealed partial class FunctionCompiler
 
     private FunctionCompiler(string script, Nesting nesting) => (_script, _nesting) = (script, nesting);
 
-    /// <summary>Compiles a script.</summary>
-    /// <param name="script">The script.</param>
-    /// <param name="name">The script's name: <c>@name</c>, or the script's own text.</param>
+    /// <summary>Compiles a Lua script.</summary>
+    /// <param name="script">The source code.</param>
+    /// <param name="name">The chunk name, which is either <c>@name</c> or the source code itself.</param>
     /// <exception cref="LuaSyntaxException">The script is not valid Lua.</exception>
     public static FunctionPrototype Compile(ReadOnlyMemory<byte> script, string name)
     {
@@ -62,7 +62,7 @@ internal sealed partial class FunctionCompiler
         };
     }
 
-    /// <summary>Gives a variable its register, which has its value already.</summary>
+    /// <summary>Binds a local variable to the register that already holds its value. A captured variable is moved into a box.</summary>
     private void Place(LocalVariable variable, int register, int line)
     {
         variable.Register = register;
@@ -143,7 +143,7 @@ internal sealed partial class FunctionCompiler
             return;
         }
 
-        // The function may use itself, so the box is there before it.
+        // Create the box before the closure, because the function may refer to itself.
         _builder.Emit(Operation.LoadNil, register, register, 0, local.Line);
         Place(local.Variable, register, local.Line);
         var function = Push(local.Function);
@@ -184,7 +184,7 @@ internal sealed partial class FunctionCompiler
             _builder.Emit(Operation.TailCall, function, count, 0, call.Line);
             NameCalled(call);
 
-            // A function of a library has no frame that could take the place of this one.
+            // Emit a return as well, because a built-in function can't take over the current frame and returns here instead.
             _builder.Emit(Operation.Return, function, 0, 0, statement.Line);
         }
         else if (statement.Values is [LocalExpression { Variable: { IsShared: false } variable }])
@@ -244,7 +244,7 @@ internal sealed partial class FunctionCompiler
 
     private void CompileFor(GenericForStatement loop)
     {
-        // The iterator function, its state, and the control variable.
+        // A generic for loop has three hidden values: the iterator function, its state, and the control variable.
         const int State = 3;
         var first = PushExactly(loop.Values, State, loop.Line);
         var enter = _builder.Jump(loop.Line);

@@ -2,47 +2,47 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Compiler;
 
-/// <summary>The code of a function. It does not change, so any number of instances of Lua can share it.</summary>
+/// <summary>Represents a compiled Lua function. Prototypes are immutable, so multiple Lua states can share them.</summary>
 internal sealed class FunctionPrototype
 {
-    /// <summary>The name of the script, with its mark.</summary>
+    /// <summary>Gets the chunk name of the script, including any <c>@</c> or <c>=</c> prefix.</summary>
     public required string Script { get; init; }
 
-    /// <summary>The line where the function begins; 0 for a script as a whole.</summary>
+    /// <summary>Gets the line on which the function is defined, or 0 for the main chunk.</summary>
     public required int Line { get; init; }
 
     public required Instruction[] Code { get; init; }
 
-    /// <summary>The line of each instruction.</summary>
+    /// <summary>Gets the source line of each instruction.</summary>
     public required int[] Lines { get; init; }
 
     public required LuaValue[] Constants { get; init; }
 
-    /// <summary>The functions that are nested in this function.</summary>
+    /// <summary>Gets the prototypes of the functions that are nested in this function.</summary>
     public required FunctionPrototype[] Functions { get; init; }
 
-    /// <summary>The places of the outer variables that the function takes when it is made.</summary>
+    /// <summary>Gets the descriptors of the upvalues that are captured when a closure is created.</summary>
     public required Capture[] Captures { get; init; }
 
-    /// <summary>The names of operands in the script, by instruction and operand, for errors.</summary>
+    /// <summary>Gets the source names of operands for error messages, keyed by instruction and operand.</summary>
     public required IReadOnlyDictionary<(int Instruction, int Operand), ValueName> Names { get; init; }
 
     public required int ParameterCount { get; init; }
 
     public required bool IsVararg { get; init; }
 
-    /// <summary>Whether a table <c>arg</c> has the arguments behind the parameters.</summary>
+    /// <summary>Gets a value indicating whether the function receives its extra arguments in the legacy <c>arg</c> table.</summary>
     public required bool HasArg { get; init; }
 
     public required int RegisterCount { get; init; }
 }
 
-/// <summary>The place of a variable in the function just around.</summary>
-/// <param name="IsLocal">Whether it is a local variable of that one.</param>
-/// <param name="Index">The register of its box then; else its place among those that it has from outside.</param>
+/// <summary>Describes where an upvalue is found in the enclosing function.</summary>
+/// <param name="IsLocal">Whether the upvalue is a local variable of the enclosing function.</param>
+/// <param name="Index">The register of the local variable, or otherwise the index of the enclosing function's upvalue.</param>
 internal readonly record struct Capture(bool IsLocal, int Index);
 
-/// <summary>The name of a value in a script.</summary>
-/// <param name="Kind"><c>global</c>, <c>local</c>, <c>upvalue</c>, <c>field</c> or <c>method</c>.</param>
-/// <param name="Name">The name of the variable, field or method.</param>
+/// <summary>Describes how a script refers to a value, for use in error messages.</summary>
+/// <param name="Kind">The kind of name: <c>global</c>, <c>local</c>, <c>upvalue</c>, <c>field</c>, or <c>method</c>.</param>
+/// <param name="Name">The name of the variable, field, or method.</param>
 internal readonly record struct ValueName(string Kind, LuaString Name);

@@ -1,57 +1,60 @@
 namespace RaftNode.Lua.Compiler;
 
 /// <summary>
-/// The operation of an instruction. <c>R</c> is a register, <c>K</c> a constant, and <c>RK</c> either of them
-/// (<see cref="Instruction.FirstConstant"/>).
+/// Specifies the opcode of an instruction. In the descriptions, <c>R</c> is a register, <c>K</c> is a constant, and <c>RK</c> is either one
+/// (see <see cref="Instruction.FirstConstant"/>).
 /// </summary>
 internal enum Operation : byte
 {
-    /// <summary><c>R[A] = R[B]</c></summary>
+    /// <summary>Copies a register: <c>R[A] = R[B]</c>.</summary>
     Move,
 
-    /// <summary><c>R[A] = K[C]</c></summary>
+    /// <summary>Loads a constant: <c>R[A] = K[C]</c>.</summary>
     Load,
 
-    /// <summary><c>R[A..B] = nil</c></summary>
+    /// <summary>Sets a range of registers to nil: <c>R[A..B] = nil</c>.</summary>
     LoadNil,
 
-    /// <summary><c>R[A] = box of R[A]</c></summary>
+    /// <summary>Moves a local variable into a heap-allocated box so that closures can capture it: <c>R[A] = Box(R[A])</c>.</summary>
     MakeBox,
 
-    /// <summary><c>R[A] = what is in the box R[B]</c></summary>
+    /// <summary>Reads a captured local variable from its box: <c>R[A] = R[B].Value</c>.</summary>
     GetBox,
 
-    /// <summary><c>what is in the box R[A] = RK[C]</c></summary>
+    /// <summary>Writes a captured local variable to its box: <c>R[A].Value = RK[C]</c>.</summary>
     SetBox,
 
-    /// <summary><c>R[A] = outer variable B</c></summary>
+    /// <summary>Reads an upvalue: <c>R[A] = Upvalues[B]</c>.</summary>
     GetOuter,
 
-    /// <summary><c>outer variable B = RK[C]</c></summary>
+    /// <summary>Writes an upvalue: <c>Upvalues[B] = RK[C]</c>.</summary>
     SetOuter,
 
-    /// <summary><c>R[A] = global variable K[C]</c></summary>
+    /// <summary>Reads a global variable: <c>R[A] = Globals[K[C]]</c>.</summary>
     GetGlobal,
 
-    /// <summary><c>global variable K[B] = RK[C]</c></summary>
+    /// <summary>Writes a global variable: <c>Globals[K[B]] = RK[C]</c>.</summary>
     SetGlobal,
 
-    /// <summary><c>R[A] = R[B][RK[C]]</c></summary>
+    /// <summary>Reads a table element: <c>R[A] = R[B][RK[C]]</c>.</summary>
     GetIndex,
 
-    /// <summary><c>R[A][RK[B]] = RK[C]</c></summary>
+    /// <summary>Writes a table element: <c>R[A][RK[B]] = RK[C]</c>.</summary>
     SetIndex,
 
-    /// <summary><c>R[A + 1] = R[B], R[A] = R[B][RK[C]]</c></summary>
+    /// <summary>Prepares a method call: <c>R[A + 1] = R[B], R[A] = R[B][RK[C]]</c>.</summary>
     GetMethod,
 
-    /// <summary><c>R[A] = {}</c> with room for B elements and C fields</summary>
+    /// <summary>Creates a table in <c>R[A]</c> with capacity for B array elements and C hash fields.</summary>
     NewTable,
 
-    /// <summary><c>R[A][C..] = R[A + 1..]</c>, of which there are B - 1, or all up to the top if B is 0</summary>
+    /// <summary>
+    /// Stores list items in a table: <c>R[A][C..] = R[A + 1..]</c>. There are B - 1 items, or all values up to the top of the stack if B is
+    /// 0.
+    /// </summary>
     Append,
 
-    /// <summary><c>R[A] = RK[B] + RK[C]</c>, and so on</summary>
+    /// <summary>Adds two values: <c>R[A] = RK[B] + RK[C]</c>. The other arithmetic operations use the same operands.</summary>
     Add,
     Subtract,
     Multiply,
@@ -59,58 +62,72 @@ internal enum Operation : byte
     Modulo,
     Power,
 
-    /// <summary><c>R[A] = -R[B]</c>, and so on</summary>
+    /// <summary>Negates a value: <c>R[A] = -R[B]</c>. The other unary operations use the same operands.</summary>
     Minus,
     Not,
     Length,
 
-    /// <summary><c>R[A] = R[B] .. ... .. R[C]</c></summary>
+    /// <summary>Concatenates the values in registers B through C and stores the result in <c>R[A]</c>.</summary>
     Concat,
 
-    /// <summary>Goes C instructions on.</summary>
+    /// <summary>Jumps by C instructions.</summary>
     Jump,
 
-    /// <summary>Goes C instructions on if R[A] is true.</summary>
+    /// <summary>Jumps by C instructions if <c>R[A]</c> is neither nil nor false.</summary>
     JumpIfTrue,
     JumpIfFalse,
 
-    /// <summary>Does the jump behind it if <c>(RK[B] == RK[C]) == A</c>, and so on; else goes on behind that.</summary>
+    /// <summary>
+    /// Takes the jump in the next instruction if <c>(RK[B] == RK[C]) == A</c>, and skips it otherwise. The other comparisons work the same
+    /// way.
+    /// </summary>
     Equal,
     Less,
     LessOrEqual,
 
     /// <summary>
-    /// <c>R[A..] = R[A](R[A + 1..])</c> with B - 1 arguments, or all up to the top if B is 0; C - 1 results, or as many as there are if C
-    /// is 0
+    /// Calls a function: <c>R[A..] = R[A](R[A + 1..])</c>. The call passes B - 1 arguments, or all values up to the top of the stack if B
+    /// is 0. It keeps C - 1 results, or all results if C is 0.
     /// </summary>
     Call,
 
-    /// <summary>Calls with all results. A function of a script takes over the frame of this one, and never comes back here.</summary>
+    /// <summary>
+    /// Performs a tail call that keeps all results. A Lua function reuses the current frame and doesn't return to this function.
+    /// </summary>
     TailCall,
 
-    /// <summary><c>return R[A..]</c>: B - 1 values, or all up to the top if B is 0</summary>
+    /// <summary>Returns B - 1 values starting at <c>R[A]</c>, or all values up to the top of the stack if B is 0.</summary>
     Return,
 
-    /// <summary>Prepares a loop over numbers: R[A] start, R[A + 1] limit, R[A + 2] step. Goes C instructions on, to its end.</summary>
+    /// <summary>
+    /// Initializes a numeric <c>for</c> loop whose start, limit, and step are in <c>R[A]</c> through <c>R[A + 2]</c>, and jumps by C
+    /// instructions to the end of the loop.
+    /// </summary>
     PrepareFor,
 
-    /// <summary>The next number, to R[A + 3] as well; goes C instructions on to the loop's body, unless it is over.</summary>
+    /// <summary>
+    /// Advances a numeric <c>for</c> loop. If the loop continues, copies the counter to <c>R[A + 3]</c> and jumps by C instructions to the
+    /// loop body.
+    /// </summary>
     NextFor,
 
-    /// <summary><c>R[A + 3..] = R[A](R[A + 1], R[A + 2])</c>, B values; does the jump behind it unless the first is nil.</summary>
+    /// <summary>
+    /// Advances a generic <c>for</c> loop: <c>R[A + 3..] = R[A](R[A + 1], R[A + 2])</c> with B results. Takes the jump in the next
+    /// instruction unless the first result is nil.
+    /// </summary>
     NextIn,
 
-    /// <summary><c>R[A] = function C</c></summary>
+    /// <summary>Creates a closure from nested function prototype C and stores it in <c>R[A]</c>.</summary>
     Closure,
 
-    /// <summary><c>R[A..] = ...</c>: B - 1 values, or as many as there are if B is 0</summary>
+    /// <summary>Copies B - 1 variable arguments to the registers starting at <c>R[A]</c>, or all of them if B is 0.</summary>
     Vararg,
 }
 
-/// <summary>An instruction for a function's registers.</summary>
+/// <summary>Represents an instruction of the register-based Lua virtual machine.</summary>
 internal readonly struct Instruction(Operation operation, int a, int b, int c)
 {
-    /// <summary>Operands from this one on are constants.</summary>
+    /// <summary>The lowest operand value that refers to a constant. Lower values refer to registers.</summary>
     public const int FirstConstant = 256;
 
     public readonly Operation Operation = operation;

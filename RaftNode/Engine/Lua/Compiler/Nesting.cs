@@ -4,18 +4,20 @@ using RaftNode.Lua.Syntax;
 namespace RaftNode.Lua.Compiler;
 
 /// <summary>
-/// Counts how deep expressions are within each other. A chain such as <c>a and a and a</c> is as deep as it is long. The limit is a number,
-/// and not the stack that is left: a script that one server accepts compiles on all others.
+/// Limits the nesting depth of expressions during compilation. Each operator in a chain such as <c>a and a and a</c> adds a level.
 /// </summary>
+/// <remarks>
+/// The limit is a fixed number instead of the remaining stack space, so a script that compiles on one server compiles on every server.
+/// </remarks>
 internal sealed class Nesting
 {
-    /// <summary>A sum of 1,500 numbers, with the stack of a thread several times as large as that takes.</summary>
+    /// <summary>The maximum nesting depth. This allows a sum of about 1,500 terms and uses only a fraction of a thread's stack.</summary>
     private const int MaxDepth = 3000;
 
     private int _depth;
 
-    /// <summary>Goes one deeper.</summary>
-    /// <exception cref="LuaSyntaxException">That is too deep.</exception>
+    /// <summary>Enters a nested expression.</summary>
+    /// <exception cref="LuaSyntaxException">The maximum nesting depth is exceeded.</exception>
     public void Enter()
     {
         RuntimeHelpers.EnsureSufficientExecutionStack();

@@ -1,26 +1,26 @@
 namespace RaftNode.Lua.Execution;
 
-/// <summary>A function that was called and has not returned.</summary>
+/// <summary>Represents an active function call on a Lua thread's call stack.</summary>
 internal struct CallFrame
 {
-    /// <summary>The function; null for one of a library.</summary>
+    /// <summary>The Lua closure that is running, or <see langword="null"/> for a built-in function.</summary>
     public LuaClosure? Closure;
 
-    /// <summary>The slot of the function on the stack. Its results come there.</summary>
+    /// <summary>The stack slot that holds the function. The results are stored starting at this slot.</summary>
     public int Function;
 
     /// <summary>The stack slot of the function's first register.</summary>
     public int Base;
 
-    /// <summary>The next instruction.</summary>
+    /// <summary>The index of the next instruction to execute.</summary>
     public int Next;
 
-    /// <summary>The number of results that the caller takes; all of them if that is -1.</summary>
+    /// <summary>The number of results that the caller expects, or -1 for all results.</summary>
     public int Wanted;
 
-    /// <summary>The number of arguments beyond the function's parameters.</summary>
+    /// <summary>The number of variable arguments that were passed in addition to the declared parameters.</summary>
     public int Varargs;
 
-    /// <summary>The number of functions that have left their frame to the next one.</summary>
+    /// <summary>The number of tail calls that have reused this frame.</summary>
     public int TailCalls;
 }

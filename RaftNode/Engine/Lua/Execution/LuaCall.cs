@@ -2,9 +2,9 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Execution;
 
-/// <summary>A call of a function of a library: its arguments, and where its results go.</summary>
-/// <param name="thread">The thread that calls it.</param>
-/// <param name="first">The slot of the first argument.</param>
+/// <summary>Provides a built-in function with access to its arguments and lets it return results.</summary>
+/// <param name="thread">The calling Lua thread.</param>
+/// <param name="first">The stack slot of the first argument.</param>
 /// <param name="count">The number of arguments.</param>
 internal readonly ref struct LuaCall(LuaThread thread, int first, int count)
 {
@@ -12,16 +12,16 @@ internal readonly ref struct LuaCall(LuaThread thread, int first, int count)
 
     public LuaState State => thread.State;
 
-    /// <summary>The slot of the first argument.</summary>
+    /// <summary>Gets the stack slot of the first argument.</summary>
     public int First => first;
 
     public int Count => count;
 
-    /// <summary>An argument, from 0 on; nil where there is none.</summary>
+    /// <summary>Gets the argument at a zero-based index, or nil if the argument is missing.</summary>
     public LuaValue this[int index] => index < count ? thread[first + index] : default;
 
-    /// <summary>Returns a value behind those before it.</summary>
-    /// <returns>1, the result count of a function that returns only this value.</returns>
+    /// <summary>Pushes a return value after any values that have already been pushed.</summary>
+    /// <returns>The value 1, which is the result count of a function that returns only this value.</returns>
     public int Return(in LuaValue value)
     {
         if (value.Is<LuaString>(out var text))
@@ -40,12 +40,12 @@ internal readonly ref struct LuaCall(LuaThread thread, int first, int count)
         return 2;
     }
 
-    /// <summary>Returns nil and a reason.</summary>
+    /// <summary>Returns nil and an error message to the script, which is the Lua convention for reporting a failure.</summary>
     public int Refuse(string reason) => Return(default, LuaString.Of(reason));
 
     public LuaTable Table(int index) => this[index].As<LuaTable>() ?? throw TypeError(index, "table");
 
-    /// <summary>A string, or the text of a number.</summary>
+    /// <summary>Returns a string argument. A number is converted to a string, and any other type raises an error.</summary>
     public LuaString Text(int index)
     {
         var text = LuaThread.TextOf(this[index]) ?? throw TypeError(index, "string");
@@ -59,34 +59,34 @@ internal readonly ref struct LuaCall(LuaThread thread, int first, int count)
 
     public double Number(int index, double otherwise) => this[index].IsNil ? otherwise : Number(index);
 
-    /// <summary>An integer argument, without its fraction.</summary>
+    /// <summary>Returns a numeric argument, truncated to an integer.</summary>
     public long Integer(int index) => ToInteger(Number(index));
 
     public long Integer(int index, long otherwise) => this[index].IsNil ? otherwise : Integer(index);
 
     public LuaFunction Function(int index) => this[index].As<LuaFunction>() ?? throw TypeError(index, "function");
 
-    /// <summary>Any value, which has to be there.</summary>
+    /// <summary>Returns an argument of any type, or raises an error if the argument is missing.</summary>
     public LuaValue Any(int index) => index < count ? this[index] : throw ArgumentError(index, "value expected");
 
-    /// <summary>An error with the place where the function was called.</summary>
+    /// <summary>Creates an error whose message is prefixed with the source location of the call.</summary>
     public LuaException Error(string message) => thread.CallerError(message);
 
-    /// <summary>The error that an argument has the wrong type.</summary>
+    /// <summary>Creates the error for an argument that has the wrong type.</summary>
     public LuaException TypeError(int index, string expected) =>
         ArgumentError(index, $"{expected} expected, got {(index < count ? this[index].TypeName : "no value")}");
 
-    /// <summary>The error that an argument is wrong.</summary>
+    /// <summary>Creates a "bad argument" error for the argument at the given index.</summary>
     public LuaException ArgumentError(int index, string problem)
     {
         var called = thread.CalledName;
         var name = called?.Name.ToString() ?? "?";
 
-        // The object of a method is none of the arguments that the caller has written.
+        // In a method call, don't count the implicit self argument.
         var number = called is { Kind: "method" } ? index : index + 1;
         return Error(number == 0 ? $"calling '{name}' on bad self ({problem})" : $"bad argument #{number} to '{name}' ({problem})");
     }
 
-    /// <summary>Truncates a number as a cast in C does.</summary>
+    /// <summary>Truncates a number to an integer in the same way as a C cast on x86-64.</summary>
     public static long ToInteger(double number) => number is >= long.MinValue and < long.MaxValue ? (long)number : long.MinValue;
 }

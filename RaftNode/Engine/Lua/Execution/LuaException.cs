@@ -2,8 +2,8 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Execution;
 
-/// <summary>An error that a script can catch with <c>pcall</c>.</summary>
-/// <param name="value">The error: a string, unless a script has thrown another value.</param>
+/// <summary>Represents a Lua error that a script can catch with <c>pcall</c>.</summary>
+/// <param name="value">The error value, which is a string unless the script raised a value of another type.</param>
 internal sealed class LuaException(LuaValue value) : Exception
 {
     public LuaValue Value => value;

@@ -4,10 +4,13 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Execution;
 
-/// <summary>An instance of Lua: global variables, and all that its functions share. It belongs to one thread at a time.</summary>
+/// <summary>Represents a Lua interpreter instance, including its global variables. Only one thread can use an instance at a time.</summary>
 internal sealed class LuaState
 {
-    /// <summary>Calls and backward jumps between two calls of <see cref="Interrupt"/>: some tens of microseconds.</summary>
+    /// <summary>
+    /// The number of steps (calls and backward jumps) between invocations of <see cref="Interrupt"/>. This corresponds to tens of
+    /// microseconds.
+    /// </summary>
     private const int StepsAtOnce = 10_000;
 
     private const int BytesOfStep = 64;
@@ -20,28 +23,33 @@ internal sealed class LuaState
 
     public LuaTable? StringMetatable { get; set; }
 
-    /// <summary>The thread for all code outside coroutines.</summary>
+    /// <summary>Gets the main Lua thread, which runs all code outside of coroutines.</summary>
     public LuaThread Main { get; }
 
     public LuaThread Current { get; set; }
 
-    /// <summary>The depth of nested calls from library functions. Each uses the native stack.</summary>
+    /// <summary>Gets or sets the depth of nested calls made from C# code. Each of these calls consumes native stack space.</summary>
     public int NativeCalls { get; set; }
 
-    /// <summary>Called periodically while a script runs. An exception from it ends the script, and no <c>pcall</c> catches it.</summary>
+    /// <summary>
+    /// Gets or sets a callback that is invoked periodically while a script runs. An exception from the callback aborts the script and can't
+    /// be caught by <c>pcall</c>.
+    /// </summary>
     public Action? Interrupt { get; set; }
 
-    /// <summary>The function <c>next</c>, which loops can do without calling it.</summary>
+    /// <summary>
+    /// Gets or sets the built-in <c>next</c> function. Generic <c>for</c> loops recognize this function and iterate without calling it.
+    /// </summary>
     public LuaFunction? Next { get; set; }
 
-    /// <summary>Compiles a script.</summary>
+    /// <summary>Compiles a script and returns its main function.</summary>
     /// <exception cref="LuaSyntaxException">The script is not valid Lua.</exception>
     public LuaClosure Load(ReadOnlyMemory<byte> script, string name) => Load(FunctionCompiler.Compile(script, name));
 
-    /// <summary>Makes a function of this instance from code that any number of them share.</summary>
+    /// <summary>Creates a closure for this Lua state from a compiled prototype, which can be shared with other states.</summary>
     public LuaClosure Load(FunctionPrototype prototype) => new(prototype, [], Globals);
 
-    /// <summary>Counts a step that a script could repeat without end.</summary>
+    /// <summary>Counts one execution step, such as a call or a loop iteration, so that long-running scripts can be interrupted.</summary>
     public void Step()
     {
         if (--_steps < 0)
@@ -50,10 +58,8 @@ internal sealed class LuaState
         }
     }
 
-    /// <summary>Counts the work of a library function on a long string or table.</summary>
-    /// <param name="length">
-    /// The length of the string or the table: as many bytes as <see cref="BytesOfStep"/> take as long as a step.
-    /// </param>
+    /// <summary>Counts the work that a library function does on a long string or table as execution steps.</summary>
+    /// <param name="length">The length of the string or table. Every <see cref="BytesOfStep"/> units count as one step.</param>
     public void Step(int length)
     {
         _steps -= length / BytesOfStep;
@@ -72,6 +78,6 @@ internal sealed class LuaState
     public LuaTable? MetatableOf(in LuaValue value) =>
         value.Is<LuaTable>(out var table) ? table.Metatable : value.Type == LuaType.String ? StringMetatable : null;
 
-    /// <summary>The metamethod of a value for an operation, which may be any value; nil if there is none.</summary>
+    /// <summary>Returns the named metamethod of a value, or nil if there is none. The result isn't necessarily a function.</summary>
     public LuaValue MetamethodOf(in LuaValue value, LuaString name) => MetatableOf(value) is { } metatable ? metatable[name] : default;
 }

@@ -2,33 +2,33 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Execution;
 
-/// <summary>Calls functions, and gives their results to the caller.</summary>
+/// <summary>Implements function calls and returns.</summary>
 internal sealed partial class LuaThread
 {
     private static readonly LuaString CountName = LuaString.Of("n"u8);
 
-    /// <summary>The first slot that nothing needs any more.</summary>
+    /// <summary>Gets the first stack slot that the current function doesn't use.</summary>
     private int ScratchSlot =>
         _depth > 0 && _frames[_depth - 1] is { Closure: { } closure } frame ? frame.Base + closure.Prototype.RegisterCount : _top;
 
-    /// <summary>The value in a slot.</summary>
+    /// <summary>Gets or sets the value in a stack slot.</summary>
     public LuaValue this[int slot]
     {
         get => _stack[slot];
         set => _stack[slot] = value;
     }
 
-    /// <summary>Adds a value behind those that the current function has.</summary>
+    /// <summary>Pushes a value onto the top of the stack.</summary>
     public void Push(in LuaValue value)
     {
         Reserve(_top + 1);
         _stack[_top++] = value;
     }
 
-    /// <summary>Returns the number of values from a slot on.</summary>
+    /// <summary>Returns the number of values from the given slot to the top of the stack.</summary>
     public int CountFrom(int slot) => _top - slot;
 
-    /// <summary>Calls a function that lies on the stack with its arguments behind it, and returns when it has.</summary>
+    /// <summary>Calls the function in the given stack slot with the arguments that follow it, and runs it to completion.</summary>
     public void Call(int slot, int count, int wanted)
     {
         if (++state.NativeCalls > MaxNativeCalls)
@@ -61,8 +61,11 @@ internal sealed partial class LuaThread
         }
     }
 
-    /// <summary>Calls a function on the stack. One of a library has returned then; one of a script is to be executed.</summary>
-    /// <returns>Whether the function belongs to a script.</returns>
+    /// <summary>
+    /// Starts a call to the function in the given stack slot. A built-in function runs immediately. For a Lua function, a frame is pushed
+    /// for the interpreter to execute.
+    /// </summary>
+    /// <returns><see langword="true"/> if a Lua frame was pushed.</returns>
     private bool Begin(int slot, int count, int wanted)
     {
         state.Step();
@@ -86,7 +89,7 @@ internal sealed partial class LuaThread
                 throw TypeError("call", _stack[slot], 0);
             }
 
-            // The called object becomes the first argument.
+            // Pass the called object as the first argument of its __call metamethod.
             Reserve(slot + count + 2);
             Array.Copy(_stack, slot, _stack, slot + 1, count + 1);
             _stack[slot] = handler;
@@ -119,7 +122,7 @@ internal sealed partial class LuaThread
         var varargs = 0;
         if (prototype.IsVararg)
         {
-            // The registers come behind all arguments, so that the function can still ask for them.
+            // Place the registers after all arguments, so that the variable arguments remain accessible.
             first += count;
             varargs = Math.Max(0, count - parameters);
         }
@@ -170,7 +173,9 @@ internal sealed partial class LuaThread
         _frames[_depth++] = frame;
     }
 
-    /// <summary>Gives results to a caller that wants so many of them.</summary>
+    /// <summary>
+    /// Copies a function's results to the caller's slots, truncating them or padding them with nil to the expected count.
+    /// </summary>
     private void Finish(int first, int count, int slot, int wanted)
     {
         if (wanted < 0)

@@ -2,38 +2,38 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Execution;
 
-/// <summary>The status of a coroutine.</summary>
+/// <summary>Specifies the status of a coroutine.</summary>
 internal enum CoroutineStatus
 {
     Suspended,
     Running,
 
-    /// <summary>The coroutine has resumed another one.</summary>
+    /// <summary>The coroutine is active but not running because it has resumed another coroutine.</summary>
     Normal,
     Dead,
 }
 
-/// <summary>Lets a thread be a coroutine.</summary>
+/// <summary>Implements Lua coroutines.</summary>
 internal sealed partial class LuaThread
 {
-    /// <summary>The function that a coroutine begins with, until it has.</summary>
+    /// <summary>The coroutine's main function, or <see langword="null"/> after the coroutine has started.</summary>
     private LuaFunction? _body;
 
-    /// <summary>The values of <c>yield</c>, from its call until the other side has them.</summary>
+    /// <summary>The values passed to <c>yield</c>. They are held here until they are returned to the resumer.</summary>
     private LuaValue[]? _yielded;
 
     private int _resumeSlot;
     private int _resumeWanted;
 
-    /// <summary>The depth of calls at which it was resumed: it can be left only from there.</summary>
+    /// <summary>The native call depth at which the coroutine was resumed. The coroutine can yield only at this depth.</summary>
     private int _nativeCalls;
 
     public CoroutineStatus Status { get; private set; } = CoroutineStatus.Running;
 
     public static LuaThread Create(LuaState state, LuaFunction body) => new(state) { _body = body, Status = CoroutineStatus.Suspended };
 
-    /// <summary>Runs a coroutine until it yields or ends.</summary>
-    /// <exception cref="LuaException">The coroutine is not suspended, or it fails and is dead afterwards.</exception>
+    /// <summary>Resumes the coroutine and runs it until it yields or returns.</summary>
+    /// <exception cref="LuaException">The coroutine isn't suspended, or it raised an error and is now dead.</exception>
     public LuaValue[] Resume(ReadOnlySpan<LuaValue> values)
     {
         if (Status != CoroutineStatus.Suspended)
@@ -94,7 +94,7 @@ internal sealed partial class LuaThread
         }
         else
         {
-            // The values become the results of 'yield'. The slots above it are no longer needed.
+            // Make the resume arguments the results of the yield call. The slots above that call are no longer needed.
             Reserve(_resumeSlot + Math.Max(values.Length, _resumeWanted));
             values.CopyTo(_stack.AsSpan(_resumeSlot));
             Finish(_resumeSlot, values.Length, _resumeSlot, _resumeWanted);

@@ -3,13 +3,13 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Execution;
 
-/// <summary>Executes instructions.</summary>
+/// <summary>Implements the bytecode interpreter loop.</summary>
 internal sealed partial class LuaThread
 {
-    /// <summary>
-    /// Executes the function called last, and its callees, until the given number of frames is left. Fast cases run inline. The others may
-    /// call functions, so frame and registers are reloaded after them.
-    /// </summary>
+    /// <summary>Runs the topmost function and its callees until the call depth drops to <paramref name="floor"/>.</summary>
+    /// <remarks>
+    /// Common cases are handled inline. The slow paths can call other functions, so the frame and the registers are reloaded after them.
+    /// </remarks>
     private void Execute(int floor)
     {
     Enter:
@@ -135,7 +135,7 @@ internal sealed partial class LuaThread
                         continue;
                     }
 
-                    // The jump is made here, and whatever comes next is looked up anew.
+                    // The comparison may call a metamethod, so store the jump target in the frame and reload the interpreter state.
                     frame.Next = next;
                     isTrue = Compare(
                         instruction.Operation, Operand(registers, constants, instruction.B), Operand(registers, constants, instruction.C));
@@ -214,7 +214,7 @@ internal sealed partial class LuaThread
         return first.IsNumber && second.IsNumber;
     }
 
-    /// <summary>Whether a table can have a value for this.</summary>
+    /// <summary>Returns whether a value is a valid table key, meaning that it is neither nil nor NaN.</summary>
     private static bool IsKey(in LuaValue key) => !key.IsNil && !(key.IsNumber && double.IsNaN(key.Number));
 
     private static LuaClosure Close(FunctionPrototype prototype, LuaClosure around, Span<LuaValue> registers)
@@ -229,8 +229,8 @@ internal sealed partial class LuaThread
         return new LuaClosure(prototype, boxes, around.Globals);
     }
 
-    /// <summary>Calls a function. A tail call replaces the current frame.</summary>
-    /// <returns>Whether it is one of a script, which is executed next.</returns>
+    /// <summary>Executes a call instruction. A tail call to a Lua function replaces the current frame.</summary>
+    /// <returns><see langword="true"/> if the callee is a Lua function, which the interpreter runs next.</returns>
     private bool TryCall(in Instruction instruction)
     {
         var frame = _frames[_depth - 1];
@@ -259,7 +259,10 @@ internal sealed partial class LuaThread
         loop[0].Set(loop[0].Number - loop[2].Number);
     }
 
-    /// <summary>Gets the next values of a loop: from a table itself where the function is <c>next</c>, as with <c>pairs</c>.</summary>
+    /// <summary>
+    /// Fetches the next values of a generic <c>for</c> loop. If the iterator is <c>next</c>, as with <c>pairs</c>, the table is read
+    /// directly without a call.
+    /// </summary>
     private void NextIn(in Instruction instruction)
     {
         var first = _frames[_depth - 1].Base + instruction.A;

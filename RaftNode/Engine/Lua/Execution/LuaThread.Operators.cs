@@ -3,19 +3,19 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Execution;
 
-/// <summary>The operators for values that are not numbers or have metamethods.</summary>
+/// <summary>Implements the slow paths of the Lua operators, including type coercion and metamethods.</summary>
 internal sealed partial class LuaThread
 {
-    /// <summary>Tables look for a key in each other so many times at most.</summary>
+    /// <summary>The maximum length of an <c>__index</c> or <c>__newindex</c> chain.</summary>
     private const int MaxIndirections = 100;
 
-    /// <summary>The longest string, in bytes: the limit of a Redis string.</summary>
+    /// <summary>The maximum length of a Lua string in bytes, which matches the default limit for a Redis string.</summary>
     public const int MaxStringBytes = 512 << 20;
 
-    /// <summary>Gets a value by its key.</summary>
-    /// <param name="container">A table, or a value that behaves as one.</param>
+    /// <summary>Evaluates <c>container[key]</c>, invoking the <c>__index</c> metamethod if necessary.</summary>
+    /// <param name="container">A table, or another value that supports indexing through a metamethod.</param>
     /// <param name="key">The key.</param>
-    /// <param name="operand">Which operand of the current instruction the container is, for errors.</param>
+    /// <param name="operand">The index of the instruction operand that holds the container, used in error messages.</param>
     public LuaValue Index(LuaValue container, in LuaValue key, int operand = -1)
     {
         for (var i = 0; i < MaxIndirections; i++)
@@ -45,8 +45,7 @@ internal sealed partial class LuaThread
         throw Error("loop in gettable");
     }
 
-    /// <summary>Sets a value by its key.</summary>
-    /// <inheritdoc cref="Index"/>
+    /// <summary>Assigns to <c>container[key]</c>, invoking the <c>__newindex</c> metamethod if necessary.</summary>
     public void SetIndex(LuaValue container, in LuaValue key, in LuaValue value, int operand = -1)
     {
         for (var i = 0; i < MaxIndirections; i++)
@@ -79,7 +78,7 @@ internal sealed partial class LuaThread
         throw Error("loop in settable");
     }
 
-    /// <summary>Throws where a script may not put something into a table.</summary>
+    /// <summary>Raises a Lua error if the table is read-only or the key is nil or NaN.</summary>
     public void CheckWritable(LuaTable table, in LuaValue key)
     {
         if (table.IsReadOnly)
@@ -93,7 +92,9 @@ internal sealed partial class LuaThread
         }
     }
 
-    /// <summary>Whether two values are equal, by their metamethod if both have the same one.</summary>
+    /// <summary>
+    /// Returns whether two values are equal. Two distinct tables are compared by their <c>__eq</c> metamethod if they share one.
+    /// </summary>
     public bool AreEqual(in LuaValue left, in LuaValue right)
     {
         if (left.RawEquals(right))
@@ -110,17 +111,17 @@ internal sealed partial class LuaThread
         return !handler.IsNil && !CallOne(handler, left, right).IsFalse;
     }
 
-    /// <summary>Whether a value comes before another one.</summary>
+    /// <summary>Returns whether the first value is less than the second, using the Lua <c>&lt;</c> operator.</summary>
     public bool IsLess(in LuaValue left, in LuaValue right) => Compare(Operation.Less, left, right);
 
-    /// <summary>The number that a value is, or that its text says.</summary>
+    /// <summary>Tries to convert a value to a number. Numeric strings are parsed.</summary>
     public static bool TryConvert(in LuaValue value, out double number)
     {
         number = value.Number;
         return value.IsNumber || (value.Is<LuaString>(out var text) && LuaNumbers.TryParse(text.Span, out number));
     }
 
-    /// <summary>The text of a string or a number, or null.</summary>
+    /// <summary>Converts a string or a number to a Lua string. Returns <see langword="null"/> for any other type.</summary>
     public static LuaString? TextOf(in LuaValue value) => value.IsNumber ? LuaNumbers.ToText(value.Number) : value.As<LuaString>();
 
     private bool Compare(Operation operation, in LuaValue left, in LuaValue right)
@@ -152,7 +153,7 @@ internal sealed partial class LuaThread
             handler = operation == Operation.Less ? default : SharedHandler(left, right, Metamethods.Less);
             if (!handler.IsNil)
             {
-                // a <= b is evaluated as not (b < a).
+                // Without an __le metamethod, a <= b is evaluated as not (b < a).
                 return CallOne(handler, right, left).IsFalse;
             }
         }
@@ -162,7 +163,7 @@ internal sealed partial class LuaThread
             : $"attempt to compare {left.TypeName} with {right.TypeName}");
     }
 
-    /// <summary>A comparison metamethod applies only if both values have the same one.</summary>
+    /// <summary>Returns the comparison metamethod that both values share, or nil if their metamethods differ.</summary>
     private LuaValue SharedHandler(in LuaValue left, in LuaValue right, LuaString name)
     {
         var handler = state.MetamethodOf(left, name);
@@ -207,14 +208,14 @@ internal sealed partial class LuaThread
         : value.Is<LuaString>(out var text) ? text.Length
         : throw TypeError("get length of", value, 0);
 
-    /// <summary>The metamethod of the left operand, or else that of the right one.</summary>
+    /// <summary>Returns the named metamethod of the left operand, falling back to that of the right operand.</summary>
     private LuaValue HandlerOf(in LuaValue left, in LuaValue right, LuaString name)
     {
         var handler = state.MetamethodOf(left, name);
         return handler.IsNil ? state.MetamethodOf(right, name) : handler;
     }
 
-    /// <summary>Concatenates values from right to left. Strings are copied once.</summary>
+    /// <summary>Concatenates values from right to left. Adjacent strings and numbers are joined in a single copy.</summary>
     private LuaValue Concat(int first, int count)
     {
         while (count > 1)
@@ -254,7 +255,7 @@ internal sealed partial class LuaThread
         var length = 0L;
         for (var i = 0; i < count; i++)
         {
-            // A number becomes its text once.
+            // Store the string back on the stack so that each number is converted only once.
             var text = TextOf(_stack[first + i])!;
             _stack[first + i] = text;
             length += text.Length;

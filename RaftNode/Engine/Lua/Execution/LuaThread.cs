@@ -4,37 +4,42 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Execution;
 
-/// <summary>Runs functions on a stack of its own: the main thread of an instance, and each coroutine.</summary>
-/// <param name="state">The instance.</param>
+/// <summary>
+/// Represents a Lua thread, which runs functions on its own stack. The main thread and each coroutine are separate instances.
+/// </summary>
+/// <param name="state">The Lua state that the thread belongs to.</param>
 internal sealed partial class LuaThread(LuaState state)
 {
-    /// <summary>The maximum call depth of script functions.</summary>
+    /// <summary>The maximum call depth of Lua functions.</summary>
     private const int MaxFrames = 20_000;
 
-    /// <summary>The maximum call depth of library functions and metamethods, which use the native stack.</summary>
+    /// <summary>The maximum depth of nested calls from built-in functions and metamethods, which consume native stack space.</summary>
     private const int MaxNativeCalls = 200;
 
-    /// <summary>Values that functions of libraries return at once at most.</summary>
+    /// <summary>The maximum number of values that a built-in function can return.</summary>
     public const int MaxResults = 8_000;
 
-    /// <summary>The slots that a library function can fill with results without growing the stack.</summary>
+    /// <summary>The number of stack slots that a built-in function can fill with results without growing the stack.</summary>
     private const int FreeSlots = 20;
 
-    /// <summary>A stack that is longer is not kept for the next run.</summary>
+    /// <summary>The number of stack slots that are retained between script runs. A larger stack is discarded on reset.</summary>
     private const int KeptSlots = 256;
 
     private LuaValue[] _stack = new LuaValue[KeptSlots];
     private CallFrame[] _frames = new CallFrame[FreeSlots];
     private int _depth;
 
-    /// <summary>The first slot behind the values that a function of a library has, or behind all results of the last call.</summary>
+    /// <summary>
+    /// The top of the stack, which is the first slot after the values of the running built-in function or after the results of the last
+    /// call.
+    /// </summary>
     private int _top;
 
     public LuaState State => state;
 
-    /// <summary>Calls a function from outside any script.</summary>
+    /// <summary>Calls a Lua function from host code.</summary>
     /// <returns>The function's results.</returns>
-    /// <exception cref="LuaException">The function fails.</exception>
+    /// <exception cref="LuaException">The function raised an error.</exception>
     public LuaValue[] Call(LuaFunction function, params ReadOnlySpan<LuaValue> arguments)
     {
         var slot = ScratchSlot;
@@ -43,7 +48,7 @@ internal sealed partial class LuaThread(LuaState state)
         return _stack[slot.._top];
     }
 
-    /// <summary>Calls a function for its first result.</summary>
+    /// <summary>Calls a function and returns its first result.</summary>
     public LuaValue CallOne(in LuaValue function, params ReadOnlySpan<LuaValue> arguments)
     {
         var (slot, top) = (ScratchSlot, _top);
@@ -53,11 +58,13 @@ internal sealed partial class LuaThread(LuaState state)
         return _stack[slot];
     }
 
-    /// <summary>Calls a function and catches its error.</summary>
-    /// <param name="first">The slot of the function, which its arguments follow. Its results, or the error, come there.</param>
+    /// <summary>Calls a function in protected mode, like <c>pcall</c>.</summary>
+    /// <param name="first">
+    /// The stack slot of the function, which is followed by its arguments. The results or the error are stored starting at this slot.
+    /// </param>
     /// <param name="count">The number of arguments.</param>
-    /// <param name="failed">Turns an error into the value that the caller sees.</param>
-    /// <returns>Whether the call succeeded.</returns>
+    /// <param name="failed">An optional error handler that converts the error to the value that the caller receives.</param>
+    /// <returns><see langword="true"/> if the call succeeded.</returns>
     public bool TryCall(int first, int count, Func<LuaValue, LuaValue>? failed = null)
     {
         var (depth, nativeCalls) = (_depth, state.NativeCalls);
@@ -68,7 +75,7 @@ internal sealed partial class LuaThread(LuaState state)
         }
         catch (LuaException problem)
         {
-            // The frames are still on the stack, so the handler can see where the error happened.
+            // Run the error handler before unwinding the frames, so that it can see where the error occurred.
             state.NativeCalls = nativeCalls;
             var value = failed is null ? problem.Value : failed(problem.Value);
             _depth = depth;
@@ -78,12 +85,12 @@ internal sealed partial class LuaThread(LuaState state)
         }
     }
 
-    /// <summary>Calls a function from outside any script, and catches its error.</summary>
-    /// <param name="function">The function.</param>
-    /// <param name="failed">Turns an error into the value that the caller sees.</param>
+    /// <summary>Calls a Lua function from host code in protected mode.</summary>
+    /// <param name="function">The function to call.</param>
+    /// <param name="failed">An error handler that converts the error to the value that the caller receives.</param>
     /// <param name="result">The function's first result, or the error.</param>
-    /// <param name="arguments">The arguments of the function.</param>
-    /// <returns>Whether the call succeeded.</returns>
+    /// <param name="arguments">The arguments to pass to the function.</param>
+    /// <returns><see langword="true"/> if the call succeeded.</returns>
     public bool TryCall(LuaFunction function, Func<LuaValue, LuaValue> failed, out LuaValue result, params ReadOnlySpan<LuaValue> arguments)
     {
         var slot = ScratchSlot;
@@ -93,7 +100,10 @@ internal sealed partial class LuaThread(LuaState state)
         return isGood;
     }
 
-    /// <summary>The script and the line where an error was thrown: a function of a library is at the place where it was called.</summary>
+    /// <summary>
+    /// Gets the script name and line number where the current error was raised. An error in a built-in function is attributed to its call
+    /// site.
+    /// </summary>
     public (string Script, int Line) PlaceOfError
     {
         get
@@ -105,7 +115,7 @@ internal sealed partial class LuaThread(LuaState state)
         }
     }
 
-    /// <summary>Clears the values that an earlier run left on the stack.</summary>
+    /// <summary>Clears the values that a previous script run left on the stack.</summary>
     public void Reset()
     {
         if (_stack.Length > KeptSlots)
@@ -122,15 +132,15 @@ internal sealed partial class LuaThread(LuaState state)
         _depth = _top = 0;
     }
 
-    /// <summary>An error with the place where a script is now, if it is a script that runs.</summary>
+    /// <summary>Creates an error whose message is prefixed with the current source location, if a Lua function is running.</summary>
     public LuaException Error(string message) => new(LuaString.Of(Where(0) + message));
 
-    /// <summary>An error with the place where the function was called that runs now.</summary>
+    /// <summary>Creates an error whose message is prefixed with the source location of the current function's caller.</summary>
     public LuaException CallerError(string message) => new(LuaString.Of(Where(1) + message));
 
-    /// <summary>The place of a function on the way to the current one, <c>script:line: </c>.</summary>
-    /// <param name="level">0 is the one that runs now, 1 the one that has called it.</param>
-    /// <returns>Nothing for functions of libraries.</returns>
+    /// <summary>Returns the source location of a function on the call stack, in the form <c>script:line: </c>.</summary>
+    /// <param name="level">The stack level, where 0 is the running function and 1 is its caller.</param>
+    /// <returns>The location, or an empty string for a built-in function.</returns>
     public string Where(int level)
     {
         var i = _depth - 1;
@@ -144,10 +154,10 @@ internal sealed partial class LuaThread(LuaState state)
             : "";
     }
 
-    /// <summary>The name by which the function that runs now was called, or null.</summary>
+    /// <summary>Gets the name by which the running function was called, or <see langword="null"/> if the name is unknown.</summary>
     public ValueName? CalledName => _depth > 1 ? NameOf(_frames[_depth - 2], 0) : null;
 
-    /// <summary>The error for an operation on a value of the wrong type.</summary>
+    /// <summary>Creates the error for an operation on a value of the wrong type.</summary>
     private LuaException TypeError(string action, in LuaValue value, int operand)
     {
         var name = _depth > 0 && operand >= 0 ? NameOf(_frames[_depth - 1], operand) : null;

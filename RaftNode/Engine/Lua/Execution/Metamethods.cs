@@ -2,7 +2,7 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Execution;
 
-/// <summary>The names of metamethods. https://www.lua.org/manual/5.1/manual.html#2.8</summary>
+/// <summary>Defines the names of the Lua metamethods. See https://www.lua.org/manual/5.1/manual.html#2.8.</summary>
 internal static class Metamethods
 {
     public static readonly LuaString Index = LuaString.Of("__index"u8);
@@ -16,7 +16,7 @@ internal static class Metamethods
     public static readonly LuaString Text = LuaString.Of("__tostring"u8);
     public static readonly LuaString Metatable = LuaString.Of("__metatable"u8);
 
-    /// <summary>The metamethods of the operators from <c>+</c> to <c>^</c>, in the order of their instructions.</summary>
+    /// <summary>The names of the arithmetic metamethods, from <c>__add</c> to <c>__pow</c>, in opcode order.</summary>
     public static readonly LuaString[] Arithmetic =
     [
         LuaString.Of("__add"u8), LuaString.Of("__sub"u8), LuaString.Of("__mul"u8),

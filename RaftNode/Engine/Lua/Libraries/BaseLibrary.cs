@@ -5,15 +5,19 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Libraries;
 
-/// <summary>The functions that have no table around them. https://www.lua.org/manual/5.1/manual.html#5.1</summary>
+/// <summary>
+/// Implements the Lua base library, which provides the global functions. See https://www.lua.org/manual/5.1/manual.html#5.1.
+/// </summary>
 internal static class BaseLibrary
 {
     private const int BytesOfKilobyte = 1024;
 
-    /// <summary>Objects are identified by numbers that look like addresses in C.</summary>
+    /// <summary>The base of the fake addresses that <c>tostring</c> prints for objects, chosen to resemble C pointers.</summary>
     private const long FirstAddress = 0x7f00_0000_0000;
 
-    /// <summary>The first byte of bytecode. Bytecode is refused, since it could escape the limits of scripts.</summary>
+    /// <summary>
+    /// The first byte of a precompiled Lua chunk. Loading bytecode is rejected because it could be used to escape the script sandbox.
+    /// </summary>
     private const byte CompiledMark = 27;
 
     public static void AddTo(LuaState state)
@@ -61,7 +65,7 @@ internal static class BaseLibrary
         CoroutineLibrary.AddTo(state);
     }
 
-    /// <summary>Converts a value as <c>tostring</c> does.</summary>
+    /// <summary>Converts a value to a string like the Lua <c>tostring</c> function.</summary>
     public static LuaValue ToText(LuaThread thread, in LuaValue value)
     {
         var handler = thread.State.MetamethodOf(value, Metamethods.Text);
@@ -74,7 +78,7 @@ internal static class BaseLibrary
         });
     }
 
-    /// <summary>Returns the arguments from one on.</summary>
+    /// <summary>Returns the call's arguments to the script, starting at the given index.</summary>
     private static int ReturnAll(in LuaCall call, int first)
     {
         for (var i = first; i < call.Count; i++)
@@ -85,7 +89,9 @@ internal static class BaseLibrary
         return Math.Max(0, call.Count - first);
     }
 
-    /// <summary>Returns how a call has ended, with the results that lie in the place of the arguments, or the error.</summary>
+    /// <summary>
+    /// Returns the outcome of a protected call: a success flag, followed by the results or the error that the call left on the stack.
+    /// </summary>
     public static int ReturnOutcome(in LuaCall call, bool isGood)
     {
         var thread = call.Thread;

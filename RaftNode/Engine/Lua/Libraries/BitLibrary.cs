@@ -6,13 +6,17 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Libraries;
 
-/// <summary>Operations on numbers of 32 bits. https://bitop.luajit.org/api.html</summary>
+/// <summary>
+/// Implements the Lua <c>bit</c> library, which provides bitwise operations on 32-bit integers. See https://bitop.luajit.org/api.html.
+/// </summary>
 internal static class BitLibrary
 {
     private const int MostDigits = 8;
     private const int ShiftMask = 31;
 
-    /// <summary>Adding this to a double moves the low bits of its integer part into the low bits of its representation.</summary>
+    /// <summary>
+    /// The value 2^52 + 2^51. Adding it to a double moves the integer part into the low bits of the binary representation.
+    /// </summary>
     private const double Bias = 6755399441055744.0;
 
     public static void AddTo(LuaState state)

@@ -3,7 +3,7 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Libraries;
 
-/// <summary>https://www.lua.org/manual/5.1/manual.html#5.2</summary>
+/// <summary>Implements the Lua <c>coroutine</c> library. See https://www.lua.org/manual/5.1/manual.html#5.2.</summary>
 internal static class CoroutineLibrary
 {
     public static void AddTo(LuaState state)
@@ -58,7 +58,7 @@ internal static class CoroutineLibrary
             }
             catch (LuaException problem) when (problem.Value.As<LuaString>() is { } text)
             {
-                // The place where it was resumed comes before that of the error.
+                // Prefix the error message with the location of the call that resumed the coroutine.
                 throw new LuaException(LuaString.Of([.. LuaString.Of(inner.Thread.Where(1)).Span, .. text.Span]));
             }
         }));

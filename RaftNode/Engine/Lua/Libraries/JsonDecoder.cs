@@ -5,7 +5,7 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Libraries;
 
-/// <summary>Reads JSON.</summary>
+/// <summary>Parses JSON text into Lua values for <c>cjson.decode</c>.</summary>
 internal ref struct JsonDecoder(LuaCall call, JsonSettings settings, LuaString text)
 {
     private const int UnicodeDigits = 4;
@@ -214,7 +214,7 @@ internal ref struct JsonDecoder(LuaCall call, JsonSettings settings, LuaString t
             _at++;
         }
 
-        // The longest prefix that is a number counts, as in C.
+        // Like strtod in C, use the longest prefix that is a valid number.
         for (var end = _at; end > start; end--)
         {
             if (LuaNumbers.TryParse(span[start..end], out var number))
@@ -233,7 +233,7 @@ internal ref struct JsonDecoder(LuaCall call, JsonSettings settings, LuaString t
         return new Token(Kind.Error, start) { Problem = "invalid number" };
     }
 
-    /// <summary>Whether a number begins with a zero and has further digits before its point.</summary>
+    /// <summary>Returns whether a number has a leading zero followed by another digit, which JSON doesn't allow.</summary>
     private static bool HasNeedlessZero(ReadOnlySpan<byte> number)
     {
         var digits = number is [(byte)'-', ..] ? number[1..] : number;
@@ -292,7 +292,9 @@ internal ref struct JsonDecoder(LuaCall call, JsonSettings settings, LuaString t
         return new Token(Kind.String, start, new LuaString([.. result]));
     }
 
-    /// <summary>Reads the digits behind <c>\u</c>, and a second code where two make one character. Stays at the last digit.</summary>
+    /// <summary>
+    /// Decodes a <c>\u</c> escape sequence, including the second half of a surrogate pair. The position is left on the last hex digit.
+    /// </summary>
     private bool TryReadUnicode(List<byte> result)
     {
         var code = CodeAt(_at + 1);
@@ -330,13 +332,13 @@ internal ref struct JsonDecoder(LuaCall call, JsonSettings settings, LuaString t
                 : -1;
     }
 
-    /// <summary>A word of the text.</summary>
-    /// <param name="Kind">The kind of the word.</param>
-    /// <param name="Start">The position of its first byte in the text.</param>
-    /// <param name="Value">The word's value, if it has one.</param>
+    /// <summary>Represents a JSON token.</summary>
+    /// <param name="Kind">The kind of token.</param>
+    /// <param name="Start">The byte offset of the token in the text.</param>
+    /// <param name="Value">The token's value, if it has one.</param>
     private readonly record struct Token(Kind Kind, int Start, LuaValue Value = default)
     {
-        /// <summary>The error in the token, or null.</summary>
+        /// <summary>Gets the error message for an invalid token, or <see langword="null"/> if the token is valid.</summary>
         public string? Problem { get; init; }
     }
 }

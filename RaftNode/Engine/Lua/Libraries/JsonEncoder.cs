@@ -5,7 +5,7 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Libraries;
 
-/// <summary>Writes a value as JSON.</summary>
+/// <summary>Serializes a Lua value as JSON for <c>cjson.encode</c>.</summary>
 internal readonly ref struct JsonEncoder(LuaCall call, JsonSettings settings)
 {
     private const byte Delete = 127;
@@ -106,7 +106,7 @@ internal readonly ref struct JsonEncoder(LuaCall call, JsonSettings settings)
         _result.Add((byte)'}');
     }
 
-    /// <summary>Returns the length of the array that a table is; -1 for an object.</summary>
+    /// <summary>Returns the array length of a table, or -1 if the table must be encoded as an object.</summary>
     private int LengthOf(LuaTable table)
     {
         var (greatest, count) = (0.0, 0);

@@ -3,10 +3,12 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Libraries;
 
-/// <summary>The library <c>cjson</c>. https://redis.io/docs/latest/develop/programmability/lua-api/#cjson-library</summary>
+/// <summary>
+/// Implements the Lua <c>cjson</c> library. See https://redis.io/docs/latest/develop/programmability/lua-api/#cjson-library.
+/// </summary>
 internal static class JsonLibrary
 {
-    /// <summary>The most digits of an encoded number, limited by the precision of a double.</summary>
+    /// <summary>The maximum number of significant digits in an encoded number, which is limited by the precision of a double.</summary>
     private const int MostDigits = 16;
 
     public static void AddTo(LuaState state) => state.Globals[LuaString.Of("cjson"u8)] = Create();
@@ -93,15 +95,17 @@ internal static class JsonLibrary
     }
 }
 
-/// <summary>The settings of the library, which a script can change for as long as its instance of Lua lives.</summary>
+/// <summary>Holds the <c>cjson</c> settings. Changes that a script makes last for the lifetime of the Lua state.</summary>
 internal sealed class JsonSettings
 {
     public bool ConvertsSparse { get; set; }
 
-    /// <summary>An array is sparse that has more than so many places for an element.</summary>
+    /// <summary>
+    /// Gets or sets the ratio of the highest index to the element count above which an array is considered excessively sparse.
+    /// </summary>
     public int SparseRatio { get; set; } = 2;
 
-    /// <summary>No array with so few places is sparse.</summary>
+    /// <summary>Gets or sets the highest index up to which an array is never considered excessively sparse.</summary>
     public int SparseSafe { get; set; } = 10;
 
     public int EncodedDepth { get; set; } = 1000;

@@ -3,7 +3,7 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Libraries;
 
-/// <summary>Puts functions of libraries into tables.</summary>
+/// <summary>Provides extension methods for registering built-in functions and libraries in Lua tables.</summary>
 internal static class LibraryExtensions
 {
     public static LuaFunction Add(this LuaTable table, string name, BuiltinBody body)
@@ -13,7 +13,7 @@ internal static class LibraryExtensions
         return function;
     }
 
-    /// <summary>Adds a library to the global variables.</summary>
+    /// <summary>Creates an empty library table and stores it in a global variable.</summary>
     public static LuaTable AddLibrary(this LuaTable globals, string name)
     {
         var library = new LuaTable();

@@ -3,12 +3,12 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Libraries;
 
-/// <summary>https://www.lua.org/manual/5.1/manual.html#5.6</summary>
+/// <summary>Implements the Lua <c>math</c> library. See https://www.lua.org/manual/5.1/manual.html#5.6.</summary>
 internal static class MathLibrary
 {
     private const double DegreesOfHalfCircle = 180;
 
-    /// <summary>Adds it with random numbers of its own.</summary>
+    /// <summary>Adds the <c>math</c> library to a Lua state, using the given random number generator.</summary>
     public static void AddTo(LuaState state, ScriptRandom random)
     {
         var library = state.Globals.AddLibrary("math");
@@ -65,7 +65,9 @@ internal static class MathLibrary
         return call.Return(best);
     }
 
-    /// <summary>Splits a number into a fraction from 0.5 on and a power of two.</summary>
+    /// <summary>
+    /// Implements <c>math.frexp</c>, which splits a number into a fraction whose magnitude is in [0.5, 1) and a power of two.
+    /// </summary>
     private static int Split(in LuaCall call)
     {
         var number = call.Number(0);

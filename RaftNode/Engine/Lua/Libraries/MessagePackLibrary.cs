@@ -4,10 +4,12 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Libraries;
 
-/// <summary>The library <c>cmsgpack</c>. https://redis.io/docs/latest/develop/programmability/lua-api/#cmsgpack-library</summary>
+/// <summary>
+/// Implements the Lua <c>cmsgpack</c> library. See https://redis.io/docs/latest/develop/programmability/lua-api/#cmsgpack-library.
+/// </summary>
 internal static class MessagePackLibrary
 {
-    /// <summary>Tables deeper than this within each other are packed as nil.</summary>
+    /// <summary>The maximum nesting depth of packed tables. Tables that are nested more deeply are packed as nil.</summary>
     private const int MaxDepth = 16;
 
     public static void AddTo(LuaState state)
@@ -132,7 +134,8 @@ internal static class MessagePackLibrary
     }
 
     /// <summary>
-    /// Adds a length: in the mark itself, or in 1, 2 or 4 bytes behind another one. Where there is none for 1 byte, that mark is 0.
+    /// Writes a MessagePack length header. A small length is embedded in the type byte, and a larger length follows it in 1, 2, or 4 bytes.
+    /// Pass 0 as <paramref name="oneByte"/> for types that have no 1-byte form.
     /// </summary>
     private static void AddLength(List<byte> result, int length, int small, byte mark, byte oneByte, byte twoBytes, byte fourBytes)
     {

@@ -3,7 +3,7 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Libraries;
 
-/// <summary>Reads values of MessagePack, one after the other.</summary>
+/// <summary>Reads a sequence of MessagePack values.</summary>
 internal ref struct MessagePackReader(LuaCall call, ReadOnlySpan<byte> rest)
 {
     private readonly LuaCall _call = call;

@@ -4,15 +4,15 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Libraries;
 
-/// <summary>Matches a text with a pattern. https://www.lua.org/manual/5.1/manual.html#5.4.1</summary>
+/// <summary>Matches a string against a Lua pattern. See https://www.lua.org/manual/5.1/manual.html#5.4.1.</summary>
 internal sealed class PatternMatch(LuaThread thread, LuaString text, LuaString pattern)
 {
     private const int None = -1;
 
-    /// <summary>A capture that is the place itself: <c>()</c>.</summary>
+    /// <summary>The length value that marks a position capture, written as <c>()</c>.</summary>
     private const int Position = -2;
 
-    /// <summary>A capture that has not ended.</summary>
+    /// <summary>The length value that marks a capture whose closing parenthesis hasn't been matched yet.</summary>
     private const int Open = -1;
 
     private const int MaxCaptures = 32;
@@ -20,27 +20,27 @@ internal sealed class PatternMatch(LuaThread thread, LuaString text, LuaString p
 
     private readonly (int Start, int Length)[] _captures = new (int, int)[MaxCaptures];
 
-    /// <summary>The number of captures of the last match.</summary>
+    /// <summary>Gets the number of captures in the last match.</summary>
     public int CaptureCount { get; private set; }
 
     private ReadOnlySpan<byte> Text => text.Span;
 
     private ReadOnlySpan<byte> Pattern => pattern.Span;
 
-    /// <summary>Matches from a place on.</summary>
-    /// <param name="start">The place.</param>
-    /// <param name="patternStart">The position at which the pattern begins: behind a <c>^</c>.</param>
-    /// <returns>The end of the match, or -1.</returns>
+    /// <summary>Attempts a match at the given position.</summary>
+    /// <param name="start">The position in the text.</param>
+    /// <param name="patternStart">The position at which the pattern starts, after any <c>^</c> anchor.</param>
+    /// <returns>The end position of the match, or -1 if there is no match.</returns>
     public int Match(int start, int patternStart)
     {
         CaptureCount = 0;
         return Continue(start, patternStart);
     }
 
-    /// <summary>The text of a match.</summary>
+    /// <summary>Returns the text of the whole match.</summary>
     public LuaString Whole(int start, int end) => LuaString.Of(Text[start..end]);
 
-    /// <summary>A capture; the whole match is the first one where there are none.</summary>
+    /// <summary>Returns the capture at the given index. If the pattern has no captures, index 0 returns the whole match.</summary>
     public LuaValue Capture(int index, int start, int end)
     {
         if (index >= CaptureCount)
@@ -59,7 +59,7 @@ internal sealed class PatternMatch(LuaThread thread, LuaString text, LuaString p
 
     private int Continue(int at, int p)
     {
-        // Each item of a pattern takes some of the process's own stack.
+        // Matching is recursive, so guard against overflowing the native stack.
         if (!RuntimeHelpers.TryEnsureSufficientExecutionStack())
         {
             throw thread.CallerError("pattern too complex");
@@ -167,7 +167,7 @@ internal sealed class PatternMatch(LuaThread thread, LuaString text, LuaString p
                 throw thread.CallerError("malformed pattern (missing ']')");
             }
 
-            // An escaped character does not end the set.
+            // Skip escaped characters, so that an escaped bracket doesn't end the set.
             p += Pattern[p] == Escape && p + 1 < Pattern.Length ? 2 : 1;
         }
         while (p >= Pattern.Length || Pattern[p] != ']');
@@ -211,7 +211,9 @@ internal sealed class PatternMatch(LuaThread thread, LuaString text, LuaString p
         return isOf is null || !char.IsAsciiLetter((char)name) ? name == character : isOf != char.IsAsciiLetterUpper((char)name);
     }
 
-    /// <summary>Whether a character is in a set, which goes from its bracket to the other one.</summary>
+    /// <summary>
+    /// Returns whether a character belongs to a character set, given the positions of the set's opening and closing brackets.
+    /// </summary>
     private bool IsInSet(byte character, int p, int end)
     {
         var isIn = true;

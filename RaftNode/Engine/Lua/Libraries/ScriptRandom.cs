@@ -1,7 +1,8 @@
 namespace RaftNode.Lua.Libraries;
 
 /// <summary>
-/// The random numbers of scripts: those of <c>lrand48</c>, which Redis gives them, so that a seed has the same ones everywhere.
+/// Generates random numbers for Lua scripts. Like Redis, it uses the <c>lrand48</c> algorithm, so a seed produces the same sequence on
+/// every server.
 /// </summary>
 internal sealed class ScriptRandom
 {
@@ -9,7 +10,7 @@ internal sealed class ScriptRandom
     private const ulong Addend = 0xB;
     private const ulong LowBitsOfSeed = 0x330E;
 
-    /// <summary>The state before any seed.</summary>
+    /// <summary>The state of the generator before it is seeded.</summary>
     private const ulong FirstState = 0x1234ABCD330E;
 
     private const int SeedShift = 16;
@@ -20,7 +21,7 @@ internal sealed class ScriptRandom
 
     public void Seed(int seed) => _state = ((ulong)(uint)seed << SeedShift) | LowBitsOfSeed;
 
-    /// <summary>The next number from 0 on, below 1.</summary>
+    /// <summary>Returns the next random number in the range [0, 1).</summary>
     public double Next()
     {
         _state = ((_state * Factor) + Addend) & Mask;

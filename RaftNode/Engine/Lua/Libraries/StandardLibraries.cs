@@ -3,13 +3,14 @@ using RaftNode.Lua.Execution;
 namespace RaftNode.Lua.Libraries;
 
 /// <summary>
-/// All libraries that scripts of Redis have, but for <c>redis</c> itself. Those that reach files, the process or its memory are absent.
+/// Registers the libraries that Redis provides to Lua scripts, except for <c>redis</c> itself. Libraries that can access files, the
+/// process, or its memory are excluded.
 /// </summary>
 internal static class StandardLibraries
 {
-    /// <summary>Adds the standard libraries to an instance of Lua.</summary>
-    /// <param name="state">The instance.</param>
-    /// <param name="random">The source of the instance's random numbers.</param>
+    /// <summary>Adds the standard libraries to a Lua state.</summary>
+    /// <param name="state">The Lua state.</param>
+    /// <param name="random">The random number generator for the <c>math</c> library.</param>
     public static void AddTo(LuaState state, ScriptRandom random)
     {
         BaseLibrary.AddTo(state);

@@ -5,13 +5,13 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Libraries;
 
-/// <summary><c>string.format</c>, which is <c>printf</c> of C with <c>%q</c>.</summary>
+/// <summary>Implements <c>string.format</c>, which follows the C <c>printf</c> function and adds the <c>%q</c> specifier.</summary>
 internal static class StringFormat
 {
     private const int MaxFlags = 5;
     private const int DefaultPrecision = 6;
 
-    /// <summary>C's buffer for one item: longer strings are not formatted, but taken as they are.</summary>
+    /// <summary>The length at which a <c>%s</c> argument without a precision is copied without formatting, as in Lua 5.1.</summary>
     private const int LongString = 100;
 
     public static int Format(in LuaCall call)
@@ -129,7 +129,7 @@ internal static class StringFormat
             return;
         }
 
-        // A string ends at its first zero there.
+        // As in C, the string ends at the first NUL byte.
         var end = text.Span.IndexOf((byte)0);
         var shown = end < 0 ? text.Span : text.Span[..end];
         Pad(result, shown[..Math.Min(shown.Length, item.Precision ?? shown.Length)], item);
@@ -175,14 +175,14 @@ internal static class StringFormat
         result.Add((byte)'"');
     }
 
-    /// <summary>A conversion specification of a format: the part behind a <c>%</c>.</summary>
-    /// <param name="Kind">The letter at its end.</param>
-    /// <param name="Width">The least length of the text.</param>
-    /// <param name="Precision">The number behind the point, or null.</param>
-    /// <param name="IsLeft">Whether blanks come behind the text.</param>
-    /// <param name="HasZeros">Whether zeros come in place of blanks.</param>
-    /// <param name="IsAlternative">Whether the base is shown, and zeros at the end.</param>
-    /// <param name="Sign">The text before a number that is not negative.</param>
+    /// <summary>Represents a conversion specification, which is the part of a format string that follows a <c>%</c>.</summary>
+    /// <param name="Kind">The conversion character.</param>
+    /// <param name="Width">The minimum field width.</param>
+    /// <param name="Precision">The precision, or <see langword="null"/> if none is specified.</param>
+    /// <param name="IsLeft">Whether the value is left-justified.</param>
+    /// <param name="HasZeros">Whether the value is padded with zeros instead of spaces.</param>
+    /// <param name="IsAlternative">Whether the <c>#</c> flag is set, which adds a base prefix or keeps trailing zeros.</param>
+    /// <param name="Sign">The prefix for nonnegative numbers.</param>
     private readonly record struct Item(char Kind, int Width, int? Precision, bool IsLeft, bool HasZeros, bool IsAlternative, string Sign)
     {
         public static Item Read(in LuaCall call, ReadOnlySpan<byte> format, ref int i)
@@ -218,7 +218,7 @@ internal static class StringFormat
                 flags.Contains((byte)'0'), flags.Contains((byte)'#'), sign);
         }
 
-        /// <summary>Reads two digits at most.</summary>
+        /// <summary>Reads a width or a precision of at most two digits.</summary>
         private static int ReadNumber(ReadOnlySpan<byte> format, ref int i)
         {
             var number = 0;

@@ -4,7 +4,7 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Libraries;
 
-/// <summary>https://www.lua.org/manual/5.1/manual.html#5.4</summary>
+/// <summary>Implements the Lua <c>string</c> library. See https://www.lua.org/manual/5.1/manual.html#5.4.</summary>
 internal static class StringLibrary
 {
     private const int MaxByte = 255;
@@ -44,7 +44,9 @@ internal static class StringLibrary
         state.StringMetatable[Metamethods.Index] = library;
     }
 
-    /// <summary>The part of the first argument from a place to another, both counted from 1, or back from the end.</summary>
+    /// <summary>
+    /// Returns the string argument and the byte range between two inclusive, one-based positions. Negative positions count from the end.
+    /// </summary>
     private static (LuaString Text, Range Range) RangeOf(in LuaCall call, long first, long last)
     {
         var text = call.Text(0);
@@ -98,7 +100,7 @@ internal static class StringLibrary
         var bytes = GC.AllocateUninitializedArray<byte>((int)(text.Length * count));
         text.Span[..Math.Min(text.Length, bytes.Length)].CopyTo(bytes);
 
-        // The result is doubled in each step, so many repetitions of a short text take few copies.
+        // Double the filled part in each step, so that many repetitions of a short string need few copies.
         for (var filled = text.Length; filled < bytes.Length; filled *= 2)
         {
             bytes.AsSpan(0, Math.Min(filled, bytes.Length - filled)).CopyTo(bytes.AsSpan(filled));
@@ -137,12 +139,12 @@ internal static class StringLibrary
         return call.Return(default);
     }
 
-    /// <summary>Returns the captures of a match.</summary>
-    /// <param name="call">The call.</param>
-    /// <param name="match">The match.</param>
-    /// <param name="start">The start of the match.</param>
-    /// <param name="end">The end of the match.</param>
-    /// <param name="isWholeOne">Whether the match itself is returned where it has none.</param>
+    /// <summary>Returns the captures of a match to the script.</summary>
+    /// <param name="call">The call context.</param>
+    /// <param name="match">The matcher that holds the captures.</param>
+    /// <param name="start">The start position of the match.</param>
+    /// <param name="end">The end position of the match.</param>
+    /// <param name="isWholeOne">Whether to return the whole match if the pattern has no captures.</param>
     private static int ReturnCaptures(in LuaCall call, PatternMatch match, int start, int end, bool isWholeOne)
     {
         var count = match.CaptureCount == 0 && isWholeOne ? 1 : match.CaptureCount;
@@ -165,7 +167,7 @@ internal static class StringLibrary
                 var (start, end) = (from, match.Match(from, 0));
                 if (end >= 0)
                 {
-                    // An empty match goes on by one, so that it is not found again.
+                    // After an empty match, advance by one byte so that the same match isn't found again.
                     from = end == start ? end + 1 : end;
                     return ReturnCaptures(next, match, start, end, isWholeOne: true);
                 }
@@ -255,7 +257,9 @@ internal static class StringLibrary
         return captures;
     }
 
-    /// <summary>Adds a text in which <c>%1</c> stands for a capture, and <c>%0</c> for the match.</summary>
+    /// <summary>
+    /// Appends a <c>gsub</c> replacement string, expanding <c>%1</c> through <c>%9</c> to the captures and <c>%0</c> to the whole match.
+    /// </summary>
     private static void AddTemplate(List<byte> result, PatternMatch match, ReadOnlySpan<byte> template, int start, int end)
     {
         for (var i = 0; i < template.Length; i++)

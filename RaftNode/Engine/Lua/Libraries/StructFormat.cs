@@ -4,12 +4,12 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Libraries;
 
-/// <summary>Reads a format of the library <c>struct</c>, one item after the other.</summary>
+/// <summary>Parses a format string of the Lua <c>struct</c> library, one item at a time.</summary>
 internal ref struct StructFormat(LuaCall call, ReadOnlySpan<byte> rest)
 {
     private const int MaxIntegerBytes = 32;
 
-    /// <summary>The alignment of the machine, which <c>!</c> stands for.</summary>
+    /// <summary>The native alignment in bytes, which the <c>!</c> option selects by default.</summary>
     private const int NativeAlignment = 8;
 
     private readonly LuaCall _call = call;
@@ -17,17 +17,17 @@ internal ref struct StructFormat(LuaCall call, ReadOnlySpan<byte> rest)
     private bool _isBigEndian;
     private int _alignment = 1;
 
-    /// <summary>The letter of the current item.</summary>
+    /// <summary>Gets the format character of the current item.</summary>
     public char Kind { get; private set; }
 
-    /// <summary>The number of bytes of the item; 0 where that depends on the value.</summary>
+    /// <summary>Gets the size of the current item in bytes, or 0 if the size depends on the value.</summary>
     public int Size { get; private set; }
 
-    /// <summary>The number of bytes before the item, which let it begin where it should.</summary>
+    /// <summary>Gets the number of padding bytes needed to align the current item.</summary>
     public int Padding { get; private set; }
 
-    /// <summary>Goes on to the next item.</summary>
-    /// <param name="at">The number of bytes before the item.</param>
+    /// <summary>Advances to the next item. Returns <see langword="false"/> at the end of the format string.</summary>
+    /// <param name="at">The byte offset of the item in the packed data, before padding.</param>
     public bool TryRead(int at)
     {
         while (!_rest.IsEmpty)
@@ -79,7 +79,7 @@ internal ref struct StructFormat(LuaCall call, ReadOnlySpan<byte> rest)
         return false;
     }
 
-    /// <summary>Adds a number of the current item's size.</summary>
+    /// <summary>Appends a number, using the current item's size and byte order.</summary>
     public readonly void Add(List<byte> result, ulong bits)
     {
         Span<byte> bytes = stackalloc byte[MaxIntegerBytes];
@@ -92,7 +92,7 @@ internal ref struct StructFormat(LuaCall call, ReadOnlySpan<byte> rest)
         result.AddRange(number);
     }
 
-    /// <summary>Reads a number of the current item's size.</summary>
+    /// <summary>Decodes a number, using the current item's type, size, and byte order.</summary>
     public readonly LuaValue Number(ReadOnlySpan<byte> bytes)
     {
         var bits = 0UL;

@@ -3,7 +3,9 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Libraries;
 
-/// <summary>The library <c>struct</c>. https://redis.io/docs/latest/develop/programmability/lua-api/#struct-library</summary>
+/// <summary>
+/// Implements the Lua <c>struct</c> library. See https://redis.io/docs/latest/develop/programmability/lua-api/#struct-library.
+/// </summary>
 internal static class StructLibrary
 {
     public static void AddTo(LuaState state)
@@ -116,7 +118,7 @@ internal static class StructLibrary
         return values.Count + call.Return(at + 1);
     }
 
-    /// <summary>The length that <c>c0</c> takes from the value before it.</summary>
+    /// <summary>Removes the previously unpacked value and returns it as the length of a <c>c0</c> string.</summary>
     private static int TakeLength(in LuaCall call, List<LuaValue> values)
     {
         if (values is not [.., { IsNumber: true } length])

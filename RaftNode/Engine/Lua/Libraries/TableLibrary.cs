@@ -3,10 +3,10 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Libraries;
 
-/// <summary>https://www.lua.org/manual/5.1/manual.html#5.5</summary>
+/// <summary>Implements the Lua <c>table</c> library. See https://www.lua.org/manual/5.1/manual.html#5.5.</summary>
 internal static class TableLibrary
 {
-    /// <summary>The memory that an element takes, in bytes. To move it takes as long as to read as many bytes of a string.</summary>
+    /// <summary>The size of a table element in bytes, used to estimate the cost of shifting elements in execution steps.</summary>
     private const int ElementBytes = 16;
 
     public static void AddTo(LuaState state)

@@ -4,15 +4,17 @@ using RaftNode.Lua.Values;
 namespace RaftNode.Lua.Libraries;
 
 /// <summary>
-/// Sorts the elements of a table. Elements that are equal to a comparing function may still differ, so their order is that of Lua 5.1:
-/// quicksort with the middle one of three.
+/// Implements <c>table.sort</c>. The sort isn't stable, so it uses the same median-of-three quicksort as Lua 5.1 to order equal elements
+/// the same way.
 /// </summary>
-/// <param name="thread">The thread that compares the elements.</param>
-/// <param name="table">The table.</param>
-/// <param name="comparer">Says whether one comes before another; null for the operator <c>&lt;</c>.</param>
+/// <param name="thread">The Lua thread that runs the comparisons.</param>
+/// <param name="table">The table to sort.</param>
+/// <param name="comparer">
+/// A function that returns whether its first argument sorts first, or <see langword="null"/> to use the <c>&lt;</c> operator.
+/// </param>
 internal sealed class TableSort(LuaThread thread, LuaTable table, LuaFunction? comparer)
 {
-    /// <summary>Sorts the elements from one to another.</summary>
+    /// <summary>Sorts the elements in an inclusive range of indexes.</summary>
     public void Run(int first, int last)
     {
         while (first < last)
@@ -36,7 +38,7 @@ internal sealed class TableSort(LuaThread thread, LuaTable table, LuaFunction? c
 
             var border = Part(first, last, middle);
 
-            // The longer side is next in this loop, so that calls are not deep.
+            // Recurse into the smaller partition and loop on the larger one to limit the recursion depth.
             if (border - first < last - border)
             {
                 Run(first, border - 1);
@@ -51,7 +53,7 @@ internal sealed class TableSort(LuaThread thread, LuaTable table, LuaFunction? c
     }
 
     /// <summary>Partitions the elements around a pivot.</summary>
-    /// <returns>The position of the pivot.</returns>
+    /// <returns>The final position of the pivot.</returns>
     private int Part(int first, int last, int middle)
     {
         var pivot = table[middle];
@@ -87,7 +89,7 @@ internal sealed class TableSort(LuaThread thread, LuaTable table, LuaFunction? c
         }
     }
 
-    /// <summary>Swaps two elements if the second one comes first.</summary>
+    /// <summary>Swaps two elements if they are out of order, and returns whether they were swapped.</summary>
     private bool Order(int first, int second)
     {
         var isSwapped = IsBefore(table[second], table[first]);

@@ -1,14 +1,17 @@
 namespace RaftNode.Lua.Syntax;
 
-/// <summary>The name of a script as messages have it.</summary>
+/// <summary>Formats Lua chunk names for error messages.</summary>
 internal static class ChunkName
 {
-    /// <summary>Room for the name in a message, with the zero at the end that Lua has there.</summary>
+    /// <summary>The size of the buffer that Lua uses for a chunk name, including the terminating NUL byte.</summary>
     private const int MaxLength = 60;
 
     private const string Cut = "...";
 
-    /// <summary>The name without its mark. <c>@user_script</c> is a name; a text without a mark is the script's own source.</summary>
+    /// <summary>
+    /// Returns the display form of a chunk name. A prefix such as the <c>@</c> in <c>@user_script</c> is removed, and a name without a
+    /// prefix is treated as source code.
+    /// </summary>
     public static string Shown(string name)
     {
         if (name is ['=', ..])

@@ -2,13 +2,15 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Syntax;
 
-/// <summary>An expression of a script.</summary>
-/// <param name="line">The line that its errors report.</param>
+/// <summary>Represents an expression in a Lua syntax tree.</summary>
+/// <param name="line">The source line to report in error messages.</param>
 internal abstract class Expression(int line)
 {
     public int Line => line;
 
-    /// <summary>Whether it may have any number of values.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the expression can produce any number of values, as a function call or <c>...</c> can.
+    /// </summary>
     public virtual bool IsOpen => false;
 }
 
@@ -17,7 +19,7 @@ internal sealed class ConstantExpression(LuaValue value, int line) : Expression(
     public LuaValue Value => value;
 }
 
-/// <summary><c>...</c></summary>
+/// <summary>Represents the vararg expression, <c>...</c>.</summary>
 internal sealed class VarargExpression(int line) : Expression(line)
 {
     public override bool IsOpen => true;
@@ -28,7 +30,7 @@ internal sealed class LocalExpression(LocalVariable variable, int line) : Expres
     public LocalVariable Variable => variable;
 }
 
-/// <summary>A local variable of a function around this one.</summary>
+/// <summary>Represents a reference to an upvalue, which is a local variable of an enclosing function.</summary>
 internal sealed class OuterExpression(int index, LuaString name, int line) : Expression(line)
 {
     public int Index => index;
@@ -41,7 +43,7 @@ internal sealed class GlobalExpression(LuaString name, int line) : Expression(li
     public LuaString Name => name;
 }
 
-/// <summary><c>container[key]</c></summary>
+/// <summary>Represents an indexing expression, <c>container[key]</c>.</summary>
 internal sealed class IndexExpression(Expression container, Expression key, int line) : Expression(line)
 {
     public Expression Container => container;
@@ -49,7 +51,7 @@ internal sealed class IndexExpression(Expression container, Expression key, int 
     public Expression Key => key;
 }
 
-/// <summary>A call of a function, or of a method where it has the name of one.</summary>
+/// <summary>Represents a function call, or a method call if a method name is present.</summary>
 internal sealed class CallExpression(Expression function, ConstantExpression? method, IReadOnlyList<Expression> arguments, int line)
     : Expression(line)
 {
@@ -62,7 +64,7 @@ internal sealed class CallExpression(Expression function, ConstantExpression? me
     public override bool IsOpen => true;
 }
 
-/// <summary>An expression in brackets, which has one value.</summary>
+/// <summary>Represents an expression in parentheses, which always produces exactly one value.</summary>
 internal sealed class BracketedExpression(Expression inner, int line) : Expression(line)
 {
     public Expression Inner => inner;
@@ -73,14 +75,14 @@ internal sealed class FunctionExpression(FunctionSyntax function, int line) : Ex
     public FunctionSyntax Function => function;
 }
 
-/// <summary><c>{ 1, name = 2, [key] = 3 }</c></summary>
+/// <summary>Represents a table constructor, such as <c>{ 1, name = 2, [key] = 3 }</c>.</summary>
 internal sealed class TableExpression(IReadOnlyList<TableItem> items, int line) : Expression(line)
 {
     public IReadOnlyList<TableItem> Items => items;
 }
 
-/// <summary>An item of a table.</summary>
-/// <param name="Key">The item's key, or null for the next array index.</param>
+/// <summary>Represents an item in a table constructor.</summary>
+/// <param name="Key">The item's key, or <see langword="null"/> to use the next array index.</param>
 /// <param name="Value">The item's value.</param>
 internal sealed record TableItem(Expression? Key, Expression Value);
 

@@ -2,54 +2,62 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Syntax;
 
-/// <summary>A local variable.</summary>
+/// <summary>Represents a local variable of a Lua function.</summary>
 internal sealed class LocalVariable(LuaString name)
 {
     public LuaString Name => name;
 
-    /// <summary>Whether a function within its own uses it: it has a box then, which lives as long as that function.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether a nested function captures the variable. A captured variable is stored in a box so that it
+    /// can outlive its scope.
+    /// </summary>
     public bool IsShared { get; set; }
 
-    /// <summary>The register that it has, or its box.</summary>
+    /// <summary>Gets or sets the register that holds the variable, or its box if the variable is captured.</summary>
     public int Register { get; set; }
 }
 
-/// <summary>A variable of the functions around a function, and the place where it is found when that function is made.</summary>
-/// <param name="Name">The variable's name.</param>
-/// <param name="Local">The variable, where it is one of the function just around; null where that has it from outside too.</param>
-/// <param name="Index">The variable's index among the outer variables of the function just around.</param>
+/// <summary>Describes an upvalue and where it is found when the closure is created.</summary>
+/// <param name="Name">The name of the variable.</param>
+/// <param name="Local">
+/// The local variable of the enclosing function, or <see langword="null"/> if the variable is also an upvalue there.
+/// </param>
+/// <param name="Index">The index of the variable among the upvalues of the enclosing function.</param>
 internal readonly record struct OuterVariable(LuaString Name, LocalVariable? Local, int Index);
 
-/// <summary>A function as it was read, with the names in it resolved.</summary>
-/// <param name="around">The function around it, or null for the script as a whole.</param>
-/// <param name="line">The line where it begins.</param>
+/// <summary>Represents a parsed Lua function whose variable names have been resolved.</summary>
+/// <param name="around">The enclosing function, or <see langword="null"/> for the main chunk.</param>
+/// <param name="line">The line on which the function starts.</param>
 internal sealed class FunctionSyntax(FunctionSyntax? around, int line)
 {
     private readonly List<LocalVariable> _visible = [];
 
     public int Line => line;
 
-    /// <summary>The parameters, and <c>arg</c> behind them where the function takes any number.</summary>
+    /// <summary>Gets the parameters. In a vararg function, they are followed by the implicit <c>arg</c> variable.</summary>
     public List<LocalVariable> Parameters { get; } = [];
 
     public bool IsVararg { get; set; }
 
-    /// <summary>Whether the body uses <c>...</c>. Otherwise the table <c>arg</c> holds the extra arguments.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether the body uses <c>...</c>. If it doesn't, the extra arguments are passed in the <c>arg</c>
+    /// table.
+    /// </summary>
     public bool UsesVararg { get; set; }
 
     public List<OuterVariable> Outer { get; } = [];
 
     public Block Body { get; set; } = new([]);
 
-    /// <summary>The number of local variables that can be seen.</summary>
+    /// <summary>Gets the number of local variables that are currently in scope.</summary>
     public int VisibleCount => _visible.Count;
 
     public void Show(LocalVariable variable) => _visible.Add(variable);
 
-    /// <summary>Hides all but the first local variables.</summary>
+    /// <summary>Removes all but the first <paramref name="count"/> local variables from scope.</summary>
     public void HideFrom(int count) => _visible.RemoveRange(count, _visible.Count - count);
 
-    /// <summary>Returns the expression for the variable that a name stands for.</summary>
+    /// <summary>Resolves a name to a local variable, an upvalue, or a global variable, and returns the corresponding expression.</summary>
     public Expression Resolve(LuaString name, int line)
     {
         if (FindLocal(name) is { } local)

@@ -4,14 +4,14 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Syntax;
 
-/// <summary>Reads the words of a script, one after the other.</summary>
-/// <param name="script">The script.</param>
-/// <param name="name">The script's name in messages.</param>
+/// <summary>Splits Lua source code into tokens.</summary>
+/// <param name="script">The source code.</param>
+/// <param name="name">The chunk name to use in error messages.</param>
 internal sealed class Lexer(ReadOnlyMemory<byte> script, string name)
 {
     private const byte End = 0;
 
-    /// <summary>The greatest number that stands behind a backslash.</summary>
+    /// <summary>The largest value allowed in a decimal escape sequence.</summary>
     private const int MaxByte = 255;
 
     private static readonly SearchValues<byte> WordCharacters =
@@ -21,17 +21,17 @@ internal sealed class Lexer(ReadOnlyMemory<byte> script, string name)
     private readonly List<byte> _text = [];
     private int _at = FirstOf(script.Span);
 
-    /// <summary>The start of the current token.</summary>
+    /// <summary>The byte offset at which the current token starts.</summary>
     private int _start;
 
     private Token? _ahead;
 
     public Token Current { get; private set; }
 
-    /// <summary>The line that the lexer has reached.</summary>
+    /// <summary>Gets the current line number.</summary>
     public int Line { get; private set; } = 1;
 
-    /// <summary>The line of the last token before the current one.</summary>
+    /// <summary>Gets the line number of the previous token.</summary>
     public int LastLine { get; private set; } = 1;
 
     private byte Character => _at < script.Length ? script.Span[_at] : End;
@@ -45,15 +45,15 @@ internal sealed class Lexer(ReadOnlyMemory<byte> script, string name)
         _ahead = null;
     }
 
-    /// <summary>The token behind the current one.</summary>
+    /// <summary>Gets the next token without consuming it.</summary>
     public Token Ahead => _ahead ??= Read();
 
-    /// <summary>The error that the current token is out of place.</summary>
+    /// <summary>Creates a syntax error that refers to the current token.</summary>
     public LuaSyntaxException Error(string message) => Error(message, Shown(Current));
 
-    /// <summary>An error at the line that the lexer has reached.</summary>
-    /// <param name="message">The text that says what is wrong.</param>
-    /// <param name="near">The text there, or null.</param>
+    /// <summary>Creates a syntax error at the current line.</summary>
+    /// <param name="message">The description of the error.</param>
+    /// <param name="near">The source text near the error, or <see langword="null"/> to omit it.</param>
     public LuaSyntaxException Error(string message, string? near) =>
         new($"{ChunkName.Shown(name)}:{Line}: {message}{(near is null ? "" : $" near '{near}'")}");
 
@@ -64,7 +64,7 @@ internal sealed class Lexer(ReadOnlyMemory<byte> script, string name)
             return 0;
         }
 
-        // The first line may be for the shell.
+        // Skip the shebang line.
         var end = script.IndexOf((byte)'\n');
         return end < 0 ? script.Length : end;
     }
@@ -112,7 +112,7 @@ internal sealed class Lexer(ReadOnlyMemory<byte> script, string name)
         }
     }
 
-    /// <summary>Both characters of a line's end are one, in either order.</summary>
+    /// <summary>Skips a line break. A CR LF or LF CR pair counts as a single line break.</summary>
     private void SkipLineEnd()
     {
         var first = Character;
@@ -225,7 +225,8 @@ internal sealed class Lexer(ReadOnlyMemory<byte> script, string name)
     }
 
     /// <summary>
-    /// Counts the signs of equality between two opening brackets; -1 for a single bracket, and less where the second one lacks.
+    /// Returns the level of a long bracket, which is the number of equal signs between its two opening brackets. Returns -1 for a single
+    /// bracket, or a lower value if the equal signs aren't followed by a second bracket.
     /// </summary>
     private int LevelOf()
     {

@@ -1,4 +1,4 @@
 namespace RaftNode.Lua.Syntax;
 
-/// <summary>A script is not Lua.</summary>
+/// <summary>Thrown when a script is not valid Lua.</summary>
 internal sealed class LuaSyntaxException(string message) : Exception(message);

@@ -2,10 +2,10 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Syntax;
 
-/// <summary>Reads expressions.</summary>
+/// <summary>Parses Lua expressions.</summary>
 internal sealed partial class Parser
 {
-    /// <summary>Binds stronger than every operator with two operands but <c>^</c>.</summary>
+    /// <summary>The precedence of the unary operators, which is higher than that of every binary operator except <c>^</c>.</summary>
     private const int UnaryPriority = 8;
 
     private List<Expression> ParseExpressions()
@@ -21,7 +21,9 @@ internal sealed partial class Parser
 
     private Expression ParseExpression() => ParseOperators(0);
 
-    /// <summary>Reads an expression up to an operator that does not bind stronger than a limit.</summary>
+    /// <summary>
+    /// Parses an expression, stopping at the first binary operator whose precedence isn't higher than <paramref name="limit"/>.
+    /// </summary>
     private Expression ParseOperators(int limit)
     {
         Enter();
@@ -53,8 +55,8 @@ internal sealed partial class Parser
     }
 
     /// <summary>
-    /// Whether the result is always the right operand, as in <c>1 and x</c>. Lua 5.1 drops the left one, which shows in the errors of the
-    /// right one.
+    /// Returns whether a logical expression always evaluates to its right operand, as in <c>1 and x</c>. Lua 5.1 optimizes away the left
+    /// operand in this case, which affects error messages.
     /// </summary>
     private static bool IsDecided(BinaryOperator operation, Expression left) => left is ConstantExpression { Value: var value }
         && (operation == BinaryOperator.And ? !value.IsFalse : operation == BinaryOperator.Or && value.IsFalse);
@@ -67,7 +69,10 @@ internal sealed partial class Parser
         _ => null,
     };
 
-    /// <summary>An operator, and how strong it binds to the left and to the right.</summary>
+    /// <summary>
+    /// Returns the binary operator for a token and its left and right precedence, or <see langword="null"/> if the token isn't a binary
+    /// operator.
+    /// </summary>
     private static (BinaryOperator Operator, int Left, int Right)? BinaryOf(Token token) => token.Kind switch
     {
         TokenKind.Or => (BinaryOperator.Or, 1, 1),
@@ -128,7 +133,7 @@ internal sealed partial class Parser
         return new ConstantExpression(value, _lexer.LastLine);
     }
 
-    /// <summary>Reads a name or an expression in brackets, with the fields and calls behind it.</summary>
+    /// <summary>Parses a name or a parenthesized expression, followed by any field accesses and calls.</summary>
     private Expression ParsePrimary()
     {
         var expression = ParsePrefix();
@@ -252,7 +257,7 @@ internal sealed partial class Parser
         return new TableItem(key, ParseExpression());
     }
 
-    /// <summary>Reads the parameters and the body of a function.</summary>
+    /// <summary>Parses the parameter list and the body of a function.</summary>
     private FunctionExpression ParseFunction(bool isMethod, int line)
     {
         var (around, loops) = (_function, _loops);

@@ -2,16 +2,16 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Syntax;
 
-/// <summary>Reads the statements of a script. https://www.lua.org/manual/5.1/manual.html#8</summary>
+/// <summary>Parses Lua 5.1 source code into a syntax tree. See https://www.lua.org/manual/5.1/manual.html#8.</summary>
 internal sealed partial class Parser
 {
-    /// <summary>A function has so many local variables at most, all of which have registers.</summary>
+    /// <summary>The maximum number of local variables that can be in scope in a function. Each variable occupies a register.</summary>
     private const int MaxLocals = 200;
 
-    /// <summary>A function uses so many variables of those around it at most.</summary>
+    /// <summary>The maximum number of upvalues in a function.</summary>
     private const int MaxOuter = 60;
 
-    /// <summary>Blocks, functions and brackets are so deep within each other at most.</summary>
+    /// <summary>The maximum nesting depth of blocks, functions, and expressions.</summary>
     private const int MaxDepth = 200;
 
     private static readonly LuaString ArgName = LuaString.Of("arg"u8);
@@ -28,9 +28,9 @@ internal sealed partial class Parser
         _function = new FunctionSyntax(null, 0) { IsVararg = true, UsesVararg = true };
     }
 
-    /// <summary>Reads a script, which is a function that takes any number of arguments.</summary>
-    /// <param name="script">The script.</param>
-    /// <param name="name">The script's name in messages.</param>
+    /// <summary>Parses a script as the body of a vararg function.</summary>
+    /// <param name="script">The source code.</param>
+    /// <param name="name">The chunk name to use in error messages.</param>
     /// <exception cref="LuaSyntaxException">The script is not valid Lua.</exception>
     public static FunctionSyntax Parse(ReadOnlyMemory<byte> script, string name)
     {
@@ -210,7 +210,7 @@ internal sealed partial class Parser
 
     private LocalFunctionStatement ParseLocalFunction(int line)
     {
-        // The function sees itself.
+        // Declare the variable first, so that the function can call itself recursively.
         var variable = Declare(ExpectName());
         return new LocalFunctionStatement(variable, ParseFunction(isMethod: false, _lexer.Line), line);
     }
@@ -226,7 +226,7 @@ internal sealed partial class Parser
 
         IReadOnlyList<Expression> values = Skip('=') ? ParseExpressions() : [];
 
-        // The values do not see the variables.
+        // Declare the variables last, because they aren't in scope in their own initializers.
         return new LocalStatement(names.ConvertAll(Declare), values, _lexer.LastLine);
     }
 
@@ -318,7 +318,10 @@ internal sealed partial class Parser
         }
     }
 
-    /// <summary>Expects the closing token of a construct. The error names the opening token if that is on another line.</summary>
+    /// <summary>
+    /// Consumes the closing token of a construct. If the token is missing, the error names the opening token when that token is on a
+    /// different line.
+    /// </summary>
     private void ExpectMatch(TokenKind kind, TokenKind begin, int line)
     {
         if (!TrySkip(kind))

@@ -1,13 +1,13 @@
 namespace RaftNode.Lua.Syntax;
 
-/// <summary>A statement of a script.</summary>
-/// <param name="line">The line that its errors report.</param>
+/// <summary>Represents a statement in a Lua syntax tree.</summary>
+/// <param name="line">The source line to report in error messages.</param>
 internal abstract class Statement(int line)
 {
     public int Line => line;
 }
 
-/// <summary>Statements with local variables of their own.</summary>
+/// <summary>Represents a sequence of statements that has its own scope.</summary>
 internal sealed class Block(IReadOnlyList<Statement> statements)
 {
     public IReadOnlyList<Statement> Statements => statements;
@@ -51,7 +51,7 @@ internal sealed class WhileStatement(Expression condition, Block body, int line)
     public Block Body => body;
 }
 
-/// <summary>The condition sees the local variables of the body.</summary>
+/// <summary>Represents a <c>repeat</c> loop. The local variables of the body are in scope in the condition.</summary>
 internal sealed class RepeatStatement(Block body, Expression condition, int line) : Statement(line)
 {
     public Block Body => body;
@@ -66,7 +66,7 @@ internal sealed class IfStatement(IReadOnlyList<(Expression Condition, Block Bod
     public Block? Otherwise => otherwise;
 }
 
-/// <summary><c>for variable = start, limit, step do body end</c></summary>
+/// <summary>Represents a numeric <c>for</c> loop: <c>for variable = start, limit, step do body end</c>.</summary>
 internal sealed class NumericForStatement(
     LocalVariable variable, Expression start, Expression limit, Expression? step, Block body, int line) : Statement(line)
 {
@@ -81,7 +81,7 @@ internal sealed class NumericForStatement(
     public Block Body => body;
 }
 
-/// <summary><c>for variables in values do body end</c></summary>
+/// <summary>Represents a generic <c>for</c> loop: <c>for variables in values do body end</c>.</summary>
 internal sealed class GenericForStatement(IReadOnlyList<LocalVariable> variables, IReadOnlyList<Expression> values, Block body, int line)
     : Statement(line)
 {

@@ -2,7 +2,7 @@ using RaftNode.Lua.Values;
 
 namespace RaftNode.Lua.Syntax;
 
-/// <summary>The kinds of words that a script is made of.</summary>
+/// <summary>Specifies the kind of a Lua token.</summary>
 internal enum TokenKind
 {
     And,
@@ -37,14 +37,14 @@ internal enum TokenKind
     String,
     EndOfScript,
 
-    /// <summary>A single character, such as a bracket.</summary>
+    /// <summary>A single-character token, such as a bracket.</summary>
     Character,
 }
 
-/// <summary>A word of a script.</summary>
-/// <param name="Kind">The kind of the word.</param>
-/// <param name="Character">The character, where it is just one.</param>
-/// <param name="Value">The value of a number or a string, and the text of a name.</param>
+/// <summary>Represents a token in Lua source code.</summary>
+/// <param name="Kind">The kind of token.</param>
+/// <param name="Character">The character of a single-character token.</param>
+/// <param name="Value">The value of a number or string literal, or the text of a name.</param>
 internal readonly record struct Token(TokenKind Kind, byte Character = 0, LuaValue Value = default)
 {
     private static readonly string[] Texts =
@@ -54,12 +54,12 @@ internal readonly record struct Token(TokenKind Kind, byte Character = 0, LuaVal
         "true", "until", "while", "..", "...", "==", ">=", "<=", "~=", "<number>", "<name>", "<string>", "<eof>",
     ];
 
-    /// <summary>The keywords, in the order of their kinds.</summary>
+    /// <summary>Gets the Lua keywords, in the same order as their <see cref="TokenKind"/> values.</summary>
     public static ReadOnlySpan<string> Keywords => Texts.AsSpan(0, (int)TokenKind.While + 1);
 
     public bool Is(char character) => Kind == TokenKind.Character && Character == character;
 
-    /// <summary>A kind, or a character, as messages have it.</summary>
+    /// <summary>Returns the text that represents a token kind or a character in error messages.</summary>
     public static string TextOf(TokenKind kind, byte character = 0) =>
         kind != TokenKind.Character ? Texts[(int)kind] : character < ' ' ? $"char({character})" : ((char)character).ToString();
 }

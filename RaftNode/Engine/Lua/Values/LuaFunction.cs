@@ -1,4 +1,4 @@
 namespace RaftNode.Lua.Values;
 
-/// <summary>A function of a script, or one that a library has.</summary>
+/// <summary>Represents a Lua function, which is either defined in a script or built in.</summary>
 internal abstract class LuaFunction;

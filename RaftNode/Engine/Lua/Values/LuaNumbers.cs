@@ -5,25 +5,27 @@ using RaftNode.Store.Numbers;
 
 namespace RaftNode.Lua.Values;
 
-/// <summary>Numbers as text, as the C library reads and writes them for Lua.</summary>
+/// <summary>Converts between Lua numbers and strings in the same way as the C library.</summary>
 internal static class LuaNumbers
 {
-    /// <summary>The digits that <c>tostring</c> shows.</summary>
+    /// <summary>The number of significant digits that <c>tostring</c> produces.</summary>
     private const int ShownDigits = 14;
 
     private const int MaxNumberBase = 36;
 
-    /// <summary>Whole numbers below this have no more digits than are shown.</summary>
+    /// <summary>The smallest magnitude at which a whole number is formatted with an exponent.</summary>
     private const double FirstWithExponent = 1e14;
 
-    /// <summary>The one of .NET has a minus that shows.</summary>
+    /// <summary>
+    /// A NaN value whose sign bit is clear. The .NET <see cref="double.NaN"/> has its sign bit set and would be formatted as <c>-nan</c>.
+    /// </summary>
     private static readonly double PositiveNaN = Math.CopySign(double.NaN, 1);
 
     private static readonly SearchValues<byte> DecimalCharacters = SearchValues.Create("0123456789+-.eE"u8);
 
     private static ReadOnlySpan<byte> Blanks => " \t\n\v\f\r"u8;
 
-    /// <summary>A number as <c>tostring</c> writes it, <c>%.14g</c>.</summary>
+    /// <summary>Formats a number like the Lua <c>tostring</c> function, which uses the C format <c>%.14g</c>.</summary>
     public static LuaString ToText(double number)
     {
         if (Math.Abs(number) < FirstWithExponent && Math.Truncate(number) == number && !(number == 0 && double.IsNegative(number)))
@@ -36,7 +38,9 @@ internal static class LuaNumbers
         return new LuaString(Encoding.ASCII.GetBytes(PrintedNumber.General(number, ShownDigits, keepsZeros: false)));
     }
 
-    /// <summary>Reads a number that fills a text but for blanks around it, as arithmetic and <c>tonumber</c> do.</summary>
+    /// <summary>
+    /// Tries to parse a string as a number, as Lua arithmetic and <c>tonumber</c> do. Surrounding white space is allowed.
+    /// </summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out double number)
     {
         var end = text.IndexOf((byte)0);
@@ -47,7 +51,7 @@ internal static class LuaNumbers
         return isRead;
     }
 
-    /// <summary>Reads a whole number of another base.</summary>
+    /// <summary>Tries to parse a string as an integer in the given base.</summary>
     public static bool TryParse(ReadOnlySpan<byte> text, int numberBase, out double number)
     {
         number = 0;
@@ -74,7 +78,7 @@ internal static class LuaNumbers
                 return false;
             }
 
-            // The C library stops at the greatest number of 64 bits.
+            // Saturate at the largest unsigned 64-bit value, as strtoul does.
             value = UInt128.Min((value * (uint)numberBase) + (uint)digit, ulong.MaxValue);
         }
 

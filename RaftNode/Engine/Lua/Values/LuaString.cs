@@ -2,13 +2,18 @@ using System.Text;
 
 namespace RaftNode.Lua.Values;
 
-/// <summary>A Lua string: an immutable sequence of any bytes.</summary>
+/// <summary>Represents a Lua string, which is an immutable sequence of arbitrary bytes.</summary>
 internal sealed class LuaString(byte[] bytes) : IEquatable<LuaString>
 {
-    /// <summary>Limits the bytes of a long string that go into its hash.</summary>
+    /// <summary>
+    /// The shift that determines the sampling step of the hash function, so that at most 32 bytes of a string are hashed.
+    /// </summary>
     private const int HashedBytesShift = 5;
 
-    /// <summary>0 until it is computed. Servers in one process share constants, and could see a separate flag before the hash.</summary>
+    /// <summary>
+    /// The cached hash code, or 0 if it hasn't been computed. There is no separate flag, because servers in the same process share
+    /// constants and another thread could see the flag before the hash.
+    /// </summary>
     private uint _hash;
 
     public static LuaString Empty { get; } = new([]);
@@ -19,7 +24,9 @@ internal sealed class LuaString(byte[] bytes) : IEquatable<LuaString>
 
     public ReadOnlyMemory<byte> Memory => bytes;
 
-    /// <summary>The hash that Lua 5.1 takes: it decides in which order <c>pairs</c> goes through a table.</summary>
+    /// <summary>
+    /// Gets the hash code, computed with the Lua 5.1 algorithm. The hash determines the order in which <c>pairs</c> traverses a table.
+    /// </summary>
     public uint Hash => _hash != 0 ? _hash : _hash = ComputeHash();
 
     public static LuaString Of(ReadOnlySpan<byte> text) => text.IsEmpty ? Empty : new LuaString(text.ToArray());

@@ -4,25 +4,27 @@ using System.Runtime.CompilerServices;
 namespace RaftNode.Lua.Values;
 
 /// <summary>
-/// A table: an array for the keys from 1 on, and nodes for the others. Scripts see the order of its keys, so keys lie where Lua 5.1 has
-/// them.
+/// Represents a Lua table, which has an array part for integer keys starting at 1 and a hash part for other keys. The layout matches Lua
+/// 5.1 because scripts can observe the iteration order.
 /// </summary>
 internal sealed class LuaTable
 {
     private const int None = -1;
 
-    /// <summary>The length of an array is limited to the powers of two that fit its index.</summary>
+    /// <summary>
+    /// The number of power-of-two size classes for the array part. Only integer keys up to 2^26 are candidates for the array.
+    /// </summary>
     private const int ArrayPowers = 27;
 
     private LuaValue[] _array;
     private Node[] _nodes;
 
-    /// <summary>All nodes from this one on are taken.</summary>
+    /// <summary>The index at which the downward search for a free hash node resumes. All nodes at or above this index are in use.</summary>
     private int _firstTaken;
 
-    /// <summary>Makes one with room.</summary>
-    /// <param name="elements">For so many keys from 1 on.</param>
-    /// <param name="fields">For so many others.</param>
+    /// <summary>Creates a table with preallocated capacity.</summary>
+    /// <param name="elements">The size of the array part.</param>
+    /// <param name="fields">The number of keys to reserve in the hash part.</param>
     public LuaTable(int elements = 0, int fields = 0)
     {
         _array = elements == 0 ? [] : new LuaValue[elements];
@@ -32,10 +34,12 @@ internal sealed class LuaTable
 
     public LuaTable? Metatable { get; set; }
 
-    /// <summary>Whether scripts may not change the table.</summary>
+    /// <summary>Gets or sets a value indicating whether scripts are prevented from modifying the table.</summary>
     public bool IsReadOnly { get; set; }
 
-    /// <summary>A border: an index with a value and nil after it, or 0.</summary>
+    /// <summary>
+    /// Gets the result of the Lua length operator, which is an index whose value is non-nil and is followed by nil, or 0.
+    /// </summary>
     public int Length
     {
         get
@@ -91,7 +95,7 @@ internal sealed class LuaTable
         set => Slot(key) = value;
     }
 
-    /// <summary>The value of a key, or nil.</summary>
+    /// <summary>Returns the value for a key, or nil if the key doesn't exist.</summary>
     public LuaValue Get(in LuaValue key)
     {
         if (key.Is<LuaString>(out var text))
@@ -107,7 +111,7 @@ internal sealed class LuaTable
         return key.IsNil ? default : Find(key) is >= 0 and var i ? _nodes[i].Value : default;
     }
 
-    /// <summary>The place of a key's value; makes one when there is none. The key is neither nil nor NaN.</summary>
+    /// <summary>Returns a reference to the value for a key, adding the key if it doesn't exist. The key must not be nil or NaN.</summary>
     public ref LuaValue Slot(in LuaValue key)
     {
         if (key.IsNumber && IsInteger(key.Number, out var integer) && (uint)(integer - 1) < (uint)_array.Length)
@@ -119,7 +123,7 @@ internal sealed class LuaTable
         return ref found >= 0 ? ref _nodes[found].Value : ref Add(key);
     }
 
-    /// <summary>Makes room for keys from 1 on.</summary>
+    /// <summary>Grows the array part to at least the given size.</summary>
     public void Reserve(int elements)
     {
         if (elements > _array.Length)
@@ -128,10 +132,13 @@ internal sealed class LuaTable
         }
     }
 
-    /// <summary>Goes on to the next key.</summary>
-    /// <param name="key">The last one, or nil; becomes the next.</param>
+    /// <summary>Advances to the next key-value pair, like the Lua <c>next</c> function.</summary>
+    /// <param name="key">On input, the previous key, or nil to start. On output, the next key.</param>
     /// <param name="value">The value of the next key.</param>
-    /// <returns>False at the end; null when there is no such key.</returns>
+    /// <returns>
+    /// <see langword="true"/> if a pair was found, <see langword="false"/> at the end of the table, or <see langword="null"/> if the
+    /// previous key doesn't exist.
+    /// </returns>
     public bool? Next(ref LuaValue key, out LuaValue value)
     {
         value = default;
@@ -217,7 +224,7 @@ internal sealed class LuaTable
         return i;
     }
 
-    /// <summary>The node in which a key lies unless another one is there first.</summary>
+    /// <summary>Returns a key's main position, which is the index of the node that the key hashes to.</summary>
     private int HomeOf(in LuaValue key)
     {
         var last = (uint)(_nodes.Length - 1);
@@ -262,7 +269,7 @@ internal sealed class LuaTable
             }
             else
             {
-                // The other one is here only because its own home was taken: it makes room.
+                // The colliding key isn't in its own main position, so move it to the free node.
                 while (_nodes[homeOfOther].Next != home)
                 {
                     homeOfOther = _nodes[homeOfOther].Next;
@@ -292,7 +299,7 @@ internal sealed class LuaTable
         return None;
     }
 
-    /// <summary>Makes room for one more key, and shares all out between array and nodes: the array is more than half full then.</summary>
+    /// <summary>Rehashes the table to make room for a new key. The array part is sized so that it is more than half full.</summary>
     private ref LuaValue Grow(in LuaValue key)
     {
         Span<int> counts = stackalloc int[ArrayPowers];
@@ -322,7 +329,10 @@ internal sealed class LuaTable
         return ref Slot(key);
     }
 
-    /// <summary>Counts a key among those that the array can have, by the power of two that it is not beyond.</summary>
+    /// <summary>
+    /// Adds a key to a histogram of power-of-two ranges if the key is a candidate for the array part. Returns 1 if the key was counted, or
+    /// 0 otherwise.
+    /// </summary>
     private static int Count(in LuaValue key, Span<int> counts)
     {
         if (!key.IsNumber || !IsInteger(key.Number, out var integer) || integer is < 1 or > 1 << (ArrayPowers - 1))
@@ -390,7 +400,7 @@ internal sealed class LuaTable
             start = end;
             if (end > int.MaxValue / 2)
             {
-                // Only a specially built table gets here. It is searched linearly.
+                // Only a deliberately crafted table reaches this point. Fall back to a linear search.
                 for (start = 1; !this[start].IsNil; start++)
                 {
                 }

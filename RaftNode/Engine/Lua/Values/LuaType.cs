@@ -1,6 +1,6 @@
 namespace RaftNode.Lua.Values;
 
-/// <summary>The types of Lua.</summary>
+/// <summary>Specifies the type of a Lua value.</summary>
 internal enum LuaType
 {
     Nil,

@@ -3,7 +3,9 @@ using System.Runtime.CompilerServices;
 
 namespace RaftNode.Lua.Values;
 
-/// <summary>A Lua value. The reference gives its type, and is a marker for values that are not objects.</summary>
+/// <summary>
+/// Represents a Lua value. The type is determined by the object reference, which is a shared marker object for numbers and Booleans.
+/// </summary>
 internal struct LuaValue
 {
     private object? _reference;
@@ -21,19 +23,21 @@ internal struct LuaValue
 
     public static LuaValue False { get; } = new(Mark.False, 0);
 
-    /// <summary>The userdata that libraries use in place of a null that is no nil.</summary>
+    /// <summary>Gets the userdata value that libraries such as <c>cjson</c> use to represent null, as distinct from nil.</summary>
     public static LuaValue Null { get; } = new(Mark.Null, 0);
 
     public readonly bool IsNil => _reference is null;
 
     public readonly bool IsNumber => ReferenceEquals(_reference, Mark.Number);
 
-    /// <summary>Whether a condition takes it for false: nil and false.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the value is nil or false, which are the values that Lua conditions treat as false.
+    /// </summary>
     public readonly bool IsFalse => _reference is null || ReferenceEquals(_reference, Mark.False);
 
     public readonly bool IsNull => ReferenceEquals(_reference, Mark.Null);
 
-    /// <summary>The number; 0 for a value of another type.</summary>
+    /// <summary>Gets the numeric value, or 0 if the value isn't a number.</summary>
     public readonly double Number => _number;
 
     public readonly LuaType Type => _reference switch
@@ -46,7 +50,7 @@ internal struct LuaValue
         _ => LuaType.Thread,
     };
 
-    /// <summary>The name of its type, as <c>type</c> has it.</summary>
+    /// <summary>Gets the name of the value's type, as returned by the Lua <c>type</c> function.</summary>
     public readonly string TypeName => NameOf(Type);
 
     public static implicit operator LuaValue(double number) => new(Mark.Number, number);
@@ -59,10 +63,10 @@ internal struct LuaValue
 
     public static implicit operator LuaValue(LuaFunction function) => new(function, 0);
 
-    /// <summary>The value that an object of Lua is: a string, a table, a function, a thread, or null for nil.</summary>
+    /// <summary>Creates a Lua value from a string, table, function, or thread object. A null reference becomes nil.</summary>
     public static LuaValue Of(object? reference) => new(reference, 0);
 
-    /// <summary>The object that it is, or null.</summary>
+    /// <summary>Returns the underlying object if it has the given type, or <see langword="null"/> otherwise.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public readonly T? As<T>()
         where T : class => _reference as T;
@@ -75,7 +79,10 @@ internal struct LuaValue
         return reference is not null;
     }
 
-    /// <summary>Makes it a number. The reference is written only where it changes, since that costs more than the number.</summary>
+    /// <summary>
+    /// Sets this value to a number. The reference field is written only if it changes, because storing a reference is more expensive than
+    /// storing a number.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Set(double number)
     {
@@ -87,7 +94,7 @@ internal struct LuaValue
         _number = number;
     }
 
-    /// <summary>Whether two values are the same without asking a metatable.</summary>
+    /// <summary>Returns whether two values are equal without invoking metamethods.</summary>
     public readonly bool RawEquals(in LuaValue other)
     {
         if (ReferenceEquals(_reference, other._reference))

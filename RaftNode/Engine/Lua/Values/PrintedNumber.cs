@@ -2,19 +2,22 @@ using System.Globalization;
 
 namespace RaftNode.Lua.Values;
 
-/// <summary>Numbers as <c>printf</c> of C writes them: <c>%e</c>, <c>%f</c> and <c>%g</c>, without width and signs.</summary>
+/// <summary>
+/// Formats numbers like the C <c>printf</c> conversions <c>%e</c>, <c>%f</c>, and <c>%g</c>. Field width and sign flags aren't handled
+/// here.
+/// </summary>
 internal static class PrintedNumber
 {
-    /// <summary>Numbers closer to zero than this power of ten have an exponent with <c>%g</c>.</summary>
+    /// <summary>The smallest decimal exponent that <c>%g</c> formats in fixed-point notation.</summary>
     private const int LeastPlainExponent = -4;
 
-    /// <summary>Extra digits beyond the requested ones, enough to decide the rounding.</summary>
+    /// <summary>The number of extra digits to generate in order to decide how to round.</summary>
     private const int CertainDigits = 25;
 
-    /// <summary><c>%g</c>: plain or with an exponent, whichever suits.</summary>
-    /// <param name="number">The number.</param>
-    /// <param name="precision">The digits to show.</param>
-    /// <param name="keepsZeros">Whether zeros at the end stay, as with <c>%#g</c>.</param>
+    /// <summary>Formats a number like <c>%g</c>, using fixed-point or scientific notation depending on its magnitude.</summary>
+    /// <param name="number">The number to format.</param>
+    /// <param name="precision">The number of significant digits.</param>
+    /// <param name="keepsZeros">Whether to keep trailing zeros, as <c>%#g</c> does.</param>
     public static string General(double number, int precision, bool keepsZeros)
     {
         if (!double.IsFinite(number))
@@ -31,7 +34,7 @@ internal static class PrintedNumber
         return Sign(number) + text;
     }
 
-    /// <summary><c>%e</c></summary>
+    /// <summary>Formats a number in scientific notation, like <c>%e</c>.</summary>
     public static string Scientific(double number, int precision)
     {
         if (!double.IsFinite(number))
@@ -43,7 +46,7 @@ internal static class PrintedNumber
         return Sign(number) + WithExponent(digits, exponent);
     }
 
-    /// <summary><c>%f</c></summary>
+    /// <summary>Formats a number in fixed-point notation, like <c>%f</c>.</summary>
     public static string Fixed(double number, int precision)
     {
         if (!double.IsFinite(number))
@@ -69,7 +72,9 @@ internal static class PrintedNumber
     private static string NameOf(double number) =>
         double.IsNaN(number) ? (double.IsNegative(number) ? "-nan" : "nan") : number > 0 ? "inf" : "-inf";
 
-    /// <summary>The first digits of a number, rounded as the C library rounds: a half goes to the even digit.</summary>
+    /// <summary>
+    /// Returns the leading significant digits and the decimal exponent of a number. Ties are rounded to even, as in the C library.
+    /// </summary>
     private static (string Digits, int Exponent) DigitsOf(double number, int count)
     {
         if (number == 0)
@@ -101,7 +106,7 @@ internal static class PrintedNumber
             digits[i] = '0';
         }
 
-        // One more digit before the point: of those that were asked for the last one goes, but for %f, which counts from the point.
+        // Rounding carried into a new leading digit, so increment the exponent and drop the last digit.
         return (count == 0 ? "1" : "1" + new string(digits)[..^1], exponent + 1);
     }
 

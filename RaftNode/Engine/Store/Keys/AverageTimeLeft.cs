@@ -1,17 +1,17 @@
 namespace RaftNode.Store.Keys;
 
-/// <summary>The time that keys which expire still have, on average over the last looks at some of them.</summary>
+/// <summary>Tracks a moving average of the remaining TTL of keys, based on the keys that active expiration samples.</summary>
 internal struct AverageTimeLeft
 {
-    /// <summary>The number of the last looks that make the average, about.</summary>
+    /// <summary>The approximate number of recent samples that the moving average covers.</summary>
     private const int AveragedRounds = 50;
 
-    /// <summary>The average in milliseconds; 0 before the first look.</summary>
+    /// <summary>Gets the average TTL in milliseconds, or 0 if no keys have been sampled yet.</summary>
     public long Milliseconds { get; private set; }
 
-    /// <summary>Takes the result of a look into the average.</summary>
-    /// <param name="milliseconds">The time that the keys which were looked at have left, taken together.</param>
-    /// <param name="count">The number of these keys.</param>
+    /// <summary>Adds a sample of keys to the moving average.</summary>
+    /// <param name="milliseconds">The sum of the remaining TTLs of the sampled keys.</param>
+    /// <param name="count">The number of sampled keys.</param>
     public void Note(long milliseconds, int count)
     {
         if (count > 0)

@@ -1,8 +1,6 @@
 namespace RaftNode.Store.Keys;
 
-/// <summary>
-/// The type of a key's value. The numbers are those of Redis's old RDB files, which know no other encodings of the types.
-/// </summary>
+/// <summary>Specifies the type of a key's value. The numeric values match the original type codes of the Redis RDB format.</summary>
 internal enum DataType : byte
 {
     String = 0,
@@ -11,6 +9,6 @@ internal enum DataType : byte
     SortedSet = 3,
     Hash = 4,
 
-    /// <summary>Redis counts the values of modules as 5.</summary>
+    /// <summary>A stream. The value 5 is skipped because Redis uses it for module types.</summary>
     Stream = 6,
 }

@@ -2,7 +2,9 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Store.Keys;
 
-/// <summary>An index that is not needed any more, until its memory is given back. The entries in it are others' to free.</summary>
+/// <summary>
+/// Wraps a discarded hash index until its memory is freed. Freeing the index doesn't free the entries that it references.
+/// </summary>
 internal sealed class DetachedIndex(HashIndex<EntryLayout> index) : IStoredObject
 {
     public int Pieces => index.BucketCount;

@@ -3,14 +3,15 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Store.Keys;
 
-/// <summary>All keys of a database that was cleared, until their memory is given back.</summary>
+/// <summary>Holds the keys of a flushed database until their memory is freed.</summary>
 internal sealed class DetachedKeys : IStoredObject
 {
     private readonly HashIndex<EntryLayout> _entries;
     private readonly ObjectStore _objects;
 
     /// <summary>
-    /// Takes the keys over. Only while a snapshot is being taken are they looked at here, since that cannot be asked later.
+    /// Takes ownership of the keys. If a snapshot is in progress, the values that it still needs are transferred to it immediately, because
+    /// the snapshot can't be queried later when the keys are freed.
     /// </summary>
     public DetachedKeys(HashIndex<EntryLayout> entries, StoreState state)
     {
@@ -23,14 +24,14 @@ internal sealed class DetachedKeys : IStoredObject
     }
 
     /// <summary>
-    /// The number of pieces of memory, taken for the most there can be. To count them would take as long as there are keys, and any of them
-    /// may be large.
+    /// Gets the estimated number of allocations to free, which is <see cref="int.MaxValue"/> unless there are no keys. An exact count would
+    /// require visiting every key, and any key can hold a large value.
     /// </summary>
     public int Pieces => _entries.Count == 0 ? 0 : int.MaxValue;
 
     public long BytesTaken(long samples) => BytesOf(_entries, _objects, samples);
 
-    /// <summary>The memory of keys and their values, in bytes, estimated from samples.</summary>
+    /// <summary>Estimates the memory used by the keys and their values, in bytes, by sampling.</summary>
     public static long BytesOf(HashIndex<EntryLayout> entries, ObjectStore objects, long samples)
     {
         var sampled = new List<Address>();
@@ -59,10 +60,8 @@ internal sealed class DetachedKeys : IStoredObject
         _entries.Free();
     }
 
-    /// <summary>
-    /// A value that a snapshot has yet to write is the snapshot's to free, and not the entry's any more: one that was moved here has been
-    /// begun where it was before.
-    /// </summary>
+    /// <summary>Transfers ownership of an entry's value to the snapshot if the snapshot hasn't finished writing that value.</summary>
+    /// <remarks>This can happen when the snapshot started writing the value before its key was moved to this database.</remarks>
     private void LeaveTo(ISnapshot snapshot, Entry entry)
     {
         if (entry.IsObject && snapshot.Keeps(_objects[entry.ObjectNumber]))

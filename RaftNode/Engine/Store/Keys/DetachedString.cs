@@ -2,13 +2,15 @@ using RaftNode.Store.Memory;
 
 namespace RaftNode.Store.Keys;
 
-/// <summary>An entry with a long string that is not in the data any more, until its memory is given back.</summary>
+/// <summary>Holds the entry of a large, deleted string until its memory is freed.</summary>
 internal sealed class DetachedString(Entry entry) : IStoredObject
 {
-    /// <summary>From this length in bytes on, freeing a string takes longer than passing it to another thread.</summary>
+    /// <summary>
+    /// The minimum size, in bytes, of a string that is freed on a background thread. Smaller strings are faster to free inline.
+    /// </summary>
     public const int LeastBytes = 1 << 20;
 
-    /// <summary>The highest count, so that another thread frees the string.</summary>
+    /// <summary>Gets <see cref="int.MaxValue"/> so that the string is freed on a background thread.</summary>
     public int Pieces => int.MaxValue;
 
     public long BytesTaken(long samples) => Heap.Taken(entry.BlockBytes);

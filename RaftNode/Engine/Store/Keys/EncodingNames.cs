@@ -1,10 +1,11 @@
 namespace RaftNode.Store.Keys;
 
-/// <summary>The names that Redis gives to the encodings of values. https://redis.io/docs/latest/commands/object-encoding/</summary>
+/// <summary>Maps value encodings to their Redis names. See https://redis.io/docs/latest/commands/object-encoding/.</summary>
 internal static class EncodingNames
 {
     /// <summary>
-    /// Returns the name of an encoding, as OBJECT ENCODING answers it. A list is a <c>quicklist</c> in Redis 7.0 however short it is.
+    /// Returns the encoding name that <c>OBJECT ENCODING</c> reports for an entry. As in Redis 7.0, lists of any size are reported as
+    /// <c>quicklist</c>.
     /// </summary>
     public static ReadOnlySpan<byte> NameOf(Entry entry) => entry.Encoding switch
     {

@@ -5,21 +5,23 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Store.Keys;
 
-/// <summary>A key and its value in one block: a header, the key, and the string, number or place of the value.</summary>
+/// <summary>Represents a key and its value, stored together with a header in a single block of native memory.</summary>
 /// <remarks>
-/// <c>type and encoding (1), epoch (1), spare (2), access (4), expires at (8), key length (4), value length (4), key, value, spare</c>.
-/// A string is held right here; a listpack or an intset is a block of its own whose address is the value; a larger value is an
-/// object of the <see cref="ObjectStore"/>, whose number is the value.
+/// The layout is <c>type and encoding (1), epoch (1), spare (2), access (4), expires at (8), key length (4), value length (4), key, value,
+/// spare</c>. Strings are stored inline. For a listpack or an intset, the value field holds the address of a separate block. For a larger
+/// value, it holds the number of an object in the <see cref="ObjectStore"/>.
 /// </remarks>
 internal readonly record struct Entry(Address Block)
 {
-    /// <summary>The length of the header that an entry has beside its key and its value, in bytes.</summary>
+    /// <summary>The size of the entry header, in bytes.</summary>
     public const int HeaderBytes = 24;
 
-    /// <summary>The most spare room, 64 KB. A longer block is moved by its pages, which costs little.</summary>
+    /// <summary>
+    /// The maximum spare capacity of an entry, 64 KB. Larger blocks are cheap to grow because the allocator remaps their pages.
+    /// </summary>
     public const int MaxSpareBytes = ushort.MaxValue;
 
-    /// <summary>A value that got shorter by no more than this stays where it is.</summary>
+    /// <summary>The number of unused bytes that an entry can keep after its value shrinks without being reallocated.</summary>
     private const int MaxWasteBytes = 32;
 
     private const int EncodingBits = 4;
@@ -33,53 +35,60 @@ internal readonly record struct Entry(Address Block)
 
     public DataEncoding Encoding => (DataEncoding)(Header.Kind & EncodingMask);
 
-    /// <summary>Whether the value is an object of the <see cref="ObjectStore"/>.</summary>
+    /// <summary>Gets a value indicating whether the entry's value is stored in the <see cref="ObjectStore"/>.</summary>
     public bool IsObject => Encoding >= DataEncoding.Quicklist;
 
-    /// <summary>The last snapshot that has the entry.</summary>
+    /// <summary>
+    /// Gets a reference to the epoch of the last snapshot that saved this entry or that started before the entry was created.
+    /// </summary>
     public ref byte Epoch => ref Header.Epoch;
 
-    /// <summary>The use of the key, as <see cref="KeyUses"/> keeps it.</summary>
+    /// <summary>Gets a reference to the key's LRU or LFU data, in the format defined by <see cref="KeyUses"/>.</summary>
     public ref uint Access => ref Header.Access;
 
-    /// <summary>In milliseconds of Unix time; 0 when it stays.</summary>
+    /// <summary>Gets a reference to the expiration time in Unix milliseconds, which is 0 if the key doesn't expire.</summary>
     public ref long ExpiresAt => ref Header.ExpiresAt;
 
     public ReadOnlySpan<byte> Key => Block.Span(HeaderBytes + Header.KeyLength)[HeaderBytes..];
 
     /// <summary>
-    /// The bytes of the value: the string itself, of the encodings <see cref="DataEncoding.Embedded"/> and <see cref="DataEncoding.Raw"/>.
+    /// Gets the bytes of the value. For <see cref="DataEncoding.Embedded"/> and <see cref="DataEncoding.Raw"/>, this is the string itself.
     /// </summary>
     public Span<byte> Bytes => Block.Span(HeaderBytes + Header.KeyLength + Header.ValueLength)[(HeaderBytes + Header.KeyLength)..];
 
-    /// <summary>The value of <see cref="DataEncoding.Integer"/>.</summary>
+    /// <summary>Gets a reference to the value of an entry that uses <see cref="DataEncoding.Integer"/>.</summary>
     public ref long Number => ref Block.Field<long>(ValueOffset);
 
-    /// <summary>The block of <see cref="DataEncoding.Listpack"/> and <see cref="DataEncoding.Intset"/>.</summary>
+    /// <summary>
+    /// Gets a reference to the address of the value, for an entry that uses <see cref="DataEncoding.Listpack"/> or
+    /// <see cref="DataEncoding.Intset"/>.
+    /// </summary>
     public ref Address ValueBlock => ref Block.Field<Address>(ValueOffset);
 
-    /// <summary>The number of a larger value in the <see cref="ObjectStore"/>.</summary>
+    /// <summary>Gets a reference to the number that identifies a large value in the <see cref="ObjectStore"/>.</summary>
     public ref long ObjectNumber => ref Block.Field<long>(ValueOffset);
 
-    /// <summary>The length of the string, or of the eight bytes that are the value otherwise.</summary>
+    /// <summary>
+    /// Gets the length of the inline value in bytes. This is the string length for inline strings, and 8 for all other encodings.
+    /// </summary>
     public int ValueLength => Header.ValueLength;
 
-    /// <summary>The length of the block, in bytes, spare room included.</summary>
+    /// <summary>Gets the size of the entry's memory block in bytes, including spare capacity.</summary>
     public int BlockBytes => ValueOffset + Header.ValueLength + SpareBytes;
 
-    /// <summary>The number of bytes by which the string can get longer where it is.</summary>
+    /// <summary>Gets the number of bytes by which the string can grow without reallocation.</summary>
     public int SpareBytes => Header.SpareBytes;
 
     private int ValueOffset => HeaderBytes + Header.KeyLength;
 
     private ref EntryHeader Header => ref Block.Field<EntryHeader>(0);
 
-    /// <summary>Makes an entry with room for a value, whose bytes are the caller's to fill.</summary>
+    /// <summary>Creates an entry with space for a value. The caller must write the value.</summary>
     /// <param name="key">The key.</param>
     /// <param name="type">The type of the value.</param>
     /// <param name="encoding">The encoding of the value.</param>
-    /// <param name="valueLength">The length of the value.</param>
-    /// <param name="block">A block of just that size, or none for a new one.</param>
+    /// <param name="valueLength">The length of the value, in bytes.</param>
+    /// <param name="block">A preallocated block of exactly the required size, or the default value to allocate a new block.</param>
     public static Entry Create(ReadOnlySpan<byte> key, DataType type, DataEncoding encoding, int valueLength, Address block = default)
     {
         var entry = new Entry(block.IsNone ? Heap.Allocate(HeaderBytes + key.Length + valueLength) : block);
@@ -89,7 +98,8 @@ internal readonly record struct Entry(Address Block)
     }
 
     /// <summary>
-    /// The same value, access and expiry under another key. Memory that the value refers to is shared by both, and is to be freed once.
+    /// Creates a shallow copy of an entry under a different key, with the same value, access data, and expiration time. Both entries share
+    /// any memory that the value references, so that memory must be freed only once.
     /// </summary>
     public static Entry CopyOf(Entry entry, ReadOnlySpan<byte> key)
     {
@@ -102,9 +112,9 @@ internal readonly record struct Entry(Address Block)
 
     public void Become(DataType type, DataEncoding encoding) => Header.Kind = KindOf(type, encoding);
 
-    /// <summary>Makes the value longer or shorter. The entry may have moved, and what is added is unknown.</summary>
-    /// <param name="length">The new length.</param>
-    /// <param name="spare">The room that is left for more bytes when the block has to be made anew.</param>
+    /// <summary>Resizes the value and returns the entry, which may have moved. Added bytes are uninitialized.</summary>
+    /// <param name="length">The new length of the value, in bytes.</param>
+    /// <param name="spare">The spare capacity to reserve if the block is reallocated, in bytes.</param>
     public Entry Resize(int length, int spare = 0)
     {
         var left = SpareBytes - (length - Header.ValueLength);
@@ -122,10 +132,10 @@ internal readonly record struct Entry(Address Block)
         return moved;
     }
 
-    /// <summary>Frees the entry's own block, but not the memory that its value refers to.</summary>
+    /// <summary>Frees the entry's own block, but not the memory that its value references.</summary>
     public void Free() => Heap.Free(Block, BlockBytes);
 
-    /// <summary>Gives back the block that the value is, where it is one of its own.</summary>
+    /// <summary>Frees the entry's listpack or intset. Does nothing for other encodings.</summary>
     public void FreeValueBlock()
     {
         switch (Encoding)
@@ -154,7 +164,7 @@ internal readonly record struct Entry(Address Block)
     }
 }
 
-/// <summary>The key of an entry.</summary>
+/// <summary>Extracts the key from an entry so that entries can be stored in a hash index.</summary>
 internal readonly struct EntryLayout : IBlockLayout
 {
     public static ReadOnlySpan<byte> KeyOf(Address block) => new Entry(block).Key;

@@ -1,9 +1,11 @@
 namespace RaftNode.Store.Keys;
 
-/// <summary>Which keys make room for others when memory is short. Names and meanings are those of redis.conf.</summary>
+/// <summary>
+/// Specifies which keys are evicted when the memory limit is reached. The values match the Redis <c>maxmemory-policy</c> setting.
+/// </summary>
 internal enum EvictionPolicy
 {
-    /// <summary>None do: commands that need more memory are refused.</summary>
+    /// <summary>No keys are evicted. Commands that need more memory are rejected.</summary>
     NoEviction,
     VolatileLru,
     VolatileLfu,
@@ -14,13 +16,10 @@ internal enum EvictionPolicy
     AllKeysRandom,
 }
 
-/// <summary>
-/// The choice of the keys that make room for others, and what is kept of their use for that. Names, defaults and meanings are those of
-/// redis.conf.
-/// </summary>
+/// <summary>Holds the settings for key eviction and access tracking. The defaults and semantics match redis.conf.</summary>
 internal sealed class EvictionSettings
 {
-    /// <summary>Which keys go (<c>maxmemory-policy</c>).</summary>
+    /// <summary>Gets or sets the eviction policy (<c>maxmemory-policy</c>).</summary>
     public EvictionPolicy Policy
     {
         get;
@@ -33,23 +32,27 @@ internal sealed class EvictionSettings
         }
     }
 
-    /// <summary>The number of keys of a database that are looked at for each one that goes, about (<c>maxmemory-samples</c>).</summary>
+    /// <summary>Gets or sets the approximate number of keys to sample per database for each eviction (<c>maxmemory-samples</c>).</summary>
     public int Samples { get; set; } = 5;
 
     /// <summary>
-    /// The slowness with which the frequency of a key grows: the higher, the more uses the highest one stands for (<c>lfu-log-factor</c>).
+    /// Gets or sets the logarithmic factor of the LFU counter (<c>lfu-log-factor</c>). With a higher factor, more accesses are needed to
+    /// saturate the counter.
     /// </summary>
     public int LogFactor { get; set; } = 10;
 
-    /// <summary>After so many minutes without a use the frequency of a key is one less; 0 for never (<c>lfu-decay-time</c>).</summary>
+    /// <summary>
+    /// Gets or sets the number of idle minutes after which a key's LFU counter is decremented (<c>lfu-decay-time</c>). A value of 0
+    /// disables decay.
+    /// </summary>
     public int DecayMinutes { get; set; } = 1;
 
-    /// <summary>Whether the least frequently used keys are evicted first.</summary>
+    /// <summary>Gets a value indicating whether the least frequently used keys are evicted first.</summary>
     public bool IsByFrequency { get; private set; }
 
-    /// <summary>Whether the least recently used keys are evicted first.</summary>
+    /// <summary>Gets a value indicating whether the least recently used keys are evicted first.</summary>
     public bool IsByIdleTime { get; private set; }
 
-    /// <summary>Whether only keys go that expire some time.</summary>
+    /// <summary>Gets a value indicating whether only keys that have a TTL can be evicted.</summary>
     public bool TakesExpiringOnly { get; private set; }
 }

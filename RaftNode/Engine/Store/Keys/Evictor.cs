@@ -4,29 +4,29 @@ using RaftNode.Store.Tables;
 namespace RaftNode.Store.Keys;
 
 /// <summary>
-/// Removes keys that make room for others. To know which is the best one to go would cost each key memory and each use time: as Redis does,
-/// it looks at some that chance names, and remembers the best of them for the next time.
+/// Evicts keys to free memory. Like Redis, it samples random keys and keeps a pool of the best candidates, because exact LRU or LFU
+/// tracking would add memory to every key and time to every access.
 /// </summary>
-/// <param name="state">Tells the time, and how keys are used.</param>
-/// <param name="databases">All databases; keys of each may go.</param>
-/// <param name="random">Names keys.</param>
+/// <param name="state">The store state that provides the current time and the access tracking.</param>
+/// <param name="databases">The databases to evict keys from.</param>
+/// <param name="random">The random number generator used to sample keys.</param>
 internal sealed class Evictor(StoreState state, IReadOnlyList<Keyspace> databases, Random random)
 {
-    /// <summary>The number of keys that are remembered, as many as Redis does.</summary>
+    /// <summary>The size of the eviction candidate pool, which is the same as in Redis.</summary>
     private const int MostCandidates = 16;
 
     private readonly Func<int, int> _chance = random.Next;
     private readonly List<Address> _sampled = [];
 
-    // The best one is the last.
+    // Sorted by ascending score, so the best eviction candidate is last.
     private readonly List<Candidate> _candidates = new(MostCandidates + 1);
     private EvictionPolicy _policy;
     private int _last;
 
     private EvictionSettings Settings => state.Uses.Settings;
 
-    /// <summary>Removes a key.</summary>
-    /// <returns>False where the policy lets none go.</returns>
+    /// <summary>Evicts one key according to the configured policy.</summary>
+    /// <returns><see langword="false"/> if the policy doesn't allow any key to be evicted.</returns>
     public bool TryEvict() => Settings.Policy switch
     {
         EvictionPolicy.NoEviction => false,
@@ -34,7 +34,7 @@ internal sealed class Evictor(StoreState state, IReadOnlyList<Keyspace> database
         _ => TryEvictBest(),
     };
 
-    /// <summary>Removes a key that chance names, of one database after the other.</summary>
+    /// <summary>Evicts a random key, choosing the database in round-robin order.</summary>
     private bool TryEvictAny()
     {
         for (var i = 0; i < databases.Count; i++)
@@ -56,7 +56,7 @@ internal sealed class Evictor(StoreState state, IReadOnlyList<Keyspace> database
     {
         if (_policy != Settings.Policy)
         {
-            // They were chosen for something else.
+            // Discard the candidates because they were scored under the previous policy.
             _policy = Settings.Policy;
             _candidates.Clear();
         }
@@ -78,7 +78,9 @@ internal sealed class Evictor(StoreState state, IReadOnlyList<Keyspace> database
         return false;
     }
 
-    /// <summary>Looks at some keys of each database; answers whether there are any.</summary>
+    /// <summary>
+    /// Samples keys from each database into the candidate pool. Returns <see langword="false"/> if no database has evictable keys.
+    /// </summary>
     private bool TrySample()
     {
         var hasKeys = false;
@@ -122,11 +124,11 @@ internal sealed class Evictor(StoreState state, IReadOnlyList<Keyspace> database
         _candidates.Insert(place, new Candidate(score, database, entry.Block, HashIndex<EntryLayout>.HashOf(entry.Key)));
     }
 
-    /// <summary>Whether a key is still here, and no better to keep than it was when it was looked at.</summary>
+    /// <summary>Returns whether a candidate key still exists and its eviction score hasn't dropped since it was sampled.</summary>
     private bool IsStillGood(in Candidate candidate) =>
         KeysOf(candidate.Database).Has(candidate.Block, candidate.Hash) && ScoreOf(new Entry(candidate.Block)) >= candidate.Score;
 
-    /// <summary>The higher, the better it is to go.</summary>
+    /// <summary>Computes the eviction score of an entry. Entries with higher scores are evicted first.</summary>
     private long ScoreOf(Entry entry) =>
         Settings.Policy == EvictionPolicy.VolatileTtl ? -entry.ExpiresAt
         : Settings.IsByFrequency ? KeyUses.MostFrequency - state.Uses.FrequencyOf(entry.Access, state.Now)
@@ -134,6 +136,6 @@ internal sealed class Evictor(StoreState state, IReadOnlyList<Keyspace> database
 
     private HashIndex<EntryLayout> KeysOf(Keyspace database) => Settings.TakesExpiringOnly ? database.ExpiringKeys : database.Keys;
 
-    /// <summary>A key that may go next.</summary>
+    /// <summary>Represents a key in the eviction candidate pool.</summary>
     private readonly record struct Candidate(long Score, Keyspace Database, Address Block, ulong Hash);
 }

@@ -2,19 +2,21 @@ using RaftNode.Store.Memory;
 
 namespace RaftNode.Store.Keys;
 
-/// <summary>Removes expired keys and elements that no command looks up, a few at a time.</summary>
+/// <summary>Implements active expiration, which incrementally removes expired keys and hash fields that no command accesses.</summary>
 internal sealed class ExpiryCycle(IReadOnlyList<Keyspace> databases)
 {
-    /// <summary>About so many keys are looked at in one step, which takes some microseconds.</summary>
+    /// <summary>The approximate number of keys to check in one step. A step takes a few microseconds.</summary>
     private const int KeysInStep = 20;
 
-    /// <summary>The part of expired keys in a step, one in so many, above which the next step is worth its time: there are more.</summary>
+    /// <summary>
+    /// The divisor of the threshold for repeating a step. If more than 1 in 10 checked keys had expired, another step runs immediately.
+    /// </summary>
     private const int ManyPart = 10;
 
-    /// <summary>The number of the last steps that make the percentage, about.</summary>
+    /// <summary>The approximate number of recent steps that the moving average in <see cref="StalePercentage"/> covers.</summary>
     private const int AveragedSteps = 20;
 
-    /// <summary>The number of elements of a key that are removed before others get their turn.</summary>
+    /// <summary>The maximum number of expired hash fields to remove from a single key in one step.</summary>
     private const int ElementsInStep = 64;
 
     private readonly ulong[] _cursors = new ulong[databases.Count];
@@ -22,14 +24,17 @@ internal sealed class ExpiryCycle(IReadOnlyList<Keyspace> databases)
     private readonly List<Address> _visited = [];
     private int _next;
 
-    /// <summary>The percentage of the keys it looks at that have expired, of late.</summary>
+    /// <summary>Gets the moving average of the percentage of checked keys that had expired.</summary>
     public double StalePercentage { get; private set; }
 
-    /// <summary>Whether the cycle removes anything.</summary>
+    /// <summary>Gets or sets a value indicating whether active expiration is enabled.</summary>
     public bool IsOn { get; set; } = true;
 
-    /// <summary>Looks at some keys of the next database that has any that expire, and at some in each whose elements do.</summary>
-    /// <returns>Whether many of them had expired, so that another step is due at once.</returns>
+    /// <summary>
+    /// Runs one step of active expiration. The step checks a batch of keys in the next database that has keys with a TTL, and a batch of
+    /// hashes in every database that has expiring fields.
+    /// </summary>
+    /// <returns><see langword="true"/> if enough keys or fields had expired that another step should run immediately.</returns>
     public bool Step() => IsOn && (StepElements() | StepKeys());
 
     private bool StepElements()
@@ -88,7 +93,7 @@ internal sealed class ExpiryCycle(IReadOnlyList<Keyspace> databases)
         var isMany = expired * ManyPart > _visited.Count;
         if (!isMany || cursor == 0)
         {
-            // The others get their turn.
+            // Move on to the next database.
             _next = (_next + 1) % databases.Count;
         }
 

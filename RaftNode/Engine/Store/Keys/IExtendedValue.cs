@@ -1,8 +1,8 @@
 namespace RaftNode.Store.Keys;
 
-/// <summary>A value that can have state that the file format of Redis 7.0 can't store.</summary>
+/// <summary>Represents a value that can have state that the Redis 7.0 RDB format can't store.</summary>
 internal interface IExtendedValue : IStoredValue
 {
-    /// <summary>Whether the value has such state now.</summary>
+    /// <summary>Gets a value indicating whether the value currently has state that requires a newer RDB format.</summary>
     bool IsExtended { get; }
 }

@@ -2,22 +2,31 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Store.Keys;
 
-/// <summary>A snapshot under way. It saves an unwritten entry before that changes, and takes it over before it is freed.</summary>
+/// <summary>
+/// Represents a snapshot in progress. The store notifies the snapshot before it modifies or frees data that the snapshot hasn't written
+/// yet.
+/// </summary>
 internal interface ISnapshot
 {
-    /// <summary>The bytes that only the snapshot still needs.</summary>
+    /// <summary>Gets the number of bytes of memory that are retained only because the snapshot still needs them.</summary>
     long KeptBytes { get; }
 
-    /// <summary>An entry is about to change, or to go, that the snapshot does not have yet.</summary>
-    /// <param name="keys">The keys that it is one of. They may belong to another database than they did when the snapshot began.</param>
-    /// <param name="entry">The entry.</param>
+    /// <summary>Called before an entry that the snapshot hasn't saved yet is modified or deleted.</summary>
+    /// <param name="keys">
+    /// The index that contains the entry. The index may have moved to another database since the snapshot started.
+    /// </param>
+    /// <param name="entry">The entry that is about to change.</param>
     void BeforeChange(HashIndex<EntryLayout> keys, Entry entry);
 
     /// <summary>
-    /// All keys of a database are about to be freed. Answers whether the snapshot has yet to write them, and frees them then.
+    /// Called before all keys of a database are freed. Returns <see langword="true"/> if the snapshot still needs the keys, in which case
+    /// it takes ownership and frees them later.
     /// </summary>
     bool Keeps(HashIndex<EntryLayout> keys);
 
-    /// <summary>A large value is about to be freed. Answers whether the snapshot has yet to write it, and frees it then.</summary>
+    /// <summary>
+    /// Called before a large value is freed. Returns <see langword="true"/> if the snapshot still needs the value, in which case it takes
+    /// ownership and frees it later.
+    /// </summary>
     bool Keeps(IStoredValue value);
 }

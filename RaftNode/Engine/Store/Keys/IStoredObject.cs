@@ -1,17 +1,19 @@
 namespace RaftNode.Store.Keys;
 
-/// <summary>An object of the store that is too large for one block.</summary>
+/// <summary>Represents a stored object that can span multiple blocks of native memory and must be freed explicitly.</summary>
 internal interface IStoredObject
 {
-    /// <summary>The number of samples that gives a rough size within some microseconds.</summary>
+    /// <summary>A sample count that is small enough to estimate an object's size in a few microseconds.</summary>
     const int FewSamples = 64;
 
-    /// <summary>The number of pieces of memory: many are given back by another thread.</summary>
+    /// <summary>
+    /// Gets the approximate number of allocations that the object owns. Objects with many allocations are freed on a background thread.
+    /// </summary>
     int Pieces { get; }
 
-    /// <summary>The object's memory in bytes, estimated from samples.</summary>
+    /// <summary>Estimates the memory used by the object, in bytes, by sampling.</summary>
     long BytesTaken(long samples);
 
-    /// <summary>Gives its memory back. It is not to be used any more; any thread may do this.</summary>
+    /// <summary>Frees the object's memory. This method can be called from any thread, and the object must not be used afterward.</summary>
     void Free();
 }

@@ -3,10 +3,10 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Store.Keys;
 
-/// <summary>A value whose elements are found through an index.</summary>
+/// <summary>Represents a stored value whose elements are kept in a hash index.</summary>
 internal interface IStoredTable : IStoredValue
 {
-    /// <summary>The observer of each element that is added, changed or removed.</summary>
+    /// <summary>Sets the observer that is notified when an element is added, changed, or removed.</summary>
     IIndexWatcher? Watcher { set; }
 
     /// <inheritdoc cref="HashIndex{TLayout}.Scan"/>

@@ -1,8 +1,8 @@
 namespace RaftNode.Store.Keys;
 
-/// <summary>A value of a key that is too large for one block.</summary>
+/// <summary>Represents a key's value that is too large to be stored in a single memory block.</summary>
 internal interface IStoredValue : IStoredObject
 {
-    /// <summary>The same value in memory of its own.</summary>
+    /// <summary>Creates a deep copy of the value.</summary>
     IStoredValue Copy();
 }

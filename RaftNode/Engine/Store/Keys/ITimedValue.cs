@@ -1,22 +1,26 @@
 namespace RaftNode.Store.Keys;
 
-/// <summary>A value with elements that end by themselves.</summary>
+/// <summary>Represents a value whose elements can expire individually, such as a hash with field TTLs.</summary>
 internal interface ITimedValue : IStoredValue
 {
     /// <summary>
-    /// The time at which the first of these elements ends, in milliseconds of Unix time; the largest number when none does.
+    /// Gets the earliest element expiration time in Unix milliseconds, or <see cref="long.MaxValue"/> if no element has a TTL.
     /// </summary>
     long FirstEnd { get; }
 
-    /// <summary>The time at which the last element ends; the largest number when one stays.</summary>
+    /// <summary>
+    /// Gets the latest element expiration time in Unix milliseconds, or <see cref="long.MaxValue"/> if any element has no TTL.
+    /// </summary>
     long LastEnd { get; }
 
-    /// <summary>Elements that end by then are hidden from reads; 0 for none.</summary>
+    /// <summary>
+    /// Gets or sets the cutoff time for reads. Elements that expire at or before this time are hidden. A value of 0 hides nothing.
+    /// </summary>
     long HiddenUntil { get; set; }
 
-    /// <summary>Removes the element that ends first, and answers its name.</summary>
+    /// <summary>Removes the element with the earliest expiration time and returns its name.</summary>
     byte[] RemoveFirst();
 
-    /// <summary>Gives back what only times need, when none of the elements has one any more.</summary>
+    /// <summary>Frees the structures that track expiration times. Call this method when no element has a TTL anymore.</summary>
     void ForgetTimes();
 }

@@ -1,11 +1,11 @@
 namespace RaftNode.Store.Keys;
 
-/// <summary>Whether a key is in a database.</summary>
+/// <summary>Specifies whether a key is missing, live, or expired.</summary>
 internal enum KeyPresence
 {
     Missing,
     Live,
 
-    /// <summary>The key has expired and is not removed yet.</summary>
+    /// <summary>The key has expired but hasn't been removed yet.</summary>
     Expired,
 }

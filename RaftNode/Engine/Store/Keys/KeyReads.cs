@@ -1,14 +1,14 @@
 namespace RaftNode.Store.Keys;
 
-/// <summary>Counts the keys that were to be read: those that were found, and those that were not.</summary>
+/// <summary>Counts keyspace hits and misses.</summary>
 internal sealed class KeyReads(IStoreObserver observer)
 {
     public long Hits { get; private set; }
 
     public long Misses { get; private set; }
 
-    /// <summary>Counts a read of a key as a hit or a miss.</summary>
-    /// <param name="keyspace">The database in which the key was looked for.</param>
+    /// <summary>Records a key lookup as a hit or a miss.</summary>
+    /// <param name="keyspace">The database in which the key was looked up.</param>
     /// <param name="key">The key.</param>
     /// <param name="isFound">Whether the key exists.</param>
     /// <param name="tellsMiss">Whether a miss raises an event.</param>

@@ -2,20 +2,19 @@ using System.Runtime.CompilerServices;
 
 namespace RaftNode.Store.Keys;
 
-/// <summary>
-/// Keeps how a key is used in the 32 bits that it has for that: when it was used last and, while the policy of eviction goes by it, how
-/// frequently.
-/// </summary>
+/// <summary>Encodes a key's eviction data in 32 bits: the last access time and, under an LFU policy, the access frequency.</summary>
 /// <remarks>
-/// <c>0, seconds (31 bits)</c> or <c>1, minutes (23 bits), frequency (8 bits)</c>. Each tells which it is, so that it means something after
-/// the policy has changed. The times begin anew after 68 and 15 years. The frequency is Redis's: the higher it is, the less likely a use is
-/// to raise it.
+/// The layout is <c>0, seconds (31 bits)</c> or <c>1, minutes (23 bits), frequency (8 bits)</c>. The top bit identifies the format, so the
+/// data remains valid after the policy changes. The timestamps wrap around after 68 and 15 years, respectively. As in Redis, the frequency
+/// is a logarithmic counter: the higher it is, the less likely an access is to increment it.
 /// </remarks>
-/// <param name="settings">Whether frequencies are kept, and how they grow and fall.</param>
-/// <param name="random">Decides whether a use raises a frequency.</param>
+/// <param name="settings">The eviction settings, which determine whether frequencies are tracked and how they grow and decay.</param>
+/// <param name="random">The random number generator that decides whether an access increments the counter.</param>
 internal sealed class KeyUses(EvictionSettings settings, Random random)
 {
-    /// <summary>The frequency of a new key: with none it would go before it can be used again.</summary>
+    /// <summary>
+    /// The initial LFU counter of a new key. A nonzero value prevents new keys from being evicted before they can be accessed again.
+    /// </summary>
     public const int FirstFrequency = 5;
 
     public const int MostFrequency = byte.MaxValue;
@@ -26,34 +25,40 @@ internal sealed class KeyUses(EvictionSettings settings, Random random)
     private const int FrequencyBits = 8;
     private const int SecondsInMinute = 60;
 
-    /// <summary>A time that is further back would be taken for the future.</summary>
+    /// <summary>
+    /// The maximum idle time that can be represented, in seconds. An older timestamp would wrap around and appear to be in the future.
+    /// </summary>
     private const long MostIdleSeconds = (1L << (SecondBits - 1)) - 1;
 
     public EvictionSettings Settings => settings;
 
-    /// <summary>Whether accesses aren't recorded, because the running command's client has CLIENT NO-TOUCH on.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether access tracking is suspended because the current client has enabled <c>CLIENT NO-TOUCH</c>.
+    /// </summary>
     public bool IsPaused { get; set; }
 
-    /// <summary>The use of a key that is new.</summary>
+    /// <summary>Returns the initial access data for a new key.</summary>
     public uint First(long now) => settings.IsByFrequency ? WithFrequency(FirstFrequency, now) : Seconds(now);
 
-    /// <summary>The use of a key that is used now.</summary>
+    /// <summary>Returns the updated access data for a key that is being accessed.</summary>
     public uint Next(uint use, long now) => IsPaused ? use : settings.IsByFrequency ? Raised(use, now) : Seconds(now);
 
-    /// <summary>The use of a key that is new here, with what another server knew of it, as far as the policy goes by that.</summary>
-    /// <param name="idleSeconds">The idle time; null if unknown.</param>
-    /// <param name="frequency">The frequency of its use; null where that is not known.</param>
-    /// <param name="now">The time, in milliseconds of Unix time.</param>
+    /// <summary>
+    /// Returns the access data for a restored key, using either its saved idle time or its saved frequency, depending on the policy.
+    /// </summary>
+    /// <param name="idleSeconds">The idle time in seconds, or <see langword="null"/> if unknown.</param>
+    /// <param name="frequency">The LFU counter, or <see langword="null"/> if unknown.</param>
+    /// <param name="now">The current time, in Unix milliseconds.</param>
     public uint Restored(long? idleSeconds, int? frequency, long now) =>
         settings.IsByFrequency
             ? WithFrequency(frequency ?? FirstFrequency, now)
             : Seconds(now - (Math.Min(idleSeconds ?? 0, MostIdleSeconds) * 1000));
 
-    /// <summary>Returns the time for which a key has not been used.</summary>
+    /// <summary>Returns the number of seconds since a key was last accessed.</summary>
     public static long IdleSecondsOf(uint use, long now) =>
         HasFrequency(use) ? MinutesSince(use, now) * SecondsInMinute : SecondsSince(use, now);
 
-    /// <summary>Returns the frequency of a key's use, from 0 to 255. It falls with time.</summary>
+    /// <summary>Returns a key's LFU counter, from 0 to 255, after applying decay for the time that the key has been idle.</summary>
     public int FrequencyOf(uint use, long now)
     {
         var (last, minutes) = HasFrequency(use)
@@ -75,7 +80,8 @@ internal sealed class KeyUses(EvictionSettings settings, Random random)
     private static long MinutesSince(uint use, long now) => Since(Minutes(now), use >> FrequencyBits, MinuteBits);
 
     /// <summary>
-    /// Returns the time between two times of which only the last bits are known; 0 where <paramref name="now"/> is the earlier one.
+    /// Returns the difference between two timestamps that are truncated to the given number of bits, or 0 if <paramref name="now"/> is the
+    /// earlier timestamp.
     /// </summary>
     private static int Since(uint now, uint then, int bits) => Math.Max(0, (int)((now - then) << (32 - bits)) >> (32 - bits));
 

@@ -3,27 +3,32 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Store.Keys;
 
-/// <content>The expiry of elements. A lookup returns a key without its expired elements.</content>
+/// <summary><content>Implements hash field expiration. Lookups remove or hide expired fields before they return a key.</content></summary>
 internal sealed partial class Keyspace
 {
     /// <summary>
-    /// The most elements that a command removes which only reads. The others are hidden from it: the expiry cycle has the time to remove
-    /// them.
+    /// The maximum number of expired fields that a read-only command removes. Any remaining expired fields are hidden from the command and
+    /// left for active expiration.
     /// </summary>
     private const int RemovedByReaders = 64;
 
     private HashIndex<EntryLayout> _withTimes = new();
 
-    /// <summary>Whether expired elements stay. Data that is read aside has no observer yet to report their removal to.</summary>
+    /// <summary>
+    /// Gets a value indicating whether lookups keep expired fields. This is used for data that is loaded into a temporary keyspace, which
+    /// has no observer to report the removals to.
+    /// </summary>
     public bool KeepsEnded { get; init; }
 
-    /// <summary>The number of keys with elements that end by themselves, or that had some of late.</summary>
+    /// <summary>Gets the number of keys that have, or recently had, fields with a TTL.</summary>
     public int WithTimesCount => _withTimes.Count;
 
-    /// <summary>Visits the keys that <see cref="WithTimesCount"/> counts, as <see cref="Scan"/> does all keys.</summary>
+    /// <summary>
+    /// Scans the keys that are counted in <see cref="WithTimesCount"/>, using the same cursor semantics as <see cref="Scan"/>.
+    /// </summary>
     public ulong ScanWithTimes(ulong cursor, List<Address> visited) => _withTimes.Scan(cursor, visited);
 
-    /// <summary>An element of an entry was given an end.</summary>
+    /// <summary>Registers an entry for field expiration. Call this method after setting a TTL on one of the entry's fields.</summary>
     public void NoteTimes(Entry entry)
     {
         if (entry.Encoding != DataEncoding.TableWithTimes)
@@ -33,9 +38,9 @@ internal sealed partial class Keyspace
         }
     }
 
-    /// <summary>Removes the elements of some entries that have ended, and answers whether there may be more.</summary>
-    /// <param name="blocks">The entries, from <see cref="ScanWithTimes"/>.</param>
-    /// <param name="most">The most elements of each that are removed.</param>
+    /// <summary>Removes expired fields from the given entries and returns whether more expired fields may remain.</summary>
+    /// <param name="blocks">The entries returned by <see cref="ScanWithTimes"/>.</param>
+    /// <param name="most">The maximum number of fields to remove from each entry.</param>
     public bool ExpireElements(List<Address> blocks, int most)
     {
         var hasMore = false;
@@ -52,7 +57,7 @@ internal sealed partial class Keyspace
             }
             else if (state.IsOver(value.FirstEnd))
             {
-                // Where one had ended there may be others.
+                // An expired field was found, so there may be more.
                 hasMore = true;
                 ExpireElements(entry, hash, most);
             }
@@ -61,8 +66,8 @@ internal sealed partial class Keyspace
         return hasMore;
     }
 
-    /// <summary>The entry as a lookup returns it: expired elements are removed, or hidden from a read.</summary>
-    /// <returns>The entry, or none where nothing is left.</returns>
+    /// <summary>Removes an entry's expired fields during a lookup, or hides them if the command is read-only.</summary>
+    /// <returns>The entry, or an empty entry if all of its fields have expired.</returns>
     private Entry WithoutEnded(Entry entry, ulong hash)
     {
         var value = (ITimedValue)state.Objects[entry.ObjectNumber];
@@ -91,8 +96,8 @@ internal sealed partial class Keyspace
         return left;
     }
 
-    /// <summary>Removes elements that have ended, and the key with the last of them.</summary>
-    /// <returns>The entry, or none.</returns>
+    /// <summary>Removes expired fields from an entry, and deletes the key if no fields remain.</summary>
+    /// <returns>The entry, or an empty entry if the key was deleted.</returns>
     private Entry ExpireElements(Entry entry, ulong hash, int most)
     {
         var value = (ITimedValue)state.Objects[entry.ObjectNumber];

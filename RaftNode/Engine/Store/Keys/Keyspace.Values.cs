@@ -4,10 +4,12 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Store.Keys;
 
-/// <content>Storing values under keys.</content>
+/// <summary><content>Contains the methods that store values under keys.</content></summary>
 internal sealed partial class Keyspace
 {
-    /// <summary>Stores a string, replacing any old value. When it expires is forgotten unless it is to be kept.</summary>
+    /// <summary>
+    /// Stores a string, replacing any existing value. The key's TTL is cleared unless <paramref name="keepExpiry"/> is set.
+    /// </summary>
     public Entry SetString(in KeyPlace place, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool keepExpiry = false)
     {
         if (IntegerText.TryParse(value, out var number))
@@ -18,7 +20,7 @@ internal sealed partial class Keyspace
         return SetText(place, key, value, keepExpiry);
     }
 
-    /// <summary>Stores a string as <see cref="SetString"/> does, and what is a number is held as its digits all the same.</summary>
+    /// <summary>Stores a string like <see cref="SetString"/>, but doesn't convert numeric strings to the integer encoding.</summary>
     public Entry SetText(in KeyPlace place, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool keepExpiry = false)
     {
         var encoding = value.Length <= StringValues.MaxEmbeddedBytes ? DataEncoding.Embedded : DataEncoding.Raw;
@@ -32,11 +34,11 @@ internal sealed partial class Keyspace
         return entry;
     }
 
-    /// <summary>Stores a string that was made apart, replacing any old value, and takes its entry over.</summary>
+    /// <summary>Stores a prebuilt string entry, replacing any existing value. The keyspace takes ownership of the entry.</summary>
     public void SetMade(in KeyPlace place, Entry made) =>
         SetValue(place, made.Key, made.Type, made.Encoding, made.ValueLength, keepExpiry: false, made.Block);
 
-    /// <summary>Stores a string that is a number, replacing any old value.</summary>
+    /// <summary>Stores a string in the integer encoding, replacing any existing value.</summary>
     public Entry SetInteger(in KeyPlace place, ReadOnlySpan<byte> key, long number, bool keepExpiry = false)
     {
         var entry = SetValue(place, key, DataType.String, DataEncoding.Integer, sizeof(long), keepExpiry);
@@ -44,7 +46,7 @@ internal sealed partial class Keyspace
         return entry;
     }
 
-    /// <summary>Stores a value that is a block of its own, replacing any old value.</summary>
+    /// <summary>Stores a listpack or an intset, replacing any existing value.</summary>
     public Entry SetBlock(
         in KeyPlace place, ReadOnlySpan<byte> key, DataType type, DataEncoding encoding, Address block, bool keepExpiry = false)
     {
@@ -53,7 +55,7 @@ internal sealed partial class Keyspace
         return entry;
     }
 
-    /// <summary>Stores a large value, replacing any old value.</summary>
+    /// <summary>Stores a large value in the object store, replacing any existing value of the key.</summary>
     public Entry SetObject(
         in KeyPlace place, ReadOnlySpan<byte> key, DataType type, DataEncoding encoding, IStoredValue value, bool keepExpiry = false)
     {
@@ -63,10 +65,10 @@ internal sealed partial class Keyspace
         return entry;
     }
 
-    /// <summary>Makes room for a string that changes where it is in the database.</summary>
-    /// <param name="entry">The entry.</param>
-    /// <param name="length">The string's new length.</param>
-    /// <param name="spare">The room that is left for more bytes where the entry has to move.</param>
+    /// <summary>Resizes a stored string so that it can be modified in place.</summary>
+    /// <param name="entry">The entry that holds the string.</param>
+    /// <param name="length">The new length of the string, in bytes.</param>
+    /// <param name="spare">The spare capacity to reserve if the entry is reallocated, in bytes.</param>
     /// <returns>The entry, which may have moved.</returns>
     public Entry ResizeString(Entry entry, int length, int spare = 0)
     {
@@ -81,7 +83,7 @@ internal sealed partial class Keyspace
         return resized;
     }
 
-    /// <summary>Makes room for a value under a key, in the block that is there where it can.</summary>
+    /// <summary>Allocates space for a key's new value, reusing the existing entry if possible.</summary>
     private Entry SetValue(
         in KeyPlace place, ReadOnlySpan<byte> key, DataType type, DataEncoding encoding, int length, bool keepExpiry,
         Address ahead = default)
@@ -111,7 +113,7 @@ internal sealed partial class Keyspace
 
             if (!ahead.IsNone || Math.Max(entry.BlockBytes, length) >= DetachedString.LeastBytes || state.OpenStrings.Has(entry))
             {
-                // Nothing of the old string is copied, and its readers go on.
+                // Use a new entry, which avoids copying the old string and lets its readers continue.
                 entry = Entry.Create(key, type, encoding, length, ahead);
                 (entry.Epoch, entry.Access, entry.ExpiresAt) = (state.Epoch, place.Entry.Access, place.Entry.ExpiresAt);
                 Moved(place.Entry.Block, entry, place.Hash);

@@ -4,38 +4,40 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Store.Keys;
 
-/// <summary>A database: its keys, their values, and the times at which they expire.</summary>
+/// <summary>Represents a Redis database: its keys, their values, and their expiration times.</summary>
 internal sealed partial class Keyspace(StoreState state, int number)
 {
-    /// <summary>The most tries to pick a key that has not expired: where nearly all have, the search must end some time.</summary>
+    /// <summary>
+    /// The maximum number of attempts to pick a random unexpired key. This bounds the search when nearly all keys have expired.
+    /// </summary>
     private const int MaxPicks = 100;
 
     private HashIndex<EntryLayout> _entries = new();
     private HashIndex<EntryLayout> _expiring = new();
     private AverageTimeLeft _timeLeft;
 
-    /// <summary>0 to 15, unless configured otherwise.</summary>
+    /// <summary>Gets the database index, which ranges from 0 to 15 in the default configuration.</summary>
     public int Number { get; } = number;
 
-    /// <summary>The number of keys; those that have expired and were not found yet count.</summary>
+    /// <summary>Gets the number of keys, including expired keys that haven't been removed yet.</summary>
     public int Count => _entries.Count;
 
-    /// <summary>The number of keys that expire some time.</summary>
+    /// <summary>Gets the number of keys that have a TTL.</summary>
     public int ExpiringCount => _expiring.Count;
 
-    /// <summary>The time that keys which expire still have on average, in milliseconds, as far as the expiry cycle has seen.</summary>
+    /// <summary>Gets the average remaining TTL in milliseconds, estimated from the keys that active expiration has sampled.</summary>
     public long AverageMillisecondsLeft => ExpiringCount == 0 ? 0 : _timeLeft.Milliseconds;
 
-    /// <summary>The memory that the index of the keys takes, in bytes.</summary>
+    /// <summary>Gets the memory used by the main key index, in bytes.</summary>
     public long KeysIndexBytes => _entries.Bytes;
 
-    /// <summary>The memory that the index of the keys that expire takes, in bytes.</summary>
+    /// <summary>Gets the memory used by the index of keys that have a TTL, in bytes.</summary>
     public long ExpiringIndexBytes => _expiring.Bytes;
 
-    /// <summary>The entry of a key, or none.</summary>
+    /// <summary>Returns the entry for a key, or an empty entry if the key doesn't exist.</summary>
     public Entry Find(ReadOnlySpan<byte> key) => Locate(key).Entry;
 
-    /// <summary>The entry of a key without the trace that a use leaves.</summary>
+    /// <summary>Looks up a key without updating its LRU or LFU data.</summary>
     /// <param name="key">The key.</param>
     /// <param name="tellsMiss">Whether a miss raises an event.</param>
     public Entry Peek(ReadOnlySpan<byte> key, bool tellsMiss = true)
@@ -49,10 +51,13 @@ internal sealed partial class Keyspace(StoreState state, int number)
         return entry;
     }
 
-    /// <summary>The entry of a key as <see cref="Peek"/> has it, without a read: it counts as neither found nor missed.</summary>
+    /// <summary>Looks up a key without updating its LRU or LFU data and without counting a keyspace hit or miss.</summary>
     public Entry Inspect(ReadOnlySpan<byte> key) => Look(key).Entry;
 
-    /// <summary>Returns the place where a key is or would be, so that a command that looks and then writes hashes it once.</summary>
+    /// <summary>
+    /// Looks up a key and returns its entry together with its hash, so that a command that reads and then writes the key hashes it only
+    /// once.
+    /// </summary>
     public KeyPlace Locate(ReadOnlySpan<byte> key)
     {
         var place = Look(key);
@@ -70,7 +75,7 @@ internal sealed partial class Keyspace(StoreState state, int number)
     }
 
     /// <summary>
-    /// A command that changes data has read a key beside, which counts as read too: those that only read need not say so.
+    /// Records a keyspace hit or miss for a key that a write command reads. Lookups by read-only commands are counted automatically.
     /// </summary>
     public void CountRead(ReadOnlySpan<byte> key, bool isFound)
     {
@@ -80,7 +85,7 @@ internal sealed partial class Keyspace(StoreState state, int number)
         }
     }
 
-    /// <summary>Removes a key; answers false when it is not here.</summary>
+    /// <summary>Removes a key. Returns <see langword="false"/> if the key doesn't exist.</summary>
     public bool Remove(ReadOnlySpan<byte> key)
     {
         var place = Locate(key);
@@ -100,11 +105,11 @@ internal sealed partial class Keyspace(StoreState state, int number)
     }
 
     /// <summary>
-    /// Returns the memory that a key and its value take, in bytes: the blocks that they are in, the places in the indexes, and for a large
-    /// value an estimate from some of its parts.
+    /// Returns the memory used by a key and its value in bytes, including index overhead. The size of a large value is estimated by
+    /// sampling.
     /// </summary>
-    /// <param name="entry">The entry.</param>
-    /// <param name="samples">The number of parts of a large value that are looked at, about.</param>
+    /// <param name="entry">The entry to measure.</param>
+    /// <param name="samples">The approximate number of elements to sample in a large value.</param>
     public long BytesTaken(Entry entry, long samples) => BytesTaken(entry, state.Objects, samples);
 
     /// <inheritdoc cref="BytesTaken(Entry, long)"/>
@@ -121,7 +126,7 @@ internal sealed partial class Keyspace(StoreState state, int number)
         };
     }
 
-    /// <summary>Sets when a key expires, in milliseconds of Unix time; 0 for never.</summary>
+    /// <summary>Sets a key's expiration time, in Unix milliseconds. A value of 0 removes the expiration.</summary>
     public void SetExpiry(Entry entry, long expiresAt)
     {
         BeforeChange(entry);
@@ -135,7 +140,7 @@ internal sealed partial class Keyspace(StoreState state, int number)
         }
     }
 
-    /// <summary>Whether the time of an entry is over, or that of each of its elements. The observer hears of it if so.</summary>
+    /// <summary>Returns whether a key, or every one of its fields, has expired. If so, the observer is notified.</summary>
     public bool HasExpired(Entry entry)
     {
         var hasExpired = IsOver(entry)
@@ -148,14 +153,14 @@ internal sealed partial class Keyspace(StoreState state, int number)
         return hasExpired;
     }
 
-    /// <summary>Whether a key is here. It is not used by that, and stays where its time is over.</summary>
+    /// <summary>Returns whether a key is missing, live, or expired, without updating its access time or removing it.</summary>
     public KeyPresence PresenceOf(ReadOnlySpan<byte> key)
     {
         var entry = new Entry(_entries.Find(key, HashIndex<EntryLayout>.HashOf(key)));
         return entry.IsNone ? KeyPresence.Missing : HasExpired(entry) ? KeyPresence.Expired : KeyPresence.Live;
     }
 
-    /// <summary>Removes the entries among some that have expired, and answers how many.</summary>
+    /// <summary>Removes the expired entries from a batch and returns the number of entries that had expired.</summary>
     public int Expire(List<Address> blocks)
     {
         var count = 0;
@@ -178,7 +183,7 @@ internal sealed partial class Keyspace(StoreState state, int number)
         return count;
     }
 
-    /// <summary>Removes a key to make room for others.</summary>
+    /// <summary>Evicts a key to free memory and notifies the observer.</summary>
     public void Evict(Entry entry, ulong hash)
     {
         BeforeChange(entry);
@@ -189,10 +194,10 @@ internal sealed partial class Keyspace(StoreState state, int number)
     /// <inheritdoc cref="HashIndex{TLayout}.Scan"/>
     public ulong Scan(ulong cursor, List<Address> visited) => _entries.Scan(cursor, visited);
 
-    /// <summary>Visits the keys that expire some time, as <see cref="Scan"/> does all keys.</summary>
+    /// <summary>Scans the keys that have a TTL, using the same cursor semantics as <see cref="Scan"/>.</summary>
     public ulong ScanExpiring(ulong cursor, List<Address> visited) => _expiring.Scan(cursor, visited);
 
-    /// <summary>Any key that has not expired, each with the same chance; none when there is none, or none was met in many tries.</summary>
+    /// <summary>Returns a uniformly random key that hasn't expired, or an empty entry if none is found within the attempt limit.</summary>
     public Entry PickLive(Random random)
     {
         for (var i = 0; i < MaxPicks && Count > 0; i++)
@@ -209,8 +214,8 @@ internal sealed partial class Keyspace(StoreState state, int number)
         return Entry.None;
     }
 
-    /// <summary>Moves an entry, value, expiry and all, to another key or database, replacing any old value.</summary>
-    /// <returns>The entry there.</returns>
+    /// <summary>Moves an entry, including its value and TTL, to another key or database, replacing any existing value.</summary>
+    /// <returns>The entry at the destination.</returns>
     public Entry MoveTo(Keyspace target, in KeyPlace source, ReadOnlySpan<byte> key)
     {
         BeforeChange(source.Entry);
@@ -221,7 +226,7 @@ internal sealed partial class Keyspace(StoreState state, int number)
         return moved;
     }
 
-    /// <summary>Copies an entry, value, expiry and all, to another key or database, replacing any old value.</summary>
+    /// <summary>Copies an entry, including its value and TTL, to another key or database, replacing any existing value.</summary>
     public void CopyTo(Keyspace target, Entry source, ReadOnlySpan<byte> key)
     {
         var copy = Entry.CopyOf(source, key);
@@ -241,20 +246,20 @@ internal sealed partial class Keyspace(StoreState state, int number)
         target.Put(copy);
     }
 
-    /// <summary>Makes room for keys that are about to come into an empty database, so that it need not grow by and by.</summary>
+    /// <summary>Preallocates the indexes of an empty database so that they don't need to grow while keys are loaded.</summary>
     public void Reserve(int count, int expiringCount)
     {
         _entries.Reserve(count);
         _expiring.Reserve(expiringCount);
     }
 
-    /// <summary>The keys, for snapshots to walk and for eviction to sample.</summary>
+    /// <summary>Gets the main key index, which snapshots iterate over and eviction samples.</summary>
     public HashIndex<EntryLayout> Keys => _entries;
 
-    /// <summary>The keys that expire some time.</summary>
+    /// <summary>Gets the index of keys that have a TTL.</summary>
     public HashIndex<EntryLayout> ExpiringKeys => _expiring;
 
-    /// <summary>Exchanges all that two databases have; their numbers stay.</summary>
+    /// <summary>Swaps the contents of two databases. The database numbers don't change.</summary>
     public void Swap(Keyspace other)
     {
         (_entries, other._entries) = (other._entries, _entries);
@@ -264,7 +269,7 @@ internal sealed partial class Keyspace(StoreState state, int number)
         (_timeLeft, other._timeLeft) = (other._timeLeft, _timeLeft);
     }
 
-    /// <summary>Forgets all keys at once; their memory is handed over to be given back.</summary>
+    /// <summary>Removes all keys at once and passes their memory to the observer to be freed.</summary>
     public void Clear()
     {
         foreach (var entry in state.OpenStrings.Entries)
@@ -289,7 +294,7 @@ internal sealed partial class Keyspace(StoreState state, int number)
         _timeLeft = default;
     }
 
-    /// <summary>Gives back all memory, which an empty keyspace has too. It cannot be used afterwards.</summary>
+    /// <summary>Frees all memory, including the empty indexes. The keyspace can't be used afterward.</summary>
     public void Free()
     {
         Clear();
@@ -299,7 +304,8 @@ internal sealed partial class Keyspace(StoreState state, int number)
     }
 
     /// <summary>
-    /// Every entry that a command is handed comes from here: unless it only reads, the snapshot under way has it from here on.
+    /// Looks up a key and applies lazy expiration. Unless the current command is read-only, the entry is also passed to the snapshot in
+    /// progress, because the command may modify it.
     /// </summary>
     private KeyPlace Look(ReadOnlySpan<byte> key)
     {
@@ -328,7 +334,7 @@ internal sealed partial class Keyspace(StoreState state, int number)
 
     private bool IsOver(Entry entry) => entry.ExpiresAt != 0 && state.IsOver(entry.ExpiresAt);
 
-    /// <summary>Takes an entry in, replacing any old value under its key.</summary>
+    /// <summary>Inserts an entry, replacing any existing value under the same key.</summary>
     private void Put(Entry entry)
     {
         var place = Locate(entry.Key);

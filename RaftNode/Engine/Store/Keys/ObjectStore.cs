@@ -2,8 +2,10 @@ using System.Collections.Concurrent;
 
 namespace RaftNode.Store.Keys;
 
-/// <summary>The larger values of all databases, by the numbers that entries hold.</summary>
-/// <remarks>It belongs to the event loop. Only <see cref="Release"/> may be called by the thread that frees memory.</remarks>
+/// <summary>Holds the large values of all databases. Entries refer to these values by number.</summary>
+/// <remarks>
+/// This class must be used from the event loop, except for <see cref="Release"/>, which the background free thread can call.
+/// </remarks>
 internal sealed class ObjectStore
 {
     private readonly Stack<int> _free = new();
@@ -29,7 +31,7 @@ internal sealed class ObjectStore
 
     public IStoredValue this[long number] => Of(_objects, number);
 
-    /// <summary>Takes a value out, which is the caller's to free then.</summary>
+    /// <summary>Removes a value from the store and returns it. The caller is responsible for freeing the value.</summary>
     public IStoredValue Remove(long number)
     {
         var value = this[number];
@@ -38,11 +40,13 @@ internal sealed class ObjectStore
         return value;
     }
 
-    /// <summary>Takes a value out as <see cref="Remove"/> does, by any thread, when its entry is not in a database any more.</summary>
+    /// <summary>
+    /// Removes a value like <see cref="Remove"/>, but can be called from any thread. The value's entry must no longer be in a database.
+    /// </summary>
     public IStoredValue Release(long number)
     {
-        // Where the array is just being exchanged for a longer one both have the value, and whichever keeps it does so until its number is
-        // given anew, which is not before it is in the queue.
+        // If the array is being resized concurrently, the new array may keep a stale reference until the number is reused.
+        // That is harmless, because the number can't be reused before it is enqueued below.
         var objects = _objects;
         var value = Of(objects, number);
         objects[number] = null;

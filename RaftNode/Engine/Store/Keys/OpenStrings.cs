@@ -3,20 +3,20 @@ using RaftNode.Store.Memory;
 namespace RaftNode.Store.Keys;
 
 /// <summary>
-/// Long strings that are read piece by piece while commands go on. One that is removed or replaced meanwhile is kept until its last reader
-/// has all of it; before one changes where it is, its readers take what is left.
+/// Tracks large strings that are being read in chunks while other commands run. A deleted or replaced string is kept alive until its last
+/// reader finishes. Before a string is modified in place, its readers consume the remaining bytes.
 /// </summary>
 internal sealed class OpenStrings(IStoreObserver observer)
 {
     private readonly Dictionary<Entry, Readers> _open = [];
 
-    /// <summary>The entries of the strings, those that are gone from the data included.</summary>
+    /// <summary>Gets the entries of all strings that are being read, including strings that have been deleted from the keyspace.</summary>
     public IReadOnlyList<Entry> Entries => _open.Count == 0 ? [] : [.. _open.Keys];
 
-    /// <summary>The bytes of the strings that were removed from the data.</summary>
+    /// <summary>Gets the memory used by deleted strings that still have readers, in bytes.</summary>
     public long KeptBytes { get; private set; }
 
-    /// <summary>Adds a reader of a string.</summary>
+    /// <summary>Registers a reader of a string.</summary>
     public void Add(IStringReader reader)
     {
         if (!_open.TryGetValue(reader.Entry, out var readers))
@@ -27,7 +27,7 @@ internal sealed class OpenStrings(IStoreObserver observer)
         readers.All.Add(reader);
     }
 
-    /// <summary>Removes a reader of a string.</summary>
+    /// <summary>Unregisters a reader. If the string was deleted and this was its last reader, the string is discarded.</summary>
     public void Remove(IStringReader reader)
     {
         if (_open.TryGetValue(reader.Entry, out var readers) && readers.All.Remove(reader) && readers.All.Count == 0)
@@ -41,10 +41,13 @@ internal sealed class OpenStrings(IStoreObserver observer)
         }
     }
 
-    /// <summary>Whether the string of an entry has a reader.</summary>
+    /// <summary>Returns whether an entry's string is currently being read.</summary>
     public bool Has(Entry entry) => _open.Count > 0 && _open.ContainsKey(entry);
 
-    /// <summary>Takes over a removed entry if it still has readers, and frees it after the last one. Returns whether it did.</summary>
+    /// <summary>
+    /// Takes ownership of a deleted entry if it still has readers, and frees it after the last reader finishes. Returns
+    /// <see langword="true"/> if ownership was taken.
+    /// </summary>
     public bool Keeps(Entry entry)
     {
         if (_open.Count == 0 || !_open.TryGetValue(entry, out var readers))
@@ -57,7 +60,9 @@ internal sealed class OpenStrings(IStoreObserver observer)
         return true;
     }
 
-    /// <summary>The bytes of an entry are about to change.</summary>
+    /// <summary>
+    /// Makes all readers of an entry consume the rest of its string. Call this method before modifying the string in place.
+    /// </summary>
     public void BeforeChange(Entry entry)
     {
         if (_open.Count > 0 && _open.Remove(entry, out var readers))
@@ -70,17 +75,17 @@ internal sealed class OpenStrings(IStoreObserver observer)
     {
         public List<IStringReader> All { get; } = [];
 
-        /// <summary>Whether only its readers still hold the string.</summary>
+        /// <summary>Gets or sets a value indicating whether the string has been deleted and is kept alive only for its readers.</summary>
         public bool IsKept { get; set; }
     }
 }
 
-/// <summary>Reads a long string piece by piece.</summary>
+/// <summary>Reads a large string in chunks.</summary>
 internal interface IStringReader
 {
-    /// <summary>The entry that has the string.</summary>
+    /// <summary>Gets the entry that holds the string.</summary>
     Entry Entry { get; }
 
-    /// <summary>Takes all that is left: the string is there no longer than this call.</summary>
+    /// <summary>Consumes the unread part of the string. The reader must not access the string after this call returns.</summary>
     void TakeRest();
 }

@@ -1,6 +1,6 @@
 namespace RaftNode.Store.Keys;
 
-/// <summary>The limits up to which values are held in the compact way. Names, defaults and meanings are those of redis.conf.</summary>
+/// <summary>Holds the size limits for values and their compact encodings. The names, defaults, and semantics match redis.conf.</summary>
 internal sealed class StoreSettings
 {
     public int HashMaxListpackEntries { get; set; } = 512;
@@ -13,37 +13,46 @@ internal sealed class StoreSettings
 
     public int ZsetMaxListpackValue { get; set; } = 64;
 
-    /// <summary>The most bytes of a HyperLogLog while its registers are sparse.</summary>
+    /// <summary>Gets or sets the maximum size of a HyperLogLog in the sparse representation, in bytes.</summary>
     public int HllSparseMaxBytes { get; set; } = 3000;
 
-    /// <summary>The greatest length of a node of a list: so many entries when positive, else 4, 8, 16, 32 or 64 KB for -1 to -5.</summary>
+    /// <summary>
+    /// Gets or sets the maximum size of a list node. A positive value is an entry count, and -1 through -5 select 4, 8, 16, 32, or 64 KB.
+    /// </summary>
     public int ListMaxListpackSize { get; set; } = -2;
 
-    /// <summary>The greatest length of a node of a stream, in bytes; 0 for as long as one can be.</summary>
+    /// <summary>Gets or sets the maximum size of a stream node in bytes, or 0 to use the largest supported size.</summary>
     public long StreamNodeMaxBytes { get; set; } = 4096;
 
-    /// <summary>The most entries of a node of a stream; 0 for as many as fit.</summary>
+    /// <summary>Gets or sets the maximum number of entries in a stream node, or 0 for no limit.</summary>
     public long StreamNodeMaxEntries { get; set; } = 100;
 
-    /// <summary>The limits for streams that have none of their own (<c>stream-idmp-duration</c>, <c>stream-idmp-maxsize</c>).</summary>
+    /// <summary>
+    /// Gets or sets the default idempotency limits for streams (<c>stream-idmp-duration</c> and <c>stream-idmp-maxsize</c>).
+    /// </summary>
     public ProducerLimits Producers { get; set; } = ProducerLimits.Default;
 
     /// <summary>
-    /// The most that <see cref="MaxStringBytes"/> can be, 1000 MB: a key and a value of this length are in one block with a header and
-    /// some spare room, and the length of a block is an int.
+    /// The upper bound for <see cref="MaxStringBytes"/>, 1000 MB. A key and a value of this size, plus the header and spare capacity, must
+    /// fit in one block whose length is an <see cref="int"/>.
     /// </summary>
     public const int MostStringBytes = 1000 << 20;
 
     /// <summary>
-    /// The most that a string of a file can have, 1008 MB: it may be a listpack, which has something around its elements.
+    /// The maximum size of a string in an RDB file, 1008 MB. This exceeds the value size limit because the string can be a listpack, which
+    /// adds overhead to its elements.
     /// </summary>
     public const int MostBlockBytes = 1008 << 20;
 
     /// <summary>
-    /// The longest value that is held in the compact way, in bytes, whatever the limits above say: a block has to fit into a file.
+    /// Gets or sets the maximum size of a compactly encoded value in bytes, regardless of the other limits. This ensures that the value
+    /// fits in an RDB string.
     /// </summary>
     public int MaxPackedBytes { get; set; } = MostStringBytes;
 
-    /// <summary>The longest string (<c>proto-max-bulk-len</c>), <see cref="MostStringBytes"/> at most.</summary>
+    /// <summary>
+    /// Gets or sets the maximum length of a string in bytes (<c>proto-max-bulk-len</c>). The value can't exceed
+    /// <see cref="MostStringBytes"/>.
+    /// </summary>
     public int MaxStringBytes { get; set; } = 512 << 20;
 }

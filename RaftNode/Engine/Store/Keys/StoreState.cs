@@ -2,116 +2,153 @@ using RaftNode.Store.Scripts;
 
 namespace RaftNode.Store.Keys;
 
-/// <summary>The state that the databases share, and their input from outside: they have no clock of their own.</summary>
+/// <summary>Holds the state that all databases share, including external inputs such as the current time.</summary>
 internal sealed class StoreState(IStoreObserver observer)
 {
     private readonly List<ITimedValue> _partlyHidden = [];
 
-    /// <summary>The time of the command that runs, in milliseconds of Unix time.</summary>
+    /// <summary>Gets or sets the time of the current command, in Unix milliseconds.</summary>
     public long Now { get; set; }
 
-    /// <summary>The time for deadlines between servers. It is <see cref="Now"/> unless a test holds the clock of the data.</summary>
+    /// <summary>
+    /// Gets the time to use for deadlines between servers. This equals <see cref="Now"/> unless a test has frozen the store's clock.
+    /// </summary>
     public long RealNow => MachineNow ?? Now;
 
-    /// <summary>The machine's time while a test holds the clock of the data, else null.</summary>
+    /// <summary>
+    /// Gets or sets the system time while a test has frozen the store's clock. Otherwise, the value is <see langword="null"/>.
+    /// </summary>
     public long? MachineNow { get; set; }
 
-    /// <summary>The lower bound of the time: the time of changes that another server has made.</summary>
+    /// <summary>
+    /// Gets or sets the lower bound for the store's clock. The bound keeps the clock from falling behind the time of changes that have
+    /// already been applied, including changes from another server.
+    /// </summary>
     public long LeastNow { get; set; }
 
-    /// <summary>Whether clients are paused: the data stays as it is meanwhile.</summary>
+    /// <summary>Gets or sets a value indicating whether clients are paused. The data set doesn't change during a pause.</summary>
     public bool IsPaused { get; set; }
 
-    /// <summary>Whether the append-only file cannot be written now. Until it can, expired keys are hidden and not removed.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether writes to the append-only file are failing. Until they succeed, expired keys are hidden
+    /// instead of removed.
+    /// </summary>
     public bool HasUntoldChanges { get; set; }
 
-    /// <summary>Whether a key is removed when it is found to have expired. Else it is hidden from reads, and a write removes it.</summary>
+    /// <summary>
+    /// Gets a value indicating whether expired keys are removed as soon as they are found. Otherwise, reads hide them and only writes
+    /// remove them.
+    /// </summary>
     public bool RemovesExpired => MayChange && !FollowsMaster && !AwaitsReplicas;
 
-    /// <summary>Whether FAILOVER holds the data still, until a replica has all of it and has taken over.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether <c>FAILOVER</c> has paused writes until a replica catches up and takes over.
+    /// </summary>
     public bool IsFailingOver { get; set; }
 
-    /// <summary>Whether a shutdown holds the data still, until the replicas have all of it.</summary>
+    /// <summary>Gets or sets a value indicating whether a shutdown has paused writes until the replicas catch up.</summary>
     public bool IsDraining { get; set; }
 
-    /// <summary>Whether writes, expiry and eviction wait, so that replicas can catch up.</summary>
+    /// <summary>Gets a value indicating whether writes, expiration, and eviction are paused so that replicas can catch up.</summary>
     public bool AwaitsReplicas => IsFailingOver || IsDraining;
 
-    /// <summary>Whether the data may change without a client's write.</summary>
+    /// <summary>Gets a value indicating whether the server can modify the data on its own, for example by expiring keys.</summary>
     public bool MayChange => !IsPaused && !HasUntoldChanges;
 
-    /// <summary>Whether a master sends the removals of expired keys. Its next command may still need such a key.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether the server relies on its master to delete expired keys. A replica must keep an expired key
+    /// because the master's next command may still use it.
+    /// </summary>
     public bool FollowsMaster { get; set; }
 
-    /// <summary>Whether only the master changes the data, so that no lookup removes an expired key or element.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether only the master can modify the data. If so, lookups don't remove expired keys or fields.
+    /// </summary>
     public bool IsReadOnly { get; set; }
 
     /// <summary>
-    /// Whether the data follows a log. Keys then expire by the log and not by the clock, since they were live when it was written. Reads
-    /// see them as long: the leader's clock may be behind, so the leader could still return them.
+    /// Gets or sets a value indicating whether commands are being replayed from a log. During replay, keys are deleted by log entries and
+    /// don't expire by the local clock, because they were live when the log was written.
     /// </summary>
+    /// <remarks>
+    /// Reads also see these keys until the log deletes them, because the leader's clock may be behind and the leader could still return
+    /// them.
+    /// </remarks>
     public bool IsReplaying { get; set; }
 
     /// <summary>
-    /// Whether values are read from a file or a payload. Such a key raises no event, since it is not new or not stored yet.
+    /// Gets or sets a value indicating whether values are being loaded from a file or a <c>DUMP</c> payload. Loading doesn't raise new-key
+    /// events, because the keys either aren't new or aren't stored yet.
     /// </summary>
     public bool IsLoading { get; set; }
 
-    /// <summary>The number of changes that commands have made since the start.</summary>
+    /// <summary>Gets or sets the number of changes that commands have made since startup.</summary>
     public long Changes { get; set; }
 
-    /// <summary>The numbers of keys that were to be read and were there, or were not.</summary>
+    /// <summary>Gets the keyspace hit and miss counters.</summary>
     public KeyReads Reads { get; } = new(observer);
 
-    /// <summary>The number of the snapshot that was begun last: an entry with another one is not in it yet, nor newer than it.</summary>
+    /// <summary>
+    /// Gets or sets the epoch of the most recently started snapshot. An entry with a different epoch predates that snapshot and hasn't been
+    /// saved by it yet.
+    /// </summary>
     public byte Epoch { get; set; }
 
     /// <summary>
-    /// The number of snapshots in a row that were begun and not ended, so that entries have as many numbers, and one of before them.
+    /// Gets or sets the number of consecutive snapshots that were started but not completed. Entries can carry the epoch of any of these
+    /// snapshots or the epoch that preceded them.
     /// </summary>
     public int GivenUpEpochs { get; set; }
 
-    /// <summary>The snapshot that is being taken, which is shown each entry before that changes or goes; null when there is none.</summary>
+    /// <summary>
+    /// Gets or sets the snapshot in progress, or <see langword="null"/> if there is none. The snapshot is notified before an entry is
+    /// modified or deleted.
+    /// </summary>
     public ISnapshot? Snapshot { get; set; }
 
-    /// <summary>Keeps how keys are used.</summary>
+    /// <summary>Gets or sets the tracker that maintains the LRU and LFU data of keys.</summary>
     public KeyUses Uses { get; set; } = new(new EvictionSettings(), new Random());
 
-    /// <summary>The strings that are being read piece by piece.</summary>
+    /// <summary>Gets the large strings that are currently being read in chunks.</summary>
     public OpenStrings OpenStrings { get; } = new(observer);
 
-    /// <summary>The string that is copied before the command runs that stores it.</summary>
+    /// <summary>Gets the buffer into which a large string is copied before the command that stores it runs.</summary>
     public StringAhead StringAhead { get; } = new();
 
-    /// <summary>The memory of values that are gone from the data, until a snapshot or a client has all of them, in bytes.</summary>
+    /// <summary>Gets the memory used by deleted values that a snapshot or a client is still reading, in bytes.</summary>
     public long LeavingBytes => OpenStrings.KeptBytes + (Snapshot?.KeptBytes ?? 0);
 
-    /// <summary>Whether the running command only reads. Otherwise every entry that it gets counts as changed.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether the current command is read-only. Otherwise, every entry that the command looks up is
+    /// treated as modified.
+    /// </summary>
     public bool IsReading { get; set; }
 
     public ObjectStore Objects { get; } = new();
 
     /// <summary>
-    /// The scripts that the members of a group have in common. A server on its own forgets its scripts when it ends, as Redis does.
+    /// Gets the Lua scripts that are replicated across the Raft group. As in Redis, a standalone server doesn't persist its scripts.
     /// </summary>
     public ProgramTexts Scripts { get; } = new();
 
-    /// <summary>The libraries of functions.</summary>
+    /// <summary>Gets the source code of the loaded function libraries.</summary>
     public ProgramTexts Libraries { get; } = new();
 
     public IStoreObserver Observer { get; } = observer;
 
-    /// <summary>Whether a point in time, in milliseconds of Unix time, is over for the keys that end then.</summary>
+    /// <summary>
+    /// Returns whether an expiration time, in Unix milliseconds, has passed. Returns <see langword="false"/> while a log is being replayed.
+    /// </summary>
     public bool IsOver(long expiresAt) => expiresAt <= Now && !IsReplaying;
 
-    /// <summary>Hides the elements of a value whose time is over, from the command that runs.</summary>
+    /// <summary>Hides the expired elements of a value from the current command.</summary>
     public void HideEnded(ITimedValue value)
     {
         value.HiddenUntil = Now;
         _partlyHidden.Add(value);
     }
 
-    /// <summary>The command that was reading is done: nothing is hidden any more.</summary>
+    /// <summary>Makes all hidden expired elements visible again. Call this method when the current read-only command completes.</summary>
     public void ShowEnded()
     {
         if (_partlyHidden.Count > 0)
@@ -122,37 +159,39 @@ internal sealed class StoreState(IStoreObserver observer)
     }
 }
 
-/// <summary>Receives the events of keys.</summary>
+/// <summary>Receives notifications about keyspace events, such as expiration and eviction.</summary>
 internal interface IStoreObserver
 {
-    /// <summary>A key has been removed because its time was over.</summary>
+    /// <summary>Called when a key is removed because it has expired.</summary>
     void Expired(Keyspace keyspace, ReadOnlySpan<byte> key);
 
-    /// <summary>A command has found a key or some of its elements expired, and may leave their removal for later.</summary>
+    /// <summary>Called when a command finds that a key or some of its fields have expired. The removal may be deferred.</summary>
     void Hidden(Keyspace keyspace, ReadOnlySpan<byte> key)
     {
     }
 
-    /// <summary>A key is removed to make room for others.</summary>
+    /// <summary>Called when a key is evicted to free memory.</summary>
     void Evicted(Keyspace keyspace, ReadOnlySpan<byte> key)
     {
     }
 
-    /// <summary>An element of a key has been removed because its time was over; the key goes with the last one.</summary>
+    /// <summary>Called after an expired field is removed from a key. If it was the last field, the key is deleted as well.</summary>
     void ElementExpired(Keyspace keyspace, ReadOnlySpan<byte> key, ReadOnlySpan<byte> name, bool isLast)
     {
     }
 
-    /// <summary>A key that is new has been added.</summary>
+    /// <summary>Called after a new key is added.</summary>
     void Created(Keyspace keyspace, ReadOnlySpan<byte> key)
     {
     }
 
-    /// <summary>A key that was to be read is not here.</summary>
+    /// <summary>Called when a command tries to read a key that doesn't exist.</summary>
     void Missed(Keyspace keyspace, ReadOnlySpan<byte> key)
     {
     }
 
-    /// <summary>A large value is not needed any more. Its memory is to be given back, here or where it delays no client.</summary>
+    /// <summary>
+    /// Called when a large value is no longer needed. The observer must free the value, either immediately or on a background thread.
+    /// </summary>
     void Discarded(IStoredObject value);
 }

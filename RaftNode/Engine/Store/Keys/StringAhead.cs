@@ -5,8 +5,8 @@ using RaftNode.Store.Memory;
 namespace RaftNode.Store.Keys;
 
 /// <summary>
-/// A long string that is copied to where it will be stored before the command that stores it runs: little by little, so that others are
-/// served in between. The command finds it there.
+/// Copies a large string into its final memory block before the command that stores it runs. The copy is done in chunks so that other
+/// clients can be served in between.
 /// </summary>
 internal sealed class StringAhead
 {
@@ -15,17 +15,20 @@ internal sealed class StringAhead
     private int _room;
     private int _copied;
 
-    /// <summary>Whether there is one.</summary>
+    /// <summary>Gets a value indicating whether a string is currently staged.</summary>
     public bool IsBegun => !_block.IsNone;
 
-    /// <summary>The memory that it takes, in bytes. It is no data yet, and no reason to refuse any.</summary>
+    /// <summary>
+    /// Gets the memory used by the staged string, in bytes. This memory isn't part of the data set yet, so it must not cause writes to be
+    /// rejected.
+    /// </summary>
     public int Bytes => IsBegun ? BlockBytes : 0;
 
     private int BlockBytes => _room + _source.Length;
 
-    /// <summary>Begins with a string, in place of the one before it.</summary>
-    /// <param name="source">The string, which stays where it is until <see cref="Clear"/>.</param>
-    /// <param name="key">The key that is to have it.</param>
+    /// <summary>Starts staging a string, discarding any previously staged string.</summary>
+    /// <param name="source">The string to copy. The memory must remain valid until <see cref="Clear"/> is called.</param>
+    /// <param name="key">The key under which the string will be stored.</param>
     public void Begin(ReadOnlyMemory<byte> source, ReadOnlySpan<byte> key)
     {
         Clear();
@@ -34,8 +37,8 @@ internal sealed class StringAhead
         _block = Heap.Allocate(BlockBytes);
     }
 
-    /// <summary>Copies up to so many more bytes of the string.</summary>
-    /// <returns>Whether something is left.</returns>
+    /// <summary>Copies the next chunk of the string, up to the given number of bytes.</summary>
+    /// <returns><see langword="true"/> if more bytes remain to be copied.</returns>
     public bool Step(int bytes)
     {
         var count = Math.Min(bytes, _source.Length - _copied);
@@ -44,7 +47,10 @@ internal sealed class StringAhead
         return _copied < _source.Length;
     }
 
-    /// <summary>The block of an entry whose value is there already, or none: it is the caller's then.</summary>
+    /// <summary>
+    /// Transfers the staged block to the caller if it holds a complete copy of the given string. Otherwise, returns
+    /// <see cref="Address.None"/>.
+    /// </summary>
     public Address Take(ReadOnlySpan<byte> key, ReadOnlySpan<byte> text)
     {
         if (!IsBegun || _copied < text.Length || text.Length != _source.Length || _room != Entry.HeaderBytes + key.Length
@@ -58,7 +64,7 @@ internal sealed class StringAhead
         return block;
     }
 
-    /// <summary>Frees a string that no command has taken.</summary>
+    /// <summary>Frees the staged string if no command has taken it.</summary>
     public void Clear()
     {
         if (IsBegun)

@@ -3,13 +3,16 @@ using RaftNode.Store.Numbers;
 
 namespace RaftNode.Store.Keys;
 
-/// <summary>The rules that decide how a string is held.</summary>
+/// <summary>Provides helpers for reading string values in any encoding.</summary>
 internal static class StringValues
 {
-    /// <summary>A string no longer than this is <c>embstr</c> (OBJ_ENCODING_EMBSTR_SIZE_LIMIT of Redis).</summary>
+    /// <summary>
+    /// The maximum length of a string that is reported as <c>embstr</c>, in bytes. This matches <c>OBJ_ENCODING_EMBSTR_SIZE_LIMIT</c> in
+    /// Redis.
+    /// </summary>
     public const int MaxEmbeddedBytes = 44;
 
-    /// <summary>The bytes of a string, those of a number in <paramref name="scratch"/>.</summary>
+    /// <summary>Returns the bytes of a string value. An integer-encoded value is formatted into <paramref name="scratch"/>.</summary>
     public static ReadOnlySpan<byte> TextOf(Entry entry, Span<byte> scratch)
     {
         if (entry.Encoding != DataEncoding.Integer)
@@ -27,7 +30,7 @@ internal static class StringValues
         return TextOf(entry, scratch).Length;
     }
 
-    /// <summary>The number that a string is, whichever way it is held.</summary>
+    /// <summary>Tries to read a string value as a 64-bit integer, regardless of its encoding.</summary>
     public static bool TryReadInteger(Entry entry, out long number)
     {
         number = entry.Encoding == DataEncoding.Integer ? entry.Number : 0;

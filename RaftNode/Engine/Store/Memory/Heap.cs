@@ -4,46 +4,51 @@ using System.Runtime.Versioning;
 
 namespace RaftNode.Store.Memory;
 
-/// <summary>Memory for keys and values, outside the reach of the garbage collector.</summary>
+/// <summary>Allocates native memory for keys and values, outside the managed heap.</summary>
 /// <remarks>
-/// A million keys as objects would be two million objects and more for the collector to visit, with pauses that grow with the
-/// data. Here a collection never sees them, and each takes its own bytes and the eight of the C library's allocator.
-/// Calls of the allocator are not inlined: each caller would set up a frame for native code, even when it allocates nothing.
+/// Storing a million keys as managed objects would give the garbage collector at least two million objects to trace, and GC pauses would
+/// grow with the data set. Native blocks are invisible to the GC, and each has only the 8-byte overhead of the C allocator. The allocation
+/// methods aren't inlined, because every caller would then set up a P/Invoke frame even when it doesn't allocate.
 /// </remarks>
 internal static unsafe partial class Heap
 {
     /// <summary>
-    /// The bytes that glibc's allocator puts in front of a small block, and those that it rounds to. Other allocators, and large blocks,
-    /// differ by little.
+    /// The size of the header that the glibc allocator adds to a small block, in bytes. The overhead is similar for large blocks and other
+    /// allocators.
     /// </summary>
     private const int HeaderBytes = 8;
     private const int GranuleBytes = 16;
     private const int SmallestBytes = 32;
 
-    /// <summary>A shorter block has no large page in it, in bytes.</summary>
+    /// <summary>
+    /// The minimum block size, in bytes, for which huge pages are requested. A smaller block may not contain a whole huge page.
+    /// </summary>
     private const int LongBytes = 4 << 20;
 
-    /// <summary>MADV_HUGEPAGE of Linux.</summary>
+    /// <summary>The Linux <c>MADV_HUGEPAGE</c> flag for <c>madvise</c>.</summary>
     private const int PreferLargePages = 14;
 
-    /// <summary>MADV_DONTNEED of Linux.</summary>
+    /// <summary>The Linux <c>MADV_DONTNEED</c> flag for <c>madvise</c>.</summary>
     private const int DropPages = 4;
 
     private static long _usedBytes;
 
-    /// <summary>The counts of servers that share a process. It stays null in a server's own process, which so pays no lookup.</summary>
+    /// <summary>
+    /// The per-server memory counters, used when several servers share a process. A standalone server process leaves this field null and
+    /// avoids the lookup.
+    /// </summary>
     private static AsyncLocal<StrongBox<long>?>? _accounts;
 
-    /// <summary>The memory that all blocks take, in bytes, with what the allocator is taken to add to each.</summary>
+    /// <summary>Gets the total size of all allocated blocks in bytes, including the estimated allocator overhead.</summary>
     public static long UsedBytes => Volatile.Read(ref Counter);
 
     private static ref long Counter => ref _accounts?.Value is { } account ? ref account.Value : ref _usedBytes;
 
-    /// <summary>Counts the blocks of the calling thread, and of all work that it starts, apart from the rest of the process.</summary>
+    /// <summary>Starts a separate memory counter for the current execution context and all asynchronous work that flows from it.</summary>
     public static void CountApart() => LazyInitializer.EnsureInitialized(ref _accounts, static () => new()).Value = new StrongBox<long>();
 
-    /// <summary>A new block, of unknown content.</summary>
-    /// <exception cref="OutOfMemoryException">The machine has none left.</exception>
+    /// <summary>Allocates an uninitialized block.</summary>
+    /// <exception cref="OutOfMemoryException">There isn't enough memory to allocate the block.</exception>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static Address Allocate(int bytes)
     {
@@ -51,14 +56,14 @@ internal static unsafe partial class Heap
         var block = (nint)NativeMemory.Alloc((nuint)bytes);
         if (bytes >= LongBytes && Platform.UsesLinuxCalls)
         {
-            // A long block of small pages takes many times as long to fill, above all in a virtual machine.
+            // Request huge pages. Filling a large block of regular pages is many times slower, especially in a virtual machine.
             AdviseWholePages(block, bytes, PreferLargePages);
         }
 
         return new Address(block);
     }
 
-    /// <summary>A new block of zeros that begins at a line of the processor's cache.</summary>
+    /// <summary>Allocates a zero-filled block that is aligned to a CPU cache line.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static Address AllocateLines(int bytes)
     {
@@ -68,7 +73,7 @@ internal static unsafe partial class Heap
         return new Address((nint)block);
     }
 
-    /// <summary>The same block with another length; it may have moved, and content beyond the old length is unknown.</summary>
+    /// <summary>Resizes a block and returns its address, which may have changed. Added bytes are uninitialized.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static Address Resize(Address block, int oldBytes, int newBytes)
     {
@@ -76,9 +81,9 @@ internal static unsafe partial class Heap
         return new Address((nint)NativeMemory.Realloc((void*)block.Value, (nuint)newBytes));
     }
 
-    /// <summary>Gives a block back.</summary>
-    /// <param name="block">The block, which is not to be used any more.</param>
-    /// <param name="bytes">The block's length.</param>
+    /// <summary>Frees a block.</summary>
+    /// <param name="block">The block to free. The caller must not use it afterward.</param>
+    /// <param name="bytes">The size of the block, in bytes.</param>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static void Free(Address block, int bytes)
     {
@@ -86,7 +91,7 @@ internal static unsafe partial class Heap
         NativeMemory.Free((void*)block.Value);
     }
 
-    /// <summary>Gives a block of <see cref="AllocateLines"/> back.</summary>
+    /// <summary>Frees a block that was allocated by <see cref="AllocateLines"/>.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static void FreeLines(Address block, int bytes)
     {
@@ -94,7 +99,9 @@ internal static unsafe partial class Heap
         NativeMemory.AlignedFree((void*)block.Value);
     }
 
-    /// <summary>Gives the system back what the C library keeps for later blocks, where that library can.</summary>
+    /// <summary>
+    /// Returns the C allocator's unused memory to the operating system by calling <c>malloc_trim</c>, if it is available.
+    /// </summary>
     public static void Trim()
     {
         if (OperatingSystem.IsLinux() && NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "malloc_trim", out var trim))
@@ -103,8 +110,13 @@ internal static unsafe partial class Heap
         }
     }
 
-    /// <summary>Takes a block out of the allocator's free memory and gives its pages to the system. It does not count as used.</summary>
-    /// <returns>False where the allocator has no block; else the block is for <see cref="Unpark"/>.</returns>
+    /// <summary>
+    /// Allocates a block from the allocator's free memory and returns its physical pages to the operating system. The block doesn't count
+    /// as used memory.
+    /// </summary>
+    /// <returns>
+    /// <see langword="false"/> if the allocation failed. Otherwise, the caller must pass the block to <see cref="Unpark"/> later.
+    /// </returns>
     [SupportedOSPlatform("linux")]
     public static bool TryPark(int bytes, out Address block)
     {
@@ -122,18 +134,21 @@ internal static unsafe partial class Heap
         return true;
     }
 
-    /// <summary>Returns a block of <see cref="TryPark"/> to the allocator.</summary>
+    /// <summary>Frees a block that was obtained from <see cref="TryPark"/>.</summary>
     public static void Unpark(Address block) => NativeMemory.Free((void*)block.Value);
 
-    /// <summary>Returns the memory of the process that a block of so many bytes is taken to need.</summary>
+    /// <summary>Returns the estimated memory footprint of a block of the given size in bytes, including allocator overhead.</summary>
     public static int Taken(int bytes) => Math.Max(SmallestBytes, (bytes + HeaderBytes + GranuleBytes - 1) & -GranuleBytes);
 
     public const int CacheLineBytes = 64;
 
-    /// <summary>Big values are given back by another thread.</summary>
+    /// <summary>Updates the used-memory counter. The update is atomic because large values are freed on a background thread.</summary>
     private static void Count(long bytes) => Interlocked.Add(ref Counter, bytes);
 
-    /// <summary>Advises the system on the pages that lie wholly inside a block: those at its ends hold other blocks too.</summary>
+    /// <summary>
+    /// Calls <c>madvise</c> on the pages that lie entirely within a block. Partial pages at either end are skipped because they can contain
+    /// other blocks.
+    /// </summary>
     [SupportedOSPlatform("linux")]
     private static void AdviseWholePages(nint block, int bytes, int advice)
     {

@@ -5,28 +5,32 @@ using System.Text;
 
 namespace RaftNode.Store.Numbers;
 
-/// <summary>Numbers of double precision as the C library reads and writes them: the scores of sorted sets.</summary>
+/// <summary>Parses and formats doubles, such as sorted set scores, in the same way as the C library.</summary>
 internal static class DoubleText
 {
-    /// <summary>Room for the longest number that is written, <c>-1.7976931348623157e+308</c>.</summary>
+    /// <summary>The buffer size needed for any formatted double, such as <c>-1.7976931348623157e+308</c>.</summary>
     public const int MaxBytes = 32;
 
-    /// <summary>The number of digits that tell any two numbers apart.</summary>
+    /// <summary>The number of significant digits needed to round-trip any double.</summary>
     private const int Digits = 17;
 
-    /// <summary>Whole numbers below this are written with no exponent.</summary>
+    /// <summary>The smallest magnitude at which a whole number is formatted with an exponent.</summary>
     private const double FirstWithExponent = 1e17;
 
-    /// <summary>Numbers closer to zero than this power of ten are written with an exponent.</summary>
+    /// <summary>
+    /// The smallest decimal exponent that is formatted in fixed-point notation. Numbers closer to zero use scientific notation.
+    /// </summary>
     private const int LeastPlainExponent = -4;
 
-    /// <summary>The largest value, with either sign, that sorted sets hold as a whole number of 64 bits.</summary>
+    /// <summary>The largest absolute value of a score that a sorted set stores as a 64-bit integer.</summary>
     private const double LastInteger = 1L << 62;
 
     private static readonly SearchValues<byte> DecimalCharacters = SearchValues.Create("0123456789+-.eE"u8);
     private static readonly SearchValues<byte> NonZeroDigits = SearchValues.Create("123456789"u8);
 
-    /// <summary>Reads a number that fills the whole text and is in range; <c>inf</c> is a number, <c>nan</c> is not.</summary>
+    /// <summary>
+    /// Tries to parse the entire text as a double. Accepts <c>inf</c>, but rejects <c>nan</c> and values that are out of range.
+    /// </summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out double number)
     {
         if (IntegerText.TryParse(text, out var integer))
@@ -38,13 +42,14 @@ internal static class DoubleText
         return TryRead(text, out number, out var isInRange) && isInRange;
     }
 
-    /// <summary>Reads what was written here.</summary>
+    /// <summary>Parses a score that was stored as text.</summary>
     /// <exception cref="InvalidDataException">The text is not a number.</exception>
     public static double Parse(ReadOnlySpan<byte> text) =>
         TryParse(text, out var number) ? number : throw new InvalidDataException("A score is no number.");
 
     /// <summary>
-    /// Reads the border of a range, which may begin with blanks; nothing is 0, and what is out of range is infinite or 0.
+    /// Tries to parse a bound of a score range. Leading white space is allowed, empty text is parsed as 0, and out-of-range values become
+    /// infinity or 0.
     /// </summary>
     public static bool TryParseBorder(ReadOnlySpan<byte> text, out double number)
     {
@@ -52,7 +57,10 @@ internal static class DoubleText
         return text.IsEmpty || TryRead(text.TrimStart(" \t\n\v\f\r"u8), out number, out _);
     }
 
-    /// <summary>Writes seventeen digits without zeros at the end, <c>%.17g</c>. The target has room for <see cref="MaxBytes"/>.</summary>
+    /// <summary>
+    /// Formats a double like the C format <c>%.17g</c> and returns the number of bytes written. The target must hold at least
+    /// <see cref="MaxBytes"/> bytes.
+    /// </summary>
     public static int Format(double number, Span<byte> target)
     {
         if (Math.Abs(number) < FirstWithExponent && IsWhole(number) && !(number == 0 && double.IsNegative(number)))
@@ -65,8 +73,8 @@ internal static class DoubleText
     }
 
     /// <summary>
-    /// Writes a number as <see cref="Format"/> does, but all whole numbers of up to 62 bits plainly, and no minus before 0: as listpacks
-    /// have them.
+    /// Formats a double for storage in a listpack. Unlike <see cref="Format"/>, this method writes whole numbers up to 2^62 without an
+    /// exponent and writes negative zero as 0.
     /// </summary>
     public static int FormatPacked(double number, Span<byte> target)
     {
@@ -83,7 +91,7 @@ internal static class DoubleText
 
     private static int FormatDigits(double number, Span<byte> target)
     {
-        // -d.ddddddddddddddddE+ddd
+        // Format the number as -d.ddddddddddddddddE+ddd, and then extract the digits and the exponent.
         Span<byte> scientific = stackalloc byte[MaxBytes];
         number.TryFormat(scientific, out var length, $"E{Digits - 1}", CultureInfo.InvariantCulture);
         var isNegative = scientific[0] == (byte)'-';
@@ -98,7 +106,7 @@ internal static class DoubleText
             : FormatPlainly(digits, exponent, target[written..]));
     }
 
-    /// <summary><c>1.5e-07</c></summary>
+    /// <summary>Formats digits in scientific notation, such as <c>1.5e-07</c>.</summary>
     private static int FormatWithExponent(ReadOnlySpan<byte> digits, int exponent, Span<byte> target)
     {
         var written = WithPoint(digits, 1, target);
@@ -108,7 +116,7 @@ internal static class DoubleText
         return written + length;
     }
 
-    /// <summary><c>0.0015</c>, <c>15.5</c> or <c>1500</c></summary>
+    /// <summary>Formats digits in fixed-point notation, such as <c>0.0015</c>, <c>15.5</c>, or <c>1500</c>.</summary>
     private static int FormatPlainly(ReadOnlySpan<byte> digits, int exponent, Span<byte> target)
     {
         if (exponent >= 0)
@@ -121,7 +129,8 @@ internal static class DoubleText
     }
 
     /// <summary>
-    /// Writes digits with a point after so many of them, zeros where they end before it, and no point where they end at it.
+    /// Writes digits with a decimal point after the first <paramref name="whole"/> digits. If there is no fractional part, the digits are
+    /// padded with zeros and the point is omitted.
     /// </summary>
     private static int WithPoint(ReadOnlySpan<byte> digits, int whole, Span<byte> target)
     {
@@ -170,7 +179,7 @@ internal static class DoubleText
 
     private static bool TryReadDecimal(ReadOnlySpan<byte> text, out double number)
     {
-        // .NET would take its own names for infinity too.
+        // Check the characters first, because double.TryParse also accepts the .NET symbols for infinity.
         number = 0;
         return !text.ContainsAnyExcept(DecimalCharacters)
             && double.TryParse(text, NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent, CultureInfo.InvariantCulture, out number);

@@ -5,37 +5,37 @@ using System.Text;
 namespace RaftNode.Store.Numbers;
 
 /// <summary>
-/// A floating-point number with a fraction of 64 bits, the <c>long double</c> of the machines that Redis runs on: INCRBYFLOAT and
-/// HINCRBYFLOAT add with it, and their digits are to be the same.
+/// Emulates the x87 <c>long double</c> type, which has a 64-bit significand. <c>INCRBYFLOAT</c> and <c>HINCRBYFLOAT</c> use this type to
+/// produce the same digits as Redis.
 /// </summary>
-/// <param name="Fraction">A whole number of at most 64 bits, with its sign.</param>
-/// <param name="Exponent">The power of two that it is multiplied by.</param>
+/// <param name="Fraction">The signed significand, which has at most 64 bits.</param>
+/// <param name="Exponent">The power of two by which the significand is multiplied.</param>
 internal readonly record struct ExtendedFloat(BigInteger Fraction, int Exponent)
 {
     private const int FractionBits = 64;
 
-    /// <summary>Digits after the point that are written at most.</summary>
+    /// <summary>The maximum number of digits to format after the decimal point.</summary>
     private const int WrittenDigits = 17;
 
-    /// <summary>The first power of two that is out of range.</summary>
+    /// <summary>The exponent of the smallest power of two that overflows the format.</summary>
     private const int OverflowExponent = 16_384;
 
-    /// <summary>The smallest number above zero is this power of two; up to half of it would be rounded to nothing.</summary>
+    /// <summary>The binary exponent of the smallest positive value. Anything up to half of that value underflows to zero.</summary>
     private const int LeastExponent = -16_445;
 
-    /// <summary>Longer texts do not occur in practice, and are slow to parse.</summary>
+    /// <summary>The maximum length of the text to parse, in bytes. Longer input doesn't occur in practice and is slow to parse.</summary>
     private const int MaxTextBytes = 5 * 1024;
 
-    /// <summary>A power of ten beyond this is out of range, or zero, whatever its digits.</summary>
+    /// <summary>The limit to which a parsed decimal exponent is clamped. Beyond this limit, any nonzero value is out of range.</summary>
     private const int MaxDecimalExponent = 20_000;
 
-    /// <summary>The largest number that is in range.</summary>
+    /// <summary>Gets the largest finite value.</summary>
     public static ExtendedFloat MaxValue { get; } = new(ulong.MaxValue, OverflowExponent - FractionBits);
 
-    /// <summary>The least number that is in range.</summary>
+    /// <summary>Gets the most negative finite value.</summary>
     public static ExtendedFloat MinValue { get; } = new(-(BigInteger)ulong.MaxValue, OverflowExponent - FractionBits);
 
-    /// <summary>Whether the number is too large for the format.</summary>
+    /// <summary>Gets a value indicating whether the number overflows the <c>long double</c> range.</summary>
     public bool IsInfinite => Exponent + (int)BigInteger.Abs(Fraction).GetBitLength() > OverflowExponent;
 
     private bool IsInRange => Fraction.IsZero || (!IsInfinite && !IsLost);
@@ -53,14 +53,15 @@ internal readonly record struct ExtendedFloat(BigInteger Fraction, int Exponent)
 
     public static ExtendedFloat operator *(ExtendedFloat left, int right) => Rounded(left.Fraction * right, BigInteger.One, left.Exponent);
 
-    /// <summary>Whether it is greater than another one.</summary>
+    /// <summary>Returns whether this number is greater than <paramref name="other"/>.</summary>
     public bool IsAbove(ExtendedFloat other) => (this + (other * -1)).Fraction.Sign > 0;
 
-    /// <summary>The least whole number that is no less.</summary>
+    /// <summary>Returns the smallest integer that is greater than or equal to this number.</summary>
     public BigInteger Ceiling() => Exponent >= 0 ? Fraction << Exponent : -(-Fraction >> -Exponent);
 
     /// <summary>
-    /// Reads a number, with or without an exponent, also a hexadecimal one; no blanks around it. A number out of range is refused.
+    /// Tries to parse a decimal or hexadecimal number with an optional exponent. Surrounding white space and out-of-range values are
+    /// rejected.
     /// </summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out ExtendedFloat number)
     {
@@ -97,7 +98,7 @@ internal readonly record struct ExtendedFloat(BigInteger Fraction, int Exponent)
         return number.IsInRange;
     }
 
-    /// <summary>Up to seventeen digits after the point, without zeros at the end, and never with an exponent.</summary>
+    /// <summary>Formats the number in fixed-point notation with up to 17 decimal places and no trailing zeros.</summary>
     public override string ToString()
     {
         var scaled = Fraction * BigInteger.Pow(10, WrittenDigits);
@@ -107,7 +108,7 @@ internal readonly record struct ExtendedFloat(BigInteger Fraction, int Exponent)
         return rounded.Sign < 0 ? "-" + text : text;
     }
 
-    /// <summary>Reads <c>12.5e-3</c> as 125 and a power of ten of -4.</summary>
+    /// <summary>Splits a decimal number into its digits and a power of ten. For example, <c>12.5e-3</c> yields 125 and -4.</summary>
     private static bool TrySplit(ReadOnlySpan<byte> text, out BigInteger digits, out int power)
     {
         digits = BigInteger.Zero;
@@ -152,7 +153,7 @@ internal readonly record struct ExtendedFloat(BigInteger Fraction, int Exponent)
         return true;
     }
 
-    /// <summary>The nearest number to a fraction times a power of two, the even one of two that are as near.</summary>
+    /// <summary>Rounds <c>numerator / denominator * 2^exponent</c> to the nearest representable value, with ties rounded to even.</summary>
     private static ExtendedFloat Rounded(BigInteger numerator, BigInteger denominator, int exponent)
     {
         if (numerator.IsZero)
@@ -160,7 +161,7 @@ internal readonly record struct ExtendedFloat(BigInteger Fraction, int Exponent)
             return default;
         }
 
-        // So many bits that the quotient has the wanted ones, or one more.
+        // Choose the shift so that the quotient has 64 or 65 significant bits.
         var shift = FractionBits - (int)(BigInteger.Abs(numerator).GetBitLength() - denominator.GetBitLength());
         var quotient = shift >= 0
             ? DivideRounded(numerator << shift, denominator)

@@ -2,18 +2,20 @@ using System.Globalization;
 
 namespace RaftNode.Store.Numbers;
 
-/// <summary>Numbers of double precision in hexadecimal, <c>1.8p3</c> for 12, which the C library reads as well.</summary>
+/// <summary>Parses hexadecimal floating-point numbers as the C library does. For example, <c>1.8p3</c> is 12.</summary>
 internal static class HexadecimalText
 {
     private const int DigitBits = 4;
 
-    /// <summary>Digits beyond this many bits only tell whether there is more: that decides how the number is rounded.</summary>
+    /// <summary>The number of significand bits to keep. Any further digits only set a sticky bit, which affects rounding.</summary>
     private const int KeptBits = 62;
 
-    /// <summary>A power of two beyond this is out of range, or zero, whatever the digits.</summary>
+    /// <summary>
+    /// The limit to which a parsed binary exponent is clamped. Beyond this limit, any nonzero value overflows or underflows.
+    /// </summary>
     private const int MaxPower = 1 << 20;
 
-    /// <summary>Reads what follows <c>0x</c>; there is at least one digit.</summary>
+    /// <summary>Tries to parse the text that follows the <c>0x</c> prefix. The text must contain at least one digit.</summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out double number)
     {
         var isRead = TrySplit(text, out var fraction, out var exponent);
@@ -21,7 +23,7 @@ internal static class HexadecimalText
         return isRead;
     }
 
-    /// <summary>Reads as <see cref="TryParse"/> does, into a whole number and the power of two that it is multiplied by.</summary>
+    /// <summary>Parses the text like <see cref="TryParse"/>, but returns an integer significand and a binary exponent.</summary>
     public static bool TrySplit(ReadOnlySpan<byte> text, out long fraction, out int exponent)
     {
         var end = text.IndexOfAny((byte)'p', (byte)'P');

@@ -1,14 +1,12 @@
 namespace RaftNode.Store.Numbers;
 
-/// <summary>Integers as Redis writes them.</summary>
+/// <summary>Parses integers in the canonical decimal format that Redis uses.</summary>
 internal static class IntegerText
 {
-    /// <summary>The longest number, <c>-9223372036854775808</c>.</summary>
+    /// <summary>The length in bytes of the longest 64-bit integer, <c>-9223372036854775808</c>.</summary>
     public const int MaxBytes = 20;
 
-    /// <summary>
-    /// Reads a number of 64 bits that is written as it would be answered: no sign but minus, no zeros in front, no blanks.
-    /// </summary>
+    /// <summary>Tries to parse a 64-bit integer in canonical form. A plus sign, leading zeros, and white space are rejected.</summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out long number)
     {
         number = 0;

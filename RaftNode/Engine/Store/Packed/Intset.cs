@@ -4,8 +4,8 @@ using RaftNode.Store.Memory;
 namespace RaftNode.Store.Packed;
 
 /// <summary>
-/// A small set of numbers in one block, in order, each as wide as the widest needs, in Redis's own format:
-/// <c>bytes of a number (4), how many (4), numbers</c>.
+/// Represents a small set of integers in the Redis intset format, which is a sorted array of fixed-width values. The layout is <c>integer
+/// width (4), count (4), integers</c>.
 /// </summary>
 internal readonly record struct Intset(Address Block)
 {
@@ -13,10 +13,10 @@ internal readonly record struct Intset(Address Block)
 
     public int Count => Block.Field<int>(sizeof(int));
 
-    /// <summary>All of it, as it stands in a file.</summary>
+    /// <summary>Gets the raw bytes of the intset, as stored in an RDB file.</summary>
     public ReadOnlySpan<byte> Bytes => Block.Span(TotalBytes);
 
-    /// <summary>The number at a position, the smallest first.</summary>
+    /// <summary>Gets the integer at the given position in ascending order.</summary>
     public long this[int position] => Read(Width, position);
 
     private int Width => Block.Field<int>(0);
@@ -31,7 +31,7 @@ internal readonly record struct Intset(Address Block)
         return new Intset(block);
     }
 
-    /// <summary>Takes over bytes that are an intset. Bytes from outside have to pass <see cref="IsValid"/> first.</summary>
+    /// <summary>Creates an intset by copying serialized bytes. Validate untrusted input with <see cref="IsValid"/> first.</summary>
     public static Intset From(ReadOnlySpan<byte> bytes)
     {
         var block = Heap.Allocate(bytes.Length);
@@ -41,7 +41,7 @@ internal readonly record struct Intset(Address Block)
 
     public static void Free(Address block) => Heap.Free(block, new Intset(block).TotalBytes);
 
-    /// <summary>Whether bytes of unknown origin are an intset through and through.</summary>
+    /// <summary>Returns whether untrusted bytes form a valid, nonempty intset.</summary>
     public static bool IsValid(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length < HeaderBytes)
@@ -72,7 +72,7 @@ internal readonly record struct Intset(Address Block)
 
     public bool Contains(long number) => Search(number) >= 0;
 
-    /// <summary>Adds a number; answers null when it is here already.</summary>
+    /// <summary>Adds an integer and returns the reallocated intset, or <see langword="null"/> if the integer is already present.</summary>
     public Intset? Add(long number)
     {
         var position = Search(number);
@@ -93,7 +93,7 @@ internal readonly record struct Intset(Address Block)
         return grown;
     }
 
-    /// <summary>Removes a number; answers null when it is not here.</summary>
+    /// <summary>Removes an integer and returns the reallocated intset, or <see langword="null"/> if the integer isn't present.</summary>
     public Intset? Remove(long number)
     {
         var position = Search(number);
@@ -142,7 +142,7 @@ internal readonly record struct Intset(Address Block)
 
     private long Read(int width, int position) => Read(Block.Span(HeaderBytes + (Count * width))[HeaderBytes..], width, position);
 
-    /// <summary>The position of a number, or the complement of where it would be.</summary>
+    /// <summary>Returns the position of an integer, or the bitwise complement of its insertion point if it isn't found.</summary>
     private int Search(long number)
     {
         var low = 0;
@@ -169,7 +169,9 @@ internal readonly record struct Intset(Address Block)
         return ~low;
     }
 
-    /// <summary>Rewrites the numbers with another width, from the last, so that none is overwritten unread.</summary>
+    /// <summary>
+    /// Converts the integers to a larger width in place, working backward so that no value is overwritten before it is read.
+    /// </summary>
     private void Widen(int width, int count)
     {
         var old = Width;

@@ -5,37 +5,37 @@ using RaftNode.Store.Numbers;
 namespace RaftNode.Store.Packed;
 
 /// <summary>
-/// A small list of strings and numbers in one block, in Redis's own format, so that files and DUMP take it as it is:
-/// <c>total bytes (4), number of entries (2), entries, ff</c>.
+/// Represents a small list of strings and integers in the Redis listpack format, which RDB files and <c>DUMP</c> use without conversion.
 /// </summary>
 /// <remarks>
-/// Places are offsets into the block. A method that changes the block returns the listpack to go on with, since it may have moved.
+/// The layout is <c>total bytes (4), number of entries (2), entries, ff</c>. Entries are addressed by byte offset. Methods that modify the
+/// listpack can reallocate it, so callers must use the returned instance.
 /// </remarks>
 internal readonly record struct Listpack(Address Block)
 {
-    /// <summary>The length of the head, in bytes.</summary>
+    /// <summary>The size of the listpack header, in bytes.</summary>
     public const int HeaderBytes = 6;
 
-    /// <summary>The length of one that has no entries.</summary>
+    /// <summary>The size of an empty listpack, in bytes.</summary>
     public const int LeastBytes = HeaderBytes + 1;
 
     public const byte EndMark = 0xff;
 
-    /// <summary>The count of a listpack that has more entries than two bytes can say.</summary>
+    /// <summary>The count stored in the header when the number of entries doesn't fit in 16 bits.</summary>
     public const int UnknownCount = ushort.MaxValue;
 
-    /// <summary>The length of the block.</summary>
+    /// <summary>Gets the total size of the listpack, in bytes.</summary>
     public int TotalBytes => Block.Field<int>(0);
 
-    /// <summary>All of it, as it stands in a file.</summary>
+    /// <summary>Gets the raw bytes of the listpack, as stored in an RDB file.</summary>
     public ReadOnlySpan<byte> Bytes => Block.Span(TotalBytes);
 
     public int Count => StoredCount != UnknownCount ? StoredCount : CountAll();
 
-    /// <summary>The place after the last entry.</summary>
+    /// <summary>Gets the offset just past the last entry.</summary>
     public int End => TotalBytes - 1;
 
-    /// <summary>The first entry, or <see cref="End"/>.</summary>
+    /// <summary>Gets the offset of the first entry, which equals <see cref="End"/> if the listpack is empty.</summary>
     public static int First => HeaderBytes;
 
     private ref ushort StoredCount => ref Block.Field<ushort>(sizeof(int));
@@ -51,7 +51,7 @@ internal readonly record struct Listpack(Address Block)
         return new Listpack(block);
     }
 
-    /// <summary>Takes over bytes that are a listpack. Bytes from outside have to pass <see cref="IsValid"/> first.</summary>
+    /// <summary>Creates a listpack by copying serialized bytes. Validate untrusted input with <see cref="IsValid"/> first.</summary>
     public static Listpack From(ReadOnlySpan<byte> bytes)
     {
         var block = Heap.Allocate(bytes.Length);
@@ -61,7 +61,7 @@ internal readonly record struct Listpack(Address Block)
 
     public static void Free(Address block) => Heap.Free(block, block.Field<int>(0));
 
-    /// <summary>Whether bytes of unknown origin are a listpack through and through.</summary>
+    /// <summary>Returns whether untrusted bytes form a valid listpack. Every entry is checked.</summary>
     public static bool IsValid(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length <= HeaderBytes || BinaryPrimitives.ReadInt32LittleEndian(bytes) != bytes.Length || bytes[^1] != EndMark)
@@ -87,14 +87,16 @@ internal readonly record struct Listpack(Address Block)
         return at == bytes.Length - 1 && (stored == UnknownCount || stored == count);
     }
 
-    /// <summary>The place of the next entry, or <see cref="End"/>.</summary>
+    /// <summary>Returns the offset of the next entry, or <see cref="End"/> after the last entry.</summary>
     public int Next(int place)
     {
         var length = ListpackEntry.Length(Content[place..]);
         return place + length + ListpackEntry.BackLengthBytes(length);
     }
 
-    /// <summary>The place of the entry before one, or before <see cref="End"/>; -1 when there is none.</summary>
+    /// <summary>
+    /// Returns the offset of the entry before the given offset, or -1 if there is none. Pass <see cref="End"/> to get the last entry.
+    /// </summary>
     public int Previous(int place)
     {
         if (place == HeaderBytes)
@@ -106,10 +108,14 @@ internal readonly record struct Listpack(Address Block)
         return place - length - ListpackEntry.BackLengthBytes(length);
     }
 
-    /// <summary>The element at a place. It looks into the block, and is gone when that changes.</summary>
+    /// <summary>
+    /// Gets the element at the given offset. The element references the listpack's memory and is invalid after the listpack changes.
+    /// </summary>
     public PackedElement this[int place] => ListpackEntry.Read(Content[place..]);
 
-    /// <summary>The place of an entry by its number, from the end when negative; -1 when there is none.</summary>
+    /// <summary>
+    /// Returns the offset of the entry at an index, or -1 if the index is out of range. Negative indexes count from the end.
+    /// </summary>
     public int Seek(long index)
     {
         var count = Count;
@@ -140,9 +146,11 @@ internal readonly record struct Listpack(Address Block)
         return place;
     }
 
-    /// <summary>The place of a value among every so manieth entry, or -1.</summary>
-    /// <param name="value">The value to look for.</param>
-    /// <param name="step">1 to look at all, 2 to look at every other one, such as the fields of a hash.</param>
+    /// <summary>Returns the offset of the first entry that equals a value, or -1 if there is none.</summary>
+    /// <param name="value">The value to find.</param>
+    /// <param name="step">
+    /// The stride of the search. Use 1 to compare every entry, or 2 to compare every other entry, such as the fields of a hash.
+    /// </param>
     public int Find(ReadOnlySpan<byte> value, int step = 1)
     {
         var isNumber = IntegerText.TryParse(value, out var number);
@@ -164,7 +172,7 @@ internal readonly record struct Listpack(Address Block)
 
     public Listpack Append(ReadOnlySpan<byte> value) => Insert(End, value);
 
-    /// <summary>Puts a value before the entry at a place, or at the end.</summary>
+    /// <summary>Inserts a value before the entry at the given offset, or appends it if the offset is <see cref="End"/>.</summary>
     public Listpack Insert(int place, ReadOnlySpan<byte> value)
     {
         var size = ListpackEntry.SizeOf(value);
@@ -182,7 +190,10 @@ internal readonly record struct Listpack(Address Block)
         return replaced;
     }
 
-    /// <summary>Removes entries from a place on; fewer when there are not as many. The next entry is at the place then.</summary>
+    /// <summary>
+    /// Removes up to <paramref name="count"/> entries, starting at the given offset. Afterward, the offset refers to the next remaining
+    /// entry.
+    /// </summary>
     public Listpack Remove(int place, int count = 1)
     {
         var removed = 0;
@@ -198,7 +209,9 @@ internal readonly record struct Listpack(Address Block)
         return shrunk;
     }
 
-    /// <summary>Makes room at a place, or closes it.</summary>
+    /// <summary>
+    /// Replaces a range of bytes with a gap of the given size, shifting the following bytes and resizing the block as needed.
+    /// </summary>
     private Listpack Splice(int place, int removed, int added)
     {
         var oldBytes = TotalBytes;

@@ -3,17 +3,19 @@ using RaftNode.Store.Numbers;
 
 namespace RaftNode.Store.Packed;
 
-/// <summary>An entry of a listpack: <c>encoding, data, length of both backwards</c>.</summary>
+/// <summary>
+/// Encodes and decodes listpack entries. Each entry consists of an encoding, the data, and a back length for reverse traversal.
+/// </summary>
 /// <remarks>
 /// <code>
-/// 0nnnnnnn                   a number from 0 to 127
-/// 10llllll bytes             up to 63 bytes
-/// 110nnnnn n                 a number of 13 bits
-/// 1110llll l bytes           up to 4,095 bytes
-/// f0 l l l l bytes           longer
-/// f1 nn, f2 nnn, f3 nnnn, f4 nnnnnnnn   a number of 16, 24, 32, 64 bits
+/// 0nnnnnnn                              integer from 0 to 127
+/// 10llllll bytes                        string of up to 63 bytes
+/// 110nnnnn n                            13-bit integer
+/// 1110llll l bytes                      string of up to 4,095 bytes
+/// f0 l l l l bytes                      longer string
+/// f1 nn, f2 nnn, f3 nnnn, f4 nnnnnnnn   16-, 24-, 32-, or 64-bit integer
 /// </code>
-/// Numbers and lengths of more than one byte are little-endian, but those of 12 and 13 bits have their high bits first.
+/// Multibyte integers and lengths are little-endian, except that the 12-bit and 13-bit forms store their high bits first.
 /// </remarks>
 internal static class ListpackEntry
 {
@@ -31,10 +33,10 @@ internal static class ListpackEntry
     private const int Min24 = -(1 << 23);
     private const int Max24 = (1 << 23) - 1;
 
-    /// <summary>The longest encoding and length backwards, without the bytes of a string.</summary>
+    /// <summary>The maximum size of an entry's encoding and back length in bytes, excluding any string data.</summary>
     public const int MaxOverheadBytes = 9 + 5;
 
-    /// <summary>Returns the length of encoding and data, from the first bytes of an entry.</summary>
+    /// <summary>Returns the size of an entry's encoding and data in bytes, excluding the back length.</summary>
     public static int Length(ReadOnlySpan<byte> entry) => entry[0] switch
     {
         < 0x80 => 1,
@@ -63,24 +65,24 @@ internal static class ListpackEntry
         _ => throw new InvalidDataException($"A listpack has an entry of the unknown encoding 0x{entry[0]:x2}."),
     };
 
-    /// <summary>Returns the length of the entry of a value, the length backwards included.</summary>
+    /// <summary>Returns the number of bytes needed to encode a value as an entry, including the back length.</summary>
     public static int SizeOf(ReadOnlySpan<byte> value)
     {
         var length = IntegerText.TryParse(value, out var number) ? LengthOf(number) : LengthOf(value);
         return length + BackLengthBytes(length);
     }
 
-    /// <summary>Returns the length of the entry of a number, the length backwards included.</summary>
+    /// <summary>Returns the number of bytes needed to encode an integer as an entry, including the back length.</summary>
     public static int SizeOf(long number) => LengthOf(number) + 1;
 
-    /// <summary>Writes the entry of a number, and answers how long it is.</summary>
+    /// <summary>Writes an integer entry and returns the number of bytes written.</summary>
     public static int Write(Span<byte> target, long number)
     {
         var length = WriteNumber(target, number);
         return length + WriteBackLength(target[length..], length);
     }
 
-    /// <summary>Writes the entry of a value, a number where it is one, and answers how long it is.</summary>
+    /// <summary>Writes an entry and returns the number of bytes written. Numeric strings use an integer encoding.</summary>
     public static int Write(Span<byte> target, ReadOnlySpan<byte> value)
     {
         var length = IntegerText.TryParse(value, out var number) ? WriteNumber(target, number) : WriteBytes(target, value);
@@ -88,7 +90,8 @@ internal static class ListpackEntry
     }
 
     /// <summary>
-    /// Returns the number of bytes that the length backwards takes. The borders are Redis's, one below what seven bits a byte can hold.
+    /// Returns the size of the back length field, in bytes. The thresholds match Redis, where the multibyte limits are one less than 7 bits
+    /// per byte would allow.
     /// </summary>
     public static int BackLengthBytes(int length) => length switch
     {
@@ -99,7 +102,7 @@ internal static class ListpackEntry
         _ => 5,
     };
 
-    /// <summary>Reads the length that ends before <paramref name="end"/>.</summary>
+    /// <summary>Decodes the back length field that ends just before <paramref name="end"/>.</summary>
     public static int ReadBackLength(ReadOnlySpan<byte> bytes, int end)
     {
         var length = 0;
@@ -116,7 +119,7 @@ internal static class ListpackEntry
         return length;
     }
 
-    /// <summary>Whether bytes of unknown origin begin with an entry that is whole, and how long that is.</summary>
+    /// <summary>Returns whether untrusted bytes start with a complete, valid entry, and outputs the size of that entry.</summary>
     public static bool IsWhole(ReadOnlySpan<byte> bytes, out int length)
     {
         length = 0;
@@ -135,7 +138,7 @@ internal static class ListpackEntry
         return BackLengthIs(bytes[(int)content..length], (int)content);
     }
 
-    /// <summary>Returns the number of bytes that have to be there before the length of an entry is known.</summary>
+    /// <summary>Returns the number of leading bytes needed to determine the length of an entry.</summary>
     private static int HeadBytes(byte first) => first switch
     {
         >= Bytes12 and < Bytes32 => 2,
@@ -230,7 +233,7 @@ internal static class ListpackEntry
         var count = BackLengthBytes(length);
         for (var i = count - 1; i >= 0; i--)
         {
-            // The first byte ends the walk backwards, all others say that there is more.
+            // Set the continuation bit on every byte except the first, where a backward read stops.
             target[i] = (byte)((length & 0x7f) | (i == 0 ? 0 : 0x80));
             length >>= 7;
         }

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace RaftNode.Store.Packed;
 
-/// <summary>Writes elements at the end of a listpack whose block has room for them.</summary>
+/// <summary>Appends elements to a listpack whose block already has enough capacity.</summary>
 internal ref struct ListpackWriter
 {
     private readonly Span<byte> _block;
@@ -15,14 +15,14 @@ internal ref struct ListpackWriter
         _end = end;
     }
 
-    /// <summary>Begins a listpack in a block of unknown content.</summary>
+    /// <summary>Creates a writer that starts a new listpack in an uninitialized block.</summary>
     public static ListpackWriter Begin(Span<byte> block)
     {
         BinaryPrimitives.WriteUInt16LittleEndian(block[sizeof(int)..], 0);
         return new ListpackWriter(block, Listpack.HeaderBytes);
     }
 
-    /// <summary>Goes on behind the last element of a listpack.</summary>
+    /// <summary>Creates a writer that appends to an existing listpack.</summary>
     public static ListpackWriter Continue(Span<byte> block) => new(block, BinaryPrimitives.ReadInt32LittleEndian(block) - 1);
 
     public void Write(ReadOnlySpan<byte> value)
@@ -37,7 +37,7 @@ internal ref struct ListpackWriter
         _added++;
     }
 
-    /// <summary>Makes it a listpack again, with what was written.</summary>
+    /// <summary>Completes the listpack by writing the terminator and updating the size and count in the header.</summary>
     public readonly void End()
     {
         _block[_end] = Listpack.EndMark;

@@ -3,10 +3,12 @@ using RaftNode.Store.Numbers;
 
 namespace RaftNode.Store.Packed;
 
-/// <summary>An element of a small value: bytes, or a number that stands for its decimal digits.</summary>
+/// <summary>
+/// Represents an element of a compactly encoded value. The element is either a byte string or an integer that stands for its decimal form.
+/// </summary>
 internal readonly ref struct PackedElement
 {
-    /// <summary>The length of the buffer that <see cref="Text"/> needs to write a number, in bytes.</summary>
+    /// <summary>The size of the buffer that <see cref="Text"/> needs to format an integer, in bytes.</summary>
     public const int ScratchBytes = IntegerText.MaxBytes;
 
     private readonly ReadOnlySpan<byte> _bytes;
@@ -21,10 +23,10 @@ internal readonly ref struct PackedElement
 
     public bool IsNumber { get; }
 
-    /// <summary>The element's value, where the element is a number.</summary>
+    /// <summary>Gets the integer value. This property is meaningful only if <see cref="IsNumber"/> is <see langword="true"/>.</summary>
     public long Number { get; }
 
-    /// <summary>The element as bytes, those of a number in <paramref name="scratch"/>.</summary>
+    /// <summary>Returns the element as bytes. An integer is formatted into <paramref name="scratch"/>.</summary>
     public ReadOnlySpan<byte> Text(Span<byte> scratch)
     {
         if (!IsNumber)
@@ -36,7 +38,10 @@ internal readonly ref struct PackedElement
         return scratch[..length];
     }
 
-    /// <summary>Whether it is the same as a value whose number, if it is one, has been found already.</summary>
+    /// <summary>
+    /// Returns whether the element equals a value. The caller passes the result of parsing the value as an integer, so that it is parsed
+    /// only once.
+    /// </summary>
     public bool Is(ReadOnlySpan<byte> value, bool isNumber, long number) =>
         IsNumber ? isNumber && Number == number : !isNumber && _bytes.SequenceEqual(value);
 }

@@ -1,13 +1,13 @@
 namespace RaftNode.Store.Scripts;
 
 /// <summary>
-/// The texts of programs that clients have loaded, which are kept with the data. The script engine compiles the new ones.
+/// Stores the source code of loaded scripts or function libraries as part of the data set. The script engine compiles newly added sources.
 /// </summary>
 internal sealed class ProgramTexts
 {
     /// <summary>
-    /// The most bytes that the texts may take together: many times what the largest applications have. All members of a group have them in
-    /// memory, and each snapshot begins with them, in one piece.
+    /// The maximum total size of the stored source code in bytes, which is far more than large applications need. The size is limited
+    /// because every node keeps the sources in memory and each snapshot writes them in a single step.
     /// </summary>
     public const long MaxBytes = 16L << 20;
 
@@ -15,14 +15,17 @@ internal sealed class ProgramTexts
 
     public IReadOnlyCollection<byte[]> All => _all;
 
-    /// <summary>The length of all texts together, in bytes.</summary>
+    /// <summary>Gets the total size of the stored source code, in bytes.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Another number after each change, so that the script engine sees that a file or a snapshot has brought others.</summary>
+    /// <summary>
+    /// Gets a version number that is incremented on every change. The script engine uses it to detect sources that were loaded from a file
+    /// or a snapshot.
+    /// </summary>
     public long Generation { get; private set; }
 
-    /// <summary>Adds a text, unless it is there already.</summary>
-    /// <returns>Whether the text is new.</returns>
+    /// <summary>Adds source code unless it is already stored.</summary>
+    /// <returns><see langword="true"/> if the source code was added.</returns>
     public bool Add(byte[] text)
     {
         if (!_all.Add(text))

@@ -3,14 +3,17 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Store.Streams;
 
-/// <summary>An index of a group's pending entries: released entries in order of release, then the others by delivery time.</summary>
+/// <summary>
+/// Indexes the pending entries of a consumer group by delivery time. Entries released by <c>XNACK</c> come first, in the order of their
+/// release.
+/// </summary>
 internal sealed class DeliveryOrder
 {
     private readonly RankTree<Layout> _tree = new();
 
     public long BytesTaken => _tree.Bytes;
 
-    /// <summary>Enumerates the entries. The index must not change during the enumeration.</summary>
+    /// <summary>Gets the entries in delivery order. The index must not be modified during enumeration.</summary>
     public IEnumerable<PendingEntry> All
     {
         get
@@ -22,7 +25,7 @@ internal sealed class DeliveryOrder
         }
     }
 
-    /// <summary>Adds an entry, unless it's new and not yet assigned.</summary>
+    /// <summary>Adds an entry to the index. New entries that haven't been assigned yet are skipped.</summary>
     public void Add(PendingEntry entry)
     {
         if (entry.Owner != 0)
@@ -31,7 +34,7 @@ internal sealed class DeliveryOrder
         }
     }
 
-    /// <summary>Removes an entry. Call this before the entry changes.</summary>
+    /// <summary>Removes an entry from the index. Call this method before modifying the entry.</summary>
     public void Remove(PendingEntry entry)
     {
         if (entry.Owner != 0)

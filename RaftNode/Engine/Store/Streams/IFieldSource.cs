@@ -1,11 +1,11 @@
 namespace RaftNode.Store.Streams;
 
-/// <summary>The fields and values of an entry that is to be added, by turns.</summary>
+/// <summary>Provides the field-value pairs of a stream entry that is being added.</summary>
 internal interface IFieldSource
 {
-    /// <summary>The number of fields, each with its value.</summary>
+    /// <summary>Gets the number of field-value pairs.</summary>
     int FieldCount { get; }
 
-    /// <summary>A field when even, the value of the one before when odd.</summary>
+    /// <summary>Gets a field name at an even index, or the value of the preceding field at an odd index.</summary>
     ReadOnlySpan<byte> this[int index] { get; }
 }

@@ -1,14 +1,17 @@
 namespace RaftNode.Store.Streams;
 
-/// <summary>Observes the pending entries of a group. A change is reported as a removal and an addition.</summary>
+/// <summary>Observes the pending entries of a consumer group. A modification is reported as a removal followed by an addition.</summary>
 internal interface IPendingWatcher
 {
-    /// <summary>An entry is about to be removed or to change.</summary>
+    /// <summary>Called before a pending entry is removed or modified.</summary>
     void Leaving(PendingEntry entry);
 
-    /// <summary>An entry was added or has changed.</summary>
+    /// <summary>Called after a pending entry is added or modified.</summary>
     void Entered(PendingEntry entry);
 
-    /// <summary>The group is about to be freed. Answers whether the watcher has yet to read its entries, and frees it then.</summary>
+    /// <summary>
+    /// Called before the consumer group is freed. Returns <see langword="true"/> if the watcher still needs to read its entries, in which
+    /// case the watcher frees the group later.
+    /// </summary>
     bool KeepsGroup();
 }

@@ -1,7 +1,7 @@
 namespace RaftNode.Store.Streams;
 
-/// <summary>Finds things by names of bytes, and lists them in the order of the names.</summary>
-/// <typeparam name="T">The type of the named items.</typeparam>
+/// <summary>Stores items sorted by their binary names and looks them up by name.</summary>
+/// <typeparam name="T">The type of the items.</typeparam>
 internal sealed class NameTable<T>
     where T : class, INamed
 {
@@ -11,7 +11,7 @@ internal sealed class NameTable<T>
 
     public T? Find(ReadOnlySpan<byte> name) => Search(name) is >= 0 and var index ? _all[index] : null;
 
-    /// <summary>Adds one, unless there is one of that name.</summary>
+    /// <summary>Adds an item unless an item with the same name already exists.</summary>
     public bool TryAdd(T named)
     {
         var index = Search(named.Name);
@@ -26,7 +26,7 @@ internal sealed class NameTable<T>
 
     public void Remove(T named) => _all.RemoveAt(Search(named.Name));
 
-    /// <summary>The index of a name, or the complement of where it would be.</summary>
+    /// <summary>Returns the index of a name, or the bitwise complement of its insertion point if it isn't found.</summary>
     private int Search(ReadOnlySpan<byte> name)
     {
         var (low, high) = (0, _all.Count);
@@ -53,7 +53,7 @@ internal sealed class NameTable<T>
     }
 }
 
-/// <summary>An item that a name table finds by its name.</summary>
+/// <summary>Represents an item that can be stored in a <see cref="NameTable{T}"/>.</summary>
 internal interface INamed
 {
     byte[] Name { get; }

@@ -3,25 +3,28 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Store.Streams;
 
-/// <summary>Pending entries in the order of their ids. They are others' to free.</summary>
+/// <summary>Represents a pending entries list (PEL), sorted by entry ID. The list doesn't own the entries and doesn't free them.</summary>
 internal sealed class PendingEntries
 {
-    /// <summary>Scores are the first part of the ids, as exactly as a float has it; the blocks decide where these are equal.</summary>
+    /// <summary>
+    /// The tree that sorts the entries. The score is the millisecond part of the ID converted to a double, and ties are broken by the full
+    /// ID.
+    /// </summary>
     private RankTree<PendingLayout>? _order;
 
     public int Count => _order?.Count ?? 0;
 
-    /// <summary>The memory of the order, without the entries, in bytes.</summary>
+    /// <summary>Gets the memory used by the index in bytes, excluding the entries themselves.</summary>
     public long BytesTaken => _order?.Bytes ?? 0;
 
-    /// <summary>The entry of an id, or none.</summary>
+    /// <summary>Returns the pending entry with the given ID, or an empty entry if there is none.</summary>
     public PendingEntry Find(StreamId id)
     {
         var cursor = From(id);
         return !cursor.IsEnd && new PendingEntry(cursor.Block) is var entry && entry.Id == id ? entry : default;
     }
 
-    /// <summary>Walks from the first entry whose id is not lower than this.</summary>
+    /// <summary>Returns a cursor positioned at the first entry whose ID is greater than or equal to <paramref name="id"/>.</summary>
     public RankCursor From(StreamId id)
     {
         if (_order is null)
@@ -34,15 +37,15 @@ internal sealed class PendingEntries
         return _order.At(_order.RankOf(id.Milliseconds, bytes));
     }
 
-    /// <summary>Walks from the last entry back.</summary>
+    /// <summary>Returns a cursor positioned at the last entry.</summary>
     public RankCursor Last() => _order?.At(Count - 1) ?? default;
 
     public void Add(PendingEntry entry) => (_order ??= new RankTree<PendingLayout>()).Add(entry.Id.Milliseconds, entry.Block);
 
-    /// <summary>Removes an entry that is here.</summary>
+    /// <summary>Removes an entry, which must be in the list.</summary>
     public void Remove(PendingEntry entry) => _order!.Remove(entry.Id.Milliseconds, entry.Block);
 
-    /// <summary>Gives the memory of the order back. It is empty then.</summary>
+    /// <summary>Frees the index and leaves the list empty.</summary>
     public void Free()
     {
         _order?.Free();

@@ -3,13 +3,14 @@ using RaftNode.Store.Memory;
 
 namespace RaftNode.Store.Streams;
 
-/// <summary>
-/// A delivered entry that hasn't been acknowledged: <c>order (4), id (16), owner (4), delivered at (8), deliveries (8)</c>.
-/// </summary>
-/// <remarks>Once it is in a group, <see cref="StreamGroup.Give"/> changes it and notifies the group's watcher.</remarks>
+/// <summary>Represents a stream entry that has been delivered but not acknowledged.</summary>
+/// <remarks>
+/// The layout is <c>order (4), id (16), owner (4), delivered at (8), deliveries (8)</c>. After the entry is added to a group, modify it
+/// through <see cref="StreamGroup.Give"/> so that the group's watcher is notified.
+/// </remarks>
 internal readonly record struct PendingEntry(Address Block)
 {
-    /// <summary>The <see cref="Owner"/> of an entry that XNACK has released.</summary>
+    /// <summary>The <see cref="Owner"/> value of an entry that has been released by <c>XNACK</c>.</summary>
     public const int Released = -1;
 
     private const int IdPlace = sizeof(uint);
@@ -24,28 +25,33 @@ internal readonly record struct PendingEntry(Address Block)
 
     public StreamId Id => StreamId.Read(IdBytes);
 
-    /// <summary>The id in the form that files store.</summary>
+    /// <summary>Gets the entry ID in the big-endian binary form that RDB files use.</summary>
     public ReadOnlySpan<byte> IdBytes => Block.Span(OwnerPlace)[IdPlace..];
 
-    /// <summary>Orders the entries that were delivered in the same millisecond, and the released ones.</summary>
+    /// <summary>
+    /// Gets or sets the sequence number that orders released entries and breaks ties between entries delivered in the same millisecond.
+    /// </summary>
     public uint Order
     {
         get => BinaryPrimitives.ReadUInt32BigEndian(OrderKey);
         set => BinaryPrimitives.WriteUInt32BigEndian(Block.Span(IdPlace), value);
     }
 
-    /// <summary>The <see cref="Order"/> followed by the ID, as a unique sort key.</summary>
+    /// <summary>Gets a unique sort key that consists of <see cref="Order"/> followed by the entry ID.</summary>
     public ReadOnlySpan<byte> OrderKey => Block.Span(OwnerPlace);
 
     public bool IsReleased => Owner == Released;
 
-    /// <summary>The time at which the entry was given away last, in milliseconds of Unix time.</summary>
+    /// <summary>Gets a reference to the time of the last delivery, in Unix milliseconds.</summary>
     public ref long DeliveredAt => ref Block.Field<long>(TimePlace);
 
-    /// <summary>The number of times that the entry was given away.</summary>
+    /// <summary>Gets a reference to the number of times that the entry has been delivered.</summary>
     public ref long Deliveries => ref Block.Field<long>(CountPlace);
 
-    /// <summary>The number of its consumer, <see cref="Released"/>, or 0 until a new entry is assigned.</summary>
+    /// <summary>
+    /// Gets a reference to the number of the consumer that owns the entry. The value is <see cref="Released"/> for a released entry and 0
+    /// for a new, unassigned entry.
+    /// </summary>
     public ref int Owner => ref Block.Field<int>(OwnerPlace);
 
     public static PendingEntry Create(StreamId id)
@@ -56,10 +62,13 @@ internal readonly record struct PendingEntry(Address Block)
         return new PendingEntry(block);
     }
 
-    /// <summary>The count after more deliveries. The highest count stays: XNACK FATAL marks an entry by it.</summary>
+    /// <summary>
+    /// Returns the delivery count after additional deliveries. The count saturates at <see cref="long.MaxValue"/>, which <c>XNACK FATAL</c>
+    /// uses as a marker.
+    /// </summary>
     public long DeliveriesAfter(int more) => Math.Min(Deliveries, long.MaxValue - more) + more;
 
-    /// <summary>Whether the entry has been idle for at least this long. A released entry always has.</summary>
+    /// <summary>Returns whether the entry has been idle for at least the given time. Released entries are always considered idle.</summary>
     public bool IsIdle(long milliseconds, long now) => milliseconds <= 0 || IsReleased || now - DeliveredAt >= milliseconds;
 
     public void Free() => Heap.Free(Block, ByteCount);

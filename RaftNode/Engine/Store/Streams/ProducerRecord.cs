@@ -3,9 +3,9 @@ using RaftNode.Store.Memory;
 
 namespace RaftNode.Store.Streams;
 
-/// <summary>Maps a producer's idempotent ID to the entry that it added.</summary>
+/// <summary>Maps a producer's idempotent ID to the stream entry that was added for it.</summary>
 /// <remarks>
-/// The block is <c>entry ID (16), length (4), idempotent ID, length (4), producer, order (8)</c>, so both sort keys are contiguous.
+/// The layout is <c>entry ID (16), length (4), idempotent ID, length (4), producer, order (8)</c>, which keeps both sort keys contiguous.
 /// </remarks>
 internal readonly record struct ProducerRecord(Address Block)
 {
@@ -13,18 +13,18 @@ internal readonly record struct ProducerRecord(Address Block)
 
     public StreamId Id => StreamId.Read(Block.Span(StreamId.ByteCount));
 
-    /// <summary>The idempotent ID.</summary>
+    /// <summary>Gets the idempotent ID that the producer sent.</summary>
     public ReadOnlySpan<byte> Message => Block.Span(ProducerPlace)[(MessagePlace + sizeof(int))..];
 
     public ReadOnlySpan<byte> Producer => Block.Span(OrderPlace)[(ProducerPlace + sizeof(int))..];
 
-    /// <summary>The key that is unique within a stream: the idempotent ID and the producer.</summary>
+    /// <summary>Gets the lookup key, which consists of the idempotent ID and the producer and is unique within a stream.</summary>
     public ReadOnlySpan<byte> NameKey => Block.Span(OrderPlace)[MessagePlace..];
 
-    /// <summary>The key that groups records by producer, oldest first.</summary>
+    /// <summary>Gets the sort key that groups records by producer, oldest first.</summary>
     public ReadOnlySpan<byte> ProducerKey => Block.Span(ByteCount)[ProducerPlace..];
 
-    /// <summary>The record's position in the order of insertion.</summary>
+    /// <summary>Gets or sets the record's insertion sequence number.</summary>
     public ulong Order
     {
         get => BinaryPrimitives.ReadUInt64BigEndian(Block.Span(ByteCount)[OrderPlace..]);

@@ -1,8 +1,8 @@
 namespace RaftNode.Store.Streams;
 
-/// <summary>A member of a consumer group.</summary>
-/// <param name="name">The consumer's name.</param>
-/// <param name="number">The number by which pending entries know it.</param>
+/// <summary>Represents a consumer in a stream consumer group.</summary>
+/// <param name="name">The name of the consumer.</param>
+/// <param name="number">The number that pending entries use to refer to the consumer.</param>
 internal sealed class StreamConsumer(byte[] name, int number) : INamed
 {
     public const long NeverActive = -1;
@@ -11,12 +11,15 @@ internal sealed class StreamConsumer(byte[] name, int number) : INamed
 
     public int Number { get; } = number;
 
-    /// <summary>The time at which the consumer asked for entries last, in milliseconds of Unix time.</summary>
+    /// <summary>Gets or sets the time when the consumer last requested entries, in Unix milliseconds.</summary>
     public long SeenAt { get; set; }
 
-    /// <summary>The time of the last successful read or claim, in Unix milliseconds, or <see cref="NeverActive"/>.</summary>
+    /// <summary>
+    /// Gets or sets the time of the last successful read or claim in Unix milliseconds, or <see cref="NeverActive"/> if there hasn't been
+    /// one.
+    /// </summary>
     public long ActiveAt { get; set; } = NeverActive;
 
-    /// <summary>The entries that it was given and has not acknowledged.</summary>
+    /// <summary>Gets the entries that have been delivered to this consumer but not acknowledged.</summary>
     public PendingEntries Pending { get; } = new();
 }

@@ -2,7 +2,7 @@ using RaftNode.Store.Packed;
 
 namespace RaftNode.Store.Streams;
 
-/// <summary>Walks over the entries of a stream that are in a range of ids. The stream must not change meanwhile.</summary>
+/// <summary>Iterates over the stream entries in a range of IDs. The stream must not be modified during iteration.</summary>
 internal ref struct StreamCursor
 {
     private readonly StreamNodes _nodes;
@@ -18,7 +18,7 @@ internal ref struct StreamCursor
     private int _fieldPlace;
     private bool _hasSameFields;
 
-    /// <summary>Begins before the first entry of a range, or behind the last one.</summary>
+    /// <summary>Creates a cursor positioned before the first entry in the range, or after the last entry for reverse iteration.</summary>
     public StreamCursor(StreamNodes nodes, StreamId first, StreamId last, bool isReverse = false)
     {
         _nodes = nodes;
@@ -26,24 +26,24 @@ internal ref struct StreamCursor
         _last = last;
         _isReverse = isReverse;
 
-        // The node that is opened next is the one that may have the border, or the nearest to it.
+        // Start one node away, so that the first step opens the node that may contain the starting ID, or the nearest node.
         Node = isReverse ? nodes.Find(last) + 1 : Math.Max(0, nodes.Find(first)) - 1;
     }
 
-    /// <summary>The number of the node that the entry is in.</summary>
+    /// <summary>Gets the index of the node that contains the current entry.</summary>
     public int Node { get; private set; }
 
-    /// <summary>The place in its node at which the entry begins.</summary>
+    /// <summary>Gets the byte offset of the current entry within its node.</summary>
     public int EntryPlace { get; private set; }
 
     public StreamId Id { get; private set; }
 
-    /// <summary>The number of fields of the entry.</summary>
+    /// <summary>Gets the number of fields in the current entry.</summary>
     public int FieldCount { get; private set; }
 
     private readonly int End => _bytes.Length - 1;
 
-    /// <summary>Goes to the next entry; false when there is none.</summary>
+    /// <summary>Advances to the next entry. Returns <see langword="false"/> if there are no more entries in the range.</summary>
     public bool MoveNext()
     {
         while (_isReverse ? TryStepBack() : TryStep())
@@ -51,7 +51,7 @@ internal ref struct StreamCursor
             var flags = ReadHead();
             if (_isReverse ? Id < _first : Id > _last)
             {
-                // Deleted entries may be out of order.
+                // Only a live entry ends the iteration, because deleted entries can be out of order.
                 if (!flags.HasFlag(StreamFlags.Deleted))
                 {
                     return false;
@@ -66,7 +66,7 @@ internal ref struct StreamCursor
         return false;
     }
 
-    /// <summary>The next field of the entry and its value; there are <see cref="FieldCount"/>.</summary>
+    /// <summary>Reads the next field-value pair of the current entry. The entry has <see cref="FieldCount"/> pairs.</summary>
     public void ReadField(out PackedElement field, out PackedElement value)
     {
         if (_hasSameFields)
@@ -85,7 +85,10 @@ internal ref struct StreamCursor
         _unread--;
     }
 
-    /// <summary>Counts the entries from this one on, this one included, up to a limit. Those of whole nodes are not looked at.</summary>
+    /// <summary>
+    /// Counts the remaining entries, including the current entry, up to a limit. Nodes that lie entirely within the range are counted
+    /// without reading their entries.
+    /// </summary>
     public readonly int CountUpTo(int limit)
     {
         var count = 1;
@@ -122,7 +125,10 @@ internal ref struct StreamCursor
         return place - length - ListpackEntry.BackLengthBytes(length);
     }
 
-    /// <summary>At the end of a node: passes over the next one where all of it is in the range and within a limit.</summary>
+    /// <summary>
+    /// Skips the next node and outputs its entry count, if the cursor is at the end of a node and the next node lies entirely within the
+    /// range and the limit.
+    /// </summary>
     private bool TryPassNode(int limit, out int entries)
     {
         entries = 0;
@@ -138,7 +144,7 @@ internal ref struct StreamCursor
         return true;
     }
 
-    /// <summary>Goes to where the next entry begins, in this node or another.</summary>
+    /// <summary>Moves to the start of the next entry, opening the next node if necessary.</summary>
     private bool TryStep()
     {
         SkipUnread();
@@ -157,7 +163,7 @@ internal ref struct StreamCursor
         return true;
     }
 
-    /// <summary>Goes to where the entry before begins, in this node or another.</summary>
+    /// <summary>Moves to the start of the previous entry, opening the previous node if necessary.</summary>
     private bool TryStepBack()
     {
         _unread = 0;
@@ -185,7 +191,7 @@ internal ref struct StreamCursor
         return true;
     }
 
-    /// <summary>Reads the master entry of the node.</summary>
+    /// <summary>Opens the current node and reads its master entry.</summary>
     private void Open()
     {
         ref readonly var node = ref _nodes[Node];
@@ -200,7 +206,7 @@ internal ref struct StreamCursor
         }
     }
 
-    /// <summary>Reads what comes before the values of an entry.</summary>
+    /// <summary>Reads the header of an entry: its flags, ID, and field count.</summary>
     private StreamFlags ReadHead()
     {
         EntryPlace = _place;
@@ -226,7 +232,7 @@ internal ref struct StreamCursor
         return flags;
     }
 
-    /// <summary>Passes over what is left of an entry, the number behind its values included.</summary>
+    /// <summary>Skips the unread fields of the current entry and its trailing element count.</summary>
     private void SkipUnread()
     {
         if (_unread > 0)

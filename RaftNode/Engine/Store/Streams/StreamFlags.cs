@@ -1,14 +1,14 @@
 namespace RaftNode.Store.Streams;
 
-/// <summary>Flags at the head of an entry of a node; the numbers are in files.</summary>
+/// <summary>Specifies the flags of a stream entry. The numeric values are stored in RDB files.</summary>
 [Flags]
 internal enum StreamFlags
 {
     None = 0,
 
-    /// <summary>The entry was removed, and stays where it is as long as its node has others.</summary>
+    /// <summary>The entry has been deleted. It remains as a tombstone while its node has live entries.</summary>
     Deleted = 1,
 
-    /// <summary>The entry has the fields of the node's master entry, which are not written again.</summary>
+    /// <summary>The entry has the same field names as the node's master entry, so only its values are stored.</summary>
     SameFields = 2,
 }

@@ -2,21 +2,24 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Store.Streams;
 
-/// <summary>A consumer group: the consumers that share a stream, and their delivered but unacknowledged entries.</summary>
-/// <param name="name">The group's name.</param>
-/// <param name="lastId">The last entry that one of them was given.</param>
-/// <param name="entriesRead">The number of entries that came up to that one; null if unknown.</param>
+/// <summary>Represents a stream consumer group, including its consumers and its pending (unacknowledged) entries.</summary>
+/// <param name="name">The name of the group.</param>
+/// <param name="lastId">The ID of the last entry delivered to the group.</param>
+/// <param name="entriesRead">The number of entries added up to and including that ID, or <see langword="null"/> if unknown.</param>
 internal sealed class StreamGroup(byte[] name, StreamId lastId, long? entriesRead) : INamed, IStoredObject
 {
-    /// <summary>Stands for an unknown <see cref="EntriesRead"/> in files and requests.</summary>
+    /// <summary>The value that represents an unknown <see cref="EntriesRead"/> count in RDB files and commands.</summary>
     public const long UnknownCount = -1;
 
-    /// <summary>The consumers by the numbers that pending entries have of them.</summary>
+    /// <summary>Maps the consumer numbers that are stored in pending entries to the consumers.</summary>
     private readonly Dictionary<int, StreamConsumer> _numbers = [];
     private int _lastNumber;
     private uint _lastOrder;
 
-    /// <summary>Built on first use, so that groups that use neither XNACK nor XREADGROUP CLAIM don't pay for it.</summary>
+    /// <summary>
+    /// The index of pending entries by delivery time. The index is built on first use, so groups that use neither <c>XNACK</c> nor
+    /// <c>XREADGROUP CLAIM</c> avoid its cost.
+    /// </summary>
     private DeliveryOrder? _byDelivery;
 
     public byte[] Name { get; } = name;
@@ -27,30 +30,31 @@ internal sealed class StreamGroup(byte[] name, StreamId lastId, long? entriesRea
 
     public NameTable<StreamConsumer> Consumers { get; } = new();
 
-    /// <summary>The pending entries of all consumers.</summary>
+    /// <summary>Gets the pending entries of all consumers in the group.</summary>
     public PendingEntries Pending { get; } = new();
 
-    /// <summary>The observer of the pending entries, or null.</summary>
+    /// <summary>Gets or sets the observer of the pending entries, if any.</summary>
     public IPendingWatcher? Watcher { get; set; }
 
-    /// <summary>The number of pending entries that XNACK has released. They have no consumer.</summary>
+    /// <summary>Gets the number of pending entries that have been released by <c>XNACK</c> and have no consumer.</summary>
     public int ReleasedCount { get; private set; }
 
-    /// <summary>The released entries, in order of release.</summary>
+    /// <summary>Gets the entries that have been released by <c>XNACK</c>, in the order of their release.</summary>
     public IEnumerable<PendingEntry> Released => ReleasedCount == 0 ? [] : ByDelivery.Take(ReleasedCount);
 
-    /// <summary>All pending entries: first the released ones, then the others from the longest idle on.</summary>
+    /// <summary>Gets all pending entries. Released entries come first, followed by the others in order of decreasing idle time.</summary>
     public IEnumerable<PendingEntry> ByDelivery => (_byDelivery ??= IndexDeliveries()).All;
 
     public int Pieces => Pending.Count;
 
     /// <summary>
-    /// Its memory in bytes, that of its consumers included. All pending entries are as long, so that none need be looked at.
+    /// Returns the memory used by the group and its consumers, in bytes. No sampling is needed because all pending entries have the same
+    /// size.
     /// </summary>
     public long BytesTaken(long samples) => Name.Length + Pending.BytesTaken + (Pending.Count * PendingEntry.BytesTaken)
         + (_byDelivery?.BytesTaken ?? 0) + Consumers.All.Sum(static consumer => consumer.Name.Length + consumer.Pending.BytesTaken);
 
-    /// <summary>Adds a consumer; null when there is one of that name.</summary>
+    /// <summary>Adds a consumer and returns it, or returns <see langword="null"/> if a consumer with that name already exists.</summary>
     public StreamConsumer? TryAddConsumer(ReadOnlySpan<byte> name, long seenAt)
     {
         var consumer = new StreamConsumer(name.ToArray(), _lastNumber + 1) { SeenAt = seenAt };
@@ -76,10 +80,10 @@ internal sealed class StreamGroup(byte[] name, StreamId lastId, long? entriesRea
         _numbers.Remove(consumer.Number);
     }
 
-    /// <summary>Returns the consumer that a pending entry belongs to; null for one without an owner.</summary>
+    /// <summary>Returns the consumer that owns a pending entry, or <see langword="null"/> if the entry has no owner.</summary>
     public StreamConsumer? OwnerOf(PendingEntry entry) => _numbers.GetValueOrDefault(entry.Owner);
 
-    /// <summary>Adds a new pending entry without an owner.</summary>
+    /// <summary>Adds a pending entry that isn't assigned to a consumer yet.</summary>
     public PendingEntry AddPending(StreamId id)
     {
         var entry = PendingEntry.Create(id);
@@ -88,18 +92,20 @@ internal sealed class StreamGroup(byte[] name, StreamId lastId, long? entriesRea
         return entry;
     }
 
-    /// <summary>Gives a pending entry to a consumer, which may have it already.</summary>
-    /// <param name="entry">The entry.</param>
-    /// <param name="consumer">The consumer.</param>
-    /// <param name="deliveredAt">The time at which it was given away last, in milliseconds of Unix time.</param>
-    /// <param name="deliveries">The number of times that it was given away.</param>
+    /// <summary>
+    /// Assigns a pending entry to a consumer and updates its delivery information. The consumer may already own the entry.
+    /// </summary>
+    /// <param name="entry">The pending entry.</param>
+    /// <param name="consumer">The new owner.</param>
+    /// <param name="deliveredAt">The time of the last delivery, in Unix milliseconds.</param>
+    /// <param name="deliveries">The delivery count.</param>
     public void Give(PendingEntry entry, StreamConsumer consumer, long deliveredAt, long deliveries) =>
         Assign(entry, consumer, deliveredAt, deliveries, ++_lastOrder);
 
-    /// <summary>Takes a pending entry from its consumer, so that any consumer can claim it immediately.</summary>
+    /// <summary>Releases a pending entry from its consumer so that any consumer can claim it immediately.</summary>
     public void Release(PendingEntry entry, long deliveries) => Assign(entry, consumer: null, deliveredAt: 0, deliveries, ++_lastOrder);
 
-    /// <summary>Removes a pending entry.</summary>
+    /// <summary>Removes a pending entry from the group and frees it.</summary>
     public void Remove(PendingEntry entry)
     {
         Watcher?.Leaving(entry);
@@ -110,7 +116,9 @@ internal sealed class StreamGroup(byte[] name, StreamId lastId, long? entriesRea
         entry.Free();
     }
 
-    /// <summary>Removes an ID from the pending entries. Returns false if it wasn't pending.</summary>
+    /// <summary>
+    /// Acknowledges an entry by removing it from the pending entries. Returns <see langword="false"/> if the entry wasn't pending.
+    /// </summary>
     public bool Acknowledge(StreamId id)
     {
         var entry = Pending.Find(id);

@@ -4,18 +4,17 @@ using System.Buffers.Text;
 namespace RaftNode.Store.Streams;
 
 /// <summary>
-/// The id of an entry, <c>1526919030474-55</c>: when it was added, in milliseconds of Unix time, and its number among those of that
-/// millisecond.
+/// Represents a stream entry ID, such as <c>1526919030474-55</c>, which consists of a Unix timestamp in milliseconds and a sequence number.
 /// </summary>
 internal readonly record struct StreamId(ulong Milliseconds, ulong Sequence) : IComparable<StreamId>
 {
-    /// <summary>The length of an id in files, and in the order of the entries: both numbers with their high bytes first.</summary>
+    /// <summary>The size of an ID in binary form, in bytes. Both parts are big-endian, so the bytes sort in ID order.</summary>
     public const int ByteCount = 2 * sizeof(ulong);
 
-    /// <summary>The longest text, two numbers of twenty digits and what stands between them.</summary>
+    /// <summary>The maximum length of a formatted ID: two 20-digit numbers and a separator.</summary>
     public const int MaxTextBytes = 41;
 
-    /// <summary>The id 0-0, which no entry has.</summary>
+    /// <summary>Gets the ID <c>0-0</c>, which is never assigned to an entry.</summary>
     public static StreamId Zero => default;
 
     public static StreamId Last => new(ulong.MaxValue, ulong.MaxValue);
@@ -37,7 +36,7 @@ internal readonly record struct StreamId(ulong Milliseconds, ulong Sequence) : I
         BinaryPrimitives.WriteUInt64BigEndian(target[sizeof(ulong)..], Sequence);
     }
 
-    /// <summary>The id as clients see it, in <paramref name="scratch"/>, which has room for <see cref="MaxTextBytes"/>.</summary>
+    /// <summary>Formats the ID into <paramref name="scratch"/>, which must hold at least <see cref="MaxTextBytes"/> bytes.</summary>
     public ReadOnlySpan<byte> Text(Span<byte> scratch) => Text(scratch, (byte)'-');
 
     /// <inheritdoc cref="Text(Span{byte})"/>
@@ -49,16 +48,22 @@ internal readonly record struct StreamId(ulong Milliseconds, ulong Sequence) : I
         return scratch[..(length + sequence)];
     }
 
-    /// <summary>The id that follows; false, and the first of all, after the last one.</summary>
+    /// <summary>
+    /// Gets the next higher ID. If this is the maximum ID, the result wraps around to <c>0-0</c> and the method returns
+    /// <see langword="false"/>.
+    /// </summary>
     public bool TryNext(out StreamId next)
     {
-        // The output may alias this id.
+        // Compare first, because the out parameter may alias this instance.
         var isLast = this == Last;
         next = unchecked(new StreamId(Sequence == ulong.MaxValue ? Milliseconds + 1 : Milliseconds, Sequence + 1));
         return !isLast;
     }
 
-    /// <summary>The id before this one; false, and the last of all, before the first one.</summary>
+    /// <summary>
+    /// Gets the next lower ID. If this ID is <c>0-0</c>, the result wraps around to the maximum ID and the method returns
+    /// <see langword="false"/>.
+    /// </summary>
     public bool TryPrevious(out StreamId previous)
     {
         var isFirst = this == Zero;

@@ -4,45 +4,49 @@ using RaftNode.Store.Packed;
 
 namespace RaftNode.Store.Streams;
 
-/// <summary>Some entries of a stream in one listpack, in Redis's own format, with room for more behind it.</summary>
+/// <summary>Stores consecutive stream entries in one listpack, in the Redis format, with spare capacity for appending.</summary>
 /// <remarks>
 /// <code>
-/// entries, deleted entries, number of fields, fields, 0          the master entry
-/// flags, milliseconds, sequence, values, elements so far         an entry with the fields of the master entry
-/// flags, milliseconds, sequence, number of fields, (field, value)..., elements so far     any other
+/// master entry:            entries, deleted entries, field count, fields, 0
+/// entry with same fields:  flags, milliseconds, sequence, values, element count
+/// any other entry:         flags, milliseconds, sequence, field count, (field, value)..., element count
 /// </code>
-/// Both parts of an id are stored as differences from the node's id.
+/// Both parts of an entry ID are stored as deltas from the node's ID.
 /// </remarks>
 internal struct StreamNode
 {
-    /// <summary>Redis's STREAM_LISTPACK_MAX_SIZE: no node is longer, whatever the settings say.</summary>
+    /// <summary>
+    /// The maximum size of a node in bytes, regardless of the settings. This matches <c>STREAM_LISTPACK_MAX_SIZE</c> in Redis.
+    /// </summary>
     private const int MaxBytes = 1 << 30;
 
-    /// <summary>The place of the number of entries.</summary>
+    /// <summary>The byte offset of the entry count in the listpack.</summary>
     private const int CountPlace = Listpack.HeaderBytes;
 
-    /// <summary>Three elements before the values of an entry, and one behind them.</summary>
+    /// <summary>The number of listpack elements in an entry header: the flags and the two parts of the ID.</summary>
     private const int HeadElements = 3;
 
     private int _capacity;
 
-    /// <summary>The id of the entry that it was begun with, which need not be there any more.</summary>
+    /// <summary>Gets the ID of the first entry that was added to the node. That entry may have been deleted since.</summary>
     public StreamId Id { get; private set; }
 
     public Address Block { get; private set; }
 
-    /// <summary>The node's number, from 1, among the nodes that the last snapshot was given; 0 for a newer node.</summary>
+    /// <summary>
+    /// Gets or sets the one-based index of this node among the nodes shared with the last snapshot, or 0 if the node is newer.
+    /// </summary>
     public int SharedAs { get; set; }
 
     public readonly Listpack Listpack => new(Block);
 
-    /// <summary>The number of entries, without the deleted ones.</summary>
+    /// <summary>Gets the number of entries, excluding deleted entries.</summary>
     public readonly int Count => (int)Listpack[CountPlace].Number;
 
-    /// <summary>The number of deleted entries that are still in the node.</summary>
+    /// <summary>Gets the number of deleted entries that still occupy space in the node.</summary>
     public readonly int Deleted => (int)Listpack[Listpack.Next(CountPlace)].Number;
 
-    /// <summary>The id of its last entry, deleted or not.</summary>
+    /// <summary>Gets the ID of the last entry in the node, even if that entry has been deleted.</summary>
     public readonly StreamId LastId
     {
         get
@@ -59,10 +63,10 @@ internal struct StreamNode
         }
     }
 
-    /// <summary>The node's memory, in bytes.</summary>
+    /// <summary>Gets the memory used by the node, in bytes.</summary>
     public readonly int BytesTaken => Heap.Taken(_capacity);
 
-    /// <summary>Begins a node, which is to get its first entry next.</summary>
+    /// <summary>Creates a node that contains only the master entry. The caller must add the first entry next.</summary>
     public static StreamNode Create<TFields>(StreamId id, in TFields fields)
         where TFields : struct, IFieldSource
     {
@@ -88,20 +92,20 @@ internal struct StreamNode
         return node;
     }
 
-    /// <summary>Takes over a listpack that is a node. A listpack from outside has to be validated first.</summary>
+    /// <summary>Creates a node that takes ownership of an existing listpack. An untrusted listpack must be validated first.</summary>
     public static StreamNode From(StreamId id, Listpack listpack) =>
         new() { Id = id, Block = listpack.Block, _capacity = listpack.TotalBytes };
 
-    /// <summary>The same entries in memory of their own.</summary>
+    /// <summary>Creates a deep copy of the node.</summary>
     public readonly StreamNode Copy() => From(Id, Listpack.From(Listpack.Bytes));
 
     public readonly void Free() => Heap.Free(Block, _capacity);
 
-    /// <summary>The id of an entry that says so much more than this node's.</summary>
+    /// <summary>Returns the ID of an entry, given its deltas from the node's ID.</summary>
     public readonly StreamId IdOf(long milliseconds, long sequence) =>
         unchecked(new StreamId(Id.Milliseconds + (ulong)milliseconds, Id.Sequence + (ulong)sequence));
 
-    /// <summary>Gives back the room for more entries: none will follow.</summary>
+    /// <summary>Releases the node's spare capacity. Call this method when no more entries will be appended.</summary>
     public void Close()
     {
         var bytes = Listpack.TotalBytes;
@@ -112,10 +116,10 @@ internal struct StreamNode
         }
     }
 
-    /// <summary>Adds an entry at the end.</summary>
-    /// <param name="id">The entry's id, higher than all others.</param>
+    /// <summary>Appends an entry to the node.</summary>
+    /// <param name="id">The ID of the entry, which must be greater than all existing IDs.</param>
     /// <param name="fields">The fields and values of the entry.</param>
-    /// <param name="bytes">The length of its fields and values together.</param>
+    /// <param name="bytes">The total length of the fields and values, in bytes.</param>
     public void Add<TFields>(StreamId id, in TFields fields, int bytes)
         where TFields : struct, IFieldSource
     {
@@ -142,25 +146,26 @@ internal struct StreamNode
     }
 
     /// <summary>
-    /// Marks the entry that begins at a place as deleted, which is to be counted later. The flags are one byte, whatever they are.
+    /// Sets the deleted flag of the entry at the given offset. The flags always occupy one byte, so they can be updated in place. The
+    /// caller must update the counts separately.
     /// </summary>
     public readonly void MarkDeleted(int place) => Block.Field<byte>(place) |= (byte)StreamFlags.Deleted;
 
-    /// <summary>Counts entries that were marked as deleted; there are others.</summary>
+    /// <summary>Updates the node's counts after entries have been marked as deleted. At least one live entry must remain.</summary>
     public void CountDeleted(int count)
     {
         Reserve(2 * ListpackEntry.MaxOverheadBytes);
         AddToCounts(-count, count);
     }
 
-    /// <summary>The most bytes that an entry takes, in a node of its own.</summary>
-    /// <param name="fieldCount">The number of its fields.</param>
-    /// <param name="bytes">The length of its fields and values together.</param>
+    /// <summary>Returns an upper bound for the size of an entry that is stored in a node by itself, in bytes.</summary>
+    /// <param name="fieldCount">The number of fields in the entry.</param>
+    /// <param name="bytes">The total length of the fields and values, in bytes.</param>
     public static long MostBytesOf(int fieldCount, long bytes) =>
         bytes + (((2L * fieldCount) + (2 * (HeadElements + 1))) * ListpackEntry.MaxOverheadBytes);
 
     /// <summary>
-    /// Whether an entry may be added whose fields and values are so long. It is Redis's rule, so that nodes are as long as there.
+    /// Returns whether an entry of the given size can be appended. The rule is the same as in Redis, so nodes have the same sizes.
     /// </summary>
     public readonly bool HasRoomFor(int fieldCount, int bytes, StoreSettings settings)
     {
@@ -170,7 +175,9 @@ internal struct StreamNode
             && (settings.StreamNodeMaxEntries == 0 || Count + Deleted < settings.StreamNodeMaxEntries);
     }
 
-    /// <summary>Makes room for so many bytes more, and for more than that as the node grows.</summary>
+    /// <summary>
+    /// Ensures that the node has capacity for the given number of additional bytes. The capacity at least doubles when it grows.
+    /// </summary>
     private void Reserve(int bytes)
     {
         var needed = checked(Listpack.TotalBytes + bytes);
@@ -191,7 +198,10 @@ internal struct StreamNode
         }
     }
 
-    /// <summary>Replaces a number, for which there is room. The following bytes move if the length changes.</summary>
+    /// <summary>
+    /// Replaces the integer at the given offset, shifting the following bytes if its encoded size changes. The node must have enough
+    /// capacity.
+    /// </summary>
     private readonly void SetNumber(int place, long number)
     {
         var end = Listpack.TotalBytes;

@@ -2,10 +2,10 @@ using RaftNode.Store.Packed;
 
 namespace RaftNode.Store.Streams;
 
-/// <summary>Looks whether a listpack of unknown origin is a node of a stream through and through.</summary>
+/// <summary>Validates that an untrusted listpack is a well-formed stream node.</summary>
 internal ref struct StreamNodeCheck
 {
-    /// <summary>The highest number that a listpack has in a byte of its own.</summary>
+    /// <summary>The largest integer that a listpack encodes in a single byte.</summary>
     private const byte MaxByteNumber = 0x7f;
 
     private readonly Listpack _listpack;
@@ -18,10 +18,12 @@ internal ref struct StreamNodeCheck
         _place = Listpack.First;
     }
 
-    /// <summary>Counts the entries of a node, without the deleted ones; null when the listpack is no node.</summary>
-    /// <param name="id">The id of the node.</param>
-    /// <param name="listpack">A listpack that is whole.</param>
-    /// <param name="last">The last id before it; that of its last entry afterwards.</param>
+    /// <summary>
+    /// Validates a node and returns its number of live entries, or <see langword="null"/> if the listpack isn't a valid stream node.
+    /// </summary>
+    /// <param name="id">The ID of the node.</param>
+    /// <param name="listpack">A listpack whose structure has already been validated.</param>
+    /// <param name="last">On input, the last ID before this node. On output, the ID of the node's last live entry.</param>
     public static long? CountOf(StreamId id, Listpack listpack, ref StreamId last)
     {
         var check = new StreamNodeCheck(listpack);
@@ -53,7 +55,7 @@ internal ref struct StreamNodeCheck
 
     private StreamFlags ReadEntry(StreamNode node, long nodeFields, out StreamId id)
     {
-        // An entry is deleted by a bit of this byte, which has to be the flags themselves: a small number may be written in a longer way.
+        // Require the single-byte encoding for the flags, because deleting an entry sets a bit in this byte directly.
         _isDamaged |= _listpack.Block.Field<byte>(_place) > MaxByteNumber;
         var flags = (StreamFlags)ReadNumber();
         _isDamaged |= (flags & ~(StreamFlags.Deleted | StreamFlags.SameFields)) != StreamFlags.None;
@@ -66,7 +68,7 @@ internal ref struct StreamNodeCheck
         return flags;
     }
 
-    /// <summary>A number of something that the listpack has.</summary>
+    /// <summary>Reads a count, and marks the node as corrupt if the count is negative or exceeds the size of the listpack.</summary>
     private long ReadCount()
     {
         var count = ReadNumber();

@@ -4,13 +4,15 @@ using RaftNode.Store.Values;
 
 namespace RaftNode.Store.Streams;
 
-/// <summary>The nodes of a stream in the order of their ids.</summary>
-/// <remarks>They stand in a ring, so that the end takes and the beginning gives at no cost. A node is found by bisection.</remarks>
+/// <summary>Holds the nodes of a stream, sorted by ID.</summary>
+/// <remarks>
+/// The nodes are kept in a ring buffer, so appending and removing the first node take constant time. Lookups use binary search.
+/// </remarks>
 internal sealed class StreamNodes
 {
     private const int FirstCapacity = 2;
 
-    /// <summary>With so many times the room that it needs the ring gives half of it back and more.</summary>
+    /// <summary>The ratio of capacity to node count at which the ring buffer shrinks.</summary>
     private const int SpareFactor = 8;
 
     private StreamNode[] _nodes = new StreamNode[FirstCapacity];
@@ -19,13 +21,13 @@ internal sealed class StreamNodes
 
     public int Count { get; private set; }
 
-    /// <summary>The memory of the ring, without the nodes' blocks, in bytes.</summary>
+    /// <summary>Gets the memory used by the ring buffer in bytes, excluding the listpacks of the nodes.</summary>
     public long BytesTaken => _nodes.Length * (long)Unsafe.SizeOf<StreamNode>();
 
-    /// <summary>A node by its number, to be read.</summary>
+    /// <summary>Gets a read-only reference to the node at the given index.</summary>
     public ref readonly StreamNode this[int number] => ref NodeAt(number);
 
-    /// <summary>A node that is about to change, in memory of its own where a snapshot has yet to read it.</summary>
+    /// <summary>Returns a writable reference to a node. If a snapshot still needs to read the node, the node is copied first.</summary>
     public ref StreamNode Own(int number)
     {
         ref var node = ref NodeAt(number);
@@ -48,7 +50,7 @@ internal sealed class StreamNodes
         NodeAt(Count - 1) = node;
     }
 
-    /// <summary>Removes a node with all that is in it. The shorter side closes the gap.</summary>
+    /// <summary>Removes a node and all of its entries. The nodes on the shorter side are shifted to close the gap.</summary>
     public void Remove(int number)
     {
         var node = NodeAt(number);
@@ -82,7 +84,8 @@ internal sealed class StreamNodes
     }
 
     /// <summary>
-    /// The number of the last node that does not begin after an id, where the id is if it is anywhere; -1 when all begin after it.
+    /// Returns the index of the node that could contain an ID, which is the last node that starts at or before it. Returns -1 if all nodes
+    /// start after the ID.
     /// </summary>
     public int Find(StreamId id)
     {
@@ -103,7 +106,9 @@ internal sealed class StreamNodes
         return low - 1;
     }
 
-    /// <summary>Leaves all nodes to a snapshot to be read: one that is about to change or go is asked about first.</summary>
+    /// <summary>
+    /// Shares all nodes with a snapshot using copy-on-write. The snapshot is consulted before a shared node is modified or freed.
+    /// </summary>
     public StreamNode[] Share(INodeSnapshot snapshot)
     {
         _snapshot = snapshot;
@@ -117,7 +122,7 @@ internal sealed class StreamNodes
         return nodes;
     }
 
-    /// <summary>No snapshot reads the nodes any more.</summary>
+    /// <summary>Stops sharing the nodes with the snapshot.</summary>
     public void Unshare() => _snapshot = null;
 
     public void Free()

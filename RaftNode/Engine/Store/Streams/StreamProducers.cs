@@ -4,10 +4,12 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Store.Streams;
 
-/// <summary>The idempotent IDs that producers have recently sent to a stream with XADD IDMP or IDMPAUTO.</summary>
+/// <summary>
+/// Tracks the idempotent IDs that producers have recently sent to a stream with <c>XADD IDMP</c> or <c>XADD IDMPAUTO</c>.
+/// </summary>
 /// <remarks>
-/// A record expires by the timestamp in its entry's ID. Expired records are ignored, and the next XADD frees them. Expiration therefore
-/// needs no timer and isn't propagated.
+/// A record expires based on the timestamp in its entry ID. Expired records are ignored until the next <c>XADD</c> frees them, so
+/// expiration needs no timer and isn't propagated.
 /// </remarks>
 internal sealed class StreamProducers(ProducerLimits limits)
 {
@@ -19,18 +21,18 @@ internal sealed class StreamProducers(ProducerLimits limits)
 
     public ProducerLimits Limits { get; private set; } = limits;
 
-    /// <summary>The number of IDs that were ever recorded.</summary>
+    /// <summary>Gets or sets the total number of idempotent IDs that have been recorded.</summary>
     public long Added { get; set; }
 
-    /// <summary>The number of duplicates that were ever detected.</summary>
+    /// <summary>Gets or sets the total number of duplicates that have been detected.</summary>
     public long Duplicates { get; set; }
 
-    /// <summary>The number of records, including expired ones.</summary>
+    /// <summary>Gets the number of records, including expired records.</summary>
     public int Count => _byName.Count;
 
     public long BytesTaken => _recordBytes + _byName.Bytes + _byTime.Bytes + _byProducer.Bytes;
 
-    /// <summary>All records, grouped by producer and oldest first.</summary>
+    /// <summary>Gets all records, grouped by producer and ordered from oldest to newest.</summary>
     public IEnumerable<ProducerRecord> All
     {
         get
@@ -42,7 +44,7 @@ internal sealed class StreamProducers(ProducerLimits limits)
         }
     }
 
-    /// <summary>Each producer's newest record and number of records, in the order of <see cref="All"/>.</summary>
+    /// <summary>Gets the newest record and the record count of each producer, in the same order as <see cref="All"/>.</summary>
     public IEnumerable<(ProducerRecord Newest, int Count)> Producers
     {
         get
@@ -60,7 +62,7 @@ internal sealed class StreamProducers(ProducerLimits limits)
 
     public int CountLive(long now) => Count - _byTime.CountBelow(LastExpired(now), orEqual: true);
 
-    /// <summary>Returns the entry that an idempotent ID was recorded for, even if the record has expired.</summary>
+    /// <summary>Returns the stream entry ID that was recorded for an idempotent ID, even if the record has expired.</summary>
     public StreamId? Find(ReadOnlySpan<byte> producer, ReadOnlySpan<byte> message)
     {
         var probe = ProducerRecord.Create(producer, message, default);
@@ -69,7 +71,9 @@ internal sealed class StreamProducers(ProducerLimits limits)
         return id;
     }
 
-    /// <summary>Records an idempotent ID. It replaces an equal one, or the producer's oldest if the producer is at its limit.</summary>
+    /// <summary>
+    /// Records an idempotent ID, replacing any existing record for it. If the producer exceeds its limit, its oldest record is removed.
+    /// </summary>
     public void Add(ReadOnlySpan<byte> producer, ReadOnlySpan<byte> message, StreamId id)
     {
         var record = ProducerRecord.Create(producer, message, id);
@@ -100,7 +104,7 @@ internal sealed class StreamProducers(ProducerLimits limits)
         }
     }
 
-    /// <summary>Changes the limits. As in Redis, that discards all records.</summary>
+    /// <summary>Changes the limits and, as in Redis, discards all records.</summary>
     public void Reset(ProducerLimits limits)
     {
         Limits = limits;
@@ -138,7 +142,10 @@ internal sealed class StreamProducers(ProducerLimits limits)
 
     private ProducerRecord At(int rank) => new(_byProducer.At(rank).Block);
 
-    /// <summary>Returns the rank at which the records of a producer start (order bytes 0x00) or end (order bytes 0xFF).</summary>
+    /// <summary>
+    /// Returns the rank at which a producer's records start or end. Pass 0x00 as <paramref name="orderByte"/> for the start, or 0xFF for
+    /// the end.
+    /// </summary>
     private int RankOf(ProducerRecord record, byte orderByte)
     {
         var key = record.ProducerKey.ToArray();

@@ -1,8 +1,8 @@
 namespace RaftNode.Store.Streams;
 
-/// <summary>The entries to take off the beginning of a stream.</summary>
-/// <param name="MaxLength">The number of entries that may stay; null when ids decide.</param>
-/// <param name="FirstId">Entries with lower ids are removed, where there is no length.</param>
-/// <param name="IsRough">Whether only whole nodes are removed, which is fast.</param>
-/// <param name="Limit">The most entries that are removed; 0 for all.</param>
+/// <summary>Specifies which entries to trim from the start of a stream.</summary>
+/// <param name="MaxLength">The number of entries to keep, or <see langword="null"/> to trim by ID.</param>
+/// <param name="FirstId">The lowest ID to keep. Used only if no maximum length is specified.</param>
+/// <param name="IsRough">Whether trimming is approximate, which is faster because it removes only whole nodes.</param>
+/// <param name="Limit">The maximum number of entries to remove, or 0 for no limit.</param>
 internal readonly record struct StreamTrim(long? MaxLength, StreamId FirstId, bool IsRough, long Limit);

@@ -2,30 +2,30 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Store.Streams;
 
-/// <summary>A stream: entries in the order of their ids, and the groups that read them.</summary>
+/// <summary>Represents a Redis stream, including its entries and its consumer groups.</summary>
 internal sealed class StreamValue : IExtendedValue
 {
-    /// <summary>The number of entries.</summary>
+    /// <summary>Gets or sets the number of entries in the stream.</summary>
     public long Length { get; set; }
 
-    /// <summary>The id that the last entry was given, whether it is there or not.</summary>
+    /// <summary>Gets or sets the last ID that was assigned to an entry, even if that entry has been deleted.</summary>
     public StreamId LastId { get; set; }
 
-    /// <summary>The id of the first entry that is there; 0-0 when there is none.</summary>
+    /// <summary>Gets or sets the ID of the first entry, or <c>0-0</c> if the stream is empty.</summary>
     public StreamId FirstId { get; set; }
 
-    /// <summary>The highest id that XDEL has removed.</summary>
+    /// <summary>Gets or sets the highest ID that has been deleted by <c>XDEL</c>.</summary>
     public StreamId MaxDeletedId { get; set; }
 
-    /// <summary>The number of entries that the stream has ever had.</summary>
+    /// <summary>Gets or sets the total number of entries that have ever been added to the stream.</summary>
     public long EntriesAdded { get; set; }
 
     public StreamNodes Nodes { get; } = new();
 
-    /// <summary>The groups by their names.</summary>
+    /// <summary>Gets the consumer groups, sorted by name.</summary>
     public NameTable<StreamGroup> Groups { get; private init; } = new();
 
-    /// <summary>The state of idempotent producers, or null if the stream has never had any.</summary>
+    /// <summary>Gets or sets the state of the idempotent producers, or <see langword="null"/> if the stream has never had any.</summary>
     public StreamProducers? Producers { get; set; }
 
     public bool HasReleasedEntries => Groups.All.Any(static group => group.ReleasedCount > 0);
@@ -35,26 +35,28 @@ internal sealed class StreamValue : IExtendedValue
     public int Pieces =>
         (int)Math.Min(int.MaxValue, Nodes.Count + Groups.All.Sum(static group => (long)group.Pending.Count) + (Producers?.Count ?? 0));
 
-    /// <summary>Begins a walk over all entries.</summary>
+    /// <summary>Returns a cursor over all entries.</summary>
     public StreamCursor Walk() => Walk(StreamId.Zero, StreamId.Last);
 
-    /// <summary>Begins a walk over the entries of a range, both ends included, or from the last to the first.</summary>
+    /// <summary>Returns a cursor over the entries in an inclusive range of IDs, optionally in reverse order.</summary>
     public StreamCursor Walk(StreamId first, StreamId last, bool isReverse = false) => new(Nodes, first, last, isReverse);
 
-    /// <summary>Whether an entry is there.</summary>
+    /// <summary>Returns whether the stream contains an entry with the given ID.</summary>
     public bool Has(StreamId id) => Walk(id, id).MoveNext();
 
-    /// <summary>The id of the last entry that is there; 0-0 when there is none.</summary>
+    /// <summary>Returns the ID of the last entry that hasn't been deleted, or <c>0-0</c> if the stream is empty.</summary>
     public StreamId LastPresentId()
     {
         var cursor = Walk(StreamId.Zero, StreamId.Last, isReverse: true);
         return cursor.MoveNext() ? cursor.Id : StreamId.Zero;
     }
 
-    /// <summary>Adds an entry; false when it is too long for a node, which has to fit into a file.</summary>
-    /// <param name="id">The entry's id, higher than <see cref="LastId"/>.</param>
+    /// <summary>
+    /// Appends an entry. Returns <see langword="false"/> if the entry would make a node too large to store in an RDB file.
+    /// </summary>
+    /// <param name="id">The ID of the entry, which must be greater than <see cref="LastId"/>.</param>
     /// <param name="fields">The fields and values of the entry.</param>
-    /// <param name="settings">The settings for the length of nodes.</param>
+    /// <param name="settings">The settings that limit the size of nodes.</param>
     public bool TryAdd<TFields>(StreamId id, in TFields fields, StoreSettings settings)
         where TFields : struct, IFieldSource
     {
@@ -91,7 +93,7 @@ internal sealed class StreamValue : IExtendedValue
         return true;
     }
 
-    /// <summary>Removes an entry; answers whether it was there.</summary>
+    /// <summary>Deletes an entry. Returns <see langword="false"/> if the entry doesn't exist.</summary>
     public bool Delete(StreamId id)
     {
         var cursor = Walk(id, id);
@@ -121,7 +123,7 @@ internal sealed class StreamValue : IExtendedValue
         return true;
     }
 
-    /// <summary>Removes entries from the beginning, and answers how many.</summary>
+    /// <summary>Trims entries from the start of the stream and returns the number of entries removed.</summary>
     public long Trim(in StreamTrim trim)
     {
         var removed = 0L;
@@ -152,10 +154,15 @@ internal sealed class StreamValue : IExtendedValue
         return removed;
     }
 
-    /// <summary>Trims entry by entry, even if the trim is approximate. As in Redis, it stops at the first partly covered node.</summary>
-    /// <param name="trim">The threshold and the limit.</param>
-    /// <param name="last">An ID above which the callback accepts no entry.</param>
-    /// <param name="tryRemove">Called for each selected entry. Returns false to keep it.</param>
+    /// <summary>
+    /// Trims entries one at a time, even if the trim is approximate. As in Redis, trimming stops after the first node that is only partly
+    /// within the threshold.
+    /// </summary>
+    /// <param name="trim">The trim threshold and limit.</param>
+    /// <param name="last">An upper bound for the IDs that the callback accepts.</param>
+    /// <param name="tryRemove">
+    /// A callback that is invoked for each selected entry and returns <see langword="false"/> to keep the entry.
+    /// </param>
     /// <returns>The number of entries removed.</returns>
     public long Trim(in StreamTrim trim, StreamId last, Func<StreamId, bool> tryRemove)
     {
@@ -182,7 +189,7 @@ internal sealed class StreamValue : IExtendedValue
         return removed;
     }
 
-    /// <summary>Whether any group has yet to read or to acknowledge an ID.</summary>
+    /// <summary>Returns whether any consumer group hasn't yet read or acknowledged the given ID.</summary>
     public bool IsReferenced(StreamId id)
     {
         for (var i = 0; i < Groups.All.Count; i++)
@@ -196,16 +203,19 @@ internal sealed class StreamValue : IExtendedValue
         return false;
     }
 
-    /// <summary>Returns a group's pending entries that XREADGROUP CLAIM takes, in order. It skips deleted entries.</summary>
+    /// <summary>
+    /// Returns the pending entries that <c>XREADGROUP CLAIM</c> can claim from a group, in delivery order. Deleted entries are skipped.
+    /// </summary>
     public IEnumerable<PendingEntry> Claimable(StreamGroup group, long minIdle, long now) =>
         group.ByDelivery.TakeWhile(entry => minIdle == 0 || now - entry.DeliveredAt >= minIdle).Where(entry => Has(entry.Id));
 
-    /// <summary>The id that the first node has first, deleted or not: what is lower than it was trimmed.</summary>
+    /// <summary>
+    /// Returns the ID of the first node, or the maximum ID if there are no nodes. All entries with lower IDs have been removed.
+    /// </summary>
     public StreamId FirstIdOfNodes() => Nodes.Count > 0 ? Nodes[0].Id : StreamId.Last;
 
     /// <summary>
-    /// Returns the number of entries that had been added when the one of an id was, that one included; null where that is not known any
-    /// more.
+    /// Returns the one-based position of an ID among all entries ever added, or <see langword="null"/> if the position can't be determined.
     /// </summary>
     public long? PositionOf(StreamId id)
     {
@@ -219,23 +229,25 @@ internal sealed class StreamValue : IExtendedValue
             return EntriesAdded;
         }
 
-        // Between two entries, or after some were deleted there, the position is unknown.
+        // The position is unknown if the ID is after the first entry or if deletions have left gaps in the stream.
         return id > LastId || id > FirstId || (MaxDeletedId != StreamId.Zero && MaxDeletedId >= FirstId)
             ? null
             : EntriesAdded - Length + (id == FirstId ? 1 : 0);
     }
 
-    /// <summary>Whether XDEL has removed entries from an id on that would have come among those that are there.</summary>
+    /// <summary>Returns whether <c>XDEL</c> may have left gaps in the stream at or after the given ID.</summary>
     public bool HasGapsFrom(StreamId id) =>
         Length > 0 && MaxDeletedId != StreamId.Zero && FirstId <= MaxDeletedId && id <= MaxDeletedId;
 
-    /// <summary>Returns the number of entries that a group has yet to read; null if unknown.</summary>
+    /// <summary>
+    /// Returns the number of entries that a consumer group hasn't read yet, or <see langword="null"/> if the number is unknown.
+    /// </summary>
     public long? LagOf(StreamGroup group) =>
         EntriesAdded == 0 ? 0
         : group.EntriesRead is { } read && !HasGapsFrom(group.LastId) ? EntriesAdded - read
         : EntriesAdded - PositionOf(group.LastId);
 
-    /// <summary>A group is given an entry: it has read up to there.</summary>
+    /// <summary>Advances a consumer group's last delivered ID and read counter after an entry is delivered.</summary>
     public void Advance(StreamGroup group, StreamId id)
     {
         if (id > group.LastId)
@@ -292,17 +304,23 @@ internal sealed class StreamValue : IExtendedValue
         }
     }
 
-    /// <summary>Looks for the first entry that is there, after one has gone.</summary>
+    /// <summary>Recomputes <see cref="FirstId"/> after entries have been removed.</summary>
     public void FindFirst()
     {
         var cursor = Walk();
         FirstId = cursor.MoveNext() ? cursor.Id : StreamId.Zero;
     }
 
-    /// <summary>The count stops at the maximum, which clients can set. A negative count would be refused when it is replayed.</summary>
+    /// <summary>
+    /// Increments a counter without overflowing. Clients can set the counter to its maximum, and a negative value would be rejected on
+    /// replay.
+    /// </summary>
     private static long CountOneMore(long count) => count < long.MaxValue ? count + 1 : count;
 
-    /// <summary>Trims the entries of one node that the callback accepts, or all that the threshold selects if it's null.</summary>
+    /// <summary>
+    /// Removes the entries of one node that the trim threshold selects and the optional callback accepts. Returns the number of entries
+    /// removed.
+    /// </summary>
     private long TrimNode(int number, in StreamTrim trim, Func<StreamId, bool>? tryRemove)
     {
         ref var node = ref Nodes.Own(number);
@@ -330,7 +348,7 @@ internal sealed class StreamValue : IExtendedValue
         return removed;
     }
 
-    /// <summary>Whether the threshold of a trim selects all entries of a node.</summary>
+    /// <summary>Returns whether the trim threshold selects every entry in a node.</summary>
     private bool Covers(in StreamTrim trim, int number) =>
         trim.MaxLength is { } most ? Length - Nodes[number].Count >= most : Nodes[number].LastId < trim.FirstId;
 }

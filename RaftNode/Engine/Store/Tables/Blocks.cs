@@ -2,13 +2,16 @@ using RaftNode.Store.Memory;
 
 namespace RaftNode.Store.Tables;
 
-/// <summary>Does a part of a scan: takes the cursor and what collects the blocks, answers the next cursor.</summary>
+/// <summary>Performs one step of a scan. Adds the visited blocks to a list and returns the next cursor.</summary>
 internal delegate ulong ScanStep(ulong cursor, List<Address> visited);
 
-/// <summary>Visits all that a scan visits.</summary>
+/// <summary>Provides a helper for iterating over all blocks in an index.</summary>
 internal static class Blocks
 {
-    /// <summary>Each once, as long as the action adds and removes nothing.</summary>
+    /// <summary>
+    /// Runs a full scan and invokes an action for each block. Each block is visited once, provided that the action doesn't add or remove
+    /// blocks.
+    /// </summary>
     public static void ForEach(ScanStep scan, Action<Address> action)
     {
         var visited = new List<Address>();

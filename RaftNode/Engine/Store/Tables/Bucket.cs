@@ -6,11 +6,12 @@ using RaftNode.Store.Memory;
 namespace RaftNode.Store.Tables;
 
 /// <summary>
-/// Up to seven blocks whose keys fall together, in one line of the processor's cache: a byte of each one's hash, and where the
-/// blocks are. When seven are too few the last place leads to another bucket.
+/// Represents a hash bucket that fits in one CPU cache line and holds up to seven block addresses, each with a one-byte hash tag. When the
+/// bucket overflows, its last slot links to another bucket.
 /// </summary>
 /// <remarks>
-/// <c>tag0 tag1 tag2 tag3 tag4 tag5 tag6 chain | block0 ... block6</c>. A tag is 0 for an empty place, else its high bit is set.
+/// The layout is <c>tag0 tag1 tag2 tag3 tag4 tag5 tag6 chain | block0 ... block6</c>. An empty slot has the tag 0, and a used slot has the
+/// high bit of its tag set.
 /// </remarks>
 [StructLayout(LayoutKind.Sequential, Size = Bytes)]
 internal unsafe struct Bucket
@@ -26,22 +27,24 @@ internal unsafe struct Bucket
     private ulong _control;
     private fixed long _blocks[Places];
 
-    /// <summary>The tag of a hash. The index takes the low bits, so that this takes the high ones.</summary>
+    /// <summary>Returns the tag for a hash. The tag uses the high bits of the hash because the low bits select the bucket.</summary>
     public static byte TagOf(ulong hash) => (byte)((hash >> 56) | 0x80);
 
     public readonly bool IsChained => (_control & ChainFlag) != 0;
 
     public readonly bool IsEmpty => _control == 0;
 
-    /// <summary>The next bucket of the chain.</summary>
+    /// <summary>Gets the next bucket in the overflow chain, or <see langword="null"/> if there is none.</summary>
     public readonly Bucket* Next => IsChained ? (Bucket*)_blocks[LinkPlace] : null;
 
-    /// <summary>The places in use, a set high bit for each, to be taken one after the other by <see cref="TakePlace"/>.</summary>
+    /// <summary>Gets a bit mask of the used slots. Use <see cref="TakePlace"/> to iterate over the mask.</summary>
     public readonly ulong Used => _control & HighBits;
 
     public readonly int Count => BitOperations.PopCount(Used);
 
-    /// <summary>Places that may hold the tag: all that do, seldom one that does not.</summary>
+    /// <summary>
+    /// Returns a bit mask of the slots that match a tag. The mask includes every match and occasionally a false positive.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public readonly ulong Matches(byte tag)
     {
@@ -49,7 +52,7 @@ internal unsafe struct Bucket
         return (difference - EveryTag) & ~difference & HighBits;
     }
 
-    /// <summary>The first of a set of places, which it leaves.</summary>
+    /// <summary>Removes the lowest slot from a bit mask and returns the index of that slot.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int TakePlace(ref ulong places)
     {
@@ -60,10 +63,10 @@ internal unsafe struct Bucket
 
     public readonly Address Block(int place) => new((nint)_blocks[place]);
 
-    /// <summary>Replaces a block by one with the same key.</summary>
+    /// <summary>Replaces the block in a slot with another block that has the same key.</summary>
     public void Replace(int place, Address block) => _blocks[place] = block.Value;
 
-    /// <summary>Puts a block into a free place; answers false when there is none.</summary>
+    /// <summary>Adds a block to a free slot. Returns <see langword="false"/> if the bucket is full.</summary>
     public bool TryAdd(byte tag, Address block)
     {
         var free = ~_control & HighBits;
@@ -89,7 +92,9 @@ internal unsafe struct Bucket
         _blocks[place] = 0;
     }
 
-    /// <summary>Makes the last place lead to <paramref name="next"/>; the block that was there goes into it.</summary>
+    /// <summary>
+    /// Links this bucket to an overflow bucket. The link takes the last slot, so the block in that slot moves to <paramref name="next"/>.
+    /// </summary>
     public void Chain(Bucket* next)
     {
         var tag = (byte)(_control >> (LinkPlace * 8));
@@ -102,7 +107,7 @@ internal unsafe struct Bucket
         _blocks[LinkPlace] = (long)next;
     }
 
-    /// <summary>Ends the chain here. The bucket that was next is the caller's to free.</summary>
+    /// <summary>Removes the link to the overflow bucket. The caller must free the overflow bucket.</summary>
     public void Unchain()
     {
         _control &= ~ChainFlag;

@@ -3,7 +3,8 @@ using RaftNode.Store.Memory;
 namespace RaftNode.Store.Tables;
 
 /// <summary>
-/// The buckets of an index by their number. They stay where they are, but for the first few, and one more costs no more than that one.
+/// Stores the buckets of a hash index in a segmented array. Only the first segment is ever reallocated, so adding a bucket to a large index
+/// doesn't copy existing buckets.
 /// </summary>
 internal sealed unsafe class BucketStore
 {
@@ -17,13 +18,13 @@ internal sealed unsafe class BucketStore
 
     public int Count { get; private set; }
 
-    /// <summary>The memory that all buckets take, in bytes, spare ones too.</summary>
+    /// <summary>Gets the memory used by all buckets in bytes, including spare capacity.</summary>
     public long Bytes =>
         (_firstCapacity * (long)Bucket.Bytes) + (Math.Max(0, (Count - 1) >> SegmentBits) * (long)SegmentBuckets * Bucket.Bytes);
 
     public Bucket* this[int number] => (Bucket*)_segments[number >> SegmentBits] + (number & SegmentMask);
 
-    /// <summary>Adds an empty bucket at the end.</summary>
+    /// <summary>Appends an empty bucket.</summary>
     public void Add()
     {
         if (Count < SegmentBuckets)
@@ -38,7 +39,7 @@ internal sealed unsafe class BucketStore
         Count++;
     }
 
-    /// <summary>Takes the last bucket away; it is empty.</summary>
+    /// <summary>Removes the last bucket, which must be empty.</summary>
     public void RemoveLast()
     {
         Count--;

@@ -1,6 +1,6 @@
 namespace RaftNode.Store.Tables;
 
-/// <summary>Compares names that are bytes, also those that are not arrays yet.</summary>
+/// <summary>Compares byte arrays by content. Supports span lookups, so callers don't need to allocate an array.</summary>
 internal sealed class BytesComparer : IEqualityComparer<byte[]>, IAlternateEqualityComparer<ReadOnlySpan<byte>, byte[]>
 {
     public static BytesComparer Instance { get; } = new();

@@ -6,27 +6,36 @@ using RaftNode.Store.Memory;
 namespace RaftNode.Store.Tables;
 
 /// <summary>
-/// Finds blocks by the keys that they hold. It grows and shrinks by one bucket at a time, so that no command waits for the rest.
+/// Implements a hash table of native memory blocks that contain their own keys. The table grows and shrinks one bucket at a time, so no
+/// command has to wait for a full rehash.
 /// </summary>
 /// <remarks>
-/// Linear hashing (Litwin, 1980). With <c>n</c> the highest power of two that is not above the number of buckets, a hash belongs
-/// to the bucket of its bits below <c>2n</c>, or below <c>n</c> where there is no such bucket yet. The bucket that is split
-/// next is the lowest one that has not been since the last doubling.
+/// The table uses linear hashing (Litwin, 1980). Let <c>n</c> be the largest power of two that doesn't exceed the bucket count. A hash maps
+/// to bucket <c>hash mod 2n</c>, or to bucket <c>hash mod n</c> if the former doesn't exist yet. Buckets are split in ascending order,
+/// starting over after each doubling.
 /// </remarks>
-/// <typeparam name="TLayout">Reads the key of a block.</typeparam>
+/// <typeparam name="TLayout">The type that extracts the key from a block.</typeparam>
 internal sealed unsafe class HashIndex<TLayout>
     where TLayout : struct, IBlockLayout
 {
-    /// <summary>Blocks in two buckets, at most: more and chains get common, fewer and memory is wasted.</summary>
+    /// <summary>
+    /// The maximum load factor, in blocks per two buckets. A higher value makes overflow chains common, and a lower value wastes memory.
+    /// </summary>
     private const int MostInTwoBuckets = 9;
 
-    /// <summary>Blocks in two buckets, at least. Far enough from the most that growing and shrinking do not alternate.</summary>
+    /// <summary>
+    /// The minimum load factor, in blocks per two buckets. The value is far enough below the maximum that the table doesn't alternate
+    /// between growing and shrinking.
+    /// </summary>
     private const int LeastInTwoBuckets = 4;
 
-    /// <summary>More blocks than nearly any chain has; what lies beyond is never picked before another pick has moved on.</summary>
+    /// <summary>
+    /// The number of positions in a bucket chain that random selection considers. Nearly all chains are shorter, and blocks beyond this
+    /// position can't be selected.
+    /// </summary>
     private const int MostDrawn = 2 * Bucket.Places;
 
-    /// <summary>The memory that the index takes for a block, in bytes, with buckets as full as they are on average.</summary>
+    /// <summary>The index overhead per block at the average load factor, in bytes.</summary>
     public const int BytesInPlace = Bucket.Bytes * 4 / (MostInTwoBuckets + LeastInTwoBuckets);
 
     private readonly BucketStore _buckets = new();
@@ -37,19 +46,19 @@ internal sealed unsafe class HashIndex<TLayout>
 
     public int Count { get; private set; }
 
-    /// <summary>The observer of each block that is added, changed or removed; usually null.</summary>
+    /// <summary>Gets or sets the optional observer that is notified when a block is added, changed, or removed.</summary>
     public IIndexWatcher? Watcher { get; set; }
 
-    /// <summary>The number of buckets, chained ones left out.</summary>
+    /// <summary>Gets the number of buckets, excluding overflow buckets.</summary>
     public int BucketCount => _buckets.Count;
 
-    /// <summary>The memory that the index itself takes, in bytes, without chained buckets, which are few.</summary>
+    /// <summary>Gets the memory used by the index itself in bytes, excluding the few overflow buckets.</summary>
     public long Bytes => _buckets.Bytes;
 
-    /// <summary>The hash that all methods want of a key.</summary>
+    /// <summary>Computes the hash of a key, which the other methods of the index take as an argument.</summary>
     public static ulong HashOf(ReadOnlySpan<byte> key) => SipHash.Of(key);
 
-    /// <summary>The block of a key, or none.</summary>
+    /// <summary>Returns the block with the given key, or <see cref="Address.None"/> if there is none.</summary>
     public Address Find(ReadOnlySpan<byte> key, ulong hash)
     {
         for (var bucket = BucketOf(hash); bucket != null; bucket = bucket->Next)
@@ -68,7 +77,10 @@ internal sealed unsafe class HashIndex<TLayout>
         return Address.None;
     }
 
-    /// <summary>Has an x86 processor load the buckets of some hashes, and then the beginnings of the blocks that match them.</summary>
+    /// <summary>
+    /// Prefetches the buckets for the given hashes, and then the start of each matching block, into the CPU cache. Requires an x86
+    /// processor.
+    /// </summary>
     public void Prefetch(ReadOnlySpan<ulong> hashes)
     {
         foreach (var hash in hashes)
@@ -81,14 +93,14 @@ internal sealed unsafe class HashIndex<TLayout>
             var bucket = BucketOf(hash);
             var places = bucket->Matches(Bucket.TagOf(hash));
 
-            // A prefetch never faults, so the address may be null or beyond the block.
+            // A prefetch never faults, so the address can be null or past the end of the block.
             var next = places == 0 ? (byte*)bucket->Next : (byte*)bucket->Block(Bucket.TakePlace(ref places)).Value;
             Sse.Prefetch0(next);
             Sse.Prefetch0(next + Heap.CacheLineBytes - 1);
         }
     }
 
-    /// <summary>Adds a block whose key is not here.</summary>
+    /// <summary>Adds a block. The block's key must not already be in the index.</summary>
     public void Add(Address block, ulong hash)
     {
         AddTo(BucketOf(hash), Bucket.TagOf(hash), block);
@@ -100,7 +112,7 @@ internal sealed unsafe class HashIndex<TLayout>
         }
     }
 
-    /// <summary>Makes room for so many blocks in an index that is empty; one that has blocks grows with them.</summary>
+    /// <summary>Preallocates buckets for the given number of blocks. Does nothing if the index isn't empty.</summary>
     public void Reserve(int count)
     {
         if (Count > 0)
@@ -114,14 +126,16 @@ internal sealed unsafe class HashIndex<TLayout>
         }
     }
 
-    /// <summary>Puts a block in the place of one with the same key.</summary>
+    /// <summary>Replaces a block with another block that has the same key.</summary>
     public void Replace(Address old, Address block, ulong hash)
     {
         var bucket = Locate(old, hash, out var place, out _);
         bucket->Replace(place, block);
     }
 
-    /// <summary>A block, which is here, is about to change beside its key; <see cref="EndChange(Address)"/> follows.</summary>
+    /// <summary>
+    /// Notifies the watcher that the value of a block is about to change. Call <see cref="EndChange(Address)"/> after the change.
+    /// </summary>
     public void BeginChange(Address block)
     {
         if (Watcher is not null)
@@ -130,7 +144,7 @@ internal sealed unsafe class HashIndex<TLayout>
         }
     }
 
-    /// <summary>A block has changed where it is.</summary>
+    /// <summary>Notifies the watcher that a block has been modified in place.</summary>
     public void EndChange(Address block)
     {
         if (Watcher is not null)
@@ -139,7 +153,7 @@ internal sealed unsafe class HashIndex<TLayout>
         }
     }
 
-    /// <summary>A block has changed, and may have moved.</summary>
+    /// <summary>Updates the address of a modified block if it was reallocated, and notifies the watcher.</summary>
     public void EndChange(Address old, Address block, ulong hash)
     {
         if (block != old)
@@ -150,7 +164,7 @@ internal sealed unsafe class HashIndex<TLayout>
         Watcher?.Entered(block, hash);
     }
 
-    /// <summary>Forgets a block, which is here.</summary>
+    /// <summary>Removes a block, which must be in the index. The block itself isn't freed.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public void Remove(Address block, ulong hash)
     {
@@ -170,7 +184,7 @@ internal sealed unsafe class HashIndex<TLayout>
         }
     }
 
-    /// <summary>Forgets all blocks. They are the caller's to free.</summary>
+    /// <summary>Removes all blocks from the index. The caller is responsible for freeing the blocks.</summary>
     public void Clear()
     {
         for (var number = 0; number < _buckets.Count; number++)
@@ -185,7 +199,7 @@ internal sealed unsafe class HashIndex<TLayout>
         Count = 0;
     }
 
-    /// <summary>Gives all memory of the index itself back; it is not to be used any more.</summary>
+    /// <summary>Frees the memory of the index, but not the blocks. The index can't be used afterward.</summary>
     public void Free()
     {
         Clear();
@@ -193,12 +207,12 @@ internal sealed unsafe class HashIndex<TLayout>
     }
 
     /// <summary>
-    /// Visits one more part of the index. A block that is present from the first call to the last is visited, whatever is added, removed,
-    /// grown or shrunk between the calls, and sometimes twice (the SCAN guarantee of Redis).
+    /// Performs one step of an incremental scan, with the same guarantee as the Redis <c>SCAN</c> command: a block that is present for the
+    /// whole scan is returned at least once, even if the index is modified or resized between calls.
     /// </summary>
-    /// <param name="cursor">0 at first, then the result of the last call.</param>
-    /// <param name="visited">Takes the blocks of this part.</param>
-    /// <returns>The cursor of the next part; 0 at the end.</returns>
+    /// <param name="cursor">The cursor returned by the previous call, or 0 to start a scan.</param>
+    /// <param name="visited">The list that receives the visited blocks.</param>
+    /// <returns>The cursor for the next call, or 0 if the scan is complete.</returns>
     public ulong Scan(ulong cursor, List<Address> visited)
     {
         var low = (int)(cursor & (uint)_mask);
@@ -211,14 +225,16 @@ internal sealed unsafe class HashIndex<TLayout>
         return ScanCursor.Next(cursor, (uint)_mask);
     }
 
-    /// <summary>Visits as <see cref="Scan"/> does, but nothing that the cursor has passed.</summary>
+    /// <summary>
+    /// Performs one scan step like <see cref="Scan"/>, but omits the blocks that the cursor has already passed, so there are no duplicates.
+    /// </summary>
     public ulong ScanOnce(ulong cursor, List<Address> visited)
     {
         var before = visited.Count;
         var next = Scan(cursor, visited);
         if ((cursor & ~(ulong)(uint)_mask) != 0)
         {
-            // The index has shrunk: a bucket that was visited has got those of one that was not.
+            // The index has shrunk, so this bucket can contain both visited and unvisited blocks.
             for (var i = visited.Count - 1; i >= before; i--)
             {
                 if (ScanCursor.HasPassed(cursor, HashOf(TLayout.KeyOf(visited[i]))))
@@ -231,7 +247,7 @@ internal sealed unsafe class HashIndex<TLayout>
         return next;
     }
 
-    /// <summary>Returns the number of blocks in each bucket, with those that are chained to it.</summary>
+    /// <summary>Returns the number of blocks in each bucket, including its overflow buckets.</summary>
     public int[] ChainLengths()
     {
         var lengths = new int[_buckets.Count];
@@ -246,13 +262,16 @@ internal sealed unsafe class HashIndex<TLayout>
         return lengths;
     }
 
-    /// <summary>Whether a block is here whose key has this hash.</summary>
+    /// <summary>Returns whether the index contains the given block, using the hash of its key to locate it.</summary>
     public bool Has(Address block, ulong hash) => Search(block, hash, out _, out _) != null;
 
-    /// <summary>Adds some blocks to a list, each with the same chance: those of neighbouring buckets, which costs least.</summary>
-    /// <param name="random">Answers a number from 0 to below its argument.</param>
-    /// <param name="count">The least number of blocks, if there are as many.</param>
-    /// <param name="sampled">Takes the sampled blocks.</param>
+    /// <summary>
+    /// Samples blocks by collecting consecutive buckets from a random starting point, which is cheaper than picking each block
+    /// independently.
+    /// </summary>
+    /// <param name="random">A function that returns a nonnegative random integer less than its argument.</param>
+    /// <param name="count">The minimum number of blocks to sample, if the index has that many.</param>
+    /// <param name="sampled">The list that receives the sampled blocks.</param>
     public void Sample(Func<int, int> random, int count, List<Address> sampled)
     {
         var number = random(_buckets.Count);
@@ -263,11 +282,12 @@ internal sealed unsafe class HashIndex<TLayout>
         }
     }
 
-    /// <summary>Any block, each with the same chance.</summary>
-    /// <param name="random">Answers a number from 0 to below its argument.</param>
+    /// <summary>Returns a block chosen uniformly at random.</summary>
+    /// <param name="random">A function that returns a nonnegative random integer less than its argument.</param>
     public Address Pick(Func<int, int> random)
     {
-        // A bucket is drawn, and a place that it may not have: then all is drawn again. So full buckets win as often as they have more.
+        // Use rejection sampling: pick a random bucket and position, and retry if the position is empty.
+        // This selects each bucket in proportion to the number of blocks that it holds.
         while (true)
         {
             var bucket = _buckets[random(_buckets.Count)];
@@ -350,7 +370,7 @@ internal sealed unsafe class HashIndex<TLayout>
         }
     }
 
-    /// <summary>Splits one bucket into itself and a new last one.</summary>
+    /// <summary>Grows the index by splitting one bucket into itself and a new last bucket.</summary>
     private void Grow()
     {
         var number = _split;
@@ -364,7 +384,7 @@ internal sealed unsafe class HashIndex<TLayout>
         Distribute(_buckets[number]);
     }
 
-    /// <summary>Merges the last bucket into the one that it was split from.</summary>
+    /// <summary>Shrinks the index by merging the last bucket into the bucket that it was split from.</summary>
     private void Shrink()
     {
         if (_split == 0)
@@ -378,7 +398,7 @@ internal sealed unsafe class HashIndex<TLayout>
         _buckets.RemoveLast();
     }
 
-    /// <summary>Takes all blocks out of a bucket and puts each where it belongs now.</summary>
+    /// <summary>Rehashes all blocks of a bucket and its overflow chain into their new buckets.</summary>
     private void Distribute(Bucket* bucket)
     {
         var all = *bucket;

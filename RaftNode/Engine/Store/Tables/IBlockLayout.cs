@@ -2,9 +2,9 @@ using RaftNode.Store.Memory;
 
 namespace RaftNode.Store.Tables;
 
-/// <summary>Knows where in the blocks of an index their keys are.</summary>
+/// <summary>Defines how an index extracts the key from a memory block.</summary>
 internal interface IBlockLayout
 {
-    /// <summary>The key of a block; it is the block's own memory.</summary>
+    /// <summary>Returns the key of a block, as a span over the block's own memory.</summary>
     static abstract ReadOnlySpan<byte> KeyOf(Address block);
 }

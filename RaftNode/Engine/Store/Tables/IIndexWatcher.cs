@@ -2,12 +2,12 @@ using RaftNode.Store.Memory;
 
 namespace RaftNode.Store.Tables;
 
-/// <summary>Observes the blocks of an index. A change is reported as a removal and an addition.</summary>
+/// <summary>Observes the blocks of an index. A modification is reported as a removal followed by an addition.</summary>
 internal interface IIndexWatcher
 {
-    /// <summary>A block is about to be removed or to change.</summary>
+    /// <summary>Called before a block is removed or modified.</summary>
     void Leaving(Address block, ulong hash);
 
-    /// <summary>A block was added or has changed.</summary>
+    /// <summary>Called after a block is added or modified.</summary>
     void Entered(Address block, ulong hash);
 }

@@ -2,7 +2,7 @@ using RaftNode.Store.Memory;
 
 namespace RaftNode.Store.Tables;
 
-/// <summary>A place in the order of a <see cref="RankTree{TLayout}"/>. It is gone when the tree changes.</summary>
+/// <summary>Represents a position in a <see cref="RankTree{TLayout}"/>. Modifying the tree invalidates the cursor.</summary>
 internal unsafe struct RankCursor
 {
     private RankNode* _leaf;
@@ -14,7 +14,7 @@ internal unsafe struct RankCursor
         _position = position;
     }
 
-    /// <summary>Whether it has left the tree at either end.</summary>
+    /// <summary>Gets a value indicating whether the cursor has moved past either end of the tree.</summary>
     public readonly bool IsEnd => _leaf == null;
 
     public readonly Address Block => _leaf->Block(_position);

@@ -4,18 +4,22 @@ using RaftNode.Store.Memory;
 namespace RaftNode.Store.Tables;
 
 /// <summary>
-/// A node of a <see cref="RankTree{TLayout}"/>: blocks with their scores in a leaf, children with their first blocks and sizes above.
+/// Represents a node of a <see cref="RankTree{TLayout}"/>. A leaf holds blocks and their scores. An inner node holds its children, along
+/// with the first block and the size of each subtree.
 /// </summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct RankNode
 {
-    /// <summary>Enough that a million blocks need four levels, few enough that to shift them costs nothing.</summary>
+    /// <summary>
+    /// The maximum number of items in a node. With this fan-out, a million blocks need about four levels, and shifting items within a node
+    /// is cheap.
+    /// </summary>
     public const int Capacity = 32;
 
-    /// <summary>A node with fewer is merged with a neighbour, or takes from it.</summary>
+    /// <summary>The minimum number of items in a node. A node with fewer items is merged with a sibling or borrows items from it.</summary>
     public const int LeastCount = Capacity / 4;
 
-    /// <summary>A leaf ends where the children of an inner node would begin.</summary>
+    /// <summary>The size of a leaf node in bytes. Leaves are allocated without the trailing fields that only inner nodes use.</summary>
     private static readonly int LeafBytes = OffsetOfChildren();
 
     public int Count;
@@ -31,7 +35,7 @@ internal unsafe struct RankNode
 
     public readonly RankNode* Child(int position) => (RankNode*)_children[position];
 
-    /// <summary>The number of blocks below.</summary>
+    /// <summary>Gets the number of blocks in this subtree.</summary>
     public readonly int Size
     {
         get
@@ -64,8 +68,8 @@ internal unsafe struct RankNode
     public static void Free(RankNode* node) => Heap.Free(new Address((nint)node), BytesOf(node->IsLeaf));
 
     /// <summary>
-    /// Returns the memory that a node and all below it take, in bytes. All leaves are at the same depth, so that one stands for its
-    /// neighbours.
+    /// Returns the memory used by a subtree, in bytes. Leaves are counted without being visited, because they all have the same size and
+    /// depth.
     /// </summary>
     public static long BytesOfAll(RankNode* node)
     {
@@ -83,7 +87,7 @@ internal unsafe struct RankNode
         return bytes;
     }
 
-    /// <summary>Frees a node and all below; the blocks are not touched.</summary>
+    /// <summary>Frees a node and all of its descendants, but not the blocks that they reference.</summary>
     public static void FreeAll(RankNode* node)
     {
         for (var i = 0; !node->IsLeaf && i < node->Count; i++)
@@ -94,14 +98,14 @@ internal unsafe struct RankNode
         Free(node);
     }
 
-    /// <summary>Puts a block at a position of a leaf that has room.</summary>
+    /// <summary>Inserts a block at the given position in a leaf. The leaf must not be full.</summary>
     public void Insert(int position, double score, Address block)
     {
         Open(position);
         Set(position, score, block);
     }
 
-    /// <summary>Puts a child at a position of an inner node that has room.</summary>
+    /// <summary>Inserts a child at the given position in an inner node. The node must not be full.</summary>
     public void Insert(int position, RankNode* child)
     {
         Open(position);
@@ -114,14 +118,14 @@ internal unsafe struct RankNode
         _blocks[position] = block.Value;
     }
 
-    /// <summary>Notes a child with its first block and its size.</summary>
+    /// <summary>Sets the child at the given position and records its first block and subtree size.</summary>
     public void Set(int position, RankNode* child)
     {
         _children[position] = (long)child;
         Refresh(position);
     }
 
-    /// <summary>Updates the first block and the size that are recorded for a child.</summary>
+    /// <summary>Updates the first block and the subtree size that are recorded for a child.</summary>
     public void Refresh(int position)
     {
         var child = Child(position);
@@ -135,7 +139,7 @@ internal unsafe struct RankNode
         Move(position + 1, position, Count - position);
     }
 
-    /// <summary>Moves what begins at a position to the end of another node.</summary>
+    /// <summary>Moves a range of items from this node to the end of another node.</summary>
     public void MoveTo(RankNode* target, int position, int count)
     {
         for (var i = 0; i < count; i++)
@@ -154,7 +158,7 @@ internal unsafe struct RankNode
         Move(position + count, position, Count - position);
     }
 
-    /// <summary>Moves the last ones before the first of another node.</summary>
+    /// <summary>Moves the last <paramref name="count"/> items of this node to the front of another node.</summary>
     public void MoveToFront(RankNode* target, int count)
     {
         target->Count += count;

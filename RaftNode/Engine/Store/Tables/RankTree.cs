@@ -3,14 +3,14 @@ using RaftNode.Store.Memory;
 namespace RaftNode.Store.Tables;
 
 /// <summary>
-/// Blocks in the order of a score, and of their keys where scores are equal. Each is found by its place in that order, and its place by the
-/// block, in logarithmic time.
+/// Implements an order-statistic tree that sorts blocks by score and then by key. Finding a block by rank, or the rank of a block, takes
+/// logarithmic time.
 /// </summary>
 /// <remarks>
-/// A B+ tree whose inner nodes know how many blocks are below each child. Scores stand in the nodes, so that only equal ones make a
-/// search look into blocks. Two nodes that stand side by side are linked in the leaves only.
+/// This is a B+ tree whose inner nodes store the size of each subtree. Scores are stored in the nodes, so a search reads a block only to
+/// break a tie. Only the leaves are linked to their siblings.
 /// </remarks>
-/// <typeparam name="TLayout">Reads the key of a block.</typeparam>
+/// <typeparam name="TLayout">The type that extracts the key from a block.</typeparam>
 internal sealed unsafe class RankTree<TLayout>
     where TLayout : struct, IBlockLayout
 {
@@ -18,10 +18,10 @@ internal sealed unsafe class RankTree<TLayout>
 
     public int Count { get; private set; }
 
-    /// <summary>The memory that the nodes take, in bytes.</summary>
+    /// <summary>Gets the memory used by the tree nodes, in bytes.</summary>
     public long Bytes => RankNode.BytesOfAll(_root);
 
-    /// <summary>Adds a block that is not here.</summary>
+    /// <summary>Adds a block, which must not already be in the tree.</summary>
     public void Add(double score, Address block)
     {
         var sibling = Add(_root, score, block);
@@ -36,7 +36,7 @@ internal sealed unsafe class RankTree<TLayout>
         Count++;
     }
 
-    /// <summary>Removes a block, which is here with this score.</summary>
+    /// <summary>Removes a block, which must be in the tree with the given score.</summary>
     public void Remove(double score, Address block)
     {
         Remove(_root, score, block);
@@ -50,10 +50,10 @@ internal sealed unsafe class RankTree<TLayout>
         Count--;
     }
 
-    /// <summary>Counts the blocks before a score and key.</summary>
+    /// <summary>Returns the number of blocks that sort before the given score and key.</summary>
     public int RankOf(double score, ReadOnlySpan<byte> key) => Rank(score, key, passesEqual: false);
 
-    /// <summary>Counts the blocks with a lower score, or with an equal one as well.</summary>
+    /// <summary>Returns the number of blocks whose score is less than, or optionally equal to, the given score.</summary>
     public int CountBelow(double score, bool orEqual)
     {
         var rank = 0;
@@ -71,17 +71,19 @@ internal sealed unsafe class RankTree<TLayout>
                 return rank + position;
             }
 
-            // The border is in the last child that begins before it.
+            // Descend into the last child that starts before the bound.
             position = Math.Max(0, position - 1);
             rank += SizeBefore(node, position);
             node = node->Child(position);
         }
     }
 
-    /// <summary>Counts the blocks with a lower key, or with an equal one as well, where all scores are equal.</summary>
+    /// <summary>
+    /// Returns the number of blocks whose key is less than, or optionally equal to, the given key. All blocks must have the same score.
+    /// </summary>
     public int CountBelow(ReadOnlySpan<byte> key, bool orEqual) => Count == 0 ? 0 : Rank(_root->Scores[0], key, orEqual);
 
-    /// <summary>Walks from the block of a rank on, or back.</summary>
+    /// <summary>Returns a cursor positioned at the given rank. If the rank is out of range, the cursor is at the end.</summary>
     public RankCursor At(int rank)
     {
         if (rank < 0 || rank >= Count)
@@ -104,7 +106,7 @@ internal sealed unsafe class RankTree<TLayout>
         return new RankCursor(node, rank);
     }
 
-    /// <summary>Gives the memory of the tree back, not that of the blocks. It is not to be used any more.</summary>
+    /// <summary>Frees the tree nodes, but not the blocks. The tree can't be used afterward.</summary>
     public void Free() => RankNode.FreeAll(_root);
 
     private static int SizeBefore(RankNode* node, int position)
@@ -118,14 +120,19 @@ internal sealed unsafe class RankTree<TLayout>
         return size;
     }
 
-    /// <summary>Below 0 when the block at a position comes before score and key, 0 when it is theirs.</summary>
+    /// <summary>
+    /// Compares the block at a position with the given score and key. Returns a negative value if the block sorts first, or 0 if they are
+    /// equal.
+    /// </summary>
     private static int Compare(RankNode* node, int position, double score, ReadOnlySpan<byte> key)
     {
         var other = node->Scores[position];
         return other < score ? -1 : other > score ? 1 : TLayout.KeyOf(node->Block(position)).SequenceCompareTo(key);
     }
 
-    /// <summary>The first position whose block does not come before score and key.</summary>
+    /// <summary>
+    /// Returns the first position in a node whose block doesn't sort before the given score and key, optionally skipping an equal block.
+    /// </summary>
     private static int Search(RankNode* node, double score, ReadOnlySpan<byte> key, bool passesEqual)
     {
         var low = 0;
@@ -147,7 +154,9 @@ internal sealed unsafe class RankTree<TLayout>
         return low;
     }
 
-    /// <summary>The child that has, or would have, score and key: the last one that does not begin after them.</summary>
+    /// <summary>
+    /// Returns the index of the child that would contain the given score and key, which is the last child that starts at or before them.
+    /// </summary>
     private static int SearchChild(RankNode* node, double score, ReadOnlySpan<byte> key) =>
         Math.Max(0, Search(node, score, key, passesEqual: true) - 1);
 
@@ -204,11 +213,12 @@ internal sealed unsafe class RankTree<TLayout>
     }
 
     /// <summary>
-    /// Moves the upper half into a new node. When the next one goes to the end more will follow there, and as little as can be moves.
+    /// Splits a full node by moving its upper half to a new node. If the insertion is at the end, as few items as possible are moved,
+    /// because more appends are likely to follow.
     /// </summary>
     private static RankNode* Split(RankNode* node, int position)
     {
-        // An inner node has at least two children, so that each has a neighbour to be merged with and no leaf is ever empty.
+        // Ensure that inner nodes end up with at least two children, so every child has a sibling to merge with and no leaf stays empty.
         var right = RankNode.Create(node->IsLeaf);
         var kept = position == node->Count ? node->Count - (node->IsLeaf ? 0 : 1) : node->Count / 2;
         node->MoveTo(right, kept, node->Count - kept);
@@ -256,7 +266,7 @@ internal sealed unsafe class RankTree<TLayout>
         }
     }
 
-    /// <summary>Makes a child that has become small one with its neighbour, or gives it half of what both have.</summary>
+    /// <summary>Rebalances an underfull child by merging it with a sibling or by redistributing their items evenly.</summary>
     private static void Rebalance(RankNode* node, int position)
     {
         var first = Math.Max(0, position - 1);

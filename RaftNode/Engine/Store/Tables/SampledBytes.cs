@@ -2,14 +2,17 @@ using RaftNode.Store.Memory;
 
 namespace RaftNode.Store.Tables;
 
-/// <summary>Estimates the memory that the blocks of an index take, from some of them.</summary>
+/// <summary>Estimates the memory used by the blocks of an index by sampling.</summary>
 internal static class SampledBytes
 {
-    /// <summary>Estimates the memory of all blocks from the average of the first ones; exact when all are looked at.</summary>
-    /// <param name="scan">Visits the blocks.</param>
-    /// <param name="count">The number of blocks.</param>
-    /// <param name="samples">The number of blocks that are looked at, about.</param>
-    /// <param name="bytesOf">The length of a block.</param>
+    /// <summary>
+    /// Estimates the total size of all blocks in bytes from the average size of the first blocks scanned. The result is exact if every
+    /// block is sampled.
+    /// </summary>
+    /// <param name="scan">The function that scans the blocks.</param>
+    /// <param name="count">The total number of blocks.</param>
+    /// <param name="samples">The approximate number of blocks to sample.</param>
+    /// <param name="bytesOf">A function that returns the size of a block, in bytes.</param>
     public static long Of(ScanStep scan, int count, long samples, Func<Address, int> bytesOf)
     {
         var visited = new List<Address>();

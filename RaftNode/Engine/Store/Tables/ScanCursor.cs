@@ -3,19 +3,17 @@ using System.Buffers.Binary;
 namespace RaftNode.Store.Tables;
 
 /// <summary>
-/// The order in which an index is scanned: that of the hashes with their bits reversed, so that buckets that a doubling or halving makes
-/// out of visited ones are behind the cursor then. A cursor is where the scan goes on, 0 at its start and after its end.
+/// Implements the reverse binary iteration that Redis uses for <c>SCAN</c> cursors. In this order, visited buckets stay behind the cursor
+/// when the table doubles or halves. A scan starts and ends at cursor 0.
 /// </summary>
 internal static class ScanCursor
 {
-    /// <summary>The cursor after all hashes have been visited whose low bits are those of a cursor.</summary>
-    /// <param name="cursor">The cursor of before.</param>
-    /// <param name="mask">The bits.</param>
+    /// <summary>Advances a cursor past all hashes that have the same low bits as the cursor.</summary>
+    /// <param name="cursor">The current cursor.</param>
+    /// <param name="mask">The mask that selects the low bits.</param>
     public static ulong Next(ulong cursor, ulong mask) => Reverse(Reverse(cursor | ~mask) + 1);
 
-    /// <summary>
-    /// Whether a scan that has come to a cursor, and has not ended, has visited where a hash belongs, and will not come there again.
-    /// </summary>
+    /// <summary>Returns whether an unfinished scan at the given cursor has already passed a hash and won't visit it again.</summary>
     public static bool HasPassed(ulong cursor, ulong hash) => Reverse(hash) < Reverse(cursor);
 
     private static ulong Reverse(ulong value)

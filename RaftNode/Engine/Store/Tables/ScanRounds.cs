@@ -2,13 +2,15 @@ using RaftNode.Store.Memory;
 
 namespace RaftNode.Store.Tables;
 
-/// <summary>Visits as much of a table as one call of SCAN or its like should.</summary>
+/// <summary>Limits how much of a table a single <c>SCAN</c>, <c>HSCAN</c>, <c>SSCAN</c>, or <c>ZSCAN</c> call visits.</summary>
 internal static class ScanRounds
 {
-    /// <summary>Nearly empty buckets are passed so many times as fast as blocks are found, and no faster: a call is to be short.</summary>
+    /// <summary>The maximum number of scan steps per requested element. This keeps a call short when most buckets are empty.</summary>
     private const int RoundsOfCount = 10;
 
-    /// <summary>Visits parts until there are about as many blocks as wanted. Answers the next cursor.</summary>
+    /// <summary>
+    /// Scans until about <paramref name="count"/> blocks have been collected or the step limit is reached, and returns the next cursor.
+    /// </summary>
     public static ulong Run(ScanStep scan, ulong cursor, long count, List<Address> visited)
     {
         var rounds = count > long.MaxValue / RoundsOfCount ? long.MaxValue : count * RoundsOfCount;

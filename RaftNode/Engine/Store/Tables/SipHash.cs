@@ -6,23 +6,29 @@ using System.Security.Cryptography;
 
 namespace RaftNode.Store.Tables;
 
-/// <summary>SipHash-1-3 (Aumasson, Bernstein, 2012) under a key of this process, so that clients cannot choose colliding keys.</summary>
+/// <summary>
+/// Implements SipHash-1-3 (Aumasson and Bernstein, 2012) with a random per-process key, which prevents clients from causing hash collisions
+/// on purpose.
+/// </summary>
 internal static class SipHash
 {
     /// <summary>
-    /// The name under which a process sets the hash key beforehand (<see cref="AppContext.SetData"/>) when its runs are to be all alike: a
-    /// simulation.
+    /// The name of the <see cref="AppContext"/> entry that overrides the random hash key. Simulations set this entry before the first hash
+    /// is computed to make runs deterministic.
     /// </summary>
     public const string KeyName = "RaftNode.HashKey";
 
     private static readonly ulong Key0 = DrawKey();
     private static readonly ulong Key1 = DrawKey();
 
-    /// <summary>The hash under this process's key. Inlined, it would use up the compiler's budget for inlining in a command.</summary>
+    /// <summary>
+    /// Computes a hash using the per-process key. This method isn't inlined because it would exhaust the JIT inlining budget of the calling
+    /// command.
+    /// </summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static ulong Of(ReadOnlySpan<byte> bytes) => Of(bytes, Key0, Key1);
 
-    /// <summary>The hash under a key that is given, for the published test values.</summary>
+    /// <summary>Computes a hash using an explicit key, which allows checking the implementation against published test vectors.</summary>
     [SkipLocalsInit]
     public static ulong Of(ReadOnlySpan<byte> bytes, ulong key0, ulong key1)
     {

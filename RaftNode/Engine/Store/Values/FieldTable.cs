@@ -4,20 +4,20 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Store.Values;
 
-/// <summary>A large hash: fields and their values.</summary>
-/// <remarks>A block is <c>field length (4), value length (4), field, value</c>.</remarks>
+/// <summary>Stores the fields and values of a large hash in a hash table.</summary>
+/// <remarks>The layout of each block is <c>field length (4), value length (4), field, value</c>.</remarks>
 internal sealed class FieldTable : IStoredTable, ITimedValue
 {
     private const int HeaderBytes = 8;
 
-    /// <summary>
-    /// The number of tries to pick any field, after which those that are not hidden are looked for: nearly all are hidden then.
-    /// </summary>
+    /// <summary>The maximum number of attempts to pick a random unexpired field before falling back to a full scan.</summary>
     private const int MaxPicks = 100;
 
     private readonly HashIndex<FieldLayout> _index = new();
 
-    /// <summary>The fields that end by themselves, with the time as their score; null where none had one.</summary>
+    /// <summary>
+    /// The fields that have a TTL, scored by expiration time, or <see langword="null"/> if the hash doesn't track any TTLs.
+    /// </summary>
     private RankedSet? _times;
 
     public int Count => HiddenUntil == 0 ? _index.Count : _index.Count - _times!.CountBelow(HiddenUntil, orEqual: true);
@@ -31,7 +31,7 @@ internal sealed class FieldTable : IStoredTable, ITimedValue
         set => _index.Watcher = value;
     }
 
-    /// <summary>Whether fields have times, or had some of late.</summary>
+    /// <summary>Gets a value indicating whether any field has, or recently had, a TTL.</summary>
     public bool HasTimes => _times is not null;
 
     public long FirstEnd => _times is { Count: > 0 } times ? (long)times.At(0).Score : long.MaxValue;
@@ -47,14 +47,16 @@ internal sealed class FieldTable : IStoredTable, ITimedValue
         return block.Span(start + block.Field<int>(sizeof(int)))[start..];
     }
 
-    /// <summary>The block of a field, or none.</summary>
+    /// <summary>
+    /// Returns the block that holds a field, or <see cref="Address.None"/> if the field is missing or hidden because it has expired.
+    /// </summary>
     public Address Find(ReadOnlySpan<byte> field)
     {
         var block = _index.Find(field, HashIndex<FieldLayout>.HashOf(field));
         return HiddenUntil == 0 || block.IsNone || !IsHidden(block) ? block : default;
     }
 
-    /// <summary>Returns the time at which a field ends, in milliseconds of Unix time; 0 for one that stays.</summary>
+    /// <summary>Returns a field's expiration time in Unix milliseconds, or 0 if the field has no TTL.</summary>
     public long EndOf(ReadOnlySpan<byte> field) =>
         _times is { } times
             && times.Find(field, out _) is { IsNone: false } block
@@ -63,7 +65,7 @@ internal sealed class FieldTable : IStoredTable, ITimedValue
             ? end
             : 0;
 
-    /// <summary>Sets when a field ends, which is here; 0 for never.</summary>
+    /// <summary>Sets the expiration time of an existing field, in Unix milliseconds. A value of 0 removes the TTL.</summary>
     public void SetEnd(ReadOnlySpan<byte> field, long endsAt)
     {
         var block = Find(field);
@@ -85,7 +87,9 @@ internal sealed class FieldTable : IStoredTable, ITimedValue
         _times = null;
     }
 
-    /// <summary>Sets a field; answers whether it is new. One that is not stays for ever from now on, unless it keeps its end.</summary>
+    /// <summary>
+    /// Sets a field and returns whether it was added. Overwriting a field clears its TTL unless <paramref name="keepsEnd"/> is set.
+    /// </summary>
     public bool Set(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value, bool keepsEnd = false)
     {
         var hash = HashIndex<FieldLayout>.HashOf(field);
@@ -114,7 +118,7 @@ internal sealed class FieldTable : IStoredTable, ITimedValue
         return false;
     }
 
-    /// <summary>Removes a field; answers whether it was here.</summary>
+    /// <summary>Removes a field. Returns <see langword="false"/> if the field doesn't exist.</summary>
     public bool Remove(ReadOnlySpan<byte> field)
     {
         var hash = HashIndex<FieldLayout>.HashOf(field);

@@ -5,7 +5,9 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Store.Values;
 
-/// <summary>The hash of an entry, in one listpack while it is small and in a table when it is large.</summary>
+/// <summary>
+/// Provides access to the hash value of a key. A small hash is stored in a listpack, and a large hash is stored in a hash table.
+/// </summary>
 internal readonly struct HashValue(Entry entry, ObjectStore objects) : IElementValue<HashValue>
 {
     public static DataType Type => DataType.Hash;
@@ -24,12 +26,10 @@ internal readonly struct HashValue(Entry entry, ObjectStore objects) : IElementV
 
     public static HashValue Of(Entry entry, ObjectStore objects) => new(entry, objects);
 
-    /// <summary>The value of a field.</summary>
-    /// <param name="field">The field.</param>
-    /// <param name="scratch">
-    /// Room for <see cref="PackedElement.ScratchBytes"/>, where a value that is held as a number is written to.
-    /// </param>
-    /// <param name="value">The value; it is gone when the hash changes.</param>
+    /// <summary>Tries to get the value of a field.</summary>
+    /// <param name="field">The name of the field.</param>
+    /// <param name="scratch">A buffer of <see cref="PackedElement.ScratchBytes"/> bytes, used to format an integer-encoded value.</param>
+    /// <param name="value">The value of the field. The span is valid until the hash is modified.</param>
     public bool TryGet(ReadOnlySpan<byte> field, Span<byte> scratch, out ReadOnlySpan<byte> value)
     {
         value = default;
@@ -58,10 +58,10 @@ internal readonly struct HashValue(Entry entry, ObjectStore objects) : IElementV
 
     public bool Contains(ReadOnlySpan<byte> field) => IsSmall ? Small.Find(field, step: 2) >= 0 : !Table.Find(field).IsNone;
 
-    /// <summary>Returns the time at which a field ends, in milliseconds of Unix time; 0 for one that stays or is not here.</summary>
+    /// <summary>Returns a field's expiration time in Unix milliseconds, or 0 if the field has no TTL or doesn't exist.</summary>
     public long EndOf(ReadOnlySpan<byte> field) => IsSmall ? 0 : Table.EndOf(field);
 
-    /// <summary>Sets when a field ends, which is here; 0 for never.</summary>
+    /// <summary>Sets the expiration time of an existing field, in Unix milliseconds. A value of 0 removes the TTL.</summary>
     public void SetEnd(Keyspace database, ReadOnlySpan<byte> field, long endsAt)
     {
         if (endsAt == 0 && EndOf(field) == 0)
@@ -78,7 +78,9 @@ internal readonly struct HashValue(Entry entry, ObjectStore objects) : IElementV
         database.NoteTimes(entry);
     }
 
-    /// <summary>Sets a field; answers whether it is new. One that is not stays for ever from now on, unless it keeps its end.</summary>
+    /// <summary>
+    /// Sets a field and returns whether it was added. Overwriting a field clears its TTL unless <paramref name="keepsEnd"/> is set.
+    /// </summary>
     public bool Set(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value, StoreSettings settings, bool keepsEnd = false)
     {
         if (IsSmall && !IsSmallWith(field.Length, value.Length, settings))
@@ -104,7 +106,7 @@ internal readonly struct HashValue(Entry entry, ObjectStore objects) : IElementV
         return true;
     }
 
-    /// <summary>Makes a hash that is too large to be small a table.</summary>
+    /// <summary>Converts the hash to a hash table if it exceeds the listpack limits.</summary>
     public void FitInto(StoreSettings settings)
     {
         if (IsSmall && (Count > settings.HashMaxListpackEntries || Small.TotalBytes > settings.MaxPackedBytes))

@@ -2,34 +2,36 @@ using RaftNode.Store.Keys;
 
 namespace RaftNode.Store.Values;
 
-/// <summary>Takes an element's name, and its value where it has one; both are gone when the elements change.</summary>
+/// <summary>Receives an element's name and its value, if it has one. The spans are valid only until the collection is modified.</summary>
 internal delegate void ElementAction(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value);
 
-/// <summary>The value of an entry that has elements with names of their own: a hash, a set, a sorted set.</summary>
-/// <typeparam name="TSelf">The type itself.</typeparam>
+/// <summary>Defines the operations that hashes, sets, and sorted sets have in common.</summary>
+/// <typeparam name="TSelf">The implementing type.</typeparam>
 internal interface IElementValue<TSelf>
     where TSelf : struct, IElementValue<TSelf>
 {
-    /// <summary>The type of keys that hold it.</summary>
+    /// <summary>Gets the data type of the keys that hold this kind of value.</summary>
     static abstract DataType Type { get; }
 
-    /// <summary>Whether its elements have values; those of a set are names alone.</summary>
+    /// <summary>Gets a value indicating whether elements have associated values. Set members don't.</summary>
     static abstract bool HasValues { get; }
 
     int Count { get; }
 
-    /// <summary>The value of an entry of the right type.</summary>
+    /// <summary>Creates a wrapper for the value of an entry. The entry must have the matching data type.</summary>
     static abstract TSelf Of(Entry entry, ObjectStore objects);
 
-    /// <summary>Removes an element; answers whether it was here.</summary>
+    /// <summary>Removes an element. Returns <see langword="false"/> if the element doesn't exist.</summary>
     bool Remove(ReadOnlySpan<byte> name);
 
-    /// <summary>Visits all elements, each once.</summary>
+    /// <summary>Invokes an action once for each element.</summary>
     void ForEach(ElementAction action);
 
-    /// <summary>Visits a part of the elements; all of a small value. Answers the next cursor.</summary>
+    /// <summary>
+    /// Invokes an action for the next batch of elements and returns the next cursor. A compactly encoded value is scanned in a single call.
+    /// </summary>
     ulong Scan(ulong cursor, long count, ElementAction action);
 
-    /// <summary>Visits any one element, each with the same chance.</summary>
+    /// <summary>Invokes an action for one element chosen uniformly at random.</summary>
     void Pick(Random random, ElementAction action);
 }

@@ -1,8 +1,11 @@
 namespace RaftNode.Store.Values;
 
-/// <summary>A snapshot that reads the nodes of a list or a stream.</summary>
+/// <summary>Represents a snapshot that is reading the nodes of a list or a stream.</summary>
 internal interface INodeSnapshot
 {
-    /// <summary>A node is about to change or to go. Answers whether the snapshot has yet to read it, and frees it then.</summary>
+    /// <summary>
+    /// Called before a node is modified or freed. Returns <see langword="true"/> if the snapshot still needs the node, in which case it
+    /// takes ownership and frees it later.
+    /// </summary>
     bool Keeps(int node);
 }

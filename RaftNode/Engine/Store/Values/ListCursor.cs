@@ -2,7 +2,7 @@ using RaftNode.Store.Packed;
 
 namespace RaftNode.Store.Values;
 
-/// <summary>Walks over the elements of a list, which must not change meanwhile.</summary>
+/// <summary>Iterates over the elements of a list. The list must not be modified during iteration.</summary>
 internal ref struct ListCursor
 {
     private readonly Quicklist? _nodes;
@@ -10,7 +10,7 @@ internal ref struct ListCursor
     private int _node;
     private int _place;
 
-    /// <summary>A list of one listpack.</summary>
+    /// <summary>Creates a cursor over a list that is stored in a single listpack.</summary>
     public ListCursor(Listpack only, ListPosition position)
     {
         _bytes = only.Bytes;
@@ -24,14 +24,14 @@ internal ref struct ListCursor
         _bytes = IsEnd ? default : nodes[_node].Bytes;
     }
 
-    /// <summary>Whether it is past the last element, or before the first.</summary>
+    /// <summary>Gets a value indicating whether the cursor has moved past either end of the list.</summary>
     public readonly bool IsEnd => _node < 0;
 
     public readonly ListPosition Position => new(_node, _place);
 
     public readonly PackedElement Current => ListpackEntry.Read(_bytes[_place..]);
 
-    /// <summary>Goes to the element that follows.</summary>
+    /// <summary>Moves to the next element.</summary>
     public void Next()
     {
         var length = ListpackEntry.Length(_bytes[_place..]);
@@ -52,7 +52,7 @@ internal ref struct ListCursor
         }
     }
 
-    /// <summary>Goes to the element before.</summary>
+    /// <summary>Moves to the previous element.</summary>
     public void Previous()
     {
         if (_place > Listpack.First)

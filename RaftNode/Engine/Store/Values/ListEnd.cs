@@ -1,11 +1,11 @@
 namespace RaftNode.Store.Values;
 
-/// <summary>An end of a list, by Redis's words LEFT and RIGHT.</summary>
+/// <summary>Specifies an end of a list, corresponding to the Redis <c>LEFT</c> and <c>RIGHT</c> arguments.</summary>
 internal enum ListEnd
 {
-    /// <summary>The head, where index 0 is.</summary>
+    /// <summary>The head of the list, at index 0.</summary>
     Left,
 
-    /// <summary>The tail.</summary>
+    /// <summary>The tail of the list.</summary>
     Right,
 }

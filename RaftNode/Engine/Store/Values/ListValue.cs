@@ -3,18 +3,20 @@ using RaftNode.Store.Packed;
 
 namespace RaftNode.Store.Values;
 
-/// <summary>The list of an entry: one listpack while it fits into one, else a row of them.</summary>
-/// <remarks>A change of the list invalidates its elements, positions and cursors.</remarks>
+/// <summary>
+/// Provides access to the list value of a key. A small list is stored in a single listpack, and a large list is stored in a quicklist.
+/// </summary>
+/// <remarks>Modifying the list invalidates its elements, positions, and cursors.</remarks>
 internal readonly struct ListValue(Entry entry, ObjectStore objects)
 {
     public Entry Entry => entry;
 
     public long Count => IsSmall ? Small.Count : Large.Count;
 
-    /// <summary>The number of listpacks that hold the elements.</summary>
+    /// <summary>Gets the number of listpacks that hold the list's elements.</summary>
     public int NodeCount => IsSmall ? 1 : Large.NodeCount;
 
-    /// <summary>The length of these listpacks together.</summary>
+    /// <summary>Gets the total size of the list's listpacks, in bytes.</summary>
     public long NodeBytes
     {
         get
@@ -40,7 +42,7 @@ internal readonly struct ListValue(Entry entry, ObjectStore objects)
 
     private Quicklist Large => (Quicklist)objects[entry.ObjectNumber];
 
-    /// <summary>Makes a list replacing any old value; it has no element yet, and is to get one.</summary>
+    /// <summary>Creates an empty list under a key, replacing any existing value. The caller must add at least one element.</summary>
     public static ListValue Create(Keyspace database, in KeyPlace place, ReadOnlySpan<byte> key, ObjectStore objects) =>
         new(database.SetBlock(place, key, DataType.List, DataEncoding.Listpack, Listpack.Create().Block), objects);
 
@@ -68,10 +70,13 @@ internal readonly struct ListValue(Entry entry, ObjectStore objects)
         }
     }
 
-    /// <summary>Finds the position of the first or the last element.</summary>
+    /// <summary>Returns the position of the first or last element.</summary>
     public ListPosition Seek(ListEnd end) => Seek(end == ListEnd.Left ? 0 : -1);
 
-    /// <summary>Finds the position of an element by its number, from the end when negative; an end when there is none.</summary>
+    /// <summary>
+    /// Returns the position of the element at an index, or <see cref="ListPosition.End"/> if the index is out of range. Negative indexes
+    /// count from the tail.
+    /// </summary>
     public ListPosition Seek(long index)
     {
         if (!IsSmall)
@@ -83,13 +88,13 @@ internal readonly struct ListValue(Entry entry, ObjectStore objects)
         return place >= 0 ? new ListPosition(0, place) : ListPosition.End;
     }
 
-    /// <summary>Begins a walk.</summary>
+    /// <summary>Returns a cursor that starts at the given position.</summary>
     public ListCursor CursorAt(ListPosition position) => IsSmall ? new ListCursor(Small, position) : new ListCursor(Large, position);
 
-    /// <summary>The element at a position.</summary>
+    /// <summary>Returns the element at the given position.</summary>
     public PackedElement ElementAt(ListPosition position) => IsSmall ? Small[position.Place] : Large.ElementAt(position);
 
-    /// <summary>Puts a value before an element, or after it, and answers where it is.</summary>
+    /// <summary>Inserts a value before or after an element and returns the position of the new element.</summary>
     public ListPosition Insert(ListPosition position, ReadOnlySpan<byte> value, bool isAfter, StoreSettings settings)
     {
         if (IsSmall)
@@ -108,7 +113,7 @@ internal readonly struct ListValue(Entry entry, ObjectStore objects)
         return Large.Insert(position, value, isAfter, settings.ListMaxListpackSize);
     }
 
-    /// <summary>Puts a value in the place of an element.</summary>
+    /// <summary>Replaces the element at the given position.</summary>
     public void Replace(ListPosition position, ReadOnlySpan<byte> value, StoreSettings settings)
     {
         var listpack = IsSmall ? Small : Large[position.Node];
@@ -127,13 +132,13 @@ internal readonly struct ListValue(Entry entry, ObjectStore objects)
             return;
         }
 
-        // As a node of its own, so that no node outgrows its limit.
+        // The new value doesn't fit in the node. Insert it and then remove the old element, so that no node exceeds its size limit.
         var cursor = CursorAt(Insert(position, value, isAfter: false, settings));
         cursor.Next();
         Remove(cursor.Position);
     }
 
-    /// <summary>Removes an element, and answers the position of the one that followed it.</summary>
+    /// <summary>Removes an element and returns the position of the next element.</summary>
     public ListPosition Remove(ListPosition position)
     {
         if (!IsSmall)
@@ -160,7 +165,7 @@ internal readonly struct ListValue(Entry entry, ObjectStore objects)
         }
     }
 
-    /// <summary>Holds a list of one node as a small one.</summary>
+    /// <summary>Converts a quicklist that has only one node to the listpack encoding.</summary>
     public void BecomeSmall()
     {
         if (!IsSmall && Large.NodeCount == 1)

@@ -4,8 +4,8 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Store.Values;
 
-/// <summary>A large set.</summary>
-/// <remarks>A block is <c>length (4), member</c>.</remarks>
+/// <summary>Stores the members of a large set in a hash table.</summary>
+/// <remarks>The layout of each block is <c>length (4), member</c>.</remarks>
 internal sealed class MemberTable : IStoredTable
 {
     private const int HeaderBytes = 4;
@@ -25,7 +25,7 @@ internal sealed class MemberTable : IStoredTable
 
     public bool Contains(ReadOnlySpan<byte> member) => !_index.Find(member, HashIndex<MemberLayout>.HashOf(member)).IsNone;
 
-    /// <summary>Adds a member; answers whether it is new.</summary>
+    /// <summary>Adds a member. Returns <see langword="false"/> if the member already exists.</summary>
     public bool Add(ReadOnlySpan<byte> member)
     {
         var hash = HashIndex<MemberLayout>.HashOf(member);
@@ -41,7 +41,7 @@ internal sealed class MemberTable : IStoredTable
         return true;
     }
 
-    /// <summary>Removes a member; answers whether it was here.</summary>
+    /// <summary>Removes a member. Returns <see langword="false"/> if the member doesn't exist.</summary>
     public bool Remove(ReadOnlySpan<byte> member)
     {
         var hash = HashIndex<MemberLayout>.HashOf(member);

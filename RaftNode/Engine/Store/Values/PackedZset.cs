@@ -3,29 +3,31 @@ using RaftNode.Store.Packed;
 
 namespace RaftNode.Store.Values;
 
-/// <summary>A small sorted set: members in their order, the score after each, as Redis has them in a listpack.</summary>
-/// <remarks>A method that changes the listpack returns the one to go on with, since it may have moved.</remarks>
+/// <summary>
+/// Represents a small sorted set in the Redis listpack encoding, in which members are sorted and each member is followed by its score.
+/// </summary>
+/// <remarks>Methods that modify the listpack can reallocate it, so callers must use the returned instance.</remarks>
 internal readonly record struct PackedZset(Listpack Members)
 {
     public int Count => Members.Count / 2;
 
-    /// <summary>The place of a member, or -1.</summary>
+    /// <summary>Returns the offset of a member, or -1 if the member doesn't exist.</summary>
     public int Find(ReadOnlySpan<byte> member) => Members.Find(member, step: 2);
 
-    /// <summary>The place after a member and its score.</summary>
+    /// <summary>Returns the offset that follows a member and its score.</summary>
     public int Next(int place) => Members.Next(Members.Next(place));
 
-    /// <summary>The place of the member before one that is not the first.</summary>
+    /// <summary>Returns the offset of the previous member. The given offset must not be that of the first member.</summary>
     public int Previous(int place) => Members.Previous(Members.Previous(place));
 
-    /// <summary>The score of the member at a place.</summary>
+    /// <summary>Returns the score of the member at the given offset.</summary>
     public double ScoreAt(int place)
     {
         var element = Members[Members.Next(place)];
         return element.IsNumber ? element.Number : DoubleText.Parse(element.Text(default));
     }
 
-    /// <summary>Adds a member that is not here.</summary>
+    /// <summary>Inserts a new member in sorted order. The member must not already exist.</summary>
     public PackedZset Add(ReadOnlySpan<byte> member, double score)
     {
         var place = Listpack.First;
@@ -37,13 +39,13 @@ internal readonly record struct PackedZset(Listpack Members)
         return Insert(place, member, score);
     }
 
-    /// <summary>Adds a member that comes after all others.</summary>
+    /// <summary>Appends a member, which must sort after all existing members.</summary>
     public PackedZset Append(ReadOnlySpan<byte> member, double score) => Insert(Members.End, member, score);
 
-    /// <summary>Removes the member at a place, and those that follow it.</summary>
+    /// <summary>Removes <paramref name="count"/> members and their scores, starting at the given offset.</summary>
     public PackedZset Remove(int place, int count = 1) => new(Members.Remove(place, 2 * count));
 
-    /// <summary>Counts the members before the one at a place.</summary>
+    /// <summary>Returns the zero-based rank of the member at the given offset.</summary>
     public int RankOf(int place)
     {
         var rank = 0;
@@ -55,7 +57,7 @@ internal readonly record struct PackedZset(Listpack Members)
         return rank;
     }
 
-    /// <summary>Counts the members with a lower score, or with an equal one as well.</summary>
+    /// <summary>Returns the number of members whose score is less than, or optionally equal to, the given score.</summary>
     public int CountBelow(double score, bool orEqual)
     {
         var place = Listpack.First;
@@ -67,7 +69,10 @@ internal readonly record struct PackedZset(Listpack Members)
         return RankOf(place);
     }
 
-    /// <summary>Counts the members that come before one, or are it, where all scores are equal.</summary>
+    /// <summary>
+    /// Returns the number of members that are lexicographically less than, or optionally equal to, the given member. All scores must be
+    /// equal.
+    /// </summary>
     public int CountBelow(ReadOnlySpan<byte> member, bool orEqual)
     {
         var place = Listpack.First;
@@ -79,7 +84,7 @@ internal readonly record struct PackedZset(Listpack Members)
         return RankOf(place);
     }
 
-    /// <summary>The place of the member of a rank.</summary>
+    /// <summary>Returns the offset of the member with the given rank.</summary>
     public int At(int rank) => Members.Seek(2L * rank);
 
     private PackedZset Insert(int place, ReadOnlySpan<byte> member, double score)
@@ -95,7 +100,9 @@ internal readonly record struct PackedZset(Listpack Members)
         return other < score || (other == score && Compare(place, member) < 0);
     }
 
-    /// <summary>Below 0 when the member at a place comes before another one of the same score.</summary>
+    /// <summary>
+    /// Lexicographically compares the member at an offset with another member. Returns a negative value if the stored member sorts first.
+    /// </summary>
     private int Compare(int place, ReadOnlySpan<byte> member)
     {
         Span<byte> scratch = stackalloc byte[PackedElement.ScratchBytes];

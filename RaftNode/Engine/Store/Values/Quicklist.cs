@@ -6,22 +6,22 @@ using RaftNode.Store.Packed;
 
 namespace RaftNode.Store.Values;
 
-/// <summary>A list as listpacks in a row, each of bounded length and none without an element.</summary>
+/// <summary>Stores a large list as a sequence of nonempty listpacks of limited size.</summary>
 /// <remarks>
-/// The nodes stand in a ring, so that both ends take and give at no cost; what is in the middle is found by adding up counts, some
-/// thousands of them for a list of a million.
+/// The nodes are kept in a ring buffer, so pushing and popping at either end take constant time. Access by index sums the node counts,
+/// which takes a few thousand additions for a list of a million elements.
 /// </remarks>
 internal sealed class Quicklist : IStoredValue
 {
     private const int FirstCapacity = 4;
 
-    /// <summary>With so many times the room that it needs a list gives half of it back and more.</summary>
+    /// <summary>The ratio of capacity to node count at which the ring buffer shrinks.</summary>
     private const int SpareFactor = 8;
 
-    /// <summary>The lengths that <c>list-max-listpack-size</c> -1 to -5 stand for.</summary>
+    /// <summary>The node size limits, in bytes, for the <c>list-max-listpack-size</c> values -1 through -5.</summary>
     private static readonly int[] NodeBytes = [4096, 8192, 16_384, 32_768, 65_536];
 
-    /// <summary>A node that is bounded by its count is no longer than this all the same.</summary>
+    /// <summary>The maximum size of a node, in bytes, when <c>list-max-listpack-size</c> specifies an element count.</summary>
     private const int MaxBytesByCount = 8192;
 
     private Node[] _nodes = new Node[FirstCapacity];
@@ -30,12 +30,12 @@ internal sealed class Quicklist : IStoredValue
 
     public long Count { get; private set; }
 
-    /// <summary>The number of listpacks.</summary>
+    /// <summary>Gets the number of listpack nodes.</summary>
     public int NodeCount { get; private set; }
 
     public int Pieces => NodeCount;
 
-    /// <summary>The listpack of a node, by its number from the front.</summary>
+    /// <summary>Gets the listpack of the node at the given index.</summary>
     public Listpack this[int node] => NodeAt(node).Listpack;
 
     public long BytesTaken(long samples)
@@ -50,15 +50,17 @@ internal sealed class Quicklist : IStoredValue
         return (_nodes.Length * (long)Unsafe.SizeOf<Node>()) + (looked == 0 ? 0 : (long)((double)bytes / looked * NodeCount));
     }
 
-    /// <summary>Adds a listpack at the end.</summary>
+    /// <summary>Appends a listpack as a new node and takes ownership of it.</summary>
     public void Append(Listpack listpack)
     {
         InsertNode(NodeCount, new Node(listpack.Block, listpack.Count));
         Count += listpack.Count;
     }
 
-    /// <summary>Leaves all nodes to a snapshot to be read: one that is about to change or go is asked about first.</summary>
-    /// <returns>The blocks of the nodes, in their order.</returns>
+    /// <summary>
+    /// Shares all nodes with a snapshot using copy-on-write. The snapshot is consulted before a shared node is modified or freed.
+    /// </summary>
+    /// <returns>The addresses of the nodes, in list order.</returns>
     public Address[] Share(INodeSnapshot snapshot)
     {
         _snapshot = snapshot;
@@ -73,10 +75,10 @@ internal sealed class Quicklist : IStoredValue
         return blocks;
     }
 
-    /// <summary>No snapshot reads the nodes any more.</summary>
+    /// <summary>Stops sharing the nodes with the snapshot.</summary>
     public void Unshare() => _snapshot = null;
 
-    /// <summary>Takes all nodes out, which are the caller's then.</summary>
+    /// <summary>Empties the list without freeing its nodes. The caller takes ownership of the nodes.</summary>
     public void Release()
     {
         NodeCount = 0;
@@ -107,7 +109,10 @@ internal sealed class Quicklist : IStoredValue
         Count++;
     }
 
-    /// <summary>Finds the position of an element by its number, from the end when negative; an end when there is none.</summary>
+    /// <summary>
+    /// Returns the position of the element at an index, or <see cref="ListPosition.End"/> if the index is out of range. Negative indexes
+    /// count from the tail.
+    /// </summary>
     public ListPosition Seek(long index)
     {
         var wanted = index < 0 ? Count + index : index;
@@ -137,7 +142,7 @@ internal sealed class Quicklist : IStoredValue
         return new ListPosition(last, this[last].Seek(-fromEnd));
     }
 
-    /// <summary>The element at a position. It is gone when the list changes.</summary>
+    /// <summary>Returns the element at the given position. The element is valid until the list is modified.</summary>
     public PackedElement ElementAt(ListPosition position) => this[position.Node][position.Place];
 
     public ListPosition Next(ListPosition position)
@@ -169,7 +174,7 @@ internal sealed class Quicklist : IStoredValue
         return new ListPosition(position.Node - 1, listpack.Previous(listpack.End));
     }
 
-    /// <summary>Puts a value before an element, or after it, and answers where it is.</summary>
+    /// <summary>Inserts a value before or after an element and returns the position of the new element.</summary>
     public ListPosition Insert(ListPosition position, ReadOnlySpan<byte> value, bool isAfter, int nodeSize)
     {
         ref var node = ref NodeAt(position.Node);
@@ -202,7 +207,7 @@ internal sealed class Quicklist : IStoredValue
         node = new Node(Own(node).Replace(position.Place, value).Block, node.Count);
     }
 
-    /// <summary>Removes an element, and answers the position of the one that followed it.</summary>
+    /// <summary>Removes an element and returns the position of the next element.</summary>
     public ListPosition Remove(ListPosition position)
     {
         RemoveFrom(position.Node, position.Place, 1);
@@ -217,7 +222,7 @@ internal sealed class Quicklist : IStoredValue
             return position;
         }
 
-        // The node is gone, and its successor has its number; or it has ended at the place.
+        // The removed element was the last one in its node, so continue with the next node.
         return position.Node + 1 < NodeCount ? new ListPosition(position.Node + 1, Listpack.First) : ListPosition.End;
     }
 
@@ -229,7 +234,7 @@ internal sealed class Quicklist : IStoredValue
             return;
         }
 
-        // The end of a node, whole nodes, and the beginning of another.
+        // Remove the tail of the first node, then any whole nodes, and then the head of the last node.
         var position = Seek(start);
         var first = position.Node;
         if (position.Place > Listpack.First)
@@ -273,7 +278,7 @@ internal sealed class Quicklist : IStoredValue
         }
     }
 
-    /// <summary>Whether one node may take a value more.</summary>
+    /// <summary>Returns whether a node can hold one more value without exceeding the <c>list-max-listpack-size</c> limit.</summary>
     public static bool Allows(int bytes, int count, int added, int nodeSize)
     {
         var longest = (long)bytes + added + ListpackEntry.MaxOverheadBytes;
@@ -296,7 +301,7 @@ internal sealed class Quicklist : IStoredValue
     private static bool HasRoom(Node node, int added, int nodeSize) =>
         node.Count == 0 || Allows(node.Listpack.TotalBytes, node.Count, added, nodeSize);
 
-    /// <summary>The listpack of a node that is about to change, or a copy of it where a snapshot has yet to read it.</summary>
+    /// <summary>Returns a node's listpack for modification. If a snapshot still needs to read the listpack, a copy is returned.</summary>
     private Listpack Own(Node node) => IsKept(node) ? Listpack.From(node.Listpack.Bytes) : node.Listpack;
 
     private void Free(Node node)
@@ -324,7 +329,10 @@ internal sealed class Quicklist : IStoredValue
         Count -= count;
     }
 
-    /// <summary>Moves what begins at a place into a node of its own behind; nothing when that is all, or none.</summary>
+    /// <summary>
+    /// Splits a node at the given offset, moving the remaining elements to a new node. Does nothing if the offset is at either end of the
+    /// node.
+    /// </summary>
     private void SplitNode(int number, int place)
     {
         var node = NodeAt(number);
@@ -347,7 +355,7 @@ internal sealed class Quicklist : IStoredValue
             SetCapacity(_nodes.Length * 2);
         }
 
-        // The shorter side makes room.
+        // Make room by shifting the nodes on the shorter side.
         if (number < NodeCount / 2 || number == 0)
         {
             _first = (_first - 1) & (_nodes.Length - 1);
@@ -369,7 +377,7 @@ internal sealed class Quicklist : IStoredValue
         NodeAt(number) = node;
     }
 
-    /// <summary>Removes nodes with all that is in them. The shorter side closes the gap.</summary>
+    /// <summary>Removes a range of nodes and their elements. The nodes on the shorter side are shifted to close the gap.</summary>
     private void RemoveNodes(int number, int count)
     {
         for (var i = number; i < number + count; i++)
@@ -415,22 +423,24 @@ internal sealed class Quicklist : IStoredValue
         _first = 0;
     }
 
-    /// <summary>A listpack of the row.</summary>
-    /// <param name="Block">The listpack.</param>
-    /// <param name="Count">The number of its elements.</param>
-    /// <param name="SharedAs">The node's number, from 1, among the nodes that the last snapshot was given; 0 for a newer node.</param>
+    /// <summary>Represents one node of the quicklist.</summary>
+    /// <param name="Block">The address of the node's listpack.</param>
+    /// <param name="Count">The number of elements in the node.</param>
+    /// <param name="SharedAs">
+    /// The one-based index of the node among the nodes shared with the last snapshot, or 0 if the node is newer.
+    /// </param>
     private readonly record struct Node(Address Block, int Count, int SharedAs = 0)
     {
         public Listpack Listpack => new(Block);
     }
 }
 
-/// <summary>The position of an element of a list.</summary>
-/// <param name="Node">The number of the listpack.</param>
-/// <param name="Place">The place in it.</param>
+/// <summary>Represents the position of an element in a list.</summary>
+/// <param name="Node">The index of the listpack node.</param>
+/// <param name="Place">The byte offset within the listpack.</param>
 internal readonly record struct ListPosition(int Node, int Place)
 {
-    /// <summary>Behind the last element, or before the first.</summary>
+    /// <summary>Gets the sentinel position that is past either end of the list.</summary>
     public static ListPosition End { get; } = new(-1, -1);
 
     public bool IsEnd => Node < 0;

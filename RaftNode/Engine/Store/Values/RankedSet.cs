@@ -4,8 +4,8 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Store.Values;
 
-/// <summary>A large sorted set: members by name, and in the order of their scores.</summary>
-/// <remarks>A block is <c>score (8), length (4), member</c>.</remarks>
+/// <summary>Stores a large sorted set, using a hash index for lookup by member and a tree for ordering by score.</summary>
+/// <remarks>The layout of each block is <c>score (8), length (4), member</c>.</remarks>
 internal sealed class RankedSet : IStoredTable
 {
     private const int HeaderBytes = 12;
@@ -26,17 +26,19 @@ internal sealed class RankedSet : IStoredTable
 
     public static double ScoreOf(Address block) => block.Field<double>(0);
 
-    /// <summary>The block of a member, or none, and the hash of the member.</summary>
+    /// <summary>
+    /// Returns the block that holds a member, or <see cref="Address.None"/> if there is none. Also outputs the member's hash.
+    /// </summary>
     public Address Find(ReadOnlySpan<byte> member, out ulong hash)
     {
         hash = HashIndex<ScoredLayout>.HashOf(member);
         return _members.Find(member, hash);
     }
 
-    /// <summary>Adds a member that is not here.</summary>
+    /// <summary>Adds a member, which must not already exist.</summary>
     public void Add(ReadOnlySpan<byte> member, double score) => Add(member, HashIndex<ScoredLayout>.HashOf(member), score);
 
-    /// <summary>Adds a member that was looked for and is not here.</summary>
+    /// <summary>Adds a new member, reusing the hash that a previous lookup computed.</summary>
     public void Add(ReadOnlySpan<byte> member, ulong hash, double score)
     {
         var block = Heap.Allocate(HeaderBytes + member.Length);
@@ -47,7 +49,7 @@ internal sealed class RankedSet : IStoredTable
         _order.Add(score, block);
     }
 
-    /// <summary>Gives the member of a block another score.</summary>
+    /// <summary>Changes the score of a member and updates its position in the sort order.</summary>
     public void SetScore(Address block, double score)
     {
         _members.BeginChange(block);
@@ -64,7 +66,7 @@ internal sealed class RankedSet : IStoredTable
         Free(block);
     }
 
-    /// <summary>The place of a block in the order, from 0.</summary>
+    /// <summary>Returns the zero-based rank of a member.</summary>
     public int RankOf(Address block) => _order.RankOf(ScoreOf(block), MemberOf(block));
 
     /// <inheritdoc cref="RankTree{TLayout}.CountBelow(double, bool)"/>

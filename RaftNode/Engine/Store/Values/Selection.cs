@@ -2,13 +2,19 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Store.Values;
 
-/// <summary>Draws different elements at random.</summary>
+/// <summary>Provides methods for selecting distinct random elements from a collection.</summary>
 internal static class Selection
 {
-    /// <summary>The part of the elements, one in so many, above which leaving some out is faster than drawing until all differ.</summary>
+    /// <summary>
+    /// The divisor of the threshold for choosing an algorithm. When more than a third of the elements are requested, a single pass is
+    /// faster than repeated random picks.
+    /// </summary>
     private const int DrawnPart = 3;
 
-    /// <summary>Visits so many different elements, no more than there are, each with the same chance.</summary>
+    /// <summary>
+    /// Invokes an action for <paramref name="count"/> distinct elements chosen uniformly at random. The count must not exceed the size of
+    /// the collection.
+    /// </summary>
     public static void PickDifferent<TValue>(this TValue value, Random random, int count, ElementAction action)
         where TValue : struct, IElementValue<TValue>
     {
@@ -22,7 +28,10 @@ internal static class Selection
         }
     }
 
-    /// <summary>Each element that is left is taken with the chance of those still wanted among those still to come.</summary>
+    /// <summary>
+    /// Selects elements in a single pass. Each element is chosen with a probability equal to the number still needed divided by the number
+    /// remaining.
+    /// </summary>
     private static void LeaveSomeOut<TValue>(TValue value, Random random, int wanted, ElementAction action)
         where TValue : struct, IElementValue<TValue>
     {

@@ -7,7 +7,9 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Store.Values;
 
-/// <summary>The set of an entry, an intset while it is small and has numbers only, else a table.</summary>
+/// <summary>
+/// Provides access to the set value of a key. A small set of integers is stored in an intset, and any other set is stored in a hash table.
+/// </summary>
 internal readonly struct SetValue(Entry entry, ObjectStore objects) : IElementValue<SetValue>
 {
     public static DataType Type => DataType.Set;
@@ -26,14 +28,14 @@ internal readonly struct SetValue(Entry entry, ObjectStore objects) : IElementVa
 
     public static SetValue Of(Entry entry, ObjectStore objects) => new(entry, objects);
 
-    /// <summary>Makes a set replacing any old value; it has no member yet, and is to get one.</summary>
+    /// <summary>Creates an empty set under a key, replacing any existing value. The caller must add at least one member.</summary>
     public static SetValue Create(Keyspace database, in KeyPlace place, ReadOnlySpan<byte> key, ObjectStore objects) =>
         new(database.SetBlock(place, key, DataType.Set, DataEncoding.Intset, Intset.Create().Block), objects);
 
     public bool Contains(ReadOnlySpan<byte> member) =>
         IsSmall ? IntegerText.TryParse(member, out var number) && Small.Contains(number) : Table.Contains(member);
 
-    /// <summary>Adds a member; answers whether it is new.</summary>
+    /// <summary>Adds a member. Returns <see langword="false"/> if the member already exists.</summary>
     public bool Add(ReadOnlySpan<byte> member, StoreSettings settings)
     {
         var isNumber = IntegerText.TryParse(member, out var number);
@@ -57,7 +59,9 @@ internal readonly struct SetValue(Entry entry, ObjectStore objects) : IElementVa
         return true;
     }
 
-    /// <summary>Makes a set that has too many members to be small a table: as many as it has might come to be of 64 bits.</summary>
+    /// <summary>
+    /// Converts the set to a hash table if it exceeds the intset limits. The size check assumes that every member could widen to 64 bits.
+    /// </summary>
     public void FitInto(StoreSettings settings)
     {
         if (IsSmall && Count > Math.Min(settings.SetMaxIntsetEntries, settings.MaxPackedBytes / sizeof(long)))

@@ -3,7 +3,7 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Store.Values;
 
-/// <summary>Walks over a range of a sorted set in its order, or against it. It is gone when the set changes.</summary>
+/// <summary>Iterates over a range of a sorted set in ascending or descending order. Modifying the set invalidates the cursor.</summary>
 internal struct ZsetCursor
 {
     private readonly bool _isReverse;
@@ -12,7 +12,7 @@ internal struct ZsetCursor
     private int _place;
     private int _left;
 
-    /// <summary>Walks over so many members of a large sorted set.</summary>
+    /// <summary>Creates a cursor over <paramref name="count"/> members of a large sorted set.</summary>
     public ZsetCursor(RankCursor first, int count, bool isReverse)
     {
         _large = first;
@@ -20,7 +20,7 @@ internal struct ZsetCursor
         _isReverse = isReverse;
     }
 
-    /// <summary>Walks over so many members of a small sorted set.</summary>
+    /// <summary>Creates a cursor over <paramref name="count"/> members of a listpack-encoded sorted set.</summary>
     public ZsetCursor(PackedZset small, int place, int count, bool isReverse)
     {
         _small = small;
@@ -29,15 +29,17 @@ internal struct ZsetCursor
         _isReverse = isReverse;
     }
 
-    /// <summary>Whether the cursor has left the range.</summary>
+    /// <summary>Gets a value indicating whether the cursor has reached the end of the range.</summary>
     public readonly bool IsEnd => _left == 0;
 
     public readonly double Score => IsSmall ? _small.ScoreAt(_place) : _large.Score;
 
     private readonly bool IsSmall => !_small.Members.Block.IsNone;
 
-    /// <summary>The member, which looks into the set, or into <paramref name="scratch"/> where it is held as a number.</summary>
-    /// <param name="scratch">Room for <see cref="PackedElement.ScratchBytes"/>.</param>
+    /// <summary>
+    /// Returns the current member. The span references the set's memory, or <paramref name="scratch"/> if the member is integer-encoded.
+    /// </summary>
+    /// <param name="scratch">A buffer of <see cref="PackedElement.ScratchBytes"/> bytes.</param>
     public readonly ReadOnlySpan<byte> Member(Span<byte> scratch) =>
         IsSmall ? _small.Members[_place].Text(scratch) : RankedSet.MemberOf(_large.Block);
 

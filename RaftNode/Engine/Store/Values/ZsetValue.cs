@@ -6,7 +6,10 @@ using RaftNode.Store.Tables;
 
 namespace RaftNode.Store.Values;
 
-/// <summary>The sorted set of an entry, in one listpack while it is small, in a table and a tree when it is large.</summary>
+/// <summary>
+/// Provides access to the sorted set value of a key. A small sorted set is stored in a listpack, and a large one is stored in a hash table
+/// and a tree.
+/// </summary>
 internal readonly struct ZsetValue(Entry entry, ObjectStore objects) : IElementValue<ZsetValue>
 {
     public static DataType Type => DataType.SortedSet;
@@ -23,11 +26,14 @@ internal readonly struct ZsetValue(Entry entry, ObjectStore objects) : IElementV
 
     public static ZsetValue Of(Entry entry, ObjectStore objects) => new(entry, objects);
 
-    /// <summary>Makes a sorted set replacing any old value; it has no member yet, and is to get one.</summary>
+    /// <summary>Creates an empty sorted set under a key, replacing any existing value. The caller must add at least one member.</summary>
     public static ZsetValue Create(Keyspace database, in KeyPlace place, ReadOnlySpan<byte> key, ObjectStore objects) =>
         new(database.SetBlock(place, key, DataType.SortedSet, DataEncoding.Listpack, Listpack.Create().Block), objects);
 
-    /// <summary>Stores members replacing any old value, and takes them over.</summary>
+    /// <summary>
+    /// Stores a sorted set under a key, replacing any existing value, and takes ownership of <paramref name="members"/>. A small set is
+    /// converted to a listpack.
+    /// </summary>
     public static void Store(Keyspace database, in KeyPlace place, ReadOnlySpan<byte> key, RankedSet members, StoreSettings settings)
     {
         if (!IsSmallEnough(members, settings))
@@ -61,7 +67,7 @@ internal readonly struct ZsetValue(Entry entry, ObjectStore objects) : IElementV
             : new ZsetPlace(IsFound: true, RankedSet.ScoreOf(block), Offset: 0, block, hash);
     }
 
-    /// <summary>Adds a member that was looked for and is not here.</summary>
+    /// <summary>Adds a member that a previous lookup didn't find.</summary>
     public void Add(in ZsetPlace place, ReadOnlySpan<byte> member, double score, StoreSettings settings)
     {
         if (!IsSmall)
@@ -80,7 +86,7 @@ internal readonly struct ZsetValue(Entry entry, ObjectStore objects) : IElementV
         }
     }
 
-    /// <summary>Gives a member that was found another score.</summary>
+    /// <summary>Changes the score of a member that a previous lookup found.</summary>
     public void SetScore(in ZsetPlace place, ReadOnlySpan<byte> member, double score)
     {
         if (IsSmall)
@@ -113,7 +119,7 @@ internal readonly struct ZsetValue(Entry entry, ObjectStore objects) : IElementV
         return true;
     }
 
-    /// <summary>Removes the members of a range.</summary>
+    /// <summary>Removes the members in a range of ranks.</summary>
     public void Remove(RankRange range)
     {
         if (IsSmall)
@@ -128,7 +134,7 @@ internal readonly struct ZsetValue(Entry entry, ObjectStore objects) : IElementV
         }
     }
 
-    /// <summary>Holds it in the way of a large one from now on.</summary>
+    /// <summary>Converts the sorted set from the listpack encoding to the large encoding, unless it has already been converted.</summary>
     public void BecomeLarge()
     {
         if (!IsSmall)
@@ -148,20 +154,23 @@ internal readonly struct ZsetValue(Entry entry, ObjectStore objects) : IElementV
         entry.ObjectNumber = objects.Add(large);
     }
 
-    /// <summary>Counts the members before one that was found.</summary>
+    /// <summary>Returns the zero-based rank of a member that a previous lookup found.</summary>
     public int RankOf(in ZsetPlace place) => IsSmall ? Small.RankOf(place.Offset) : Large.RankOf(place.Block);
 
-    /// <summary>Counts the members with a lower score, or with an equal one as well.</summary>
+    /// <summary>Returns the number of members whose score is less than, or optionally equal to, the given score.</summary>
     public int CountBelow(double score, bool orEqual) => IsSmall ? Small.CountBelow(score, orEqual) : Large.CountBelow(score, orEqual);
 
-    /// <summary>Counts the members that come before one, or are it, where all scores are equal.</summary>
+    /// <summary>
+    /// Returns the number of members that are lexicographically less than, or optionally equal to, the given member. All scores must be
+    /// equal.
+    /// </summary>
     public int CountBelow(ReadOnlySpan<byte> member, bool orEqual) =>
         IsSmall ? Small.CountBelow(member, orEqual) : Large.CountBelow(member, orEqual);
 
-    /// <summary>Walks over all members in their order.</summary>
+    /// <summary>Returns a cursor over all members in ascending order.</summary>
     public ZsetCursor Walk() => Walk(new RankRange(0, Count));
 
-    /// <summary>Walks over the members of a range in their order, or from the last to the first.</summary>
+    /// <summary>Returns a cursor over the members in a range of ranks, optionally in descending order.</summary>
     public ZsetCursor Walk(RankRange range, bool isReverse = false)
     {
         var first = isReverse ? range.Last : range.First;
@@ -170,7 +179,7 @@ internal readonly struct ZsetValue(Entry entry, ObjectStore objects) : IElementV
             : new ZsetCursor(Large.At(first), range.Count, isReverse);
     }
 
-    /// <summary>Visits all members in their order, each with the text of its score.</summary>
+    /// <summary>Invokes an action for each member and its formatted score, in ascending order.</summary>
     public void ForEach(ElementAction action)
     {
         for (var cursor = Walk(); !cursor.IsEnd; cursor.MoveNext())
@@ -221,7 +230,7 @@ internal readonly struct ZsetValue(Entry entry, ObjectStore objects) : IElementV
 
     private void Visit(ReadOnlySpan<byte> member, double score, ElementAction action)
     {
-        // A score is formatted as the set holds it: a listpack has more numbers without an exponent.
+        // Format the score to match the encoding, because a listpack stores more whole numbers without an exponent.
         Span<byte> text = stackalloc byte[DoubleText.MaxBytes];
         var length = IsSmall ? DoubleText.FormatPacked(score, text) : DoubleText.Format(score, text);
         action(member, text[..length]);
