@@ -90,7 +90,7 @@ internal sealed partial class FunctionCompiler
                 _builder.Name(0, index.Container);
                 break;
             default:
-                throw new InvalidOperationException($"{target.GetType().Name} is no target of an assignment.");
+                throw new InvalidOperationException($"{target.GetType().Name} is not a valid assignment target.");
         }
     }
 }

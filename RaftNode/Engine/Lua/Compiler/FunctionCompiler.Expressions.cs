@@ -229,7 +229,7 @@ internal sealed partial class FunctionCompiler
                 CompileBinary(binary, target);
                 break;
             default:
-                throw new InvalidOperationException($"{expression.GetType().Name} is no expression that is known here.");
+                throw new InvalidOperationException($"{expression.GetType().Name} is not a supported expression type.");
         }
 
         _builder.Free = free;

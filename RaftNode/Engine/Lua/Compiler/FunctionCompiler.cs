@@ -223,7 +223,7 @@ internal sealed partial class FunctionCompiler
                 CompileFor(loop);
                 break;
             default:
-                throw new InvalidOperationException($"{statement.GetType().Name} is no statement that is known here.");
+                throw new InvalidOperationException($"{statement.GetType().Name} is not a supported statement type.");
         }
 
         _builder.Land(_breaks.Pop());

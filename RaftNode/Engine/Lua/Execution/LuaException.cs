@@ -8,5 +8,5 @@ internal sealed class LuaException(LuaValue value) : Exception
 {
     public LuaValue Value => value;
 
-    public override string Message => value.As<LuaString>()?.ToString() ?? $"an error that is a {value.TypeName}";
+    public override string Message => value.As<LuaString>()?.ToString() ?? $"The Lua error object is a {value.TypeName} value.";
 }

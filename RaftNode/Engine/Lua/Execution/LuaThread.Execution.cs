@@ -333,7 +333,7 @@ internal sealed partial class LuaThread
                 Finish(frame.Function + 1 + frame.Closure.Prototype.ParameterCount, frame.Varargs, target, instruction.B - 1);
                 break;
             default:
-                throw new InvalidOperationException($"The instruction {instruction.Operation} is not known here.");
+                throw new InvalidOperationException($"The Lua opcode {instruction.Operation} is not supported.");
         }
     }
 

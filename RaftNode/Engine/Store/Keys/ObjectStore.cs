@@ -55,5 +55,6 @@ internal sealed class ObjectStore
     }
 
     private static IStoredValue Of(IStoredValue?[] objects, long number) =>
-        objects[number] ?? throw new InvalidOperationException("An entry names a value that is gone: this is a defect of the store.");
+        objects[number]
+        ?? throw new InvalidOperationException("An entry refers to a value that has already been removed. This is a bug in the store.");
 }

@@ -45,7 +45,7 @@ internal static class DoubleText
     /// <summary>Parses a score that was stored as text.</summary>
     /// <exception cref="InvalidDataException">The text is not a number.</exception>
     public static double Parse(ReadOnlySpan<byte> text) =>
-        TryParse(text, out var number) ? number : throw new InvalidDataException("A score is no number.");
+        TryParse(text, out var number) ? number : throw new InvalidDataException("A sorted set score is not a valid number.");
 
     /// <summary>
     /// Tries to parse a bound of a score range. Leading white space is allowed, empty text is parsed as 0, and out-of-range values become

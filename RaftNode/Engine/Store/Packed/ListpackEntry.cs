@@ -48,7 +48,7 @@ internal static class ListpackEntry
         Number24 => 4,
         Number32 => 5,
         Number64 => 9,
-        _ => throw new InvalidDataException($"A listpack has an entry of the unknown encoding 0x{entry[0]:x2}."),
+        _ => throw new InvalidDataException($"A listpack entry has an unknown encoding: 0x{entry[0]:x2}."),
     };
 
     public static PackedElement Read(ReadOnlySpan<byte> entry) => entry[0] switch
@@ -62,7 +62,7 @@ internal static class ListpackEntry
         Number24 => new PackedElement((entry[1] | (entry[2] << 8) | (entry[3] << 16)) << 8 >> 8),
         Number32 => new PackedElement(BinaryPrimitives.ReadInt32LittleEndian(entry[1..])),
         Number64 => new PackedElement(BinaryPrimitives.ReadInt64LittleEndian(entry[1..])),
-        _ => throw new InvalidDataException($"A listpack has an entry of the unknown encoding 0x{entry[0]:x2}."),
+        _ => throw new InvalidDataException($"A listpack entry has an unknown encoding: 0x{entry[0]:x2}."),
     };
 
     /// <summary>Returns the number of bytes needed to encode a value as an entry, including the back length.</summary>

@@ -329,7 +329,7 @@ internal sealed unsafe class HashIndex<TLayout>
         var bucket = Search(block, hash, out place, out previous);
         if (bucket == null)
         {
-            throw new InvalidOperationException("A block is not in the index that it was to be taken from: this is a defect of the store.");
+            throw new InvalidOperationException("The block was not found in the hash index. This is a bug in the store.");
         }
 
         return bucket;

@@ -246,7 +246,7 @@ internal sealed unsafe class RankTree<TLayout>
             if (position == node->Count || node->Block(position) != block)
             {
                 throw new InvalidOperationException(
-                    "A block is not in the tree that it was to be taken from: this is a defect of the store.");
+                    "The block to remove was not found in the rank tree. This is a bug in the store.");
             }
 
             node->Remove(position);
