@@ -1,3 +1,5 @@
+using RaftNode.Telemetry.Metrics;
+
 namespace RaftNode.Commands;
 
 /// <summary>The per-command statistics reported by INFO commandstats. Only the command execution thread updates them.</summary>

@@ -1,4 +1,3 @@
-using RaftNode.Commands;
 using RaftNode.Server.Features;
 using RaftNode.Telemetry.Metrics;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using RaftNode.Commands;
 using RaftNode.Raft.Host;
+using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Sessions;
 

@@ -1,5 +1,3 @@
-using RaftNode.Commands;
-
 namespace RaftNode.Telemetry.Metrics;
 
 /// <summary>The times that things took, counted by their length.</summary>

@@ -1,4 +1,3 @@
-using RaftNode.Commands;
 using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Tests.Telemetry.Metrics;

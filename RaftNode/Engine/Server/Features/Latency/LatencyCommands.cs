@@ -2,6 +2,7 @@ using System.Text;
 using RaftNode.Commands;
 using RaftNode.Server.Configuration;
 using RaftNode.Server.Instrumentation;
+using RaftNode.Telemetry.Metrics;
 
 namespace RaftNode.Server.Features.Latency;
 

@@ -1,6 +1,6 @@
 using System.Numerics;
 
-namespace RaftNode.Commands;
+namespace RaftNode.Telemetry.Metrics;
 
 /// <summary>An HDR histogram of command latencies with two significant digits, so each bucket is at most 1% wide.</summary>
 /// <remarks>

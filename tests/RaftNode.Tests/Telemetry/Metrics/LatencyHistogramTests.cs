@@ -1,6 +1,6 @@
-using RaftNode.Commands;
+using RaftNode.Telemetry.Metrics;
 
-namespace RaftNode.Tests.Commands;
+namespace RaftNode.Tests.Telemetry.Metrics;
 
 public sealed class LatencyHistogramTests
 {
