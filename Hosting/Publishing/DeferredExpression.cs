@@ -1,7 +1,9 @@
 namespace RedisTopologies.Hosting.Publishing;
 
-/// <summary>An expression that is built when a publisher reads it, rather than when the AppHost references it.</summary>
-/// <remarks>A resource with a connection string is the one kind of value that every publisher expands lazily.</remarks>
+/// <summary>A reference expression that is built when a publisher reads it, rather than when the AppHost references it.</summary>
+/// <remarks>
+/// This type poses as a resource with a connection string, because that is the only kind of value that every publisher expands lazily.
+/// </remarks>
 internal sealed class DeferredExpression(RedisTopologyResource topology, Func<ReferenceExpression> resolve) : IResourceWithConnectionString
 {
     public string Name => topology.Name;

@@ -4,15 +4,18 @@ using RedisTopologies.Hosting.Publishing.Environments;
 namespace RedisTopologies.Hosting.Publishing;
 
 /// <summary>
-/// Detects topologies that already have servers where the application is deployed. A deployment that uses a connection string keeps its
-/// data in those servers, and new servers would be empty.
+/// Detects whether a topology already has servers in the deployment environment. A deployment that uses a connection string stores its data
+/// on those servers, so replacing them with new, empty servers would hide the data.
 /// </summary>
 internal static class ExistingServers
 {
-    /// <summary>The name of the parameter that holds the connection string.</summary>
+    /// <summary>Returns the name of the parameter that holds the topology's connection string.</summary>
     public static string ParameterOf(RedisTopologyResource topology) => $"{topology.Name}-connectionstring";
 
-    /// <summary>Returns the reason to assume that a topology already has servers, as a clause; or null if there is none.</summary>
+    /// <summary>
+    /// Returns the reason for assuming that a topology uses existing servers, or null if there is no such reason. The text is inserted into
+    /// a log message.
+    /// </summary>
     public static string? FindReason(IDistributedApplicationBuilder builder, RedisTopologyResource topology)
     {
         var parameter = ParameterOf(topology);
@@ -29,7 +32,8 @@ internal static class ExistingServers
             return $"{file} has a value of {parameter}";
         }
 
-        // An environment can hold the connection string where the AppHost can't see it. An upgraded AddRedis never asked for one.
+        // A compute environment may store the connection string where the AppHost can't see it, so assume that one exists.
+        // This doesn't apply to an upgraded AddRedis resource, which never had a connection string parameter.
         return topology.UpgradedFrom is null && !topology.IsExcludedFromPublish() && ComputeEnvironments.Of(builder) is [var first, ..]
             ? $"that is the default with a compute environment ({first.Name})"
             : null;

@@ -3,48 +3,55 @@ using System.Text;
 
 namespace RedisTopologies.Hosting.Publishing;
 
-/// <summary>
-/// The functions with which a published node forms its topology, mends it and leaves it, beside those that all nodes have.
-/// </summary>
-/// <param name="Parts">The names of the script files, in the order in which they take each other's functions' places.</param>
+/// <summary>Builds the shell script that a published node runs to form, repair and leave its topology.</summary>
+/// <param name="Parts">
+/// The script files to append to node.sh. A function in a later file overrides a function with the same name in an earlier file.
+/// </param>
 internal sealed record NodeScript(params string[] Parts)
 {
-    /// <summary>The functions that all masters with replicas share.</summary>
+    /// <summary>The script file for master-replica replication, with or without Sentinel.</summary>
     public const string Replication = "replication.sh";
 
-    /// <summary>The functions for RaftNode's image.</summary>
+    /// <summary>The script file that adapts the common functions to the RaftNode image.</summary>
     public const string RaftNode = "raftnode.sh";
 
-    /// <summary>The functions of nodes with TLS.</summary>
+    /// <summary>The script file for nodes that use TLS.</summary>
     public const string Tls = "tls.sh";
 
-    /// <summary>The script's arguments for the health checks and the hand-over.</summary>
+    /// <summary>
+    /// The script arguments that select the readiness check, the liveness check and the graceful failover before shutdown.
+    /// </summary>
     public const string Ready = "ready";
     public const string Alive = "alive";
     public const string Leave = "leave";
 
     private const string Common = "node.sh";
 
-    /// <summary>The repair of line ends works with LF and CR LF, so it comes before all other lines, even empty ones.</summary>
+    /// <summary>
+    /// Shell code that reruns the script without carriage returns if the file has CRLF line endings. This code works with both kinds of
+    /// line endings, so it must come before all other code, including blank lines.
+    /// </summary>
     private const string LineEndRepair = """
         # Editors and Git on Windows end lines with CR LF. The variable then holds a CR, and the script runs itself without them.
         line_end=
         [ -z "$line_end" ] || exec sh -c "$(tr -d '\r' <"$0")" "$0" "$@" # This comment takes the CR of its own line.
         """;
 
-    /// <summary>A server that depends on no other.</summary>
+    /// <summary>Gets the script for a standalone server.</summary>
     public static NodeScript OfServer { get; } = new();
 
-    /// <summary>The values that the functions read, by their names in the shell.</summary>
+    /// <summary>Gets the topology-specific shell variables to define at the top of the script.</summary>
     public IReadOnlyDictionary<string, string> Variables { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
-    /// <summary>The shell variables that the script reads from the container's environment, with the variable that holds each.</summary>
+    /// <summary>
+    /// Gets the shell variables that are initialized from the container's environment, mapped to the names of their environment variables.
+    /// </summary>
     public IReadOnlyDictionary<string, string> Imports { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
-    /// <summary>The whole script of one sort of nodes.</summary>
-    /// <param name="remark">The first line.</param>
-    /// <param name="variables">The values that all kinds of nodes have.</param>
-    /// <param name="settings">The file of settings, in which the shell fills in variables.</param>
+    /// <summary>Generates the complete script for a group of nodes.</summary>
+    /// <param name="remark">The comment to put at the top of the script.</param>
+    /// <param name="variables">The shell variables that are common to all topologies.</param>
+    /// <param name="settings">The contents of the server's configuration file. The shell expands variables in this text.</param>
     public string Write(string remark, IEnumerable<KeyValuePair<string, string>> variables, string settings)
     {
         var text = new StringBuilder($"#!/bin/sh\n# {remark}\n{LineEndRepair}\n\n");
@@ -66,7 +73,7 @@ internal sealed record NodeScript(params string[] Parts)
         return text.Append("\nrun \"$@\"\n").ToString();
     }
 
-    /// <summary>A text of a user on a line of the settings, in which the shell is to fill in nothing.</summary>
+    /// <summary>Escapes user-supplied text so that the shell doesn't expand it when writing the configuration file.</summary>
     public static string Literal(string text) =>
         string.Concat(text.Select(character => character is '$' or '`' or '\\' ? $"\\{character}" : $"{character}"));
 

@@ -6,13 +6,13 @@ using RedisTopologies.Hosting.Publishing.Omissions;
 
 namespace RedisTopologies.Hosting.Publishing;
 
-/// <summary>The published form of a topology, and the addresses at which apps reach it.</summary>
+/// <summary>Determines how a topology is published and which addresses apps use to connect to it.</summary>
 /// <remarks>
-/// The form depends on calls that can come in any order. Until <see cref="Complete"/> runs, the properties describe the model as it is so
-/// far, and the expressions they return resolve to the final form.
+/// The result depends on builder calls that can be made in any order. Until <see cref="Complete"/> runs, the properties reflect the current
+/// state of the model, and the expressions that they return are resolved later, against the final state.
 /// </remarks>
-/// <param name="builder">The builder of the application.</param>
-/// <param name="topology">The topology.</param>
+/// <param name="builder">The application builder.</param>
+/// <param name="topology">The topology to publish.</param>
 internal sealed class Publication(IDistributedApplicationBuilder builder, RedisTopologyResource topology)
 {
     private readonly bool _isForAzure = PublishingSteps.WriteManifest(builder);
@@ -24,33 +24,42 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
     /// <summary>The node resources that a compute environment publishes, by name. Empty if no environment publishes the nodes.</summary>
     private IReadOnlyDictionary<string, ContainerResource> _nodes = new Dictionary<string, ContainerResource>(StringComparer.Ordinal);
 
-    /// <summary>The certificates of the nodes, or null unless TLS was asked for.</summary>
+    /// <summary>Gets the certificate parameters for the nodes, or null if TLS isn't enabled.</summary>
     public PublishedCertificates? Certificates => topology.Settings.Tls == true ? field ??= new(builder, topology.Name) : null;
 
     public TopologyOmissions Omissions { get; } = new(topology);
 
-    /// <summary>The compute environment that the AppHost assigned to the topology, or null.</summary>
+    /// <summary>Gets or sets the compute environment that the AppHost assigned to the topology, if any.</summary>
     public IComputeEnvironmentResource? Environment { get; set; }
 
-    /// <summary>The parameter that holds the connection string of existing servers, or null if the application doesn't use any.</summary>
+    /// <summary>
+    /// Gets the parameter that holds the connection string of existing servers, or null if the topology is published with new servers.
+    /// </summary>
     public ParameterResource? Existing =>
         _isExistingRequested || topology.IsExcludedFromPublish() || ReasonOfExisting is not null ? _connectionString : null;
 
-    /// <summary>Why existing servers are used although the AppHost didn't request them, as a clause; or null.</summary>
+    /// <summary>
+    /// Gets the reason why existing servers are used even though the AppHost didn't request them, or null if that isn't the case.
+    /// </summary>
     public string? ReasonOfExisting =>
         _isExistingRequested || HasOwnServersOnAzure is not null ? null
         : _isComplete ? _finalReason
         : ExistingServers.FindReason(builder, topology);
 
-    /// <summary>Whether Azure gets the application's own servers rather than a managed Redis; null for what fits the topology.</summary>
+    /// <summary>
+    /// Gets whether the topology is deployed to Azure as containers (true) or as Azure Managed Redis (false). Null selects the topology's
+    /// default.
+    /// </summary>
     public bool? HasOwnServersOnAzure { get; private set; }
 
-    /// <summary>The managed Redis in place of the topology, or null for servers of its own or existing ones.</summary>
+    /// <summary>
+    /// Gets the Azure Managed Redis instance that replaces the topology, or null if the topology uses containers or existing servers.
+    /// </summary>
     public ManagedRedis? Managed => _isForAzure && Existing is null && HasOwnServersOnAzure != true && !DefaultsToContainers
         ? topology.ManagedRedis
         : null;
 
-    /// <summary>Whether servers of the application's own are published.</summary>
+    /// <summary>Gets a value indicating whether the topology's nodes are published as containers.</summary>
     public bool HasOwnServers => Existing is null && Managed is null;
 
     public ReferenceExpression ConnectionString => Defer(() => CurrentConnectionString);
@@ -58,13 +67,16 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
     public IEnumerable<KeyValuePair<string, ReferenceExpression>> Properties =>
         CurrentProperties.Select(property => KeyValuePair.Create(property.Key, Defer(() => CurrentProperty(property.Key))));
 
-    /// <summary>The addresses of the servers in the connection string.</summary>
+    /// <summary>Gets the server addresses that are listed in the connection string.</summary>
     public IReadOnlyList<SeedAddress> SeedAddresses => AddressesOf(TopologyDeployment.Of(topology).Seeds);
 
-    /// <summary>The address of the first data node.</summary>
+    /// <summary>Gets the address of the first data node.</summary>
     public SeedAddress FirstServerAddress => AddressesOf(TopologyDeployment.Of(topology).Groups[0])[0];
 
-    /// <summary>A compute environment publishes <c>AddRedis</c> as a container, so an upgraded topology stays in containers.</summary>
+    /// <summary>
+    /// Gets a value indicating whether an upgraded <c>AddRedis</c> resource defaults to containers. Compute environments publish
+    /// <c>AddRedis</c> as a container, and upgrading it to a topology shouldn't change that.
+    /// </summary>
     private bool DefaultsToContainers =>
         HasOwnServersOnAzure is null && topology.UpgradedFrom is not null && ComputeEnvironments.Of(builder).Count > 0;
 
@@ -78,15 +90,15 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
         : Managed is { } managed ? PropertiesOf(managed)
         : ConnectionExpressions.Properties(topology);
 
-    /// <summary>Publishes no servers.</summary>
+    /// <summary>Configures the topology to use existing servers instead of publishing new ones.</summary>
     public void UseExisting()
     {
         _isExistingRequested = true;
         UpdateParameter();
     }
 
-    /// <summary>Publishes new servers, also where there are some already.</summary>
-    /// <param name="ownOnAzure">Whether Azure gets the application's own servers rather than a managed Redis.</param>
+    /// <summary>Configures the topology to publish new servers, even if a connection string for existing servers is configured.</summary>
+    /// <param name="ownOnAzure">True to run the nodes as containers in Azure; false to use Azure Managed Redis.</param>
     public void UseNew(bool ownOnAzure)
     {
         HasOwnServersOnAzure = ownOnAzure;
@@ -95,9 +107,11 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
     }
 
     /// <summary>
-    /// Adds the connection string parameter to the model, or removes it, to match the current form. The parameter of an excluded topology
-    /// stays outside the model, so that it's required only if a published app references the topology.
+    /// Adds the connection string parameter to the model if the topology uses existing servers, and removes it otherwise.
     /// </summary>
+    /// <remarks>
+    /// The parameter of an excluded topology stays out of the model, so that it's required only if a published app references the topology.
+    /// </remarks>
     public void UpdateParameter()
     {
         if (!_isExistingRequested && ReasonOfExisting is null)
@@ -110,7 +124,10 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
         }
     }
 
-    /// <summary>Fixes the published form once the model is complete, and adds the nodes if a compute environment publishes them.</summary>
+    /// <summary>
+    /// Finalizes how the topology is published, after the model is complete. Adds the nodes to the model if a compute environment publishes
+    /// them.
+    /// </summary>
     /// <exception cref="DistributedApplicationException">The environment can't run the nodes.</exception>
     public void Complete(PublicationLog log)
     {
@@ -129,7 +146,10 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
         }
     }
 
-    /// <summary>Manifest expressions are strings that are fixed when they're created, so deferring has no effect for azd.</summary>
+    /// <summary>
+    /// Defers an expression until the publisher reads it. For azd, the expression is resolved immediately, because manifest expressions are
+    /// strings that can't change after they are created.
+    /// </summary>
     private ReferenceExpression Defer(Func<ReferenceExpression> resolve) =>
         _isComplete || _isForAzure ? resolve() : ReferenceExpression.Create($"{new DeferredExpression(topology, resolve)}");
 

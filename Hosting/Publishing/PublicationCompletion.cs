@@ -5,7 +5,8 @@ using Microsoft.Extensions.Logging;
 namespace RedisTopologies.Hosting.Publishing;
 
 /// <summary>
-/// Completes the publication of one topology. Subscribers run after the AppHost's last call and before compute environments read the model.
+/// Finalizes how a topology is published. This is an eventing subscriber because subscribers run after the AppHost has built the model and
+/// before compute environments read it.
 /// </summary>
 internal sealed class PublicationCompletion(IDistributedApplicationBuilder builder, RedisTopologyResource topology, ILoggerFactory loggers)
     : IDistributedApplicationEventingSubscriber

@@ -2,17 +2,22 @@ using Microsoft.Extensions.Logging;
 
 namespace RedisTopologies.Hosting.Publishing;
 
-/// <summary>Logs where a published application differs from the AppHost, each line once. Lines hold names, never values.</summary>
+/// <summary>
+/// Logs the differences between the AppHost's model and the published application, skipping duplicate messages. Messages contain the names
+/// of settings but not their values.
+/// </summary>
 internal sealed partial class PublicationLog(ILogger logger, PublishingTargets target)
 {
     private readonly HashSet<(string Subject, string Text)> _written = [];
 
     public PublishingTargets Target => target;
 
-    /// <summary>Whether the files are written for <c>aspire deploy</c>, which builds the images.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the files are being written for <c>aspire deploy</c>, which builds the images itself.
+    /// </summary>
     public bool IsDeployment { get; init; }
 
-    /// <summary>Names a setting of a resource that the target does not get, and what follows from that.</summary>
+    /// <summary>Logs a warning that a resource's setting isn't published to the target, followed by advice for the user.</summary>
     public void LeftOut(string resource, string setting, string advice) => Warn(resource, $"{setting} is left out. {advice}");
 
     public void Warn(string subject, string text) => WriteOnce(LogLevel.Warning, subject, text);

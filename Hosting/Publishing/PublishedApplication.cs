@@ -4,14 +4,14 @@ using RedisTopologies.Hosting.Publishing.Application;
 
 namespace RedisTopologies.Hosting.Publishing;
 
-/// <summary>The containers of a published application: the topologies whose servers are its own, and its programs.</summary>
-/// <param name="Name">The name of the application.</param>
-/// <param name="Topologies">The topologies.</param>
-/// <param name="Services">The programs.</param>
+/// <summary>Describes the containers of a published application.</summary>
+/// <param name="Name">The application name.</param>
+/// <param name="Topologies">The topologies whose nodes are published as containers.</param>
+/// <param name="Services">The application's projects and other containers.</param>
 internal sealed record PublishedApplication(
     string Name, IReadOnlyList<TopologyDeployment> Topologies, IReadOnlyList<PublishedService> Services)
 {
-    /// <summary>All parameters whose values are filled in where the application runs, in the order in which they are met.</summary>
+    /// <summary>Gets the parameters whose values must be supplied at deployment time, in order of first use.</summary>
     public IReadOnlyList<ParameterResource> Parameters { get; } =
     [
         .. Topologies.SelectMany(topology => topology.Secrets.Values)
@@ -19,8 +19,8 @@ internal sealed record PublishedApplication(
             .DistinctBy(parameter => parameter.Name),
     ];
 
-    /// <summary>Reads the application for the target of the log.</summary>
-    /// <exception cref="DistributedApplicationException">A part of the application can not be published.</exception>
+    /// <summary>Reads the application model for the publishing target that <paramref name="log"/> specifies.</summary>
+    /// <exception cref="DistributedApplicationException">Part of the application can't be published.</exception>
     public static async Task<PublishedApplication> ReadAsync(
         DistributedApplicationModel model, IServiceProvider services, PublicationLog log, CancellationToken cancellationToken)
     {
@@ -41,6 +41,6 @@ internal sealed record PublishedApplication(
         return application;
     }
 
-    /// <summary>The name of a variable that holds a parameter or an image, such as <c>CACHE_PASSWORD</c>.</summary>
+    /// <summary>Converts a parameter or resource name to an environment variable name, such as <c>CACHE_PASSWORD</c>.</summary>
     public static string VariableOf(string name) => name.Replace('-', '_').ToUpperInvariant();
 }

@@ -2,15 +2,18 @@ using RedisTopologies.Hosting.Configuration;
 
 namespace RedisTopologies.Hosting.Publishing;
 
-/// <summary>The parameters that hold the PEM files of published nodes. Base64 fits each on one line of a .env file.</summary>
+/// <summary>
+/// Defines the secret parameters that hold the PEM files for published nodes. The values are Base64-encoded so that each fits on one line
+/// of a .env file.
+/// </summary>
 internal sealed class PublishedCertificates(IDistributedApplicationBuilder builder, string topology)
 {
-    /// <summary>The directory into which tls.sh writes the files.</summary>
+    /// <summary>The directory where tls.sh writes the PEM files inside the container.</summary>
     public const string Directory = "/tmp/tls";
 
     private const string AuthorityVariable = "TLS_AUTHORITY";
 
-    /// <summary>The parameters by the variables in which nodes find them.</summary>
+    /// <summary>Gets the certificate parameters, keyed by the environment variable that passes each one to the nodes.</summary>
     public Dictionary<string, ParameterResource> Secrets { get; } = new(StringComparer.Ordinal)
     {
         ["TLS_CERTIFICATE"] = Parameter(builder, $"{topology}-tls-certificate", $"The nodes' certificate, for the name {HostOf(topology)}"),

@@ -4,13 +4,16 @@ using RedisTopologies.Hosting.Publishing.Variables;
 
 namespace RedisTopologies.Hosting.Publishing;
 
-/// <summary>Writes published files into a folder, in which people have filled in values since the last time.</summary>
+/// <summary>Writes published files to the output directory, preserving any values that the user has entered in .env files.</summary>
 internal static class PublishedFolder
 {
-    /// <summary>The end of the names of files of which each line is <c>NAME=value</c>, and the values are people's.</summary>
+    /// <summary>The extension of the <c>NAME=value</c> files in which the user enters parameter values.</summary>
     public const string SettingsEnding = ".env";
 
-    /// <summary>Nodes read their scripts as another user, whatever the umask of the shell that publishes is.</summary>
+    /// <summary>
+    /// The file mode for node scripts. Containers run as a different user, so the scripts must be world-readable regardless of the current
+    /// umask.
+    /// </summary>
     private const UnixFileMode ScriptMode = PrivateFiles.FileMode | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
     public static void Write(string folder, IReadOnlyDictionary<string, string> files, PublicationLog log)
@@ -33,7 +36,7 @@ internal static class PublishedFolder
         }
     }
 
-    /// <summary>Replaces the text of a settings file atomically, following a symbolic link.</summary>
+    /// <summary>Atomically replaces the contents of a .env file. If the path is a symbolic link, the link's target is replaced.</summary>
     public static void ReplaceSettings(string path, string text)
     {
         var file = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
@@ -42,7 +45,8 @@ internal static class PublishedFolder
     }
 
     /// <summary>
-    /// The file may be the only copy of its secrets, or a link to them. So its bytes stay, and new variables are appended.
+    /// Creates a .env file, or appends missing variables to an existing one. Existing entries are preserved because the file may be the
+    /// only copy of the user's secrets.
     /// </summary>
     private static void WriteSettings(string path, string text, PublicationLog log)
     {
@@ -75,14 +79,17 @@ internal static class PublishedFolder
         }
     }
 
-    /// <summary>Editors and shells of Windows write UTF-16, or a mark before UTF-8. The targets read plain UTF-8.</summary>
+    /// <summary>
+    /// Converts a file with a byte order mark to plain UTF-8. Windows editors and shells often write UTF-16 or UTF-8 with a BOM, but Docker
+    /// Compose and kubectl expect plain UTF-8.
+    /// </summary>
     private static void RemoveByteOrderMark(string path)
     {
         var bytes = File.ReadAllBytes(path);
         var text = File.ReadAllText(path);
         Encoding[] encodings = [Encoding.UTF8, Encoding.Unicode, Encoding.BigEndianUnicode];
 
-        // A file in mixed encodings does not survive the round trip. Converting it would destroy characters of its secrets.
+        // Convert the file only if it round-trips exactly. Converting a file with mixed encodings would corrupt its secrets.
         if (encodings.Any(one => bytes.AsSpan().SequenceEqual([.. one.Preamble, .. one.GetBytes(text)])))
         {
             ReplaceSettings(path, text);

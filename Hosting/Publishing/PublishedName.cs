@@ -4,16 +4,21 @@ using System.Text;
 
 namespace RedisTopologies.Hosting.Publishing;
 
-/// <summary>Names as every target takes them: small letters, digits and hyphens, a letter or digit at both ends (a label of DNS).</summary>
+/// <summary>
+/// Creates and validates names that all publishing targets accept. A valid name is a DNS label: lowercase letters, digits and hyphens,
+/// starting and ending with a letter or digit.
+/// </summary>
 internal static class PublishedName
 {
-    /// <summary>The limit of DNS.</summary>
+    /// <summary>The maximum length of a DNS label.</summary>
     private const int LongestLabel = 63;
 
-    /// <summary>The digits that tell names apart that are equal as far as they fit.</summary>
+    /// <summary>The number of hexadecimal digits in the hash suffix that keeps truncated names unique.</summary>
     private const int DigestDigits = 8;
 
-    /// <summary>A label for any text, such as that of a volume, which has the name of the AppHost in it.</summary>
+    /// <summary>
+    /// Converts arbitrary text, such as a volume name, to a DNS label. A name that is too long is truncated and given a hash suffix.
+    /// </summary>
     public static string Of(string text)
     {
         var label = string.Concat(
@@ -22,13 +27,13 @@ internal static class PublishedName
         return label.Length <= LongestLabel ? label : $"{label[..(LongestLabel - DigestDigits - 1)].TrimEnd('-')}-{DigestOf(text)}";
     }
 
-    /// <summary>A short hash of a text.</summary>
+    /// <summary>Returns a short hexadecimal hash of the specified text.</summary>
     public static string DigestOf(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..DigestDigits];
 
-    /// <summary>Refuses a name that a target would refuse, or cut.</summary>
-    /// <param name="name">The name.</param>
-    /// <param name="longest">The limit of the target.</param>
-    /// <param name="target">The target, as people know it.</param>
+    /// <summary>Throws if a name is too long for the publishing target.</summary>
+    /// <param name="name">The name to check.</param>
+    /// <param name="longest">The maximum length that the target allows.</param>
+    /// <param name="target">The display name of the target, for the error message.</param>
     /// <exception cref="DistributedApplicationException">The name is too long.</exception>
     public static void Demand(string name, int longest, string target)
     {

@@ -6,31 +6,34 @@ using RedisTopologies.Hosting.Publishing.Environments;
 using RedisTopologies.Hosting.Publishing.Kubernetes;
 using RedisTopologies.Hosting.Publishing.Omissions;
 
-// The pipeline API is experimental, but it's the only way to take part in 'aspire publish'.
+// The pipeline API is experimental, but it's the only way to extend 'aspire publish'.
 #pragma warning disable ASPIREPIPELINES001, ASPIREPIPELINES004
 
 namespace RedisTopologies.Hosting.Publishing;
 
-/// <summary>Writes the files of an application that has no compute environment, in one folder for each target.</summary>
+/// <summary>
+/// Defines the pipeline steps that publish an application without a compute environment. Each target's files are written to a separate
+/// directory.
+/// </summary>
 internal static class PublishingSteps
 {
-    /// <summary>The setting that names the pipeline step to run.</summary>
+    /// <summary>The configuration key that specifies which pipeline step to run.</summary>
     public const string StepSetting = "Pipeline:Step";
 
-    /// <summary>The targets by the names of their folders, which are also those of their publishers.</summary>
+    /// <summary>The publishing targets, keyed by publisher name. The name is also used for the target's output directory.</summary>
     private static readonly Dictionary<string, Target> Targets = new(StringComparer.OrdinalIgnoreCase)
     {
         ["compose"] = new(PublishingTargets.Compose, ComposeWriter.Write),
         ["kubernetes"] = new(PublishingTargets.Kubernetes, KubernetesWriter.Write),
     };
 
-    /// <summary>Whether azd's manifest is written, and nothing else.</summary>
+    /// <summary>Returns whether the AppHost is running only to generate the manifest for azd.</summary>
     public static bool WriteManifest(IDistributedApplicationBuilder builder) => builder.Configuration[StepSetting] is "publish-manifest";
 
-    /// <summary>Whether compute environments publish the application, rather than the writers of this package.</summary>
+    /// <summary>Returns whether the application is published by Aspire compute environments rather than by this package.</summary>
     public static bool UsesEnvironments(IDistributedApplicationBuilder builder) => !ActiveTargets(builder).Any();
 
-    /// <summary>Registers the steps. Call this for each topology, before it's added to the model.</summary>
+    /// <summary>Registers the publishing steps. Call this method for each topology before adding the topology to the model.</summary>
     public static void Add(IDistributedApplicationBuilder builder, RedisTopologyResource topology)
     {
         AddApplicationSteps(topology, () => ActiveTargets(builder).Select(name => new PipelineStep
@@ -44,7 +47,7 @@ internal static class PublishingSteps
             return;
         }
 
-        // Without a step, Aspire runs every step, including the ones that deploy and destroy.
+        // Select the publisher's step explicitly. Otherwise, Aspire runs every step, including deploy and destroy.
         if (builder.Configuration["Publishing:Publisher"] is { } publisher && Targets.ContainsKey(publisher))
         {
             builder.Configuration[StepSetting] ??= StepOf(publisher);
@@ -58,15 +61,18 @@ internal static class PublishingSteps
     }
 
     /// <summary>
-    /// Adds steps that exist once per application: only the first topology in the model creates them. Aspire calls the factory when the
-    /// model is complete, so it sees environments that are added after the topology.
+    /// Registers pipeline steps that are needed once per application. Only the first topology in the model creates the steps.
     /// </summary>
+    /// <remarks>
+    /// Aspire calls the factory after the model is complete, so the factory also sees environments that were added after the topology.
+    /// </remarks>
     public static void AddApplicationSteps(RedisTopologyResource topology, Func<IEnumerable<PipelineStep>> factory) =>
         topology.Annotations.Add(new PipelineStepAnnotation(context =>
             context.PipelineContext.Model.Resources.OfType<RedisTopologyResource>().First() == context.Resource ? factory() : []));
 
     /// <summary>
-    /// With compute environments, a writer runs only if it's requested by name. An environment with that name owns the step instead.
+    /// Returns the targets that this package publishes. If the application has compute environments, a target is included only when it's
+    /// requested by name and no environment has the same name.
     /// </summary>
     private static IEnumerable<string> ActiveTargets(IDistributedApplicationBuilder builder)
     {

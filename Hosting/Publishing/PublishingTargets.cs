@@ -1,6 +1,6 @@
 namespace RedisTopologies.Hosting.Publishing;
 
-/// <summary>The forms in which programs are published.</summary>
+/// <summary>Specifies the platforms that an application can be published to.</summary>
 [Flags]
 internal enum PublishingTargets
 {
@@ -8,14 +8,19 @@ internal enum PublishingTargets
     Compose = 1,
     Kubernetes = 2,
 
-    /// <summary>Azure with servers of the application's own: this package writes the container apps.</summary>
+    /// <summary>Azure, when at least one topology runs its own nodes. This package generates the container apps.</summary>
     ContainerApps = 4,
 
-    /// <summary>Azure with managed or existing servers only: azd makes the container apps from Aspire's manifest.</summary>
+    /// <summary>
+    /// Azure, when all topologies use managed or existing servers. The Azure Developer CLI (azd) generates the container apps from the
+    /// Aspire manifest.
+    /// </summary>
     Azd = 8,
     Azure = ContainerApps | Azd,
     All = Compose | Kubernetes | Azure,
 
-    /// <summary>A compute environment publishes the apps, and this package only adds the nodes.</summary>
+    /// <summary>
+    /// An Aspire compute environment. The environment publishes the apps, and this package only adds the nodes to the model.
+    /// </summary>
     Environment = 16,
 }

@@ -1,13 +1,13 @@
 namespace Aspire.Hosting;
 
-/// <summary>Chooses what a topology becomes when the application is published. Running the application is not changed by it.</summary>
+/// <summary>Provides extension methods that control how a topology is published. These methods have no effect in run mode.</summary>
 public static class RedisTopologyPublishingExtensions
 {
     /// <summary>
-    /// Publishes no servers for the topology: the application uses existing ones, whose connection string it asks for through the secret
-    /// parameter <c>{name}-connectionstring</c>.
+    /// Configures the published application to connect to existing servers instead of deploying the topology's nodes. The connection string
+    /// is read from the secret parameter <c>{name}-connectionstring</c>.
     /// </summary>
-    /// <param name="builder">The topology.</param>
+    /// <param name="builder">The topology resource builder.</param>
     [AspireExport]
     public static IResourceBuilder<T> PublishAsConnectionString<T>(this IResourceBuilder<T> builder)
         where T : RedisTopologyResource
@@ -17,21 +17,22 @@ public static class RedisTopologyPublishingExtensions
         return builder;
     }
 
-    /// <summary>
-    /// Publishes the topology's own nodes where that isn't the default: to Azure, as a container app with a file share for each node, and
-    /// to a compute environment, where the <c>AddRedisX</c> methods otherwise ask for a connection string. A cluster can't run in Azure.
-    /// </summary>
-    /// <param name="builder">The topology.</param>
+    /// <summary>Publishes the topology's nodes as containers on targets where that isn't the default.</summary>
+    /// <remarks>
+    /// In Azure, each node becomes a container app with its own file share; Redis Cluster isn't supported there. With a compute
+    /// environment, the <c>AddRedisX</c> methods require a connection string unless you call this method.
+    /// </remarks>
+    /// <param name="builder">The topology resource builder.</param>
     [AspireExport]
     public static IResourceBuilder<T> PublishAsContainer<T>(this IResourceBuilder<T> builder)
         where T : RedisTopologyResource => ChooseOnAzure(builder, hasOwnServers: true);
 
     /// <summary>
-    /// Publishes an Azure Managed Redis in place of the servers when the application goes to Azure. That is the default of every topology
-    /// that one can stand for: all but Raft groups.
+    /// Publishes the topology as an Azure Managed Redis instance when the application is deployed to Azure. This is the default for all
+    /// topologies except Raft groups.
     /// </summary>
-    /// <param name="builder">The topology.</param>
-    /// <exception cref="DistributedApplicationException">No managed Redis does what the topology does.</exception>
+    /// <param name="builder">The topology resource builder.</param>
+    /// <exception cref="DistributedApplicationException">Azure Managed Redis has no equivalent of the topology.</exception>
     [AspireExport]
     public static IResourceBuilder<T> PublishAsAzureManagedRedis<T>(this IResourceBuilder<T> builder)
         where T : RedisTopologyResource

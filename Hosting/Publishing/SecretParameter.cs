@@ -2,7 +2,9 @@ using Microsoft.Extensions.Configuration;
 
 namespace RedisTopologies.Hosting.Publishing;
 
-/// <summary>Creates secret parameters that read the AppHost's configuration, without adding them to the model.</summary>
+/// <summary>
+/// Creates secret parameters that get their values from the AppHost's configuration. The parameters aren't added to the model.
+/// </summary>
 internal static class SecretParameter
 {
     public static ParameterResource Create(IDistributedApplicationBuilder builder, string name) => new(
@@ -11,7 +13,10 @@ internal static class SecretParameter
             ?? throw new MissingParameterValueException($"The parameter {name} has no value. Set Parameters:{name}."),
         secret: true);
 
-    /// <summary>The configuration keys of a parameter. Most shells don't allow hyphens in variable names, hence the second key.</summary>
+    /// <summary>
+    /// Returns the configuration keys for a parameter. The second key uses underscores because most shells don't allow hyphens in variable
+    /// names.
+    /// </summary>
     public static string[] KeysOf(string name) => [$"Parameters:{name}", $"Parameters:{name.Replace('-', '_')}"];
 
     /// <summary>Returns the configured value of a parameter, or null if it's missing or empty.</summary>

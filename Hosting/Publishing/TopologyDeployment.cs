@@ -2,37 +2,36 @@ using RedisTopologies.Hosting.Configuration;
 
 namespace RedisTopologies.Hosting.Publishing;
 
-/// <summary>
-/// The nodes of a topology where they live for good, whatever runs the containers there. Each is reached by its name, since addresses
-/// change. All start at once and in any order: their scripts wait for each other, form the topology, mend it, and hand over before a node
-/// ends.
-/// </summary>
-/// <param name="Topology">The topology.</param>
-/// <param name="Groups">The servers that hold data, and the sentinels where there are some.</param>
+/// <summary>Describes the deployed nodes of a topology, independently of the container platform.</summary>
+/// <remarks>
+/// Nodes are addressed by host name because their IP addresses can change. They can start in any order. Their scripts wait for each other,
+/// form and repair the topology, and fail over before a node shuts down.
+/// </remarks>
+/// <param name="Topology">The topology resource.</param>
+/// <param name="Groups">The data nodes, followed by the sentinels if the topology has any.</param>
 internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadOnlyList<NodeGroup> Groups)
 {
     private const int ServerPort = 6379;
     private const int SentinelPort = 26_379;
 
-    /// <summary>
-    /// The port of the master of a server with TLS that is to copy nothing yet. In clear text such a server may name itself; with TLS it
-    /// would then block on its own answer. No node listens at this port.
-    /// </summary>
+    /// <summary>The placeholder master port for a TLS replica that has no master yet. No node listens on this port.</summary>
+    /// <remarks>Without TLS, such a replica can point at its own port. With TLS, it would block waiting for its own response.</remarks>
     private const int IdleTlsPort = 1;
 
     /// <summary>
-    /// The offset of the bus port from the client port. It is Redis's default, which operators expect when they open ports by hand.
+    /// The offset from the client port to the cluster bus port. This matches the Redis default, which operators expect when they configure
+    /// firewalls.
     /// </summary>
     private const int BusOffset = 10_000;
 
-    /// <summary>The user in the official images of Redis and Valkey, and in that of RaftNode.</summary>
+    /// <summary>The ID of the user that runs the server in the official Redis and Valkey images and in the RaftNode image.</summary>
     private const int User = 999;
 
-    /// <summary>The variables of the environment in which a node finds its secrets.</summary>
+    /// <summary>The names of the environment variables that pass secrets to a node.</summary>
     private const string PasswordVariable = "REDIS_PASSWORD";
     private const string PeerSecretVariable = "PEER_SECRET";
 
-    /// <summary>The script variables that list host names, with the environment variable that can provide each.</summary>
+    /// <summary>Maps each script variable that lists host names to the environment variable that can supply its value.</summary>
     private static readonly Dictionary<string, string> PeerVariables = new(StringComparer.Ordinal)
     {
         ["nodes"] = NodeGroup.PeersVariable,
@@ -40,20 +39,20 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
         ["sentinels"] = NodeGroup.SentinelsVariable,
     };
 
-    /// <summary>The secrets of every node, by the variables of the environment that hold them.</summary>
+    /// <summary>Gets the secret parameters that every node needs, keyed by environment variable name.</summary>
     public IReadOnlyDictionary<string, ParameterResource> Secrets { get; } = SecretsOf(Topology);
 
-    /// <summary>The servers in the connection string.</summary>
+    /// <summary>Gets the group of nodes that are listed in the connection string.</summary>
     public NodeGroup Seeds => Groups[^1];
 
-    /// <summary>Describes the published nodes of a topology.</summary>
-    /// <param name="topology">The topology.</param>
+    /// <summary>Creates the deployment description for a topology.</summary>
+    /// <param name="topology">The topology resource.</param>
     /// <param name="readsPeersFromVariables">Whether the scripts read the nodes' host names from environment variables.</param>
     public static TopologyDeployment Of(RedisTopologyResource topology, bool readsPeersFromVariables = false)
     {
         var shape = topology.Shape;
 
-        // Kubernetes and Azure take small letters only.
+        // Kubernetes and Azure require lowercase names.
         var name = topology.Name.ToLowerInvariant();
         var names = shape.NodeNames(name);
         var servers = names.Take(shape.DataNodes - shape.Spares).ToArray();
@@ -80,7 +79,7 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
         var idlePort = topology.Settings.Tls == true ? IdleTlsPort : ServerPort;
         var configuration = new NodeConfiguration
         {
-            // The script of a node fills in what only the node knows.
+            // Node-specific values are written as shell variables, which the node's script expands at startup.
             Address = new NodeAddress("$address", ports.Port, ports.BusPort ?? 0),
             Name = "$node",
             Directory = NodeConfiguration.ContainerDataDirectory,
@@ -137,29 +136,31 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
     private static string VariableOf(TopologyUser user) => $"PASSWORD_OF_{PublishedApplication.VariableOf(user.Name)}";
 }
 
-/// <summary>Nodes of one sort, which differ in nothing but their names.</summary>
+/// <summary>Represents a group of nodes that are identical except for their names.</summary>
 /// <param name="Name">The name of the group.</param>
-/// <param name="Nodes">The names of the nodes, by which they are reached.</param>
-/// <param name="Ports">The ports at which each of them listens.</param>
-/// <param name="Image">The image, with its tag.</param>
-/// <param name="User">The number of the user that the server runs as.</param>
-/// <param name="Script">The script that is the start of each container. It finds the name of its node in the variable <c>NODE</c>.</param>
+/// <param name="Nodes">The host names of the nodes.</param>
+/// <param name="Ports">The ports that each node listens on.</param>
+/// <param name="Image">The container image, including its tag.</param>
+/// <param name="User">The ID of the user that the server runs as.</param>
+/// <param name="Script">
+/// The entrypoint script of each container. The script reads the node's name from the <c>NODE</c> environment variable.
+/// </param>
 internal sealed record NodeGroup(string Name, IReadOnlyList<string> Nodes, NodePorts Ports, string Image, int User, string Script)
 {
-    /// <summary>The variable of the environment in which a node finds its own name.</summary>
+    /// <summary>The environment variable that holds the node's own name.</summary>
     public const string NameVariable = "NODE";
 
-    /// <summary>The variables that list the hosts of the node's group, of the data nodes, and of the sentinels.</summary>
+    /// <summary>The environment variables that list the host names of the node's group, the data nodes and the sentinels.</summary>
     public const string PeersVariable = "NODE_GROUP";
     public const string ServersVariable = "NODE_SERVERS";
     public const string SentinelsVariable = "NODE_SENTINELS";
 
-    /// <summary>The file name of the script, and its folder in the container.</summary>
+    /// <summary>The directory in the container where the node script is mounted.</summary>
     public const string ScriptDirectory = "/topology";
 
     public string ScriptFile => $"{Name}.sh";
 
-    /// <summary>The call of the script.</summary>
+    /// <summary>Returns the command line that runs the node script with the specified arguments.</summary>
     public IReadOnlyList<string> Command(params ReadOnlySpan<string> arguments) =>
         ["/bin/sh", $"{ScriptDirectory}/{ScriptFile}", .. arguments];
 }

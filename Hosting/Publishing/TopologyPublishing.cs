@@ -5,7 +5,9 @@ using RedisTopologies.Hosting.Publishing.Deployment;
 
 namespace RedisTopologies.Hosting.Publishing;
 
-/// <summary>Adds topologies to an application in publish mode. Their nodes join the model only if an environment publishes them.</summary>
+/// <summary>
+/// Adds topologies to an application in publish mode. Nodes are added to the model only if a compute environment publishes them.
+/// </summary>
 internal static class TopologyPublishing
 {
     public static IResourceBuilder<T> Add<T>(IDistributedApplicationBuilder builder, T topology)

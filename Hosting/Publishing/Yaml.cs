@@ -5,17 +5,17 @@ using YamlDotNet.Serialization.EventEmitters;
 
 namespace RedisTopologies.Hosting.Publishing;
 
-/// <summary>Writes YAML out of maps, lists and plain values.</summary>
+/// <summary>Serializes dictionaries, lists and scalar values as YAML.</summary>
 internal static class Yaml
 {
     private static readonly ISerializer Serializer = new SerializerBuilder()
         .WithEventEmitter(next => new TextQuoter(next), where => where.OnBottom())
         .WithNewLine("\n").DisableAliases().WithIndentedSequences().Build();
 
-    /// <summary>An empty map that is written nevertheless.</summary>
+    /// <summary>Gets a value that is serialized as an empty mapping (<c>{}</c>) instead of being omitted.</summary>
     public static object Empty { get; } = new();
 
-    /// <summary>A map in the order of its entries, without those that say nothing: null, and empty lists and maps.</summary>
+    /// <summary>Creates an ordered YAML mapping, omitting entries whose value is null or an empty collection.</summary>
     public static IReadOnlyDictionary<string, object> Map(params ReadOnlySpan<(string Key, object? Value)> entries)
     {
         var map = new OrderedDictionary<string, object>(StringComparer.Ordinal);
@@ -35,13 +35,12 @@ internal static class Yaml
 
     public static string Write(object document) => Serializer.Serialize(document);
 
-    /// <summary>Several documents in one file.</summary>
+    /// <summary>Serializes multiple YAML documents, separated by <c>---</c>.</summary>
     public static string Write(IEnumerable<object> documents) => string.Join("---\n", documents.Select(Write));
 
     /// <summary>
-    /// Parsers differ in the texts that they take for numbers, dates and truth values: <c>80412e7</c>, <c>0o17</c>, <c>22:22</c>,
-    /// <c>no</c>.
-    /// So every text is quoted unless it has a form that all of them take for text.
+    /// Quotes every string that a YAML parser might read as another type. Parsers disagree on whether values such as <c>80412e7</c>,
+    /// <c>0o17</c>, <c>22:22</c> and <c>no</c> are strings, numbers, dates or Booleans.
     /// </summary>
     private sealed class TextQuoter(IEventEmitter next) : ChainedEventEmitter(next)
     {

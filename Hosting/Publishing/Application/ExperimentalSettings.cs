@@ -1,12 +1,12 @@
-// Aspire marks these settings of programs as experimental. This file alone names them.
+// Aspire marks these APIs as experimental, so their use is confined to this file.
 #pragma warning disable ASPIREPROBES001, ASPIRECONTAINERSHELLEXECUTION001
 
 namespace RedisTopologies.Hosting.Publishing.Application;
 
-/// <summary>Reads the settings of a program whose API is subject to change.</summary>
+/// <summary>Reads the resource settings that Aspire exposes through experimental APIs.</summary>
 internal static class ExperimentalSettings
 {
-    /// <summary>Whether the arguments are one command line for the shell that is the entrypoint.</summary>
+    /// <summary>Returns whether the container's entrypoint is a shell that takes the arguments as a single command line.</summary>
     public static bool RunsInShell(IResource resource) => resource is ContainerResource { ShellExecution: true };
 
     public static IEnumerable<PublishedProbe> ProbesOf(IResource resource) =>

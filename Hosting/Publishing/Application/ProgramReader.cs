@@ -3,10 +3,10 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace RedisTopologies.Hosting.Publishing.Application;
 
-/// <summary>Reads the projects and containers of an application out of its model.</summary>
+/// <summary>Reads the projects and containers to publish from the application model.</summary>
 internal sealed class ProgramReader(IServiceProvider services, PublicationLog log)
 {
-    /// <summary>The variables that tell ASP.NET Core its ports, parted by semicolons.</summary>
+    /// <summary>The environment variables that specify the ports ASP.NET Core listens on, as semicolon-separated lists.</summary>
     private const string HttpPorts = "HTTP_PORTS";
     private const string HttpsPorts = "HTTPS_PORTS";
 
@@ -16,16 +16,20 @@ internal sealed class ProgramReader(IServiceProvider services, PublicationLog lo
     private ValueReader Values => new(ImageOf, log);
 
     /// <summary>
-    /// Whether a resource is published as a container that runs. An image without an entrypoint only holds files for others.
+    /// Returns whether a resource is published as a running container. Images without an entrypoint are excluded because they only provide
+    /// files to other images.
     /// </summary>
     public static bool IsProgram(IResource resource) => !resource.IsExcludedFromPublish()
         && Last<DockerfileBuildAnnotation>(resource) is not { HasEntrypoint: false }
         && (IsBuilt(resource) || resource.TryGetContainerImageName(out _));
 
-    /// <summary>The setting that names the image of a project or Dockerfile resource.</summary>
+    /// <summary>Returns the configuration key that specifies the image name for a project or Dockerfile resource.</summary>
     public static string ImageSettingOf(IResource resource) => $"Images:{resource.Name}";
 
-    /// <summary>Projects have other types in other versions of Aspire, but always this annotation.</summary>
+    /// <summary>
+    /// Returns whether the resource's image is built from a project or a Dockerfile. This checks annotations because the resource type of a
+    /// project varies between Aspire versions.
+    /// </summary>
     public static bool IsBuilt(IResource resource) =>
         resource.Annotations.Any(one => one is IProjectMetadata or DockerfileBuildAnnotation);
 
@@ -73,7 +77,10 @@ internal sealed class ProgramReader(IServiceProvider services, PublicationLog lo
         ? name
         : services.GetRequiredService<IConfiguration>()[ImageSettingOf(resource)] ?? $"{PublishedName.Of(resource.Name)}:latest";
 
-    /// <summary>Names the inputs of an image that the user has to build. azd and <c>aspire deploy</c> build it themselves.</summary>
+    /// <summary>
+    /// Logs the Dockerfile and build options for an image that the user must build manually. This isn't needed for azd or <c>aspire
+    /// deploy</c>, which build the image themselves.
+    /// </summary>
     private void ReportBuild(IResource resource)
     {
         if (log is { Target: not PublishingTargets.ContainerApps, IsDeployment: false }
@@ -110,7 +117,9 @@ internal sealed class ProgramReader(IServiceProvider services, PublicationLog lo
         return variables;
     }
 
-    /// <summary>A project with an HTTPS port does not start without a certificate.</summary>
+    /// <summary>
+    /// Moves a port from <c>HTTPS_PORTS</c> to <c>HTTP_PORTS</c>. ASP.NET Core fails to start if it has an HTTPS port but no certificate.
+    /// </summary>
     private static void ListenWithoutTls(Dictionary<string, PublishedValue> variables, string port)
     {
         string[] PortsOf(string name) => variables.GetValueOrDefault(name)?.Text?.Split(';', StringSplitOptions.RemoveEmptyEntries) ?? [];
@@ -135,7 +144,7 @@ internal sealed class ProgramReader(IServiceProvider services, PublicationLog lo
 
         var arguments = context.Args.Select(Values.Read).ToArray();
 
-        // Aspire's own AddRedis asks for a shell, and also writes the shell's command line itself.
+        // Wrap the arguments in "-c" unless they already start with it, as they do for Aspire's AddRedis.
         return ExperimentalSettings.RunsInShell(resource) && arguments is not [{ Text: "-c" }, ..]
             ? [new(["-c"]), new([.. arguments.SelectMany(argument => argument.Parts.Prepend(" ")).Skip(1)])]
             : arguments;

@@ -2,19 +2,19 @@ using System.Net.Sockets;
 
 namespace RedisTopologies.Hosting.Publishing.Application;
 
-/// <summary>An endpoint of a program where it is published.</summary>
-/// <param name="Declared">The endpoint as the AppHost has it.</param>
-/// <param name="Scheme">Such as <c>http</c>.</param>
-/// <param name="Port">The port at which the program listens, and at which other programs call it.</param>
+/// <summary>Represents an endpoint of a published service.</summary>
+/// <param name="Declared">The endpoint as declared in the AppHost.</param>
+/// <param name="Scheme">The URI scheme, such as <c>http</c>.</param>
+/// <param name="Port">The port that the service listens on and that other services connect to.</param>
 internal sealed record PublishedEndpoint(EndpointAnnotation Declared, string Scheme, int Port)
 {
-    /// <summary>The default port of a .NET program in a container.</summary>
+    /// <summary>The default port for .NET apps in containers.</summary>
     private const int DefaultPort = 8080;
 
-    /// <summary>The port for callers from outside, or null when the endpoint is for the application alone.</summary>
+    /// <summary>Gets the port for external clients, or null if the endpoint is internal.</summary>
     public int? PublicPort => Declared.IsExternal ? Given(Declared.Port) ?? Port : null;
 
-    /// <summary>Whether the AppHost has chosen the port for callers from outside.</summary>
+    /// <summary>Gets a value indicating whether the AppHost specifies the external port explicitly.</summary>
     public bool HasFixedPort => Given(Declared.Port) is not null;
 
     public bool IsHttp => Scheme is "http" or "https";
@@ -26,14 +26,17 @@ internal sealed record PublishedEndpoint(EndpointAnnotation Declared, string Sch
     public static PublishedEndpoint Of(EndpointReference reference) =>
         AllOf(reference.Resource).Single(endpoint => endpoint.Declared == reference.EndpointAnnotation);
 
-    /// <summary>The endpoints of a resource. Each one without a port gets the next free one.</summary>
+    /// <summary>
+    /// Returns the published endpoints of a resource. Endpoints that don't specify a port are assigned the next free port.
+    /// </summary>
     public static IReadOnlyList<PublishedEndpoint> AllOf(IResource resource)
     {
         var declared = resource.Annotations.OfType<EndpointAnnotation>().ToArray();
         var isProject = resource.Annotations.OfType<IProjectMetadata>().Any();
         var ports = declared.ToDictionary(one => one, one => Given(one.TargetPort) ?? (isProject ? null : Given(one.Port)));
 
-        // A published project has no certificate. It serves its usual HTTPS endpoint at the port of its first HTTP one.
+        // A published project has no certificate, so its default HTTPS endpoint is served over HTTP, on the port of its first HTTP
+        // endpoint.
         var plain = declared.Where(one => isProject && one.UriScheme == "https" && ports[one] is null).ToArray();
         var http = Array.Find(declared, one => one.UriScheme == "http" && one.IsExternal == plain.FirstOrDefault()?.IsExternal);
         var twin = http is null ? null : plain[0];
@@ -49,10 +52,10 @@ internal sealed record PublishedEndpoint(EndpointAnnotation Declared, string Sch
         ];
     }
 
-    /// <summary>The one endpoint that the ingress of a container app serves: a public one before others, then one of HTTP.</summary>
+    /// <summary>Selects the endpoint for a container app's ingress, preferring external endpoints and then HTTP endpoints.</summary>
     public static PublishedEndpoint? MainOf(IEnumerable<PublishedEndpoint> endpoints) =>
         endpoints.Where(endpoint => !endpoint.IsUdp).MaxBy(endpoint => (endpoint.Declared.IsExternal, endpoint.IsHttp));
 
-    /// <summary>Port 0 asks for any port.</summary>
+    /// <summary>Returns null for port 0, which means that any port can be used.</summary>
     private static int? Given(int? port) => port is 0 ? null : port;
 }

@@ -1,17 +1,20 @@
 namespace RedisTopologies.Hosting.Publishing.Application;
 
-/// <summary>A program of the application that is published beside the topologies: one of its projects, or a container.</summary>
-/// <param name="Name">The name of its resource.</param>
+/// <summary>Represents a project or container that is published alongside the topologies.</summary>
+/// <param name="Name">The resource name.</param>
 /// <param name="Image">
-/// The image. One that is built has the name of the program unless the setting <c>Images:{name}</c> has another one.
+/// The container image. A built image is named after the resource unless the <c>Images:{name}</c> setting overrides the name.
 /// </param>
-/// <param name="IsBuilt">Whether the image is built for the deployment, from a project or a Dockerfile.</param>
+/// <param name="IsBuilt">Whether the image is built from a project or a Dockerfile.</param>
 internal sealed record PublishedService(string Name, string Image, bool IsBuilt)
 {
-    /// <summary>The name at which others reach it.</summary>
+    /// <summary>Gets the host name that other services use to reach this service.</summary>
     public string HostName => PublishedName.Of(Name);
 
-    /// <summary>Whether it ends when its work is done, as others of the application expect.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the service runs to completion. This is true if another resource calls <c>WaitForCompletion</c> on
+    /// it.
+    /// </summary>
     public bool IsJob { get; init; }
 
     public required IReadOnlyDictionary<string, PublishedValue> Environment { get; init; }
@@ -20,7 +23,7 @@ internal sealed record PublishedService(string Name, string Image, bool IsBuilt)
 
     public required IReadOnlyList<PublishedEndpoint> Endpoints { get; init; }
 
-    /// <summary>The command in the image, or null for its own.</summary>
+    /// <summary>Gets the container entrypoint, or null to use the image's default.</summary>
     public string? Entrypoint { get; init; }
 
     public required int Replicas { get; init; }
@@ -31,34 +34,34 @@ internal sealed record PublishedService(string Name, string Image, bool IsBuilt)
 
     public string? ContainerName { get; init; }
 
-    /// <summary>Further names at which others reach it.</summary>
+    /// <summary>Gets the additional host names of the service.</summary>
     public required IReadOnlyList<string> Aliases { get; init; }
 
     public ImagePullPolicy? PullPolicy { get; init; }
 
-    /// <summary>The resources that it waits for, and how far they have to be.</summary>
+    /// <summary>Gets the resources that the service waits for, and the state that each must reach.</summary>
     public IReadOnlyList<WaitAnnotation> Waits { get; init; } = [];
 
-    /// <summary>The parameters that its variables and arguments hold.</summary>
+    /// <summary>Gets the parameters that are referenced by the service's environment variables and arguments.</summary>
     public IEnumerable<ParameterResource> Parameters => Environment.Values.Concat(Arguments).SelectMany(value => value.Parameters);
 
-    /// <summary>The endpoints for callers from outside, without those that repeat the ports of another.</summary>
+    /// <summary>Gets the external endpoints, excluding duplicates that have the same ports and protocol.</summary>
     public IEnumerable<PublishedEndpoint> PublicEndpoints =>
         Endpoints.Where(one => one.PublicPort is not null).DistinctBy(one => (one.PublicPort, one.Port, one.IsUdp));
 
-    /// <summary>The names of the volumes that outlast its containers.</summary>
+    /// <summary>Gets the names of the service's persistent volumes.</summary>
     public IEnumerable<string> KeptVolumes => Volumes.Select(volume => volume.Name).OfType<string>().Distinct(StringComparer.Ordinal);
 }
 
-/// <summary>A volume in the container of a program.</summary>
-/// <param name="Name">The volume's name, or null for a volume that ends with the container.</param>
-/// <param name="Path">The volume's directory in the container.</param>
-/// <param name="IsReadOnly">Whether the program only reads it.</param>
+/// <summary>Represents a volume that is mounted in a service's container.</summary>
+/// <param name="Name">The volume name, or null for an anonymous volume.</param>
+/// <param name="Path">The mount path in the container.</param>
+/// <param name="IsReadOnly">Whether the volume is mounted read-only.</param>
 internal sealed record PublishedVolume(string? Name, string Path, bool IsReadOnly);
 
-/// <summary>A request by which the target checks a program.</summary>
+/// <summary>Represents an HTTP health probe for a published service.</summary>
 /// <param name="Kind"><c>Startup</c>, <c>Readiness</c> or <c>Liveness</c>.</param>
-/// <param name="Endpoint">The endpoint that gets the request.</param>
-/// <param name="Path">The path of the request.</param>
-/// <param name="Limits">Times and thresholds, by the names that Kubernetes and Azure both have for them.</param>
+/// <param name="Endpoint">The endpoint to probe.</param>
+/// <param name="Path">The request path.</param>
+/// <param name="Limits">The probe's timings and thresholds, under the property names that Kubernetes and Azure both use.</param>
 internal sealed record PublishedProbe(string Kind, PublishedEndpoint Endpoint, string Path, IReadOnlyList<(string Name, int Value)> Limits);

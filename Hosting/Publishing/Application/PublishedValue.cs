@@ -1,23 +1,28 @@
 namespace RedisTopologies.Hosting.Publishing.Application;
 
-/// <summary>The value of a variable as it is known when an application is published: texts, and parts that are filled in later.</summary>
+/// <summary>
+/// Represents the value of an environment variable or argument at publish time, as a sequence of literal strings and placeholders that are
+/// resolved at deployment time.
+/// </summary>
 /// <param name="Parts">
-/// Each a <see cref="string"/>, a <see cref="ParameterResource"/>, or for Azure a <see cref="UriPart"/>,
-/// an <see cref="IngressDomain"/> or another <see cref="IManifestExpressionProvider"/>.
+/// The parts of the value. Each is a <see cref="string"/> or a <see cref="ParameterResource"/>. For Azure, a part can also be a
+/// <see cref="UriPart"/>, an <see cref="IngressDomain"/> or another <see cref="IManifestExpressionProvider"/>.
 /// </param>
 internal sealed record PublishedValue(IReadOnlyList<object> Parts)
 {
     public IEnumerable<ParameterResource> Parameters => Parts.OfType<ParameterResource>();
 
-    /// <summary>The whole value, or null when a part of it is filled in later.</summary>
+    /// <summary>Gets the value as a literal string, or null if the value contains a placeholder.</summary>
     public string? Text => Parts.All(part => part is string) ? string.Concat(Parts) : null;
 
-    /// <summary>In Docker Compose and in Kubernetes a dollar sign begins a variable, and two of them stand for one.</summary>
+    /// <summary>
+    /// Escapes dollar signs by doubling them, so that Docker Compose and Kubernetes don't treat them as variable references.
+    /// </summary>
     public static string Escape(string text) => text.Replace("$", "$$", StringComparison.Ordinal);
 
-    /// <summary>The value for Docker Compose or Kubernetes.</summary>
-    /// <param name="parameter">Writes the place of a parameter.</param>
-    /// <exception cref="DistributedApplicationException">A part of it is known to azd alone.</exception>
+    /// <summary>Formats the value for Docker Compose or Kubernetes.</summary>
+    /// <param name="parameter">A function that returns the placeholder for a parameter.</param>
+    /// <exception cref="DistributedApplicationException">The value contains an expression that only azd can resolve.</exception>
     public string Write(Func<ParameterResource, string> parameter) => string.Concat(Parts.Select(part => part switch
     {
         string text => Escape(text),
@@ -28,9 +33,11 @@ internal sealed record PublishedValue(IReadOnlyList<object> Parts)
     }));
 }
 
-/// <summary>A part of a value that the target has to encode for a URL.</summary>
-/// <param name="Part">The part.</param>
+/// <summary>Represents a part of a value that must be URL-encoded at deployment time.</summary>
+/// <param name="Part">The part to encode.</param>
 internal sealed record UriPart(object Part);
 
-/// <summary>The domain of public container apps, which Azure chooses when it creates their environment.</summary>
+/// <summary>
+/// A placeholder for the domain of public container apps, which Azure assigns when it creates the Container Apps environment.
+/// </summary>
 internal sealed record IngressDomain;

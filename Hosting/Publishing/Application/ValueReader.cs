@@ -3,12 +3,14 @@ using System.Text.RegularExpressions;
 
 namespace RedisTopologies.Hosting.Publishing.Application;
 
-/// <summary>Reads the values of variables and arguments out of the application model.</summary>
-/// <param name="imageOf">Returns the image of a program.</param>
-/// <param name="log">The log, which also knows the target.</param>
+/// <summary>
+/// Converts environment variable and argument values from the application model to <see cref="PublishedValue"/> instances.
+/// </summary>
+/// <param name="imageOf">A function that returns the image name for a resource.</param>
+/// <param name="log">The publishing log, which also specifies the target.</param>
 internal sealed partial class ValueReader(Func<IResource, string> imageOf, PublicationLog log)
 {
-    /// <summary>The ports of a container app's ingress.</summary>
+    /// <summary>The HTTPS port of a container app's ingress.</summary>
     public const int HttpsPort = 443;
     private const int HttpPort = 80;
 
@@ -47,7 +49,7 @@ internal sealed partial class ValueReader(Func<IResource, string> imageOf, Publi
 
     private object Encode(object part)
     {
-        // The files that people fill in ask for generated passwords of letters and digits.
+        // Don't warn about generated passwords. The .env files already tell the user to use only letters and digits for them.
         if (!IsForAzure && part is ParameterResource { Default: not GenerateParameterDefault } parameter)
         {
             log.LeftOut(parameter.Name, "The encoding for URLs (:uri)", "Give the parameter a value of letters and digits.");
@@ -56,7 +58,7 @@ internal sealed partial class ValueReader(Func<IResource, string> imageOf, Publi
         return part is string text ? Uri.EscapeDataString(text) : IsForAzure ? new UriPart(part) : part;
     }
 
-    /// <summary>No target has conditions, so they are decided now.</summary>
+    /// <summary>Evaluates a conditional expression at publish time, because none of the targets supports conditions.</summary>
     private bool IsMet(ReferenceExpression choice)
     {
         var condition = Read(choice.Condition);
@@ -76,7 +78,8 @@ internal sealed partial class ValueReader(Func<IResource, string> imageOf, Publi
         var hasIngress = IsForAzure && endpoint.IsHttp
             && PublishedEndpoint.MainOf(PublishedEndpoint.AllOf(reference.Resource))?.Port == endpoint.Port;
 
-        // A public ingress redirects HTTP to HTTPS, also within the environment, and its certificate is for the full name only.
+        // A public ingress redirects HTTP to HTTPS, even inside the environment, and its certificate is valid only for the fully qualified
+        // name.
         var isPublic = hasIngress && endpoint.PublicPort is not null;
         object[] host = isPublic ? [$"{name}.", new IngressDomain()] : [name];
         var (scheme, port) = isPublic ? ("https", HttpsPort) : hasIngress ? ("http", HttpPort) : (endpoint.Scheme, endpoint.Port);
@@ -94,7 +97,9 @@ internal sealed partial class ValueReader(Func<IResource, string> imageOf, Publi
         };
     }
 
-    /// <summary>A piece of a format: a doubled brace, the place of a value such as <c>{0}</c>, or text.</summary>
+    /// <summary>
+    /// Matches one token of a composite format string: an escaped brace, a placeholder such as <c>{0}</c>, or literal text.
+    /// </summary>
     [GeneratedRegex(@"\{\{|\}\}|\{(?<index>[0-9]+)\}|[^{}]+|.", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex FormatPiece();
 }

@@ -3,23 +3,26 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
-/// <summary>Checks whether the compute environments in the model can deploy what the topologies ask for.</summary>
+/// <summary>Validates that the model's compute environments can deploy the topologies as configured.</summary>
 internal static class AspireEnvironments
 {
     /// <summary>
-    /// Rejects a managed Redis next to one of Aspire's Azure environments. Such an environment stops azd from creating the key vault for
-    /// the access key, and <c>aspire publish</c> and <c>aspire deploy</c> provision only the resources of Aspire's Azure packages.
+    /// Throws if a topology is published as Azure Managed Redis and the model contains one of Aspire's Azure environments.
     /// </summary>
-    /// <exception cref="DistributedApplicationException">The model has both.</exception>
+    /// <remarks>
+    /// Such an environment prevents azd from creating the key vault for the access key. In addition, <c>aspire publish</c> and <c>aspire
+    /// deploy</c> provision only resources from Aspire's own Azure packages.
+    /// </remarks>
+    /// <exception cref="DistributedApplicationException">The model contains both a managed Redis and an Azure environment.</exception>
     public static Task RejectManagedRedisAsync(BeforeStartEvent starting)
     {
         if (starting.Services.GetRequiredService<IConfiguration>()["Pipeline:Step"] is "publish-compose" or "publish-kubernetes")
         {
-            // Nothing is published to Azure.
+            // These steps don't publish anything to Azure.
             return Task.CompletedTask;
         }
 
-        // Azure environments are Bicep resources, which have parameters. The Docker Compose and Kubernetes environments aren't.
+        // Azure environments are Bicep resources, so they have parameters. Docker Compose and Kubernetes environments don't.
         var environment = starting.Model.Resources.OfType<IComputeEnvironmentResource>().OfType<IResourceWithParameters>().FirstOrDefault();
         var topology = starting.Model.Resources.OfType<RedisTopologyResource>().FirstOrDefault(
             candidate => candidate.Publication is { Managed: not null } or { Existing: null, HasOwnServersOnAzure: false });

@@ -4,28 +4,33 @@ using RedisTopologies.Hosting.Publishing.Variables;
 
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
-/// <summary>
-/// Finds the values of parameters that azd keeps. It tells an AppHost neither those nor for which of its environments it publishes, so each
-/// environment counts. That errs towards asking for a value, as azd does where an environment has none.
-/// </summary>
+/// <summary>Looks up parameter values in azd's environment files.</summary>
+/// <remarks>
+/// azd doesn't pass these values to the AppHost or say which environment it's publishing, so all environments are searched. In the worst
+/// case, azd prompts for a value that the current environment doesn't have.
+/// </remarks>
 internal static partial class AzdParameters
 {
     private const string Folder = ".azure";
 
     /// <summary>
-    /// The variable that azd reads a parameter from, such as <c>AZURE_MY_CACHE_CONNECTIONSTRING</c> for <c>myCache-connectionstring</c>.
+    /// Returns the environment variable that azd reads a parameter from, such as <c>AZURE_MY_CACHE_CONNECTIONSTRING</c> for
+    /// <c>myCache-connectionstring</c>.
     /// </summary>
     public static string VariableOf(string parameter) => $"AZURE_{WordEnd().Replace(parameter, "_").Replace('-', '_').ToUpperInvariant()}";
 
     /// <summary>
-    /// The file in which azd has a value of a parameter, or null. The value itself is not read: azd keeps secrets elsewhere.
+    /// Returns the path of an azd environment file that sets the parameter, or null if there is none. The value isn't returned because azd
+    /// stores secrets elsewhere.
     /// </summary>
-    /// <param name="directory">The folder of the AppHost.</param>
-    /// <param name="parameter">The name of the parameter.</param>
+    /// <param name="directory">The AppHost directory.</param>
+    /// <param name="parameter">The parameter name.</param>
     public static string? FindFile(string directory, string parameter) =>
         Environments(directory).SelectMany(environment => FilesIn(environment, parameter)).FirstOrDefault();
 
-    /// <summary>The folders of the environments, which are beside the project file of azd: that of the AppHost, or one above.</summary>
+    /// <summary>
+    /// Returns the azd environment directories in the nearest <c>.azure</c> directory, searching upward from the AppHost directory.
+    /// </summary>
     private static IEnumerable<string> Environments(string directory)
     {
         for (var place = new DirectoryInfo(directory); place is not null; place = place.Parent)

@@ -3,9 +3,10 @@ using Aspire.Hosting.Publishing;
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
 /// <summary>
-/// The Container Apps environment that hosts an application's nodes and apps, and the manifest expressions for its outputs. It replaces
-/// the environment that azd generates, which has no virtual network and therefore can't mount NFS shares.
+/// Represents the Container Apps environment that hosts an application's nodes and apps, and defines the manifest expressions for its
+/// outputs.
 /// </summary>
+/// <remarks>This replaces the environment that azd generates, which has no virtual network and therefore can't mount NFS shares.</remarks>
 internal sealed class AzureEnvironment : Resource
 {
     /// <summary>The maximum length of a container app's name.</summary>
@@ -18,7 +19,7 @@ internal sealed class AzureEnvironment : Resource
     public const string Registry = "{redisenvironment.outputs.AZURE_CONTAINER_REGISTRY_ENDPOINT}";
     public const string WorkspaceId = "{redisenvironment.outputs.AZURE_LOG_ANALYTICS_WORKSPACE_ID}";
 
-    /// <summary>The managed identity that pulls images and that apps use to access other Azure resources.</summary>
+    /// <summary>The resource ID of the managed identity that pulls images and that apps use to access other Azure resources.</summary>
     public const string IdentityId = "{redisenvironment.outputs.AZURE_CONTAINER_REGISTRY_MANAGED_IDENTITY_ID}";
     public const string IdentityName = "{redisenvironment.outputs.MANAGED_IDENTITY_NAME}";
     public const string ClientId = "{redisenvironment.outputs.MANAGED_IDENTITY_CLIENT_ID}";
@@ -26,10 +27,11 @@ internal sealed class AzureEnvironment : Resource
 
     private const string File = "redis-environment.bicep";
 
-    /// <summary>
-    /// The dashboard's URL, which serves as the environment's connection string. azd exports an output only if a connection string or an
-    /// app refers to it, and it needs the domain to print the link to the dashboard.
-    /// </summary>
+    /// <summary>The Aspire dashboard URL, which is published as the environment's connection string.</summary>
+    /// <remarks>
+    /// azd needs the domain output to print the dashboard link, but it exports an output only if a connection string or an app refers to
+    /// it.
+    /// </remarks>
     private const string DashboardUrl = $"https://aspire-dashboard.ext.{Domain}";
 
     private AzureEnvironment()
@@ -37,7 +39,7 @@ internal sealed class AzureEnvironment : Resource
     {
     }
 
-    /// <summary>Adds the environment to the model.</summary>
+    /// <summary>Adds the Container Apps environment to the application model.</summary>
     public static void AddTo(DistributedApplicationModel model, PublicationLog log)
     {
         var environment = new AzureEnvironment();
@@ -47,12 +49,15 @@ internal sealed class AzureEnvironment : Resource
             await WriteAsync(context).ConfigureAwait(false);
         }));
 
-        // Entries are written in model order. Aspire adds its role assignments after this call, so the parameters are filled in when the
-        // first entry is written.
+        // Insert the environment first, so that its callback fills in the known parameters before any other manifest entry is written.
+        // They can't be filled in now because Aspire adds its role assignments later.
         model.Resources.Insert(0, environment);
     }
 
-    /// <summary>An empty <c>userPrincipalId</c> tells azd not to generate an environment of its own.</summary>
+    /// <summary>
+    /// Writes the environment's Bicep file and manifest entry. The empty <c>userPrincipalId</c> parameter tells azd not to generate its own
+    /// environment.
+    /// </summary>
     private static Task WriteAsync(ManifestPublishingContext context)
     {
         context.TryAddDependentResources(SecretsDigest.Salt);

@@ -6,10 +6,11 @@ using RedisTopologies.Hosting.Publishing.Omissions;
 
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
-/// <summary>
-/// Writes the manifest entries and Bicep files that azd deploys. If every topology is a managed Redis or an existing server, azd generates
-/// the Container Apps environment. If a topology has its own nodes, the nodes and all apps run in an <see cref="AzureEnvironment"/>.
-/// </summary>
+/// <summary>Writes the manifest entries and Bicep files that azd deploys.</summary>
+/// <remarks>
+/// If all topologies use managed or existing servers, azd generates the Container Apps environment. If any topology has its own nodes, the
+/// nodes and all apps run in an <see cref="AzureEnvironment"/>.
+/// </remarks>
 internal static class AzureManifest
 {
     private const string ManagedFile = "managed-redis.bicep";
@@ -29,16 +30,19 @@ internal static class AzureManifest
             return WriteNodesAsync(topology, context);
         }
 
-        // The servers already exist, or a compute environment publishes the nodes.
+        // Write only the connection string, because the servers already exist or a compute environment publishes the nodes.
         context.Writer.WriteString("type", "value.v0");
         context.WriteConnectionString(topology);
         return Task.CompletedTask;
     }
 
-    /// <summary>Adds the environment that the nodes need, and deploys all apps to it.</summary>
+    /// <summary>
+    /// Validates the application for Azure. If any topology has its own nodes, adds a Container Apps environment and assigns all apps to
+    /// it.
+    /// </summary>
     /// <remarks>
-    /// All checks belong here. If an exception is thrown while the manifest is being written, the AppHost still exits with 0, and azd
-    /// reports invalid JSON instead of the error.
+    /// All validation must happen here. If an exception is thrown while the manifest is being written, the AppHost still exits with code 0,
+    /// and azd reports invalid JSON instead of the error.
     /// </remarks>
     /// <exception cref="DistributedApplicationException">A topology or an app can't run in Azure Container Apps.</exception>
     public static async Task PrepareAsync(BeforeStartEvent starting, CancellationToken cancellationToken)
@@ -90,7 +94,10 @@ internal static class AzureManifest
     private static IEnumerable<RedisTopologyResource> TopologiesWithNodes(DistributedApplicationModel model) =>
         model.Resources.OfType<RedisTopologyResource>().Where(topology => topology.Publication!.HasOwnServers);
 
-    /// <summary>For an empty <c>keyVaultName</c>, azd creates a vault, but only along with its own environment.</summary>
+    /// <summary>
+    /// Writes the manifest entry for an Azure Managed Redis instance. An empty <c>keyVaultName</c> parameter makes azd create a key vault,
+    /// but only when azd also generates the environment.
+    /// </summary>
     private static Task WriteManagedAsync(
         RedisTopologyResource topology, ManagedRedis managed, bool hasVault, ManifestPublishingContext context)
     {
@@ -106,10 +113,12 @@ internal static class AzureManifest
         return BicepEntry.WriteAsync(context, ManagedFile, BicepText.Read(ManagedFile), parameters, connectionString);
     }
 
-    /// <summary>
-    /// Nodes with a prebuilt image are infrastructure, which <c>azd provision</c> updates. azd builds images only for services, so
-    /// otherwise the topology is a service, which <c>azd deploy</c> updates. Both create the same Azure resources.
-    /// </summary>
+    /// <summary>Writes the manifest entry and Bicep file for a topology's nodes.</summary>
+    /// <remarks>
+    /// Nodes with a prebuilt image are published as infrastructure, which <c>azd provision</c> updates. Otherwise, the topology is
+    /// published as a service, which <c>azd deploy</c> updates, because azd builds images only for services. Both forms create the same
+    /// Azure resources.
+    /// </remarks>
     private static async Task WriteNodesAsync(RedisTopologyResource topology, ManifestPublishingContext context)
     {
         var isBuilt = RaftNodeImage.IsBuiltFor(topology, context.ExecutionContext.Services);
@@ -142,7 +151,8 @@ internal static class AzureManifest
     }
 
     /// <summary>
-    /// Removes the variables that refer to azd's key vault, which doesn't exist in this environment. The app's Bicep file sets them.
+    /// Removes environment variables that refer to azd's key vault, which doesn't exist in a custom environment. The app's Bicep file sets
+    /// these variables instead.
     /// </summary>
     private static void RemoveVaultSecrets(Dictionary<string, object> variables)
     {
@@ -173,6 +183,6 @@ internal static class AzureManifest
         return target;
     }
 
-    /// <summary>The deployment target of an app.</summary>
+    /// <summary>Represents the container app that a project or container is deployed to.</summary>
     private sealed class AzureProgram(string name) : Resource(name);
 }

@@ -2,7 +2,7 @@ using Aspire.Hosting.Publishing;
 
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
-/// <summary>Writes a Bicep file next to the manifest, and the manifest entry that refers to it.</summary>
+/// <summary>Writes a Bicep file to the manifest's directory, along with the manifest entry that refers to the file.</summary>
 internal static class BicepEntry
 {
     public static async Task WriteAsync(

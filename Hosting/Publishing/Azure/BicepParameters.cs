@@ -2,7 +2,7 @@ using System.Text;
 
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
-/// <summary>The parameters of a Bicep file, and the manifest expressions from which azd takes their values.</summary>
+/// <summary>Collects the parameters of a Bicep file and the manifest expressions that azd evaluates to get their values.</summary>
 internal sealed class BicepParameters
 {
     private readonly SortedDictionary<string, Parameter> _parameters = new(StringComparer.Ordinal);
@@ -10,12 +10,12 @@ internal sealed class BicepParameters
     public IEnumerable<KeyValuePair<string, string>> Values =>
         _parameters.Select(parameter => KeyValuePair.Create(parameter.Key, parameter.Value.Expression));
 
-    /// <summary>Declares a parameter for a manifest expression and returns its name.</summary>
+    /// <summary>Declares a Bicep parameter for a manifest expression and returns the parameter's name.</summary>
     /// <param name="expression">The manifest expression, such as <c>{cache-password.value}</c>.</param>
     /// <param name="isSecret">Whether Azure must keep the value out of the deployment history.</param>
     /// <param name="defaultValue">
-    /// A Bicep expression, or null for a required parameter. azd may combine a new Bicep file with a parameter file that
-    /// <c>azd infra gen</c> saved earlier, so a parameter that this package adds to every app needs a default.
+    /// A Bicep expression for the default value, or null for a required parameter. Parameters that this package adds to every app need a
+    /// default, because azd may combine a new Bicep file with a parameter file that <c>azd infra gen</c> saved earlier.
     /// </param>
     public string Of(string expression, bool isSecret = false, string? defaultValue = null)
     {

@@ -3,12 +3,12 @@ using System.Reflection;
 
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
-/// <summary>Texts in Bicep.</summary>
+/// <summary>Provides helper methods for generating Bicep source code.</summary>
 internal static class BicepText
 {
     private const string LongQuote = "'''";
 
-    /// <summary>The text between the quotes of a string.</summary>
+    /// <summary>Escapes text for use inside a Bicep string literal.</summary>
     public static string Escape(string text) => text
         .Replace(@"\", @"\\", StringComparison.Ordinal)
         .Replace("'", @"\'", StringComparison.Ordinal)
@@ -18,16 +18,20 @@ internal static class BicepText
 
     public static string Quote(string text) => $"'{Escape(text)}'";
 
-    /// <summary>A text of many lines as it is, where that can be.</summary>
+    /// <summary>
+    /// Formats text as a Bicep multi-line string. Falls back to a regular string literal if the text contains the multi-line delimiter.
+    /// </summary>
     public static string QuoteLines(string text) =>
         text.Contains(LongQuote, StringComparison.Ordinal) ? Quote(text) : $"{LongQuote}\n{text}{LongQuote}";
 
-    /// <summary>A name that can stand without quotes, such as <c>cache_password_value</c> for <c>{cache-password.value}</c>.</summary>
+    /// <summary>
+    /// Converts text to a valid Bicep identifier. For example, <c>{cache-password.value}</c> becomes <c>cache_password_value</c>.
+    /// </summary>
     public static string Identifier(string text) =>
         string.Concat(text.Trim('{', '}')
             .Select(character => char.IsAsciiLetterOrDigit(character) ? char.ToLower(character, CultureInfo.InvariantCulture) : '_'));
 
-    /// <summary>A file of this folder.</summary>
+    /// <summary>Reads a Bicep file that is embedded in this assembly.</summary>
     public static string Read(string file)
     {
         using var stream = Assembly.GetExecutingAssembly().GetManifestResourceStream(file)

@@ -2,44 +2,57 @@ using RedisTopologies.Hosting.Publishing.Application;
 
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
-/// <summary>Writes the values of one program as expressions of Bicep, and collects the declarations that they need.</summary>
+/// <summary>
+/// Converts a service's values to Bicep expressions and collects the resource declarations that the expressions depend on.
+/// </summary>
 internal sealed class BicepValues(BicepParameters parameters)
 {
-    /// <summary>
-    /// azd resolves a parameter that is only a Key Vault reference to the secret's URL. It reads the secret's value when the reference is
-    /// part of a longer string, so this prefix is added in the manifest and removed in Bicep.
-    /// </summary>
+    /// <summary>A prefix that makes azd resolve a Key Vault reference to the secret's value instead of its URL.</summary>
+    /// <remarks>
+    /// azd reads the value only when the reference is part of a longer string, so the prefix is added in the manifest and removed in Bicep.
+    /// </remarks>
     private const string VaultValuePrefix = "value:";
 
     private readonly SortedSet<string> _caches = new(StringComparer.Ordinal);
 
-    /// <summary>The managed caches whose access keys the expressions ask of Azure, so that the keys stand in no file.</summary>
+    /// <summary>
+    /// Gets the Bicep declarations of the referenced Azure Managed Redis instances. The expressions fetch the access keys from these
+    /// resources at deployment time, so the keys aren't written to any file.
+    /// </summary>
     public string Declarations => string.Concat(_caches);
 
     public static bool IsSecret(PublishedValue value) => value.Parts.Any(IsSecret);
 
     public string Write(PublishedValue value) => value.Parts is [not string and var only] ? Write(only) : $"'{Interpolate(value.Parts)}'";
 
-    /// <summary>Returns the properties that give a container app secret its value.</summary>
-    /// <param name="value">The value.</param>
+    /// <summary>Returns the Bicep properties that set the value of a container app secret.</summary>
+    /// <param name="value">The secret's value.</param>
     /// <param name="identity">The Bicep expression for the identity that reads from Key Vault.</param>
     public string WriteSecret(PublishedValue value, string identity) => value.Parts is [var only] && VaultReferenceOf(only) is { } reference
         ? $"keyVaultUrl: {parameters.Of(reference)}, identity: {identity}"
         : $"value: {Write(value)}";
 
-    /// <summary>Returns the manifest expression of a Key Vault secret, such as <c>{vault.secrets.key}</c>, or null.</summary>
+    /// <summary>
+    /// Returns the manifest expression if the part is a Key Vault secret reference, such as <c>{vault.secrets.key}</c>; otherwise, null.
+    /// </summary>
     private static string? VaultReferenceOf(object part) =>
         part is IManifestExpressionProvider { ValueExpression: var expression } && expression.Split('.') is [_, "secrets", _]
             ? expression
             : null;
 
-    /// <summary>A value of an unknown kind, such as one from a key vault, counts as a secret.</summary>
+    /// <summary>
+    /// Returns whether part of a value must be treated as a secret. Parts of unknown types, such as Key Vault references, are assumed to be
+    /// secret.
+    /// </summary>
     private static bool IsSecret(object part) => part is UriPart encoded
         ? IsSecret(encoded.Part)
         : part is not (string or ParameterResource { Secret: false } or ManagedRedisValue { IsSecret: false }
             or ContainerImageReference or IngressDomain);
 
-    /// <summary>Texts that follow each other are escaped as one: a dollar sign may end one, and a brace begin the next.</summary>
+    /// <summary>
+    /// Builds the contents of an interpolated Bicep string. Adjacent literals are escaped together because a <c>${</c> sequence can span
+    /// two of them.
+    /// </summary>
     private string Interpolate(IEnumerable<object> parts)
     {
         var text = BicepText.Escape(string.Concat(parts.TakeWhile(part => part is string)));
@@ -60,7 +73,7 @@ internal sealed class BicepValues(BicepParameters parameters)
 
     private string Write(ManagedRedisValue secret)
     {
-        // The ending keeps a topology that is named 'app' or 'location' apart from the other names of the file.
+        // The suffix prevents a topology named 'app' or 'location' from colliding with other identifiers in the file.
         var redis = $"{BicepText.Identifier(secret.Topology.Name)}_redis";
         _caches.Add($$"""
 

@@ -4,8 +4,8 @@ using Aspire.Hosting.Publishing;
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
 /// <summary>
-/// Fills in the well-known parameters of other Azure resources, such as the principal of a role assignment. Aspire leaves them empty for
-/// azd, but azd fills them in only when it generates the environment itself.
+/// Fills in the well-known parameters of other Azure resources, such as the principal of a role assignment. Aspire leaves these parameters
+/// empty for azd to set, but azd does so only when it generates the environment itself.
 /// </summary>
 internal static class KnownParameters
 {
@@ -48,7 +48,10 @@ internal static class KnownParameters
         }
     }
 
-    /// <summary>Writes a resource's entry and discards it. Aspire adds the well-known parameters while it generates the template.</summary>
+    /// <summary>
+    /// Writes a resource's manifest entry to a null stream to discover its parameters. Aspire adds the well-known parameters only when it
+    /// generates the template.
+    /// </summary>
     private static async Task DiscoverParametersAsync(Func<ManifestPublishingContext, Task> write, ManifestPublishingContext context)
     {
         using var discarded = new Utf8JsonWriter(Stream.Null);

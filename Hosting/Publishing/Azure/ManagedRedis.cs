@@ -2,13 +2,14 @@ using RedisLib;
 
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
-/// <summary>The settings by which Azure Managed Redis does what a topology does.</summary>
+/// <summary>Describes the Azure Managed Redis configuration that is equivalent to a topology.</summary>
 /// <param name="ClusteringPolicy">
-/// The policy that clients see: <c>NoCluster</c> for one server, <c>OSSCluster</c> for a Redis Cluster. It can not be changed later.
+/// The clustering policy: <c>NoCluster</c> for a single server or <c>OSSCluster</c> for a Redis Cluster. The policy can't be changed after
+/// deployment.
 /// </param>
-/// <param name="Mode">The mode in which RedisLib uses it.</param>
+/// <param name="Mode">The mode that RedisLib uses to connect.</param>
 internal sealed record ManagedRedis(string ClusteringPolicy, RedisMode Mode)
 {
-    /// <summary>The port at which it listens, with TLS.</summary>
+    /// <summary>The TLS port that Azure Managed Redis listens on.</summary>
     public const int Port = 10_000;
 }

@@ -1,13 +1,15 @@
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
-/// <summary>A value of an Azure Managed Redis that is known only when it has been deployed.</summary>
-/// <param name="topology">The topology that it stands for.</param>
-/// <param name="output">The name of the value as the manifest has it, such as <c>outputs.hostName</c>.</param>
+/// <summary>Represents an output of an Azure Managed Redis instance that is available only after deployment.</summary>
+/// <param name="topology">The topology that the instance replaces.</param>
+/// <param name="output">The name of the output in the manifest, such as <c>outputs.hostName</c>.</param>
 internal sealed class ManagedRedisValue(RedisTopologyResource topology, string output) : IValueProvider, IManifestExpressionProvider
 {
     public const string HostName = "outputs.hostName";
 
-    /// <summary>With the access key, from the key vault that azd makes.</summary>
+    /// <summary>
+    /// The output for the connection string, including the access key. The value is stored in the key vault that azd creates.
+    /// </summary>
     public const string ConnectionString = "secretOutputs.connectionString";
     public const string Password = "secretOutputs.password";
     public const string Uri = "secretOutputs.uri";

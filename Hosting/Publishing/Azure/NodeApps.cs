@@ -2,13 +2,14 @@ using RedisTopologies.Hosting.Configuration;
 
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
-/// <summary>
-/// Writes the Bicep file for a topology's nodes. Each node is a separate container app, because the replicas of one app have neither stable
-/// names nor their own storage. Deployed data is found by the names of the shares, so those names must never change.
-/// </summary>
+/// <summary>Generates the Bicep file for a topology's nodes.</summary>
+/// <remarks>
+/// Each node is a separate container app, because the replicas of one app don't have stable names or their own storage. Don't change the
+/// file share names: existing deployments depend on them to find their data.
+/// </remarks>
 internal static class NodeApps
 {
-    /// <summary>Returns the name of the secret behind an environment variable. Secret names must be lowercase.</summary>
+    /// <summary>Returns the name of the container app secret for an environment variable. Secret names must be lowercase.</summary>
     private static string SecretOf(string variable) => variable.ToLowerInvariant().Replace('_', '-');
 
     private static string ImageOf(RedisTopologyResource topology, bool isBuilt, BicepParameters parameters) =>
@@ -16,7 +17,9 @@ internal static class NodeApps
         : topology.Settings.Image is null ? parameters.Of(RaftNodeImage.ParameterOf(topology).ValueExpression)
         : BicepText.Quote(topology.Settings.PublishedImage.ToString());
 
-    /// <summary>Returns the lines that let an app pull from the environment's registry: its identity, and its configuration.</summary>
+    /// <summary>
+    /// Returns the Bicep identity and configuration lines that allow an app to pull images from the environment's registry.
+    /// </summary>
     private static (string Identity, string Configuration) RegistryAccess(BicepParameters parameters)
     {
         var (registry, identity) = (parameters.Of(AzureEnvironment.Registry), parameters.Of(AzureEnvironment.IdentityId));
@@ -27,7 +30,7 @@ internal static class NodeApps
             + $"      identitySettings: [{{ identity: {identity}, lifecycle: 'None' }}]\n");
     }
 
-    /// <summary>Writes the apps of one group. Every Bicep identifier starts with the group's name.</summary>
+    /// <summary>Generates the container apps for a group of nodes. Every Bicep identifier is prefixed with the group's name.</summary>
     private static string Write(TopologyDeployment topology, NodeGroup group, bool isBuilt, BicepParameters parameters)
     {
         var name = BicepText.Identifier(group.Name);
@@ -38,7 +41,7 @@ internal static class NodeApps
         var (identityLine, registryLines) = isBuilt ? RegistryAccess(parameters) : (string.Empty, string.Empty);
         var secretLines = string.Concat(secrets.Select(secret => $"  {{ name: '{SecretOf(secret.Variable)}', value: {secret.Value} }}\n"));
 
-        // RaftNode exports to the OTLP endpoint that the environment provides. redis-server has no exporter.
+        // RaftNode exports telemetry to the environment's OTLP endpoint. redis-server has no OpenTelemetry support.
         var telemetryLine = topology.Topology.Settings.RaftNode == true
             ? "            { name: 'OTEL_SERVICE_NAME', value: node }\n"
             : string.Empty;
@@ -144,10 +147,10 @@ internal static class NodeApps
             """;
     }
 
-    /// <summary>Writes the whole file for a topology.</summary>
-    /// <param name="topology">The topology.</param>
+    /// <summary>Generates the complete Bicep file for a topology.</summary>
+    /// <param name="topology">The topology to deploy.</param>
     /// <param name="isBuilt">Whether azd builds the image and pushes it to the environment's registry.</param>
-    /// <param name="parameters">Collects the file's parameters.</param>
+    /// <param name="parameters">The collection that receives the file's parameters.</param>
     public static string Write(TopologyDeployment topology, bool isBuilt, BicepParameters parameters)
     {
         var environment = parameters.Of(AzureEnvironment.EnvironmentName);

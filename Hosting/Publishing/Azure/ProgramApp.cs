@@ -2,16 +2,19 @@ using RedisTopologies.Hosting.Publishing.Application;
 
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
-/// <summary>Writes the Bicep file for a project or container that runs in an <see cref="AzureEnvironment"/>.</summary>
+/// <summary>Generates the Bicep file for a project or container that runs in an <see cref="AzureEnvironment"/>.</summary>
 internal static class ProgramApp
 {
-    /// <summary>The number of replicas up to which Azure scales an app by default.</summary>
+    /// <summary>The default maximum replica count in Azure Container Apps.</summary>
     private const int MostReplicas = 10;
 
-    /// <summary>Data protection (<c>runtime.dotnet</c>) is available only in preview versions. Aspire uses this one too.</summary>
+    /// <summary>
+    /// The Container Apps API version, which matches the one Aspire uses. A preview version is required for data protection
+    /// (<c>runtime.dotnet</c>).
+    /// </summary>
     private const string ApiVersion = "2025-10-02-preview";
 
-    /// <summary>The variable that tells the Azure SDKs which user-assigned identity to use.</summary>
+    /// <summary>The environment variable that tells the Azure SDKs which user-assigned identity to use.</summary>
     private const string ClientIdVariable = "AZURE_CLIENT_ID";
 
     public static string Write(PublishedService service, BicepParameters parameters, PublicationLog log)
@@ -27,7 +30,8 @@ internal static class ProgramApp
         var values = new BicepValues(parameters);
         var (registry, identity) = (parameters.Of(AzureEnvironment.Registry), parameters.Of(AzureEnvironment.IdentityId));
 
-        // Secrets are numbered, and the running revision reads them too. These two come last, so that the others keep their numbers.
+        // Sort the managed Redis password and URI last so that the other secrets keep their indexes.
+        // Secrets are named by index, and the revision that is still running reads them too.
         var variables = service.Environment
             .OrderBy(one => one.Value.Parts is [ManagedRedisValue { Output: ManagedRedisValue.Password or ManagedRedisValue.Uri }])
             .Select((one, index) =>
@@ -147,7 +151,7 @@ internal static class ProgramApp
         var http = first.Declared.Transport == "http2" ? "http2" : "http";
         var isPublic = first.PublicPort is not null;
 
-        // An internal program is called by HTTP, a public one by HTTPS only.
+        // Internal apps accept plain HTTP. Public apps require HTTPS.
         var transport = first.IsHttp
             ? $"transport: '{http}', allowInsecure: {(isPublic ? "false" : "true")}"
             : $"transport: 'tcp', exposedPort: {first.Port}";

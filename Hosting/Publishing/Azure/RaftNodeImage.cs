@@ -4,18 +4,21 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
-/// <summary>Describes how azd builds the RaftNode image, which no public registry has.</summary>
+/// <summary>Configures azd to build the RaftNode image, which isn't available in a public registry.</summary>
 internal static class RaftNodeImage
 {
-    /// <summary>
-    /// The setting with the path of a RaftNode source checkout, relative to the AppHost. An AppHost that references this project needs it,
-    /// because azd runs the AppHost's Debug build and the copy of RaftNode next to it isn't optimized.
-    /// </summary>
+    /// <summary>The configuration key for the path to a RaftNode source checkout, relative to the AppHost.</summary>
+    /// <remarks>
+    /// An AppHost with a project reference to this package needs the setting, because azd runs a Debug build of the AppHost and the
+    /// RaftNode binaries in that build aren't optimized.
+    /// </remarks>
     private const string SourceSetting = "RaftNodeSource";
 
     private const string SourceDockerfile = "RaftNode/Dockerfile";
 
-    /// <summary>Puts the executable at the same path, and runs it as the same user, as RaftNode/Dockerfile.</summary>
+    /// <summary>
+    /// The Dockerfile for the RaftNode binaries that ship with this package. The executable path and user match RaftNode/Dockerfile.
+    /// </summary>
     private const string PackagedDockerfile = """
         FROM mcr.microsoft.com/dotnet/aspnet:10.0
         COPY . /app
@@ -26,14 +29,17 @@ internal static class RaftNodeImage
 
         """;
 
-    /// <summary>The directory of the RaftNode build that comes with this package.</summary>
+    /// <summary>Gets the directory that contains the RaftNode binaries that ship with this package.</summary>
     private static string PackagedDirectory => Runtime.RaftNodeServer.PackagedDirectory;
 
-    /// <summary>The optional azd parameter that names a prebuilt image.</summary>
+    /// <summary>Creates the optional azd parameter that specifies a prebuilt image.</summary>
     public static ParameterResource ParameterOf(RedisTopologyResource topology) =>
         new($"{topology.Name}-image", _ => topology.Settings.PublishedImage.ToString());
 
-    /// <summary>Whether azd builds the topology's image: neither the AppHost nor azd's image parameter names one.</summary>
+    /// <summary>
+    /// Returns whether azd must build the topology's image. This is the case when neither the AppHost nor the azd image parameter specifies
+    /// an image.
+    /// </summary>
     public static bool IsBuiltFor(RedisTopologyResource topology, IServiceProvider services)
     {
         var parameter = ParameterOf(topology).Name;
@@ -42,8 +48,8 @@ internal static class RaftNodeImage
             && AzdParameters.FindFile(AppHostDirectory(services), parameter) is null;
     }
 
-    /// <summary>Checks that the files to build the topology's image from exist, if azd builds it.</summary>
-    /// <exception cref="DistributedApplicationException">A file is missing.</exception>
+    /// <summary>Verifies that the files needed to build the topology's image exist. Does nothing if the image is prebuilt.</summary>
+    /// <exception cref="DistributedApplicationException">A required file is missing.</exception>
     public static void Validate(RedisTopologyResource topology, IServiceProvider services)
     {
         var (file, advice) = SourceDirectory(services) is { } source

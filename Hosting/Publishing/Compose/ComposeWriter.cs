@@ -3,25 +3,33 @@ using static RedisTopologies.Hosting.Publishing.PublishedApplication;
 
 namespace RedisTopologies.Hosting.Publishing.Compose;
 
-/// <summary>Writes an application for Docker Compose: its services, the scripts of its nodes, and a file for the secrets.</summary>
+/// <summary>
+/// Generates the Docker Compose files for an application: docker-compose.yaml, the node scripts and a .env file for secrets.
+/// </summary>
 internal static class ComposeWriter
 {
     public const string SettingsFile = ".env";
     public const string ServicesFile = "docker-compose.yaml";
     public const string ProjectVariable = "COMPOSE_PROJECT_NAME";
 
-    /// <summary>The time that a node has to hand over, to send its replicas the rest, and to end.</summary>
+    /// <summary>The grace period for a node to fail over, send remaining writes to its replicas and exit.</summary>
     private const string StopTime = "40s";
 
-    /// <summary>The time that a server may take to load its data before it counts as broken.</summary>
+    /// <summary>The time that a server has to load its data before failed health checks mark it as unhealthy.</summary>
     private const string StartTime = "600s";
 
-    /// <summary>The label that has a node made anew when its script has changed: Compose looks at the file of services alone.</summary>
+    /// <summary>
+    /// The label that holds a hash of the node script. Compose doesn't track mounted files, so the label makes it recreate a node when the
+    /// script changes.
+    /// </summary>
     private const string ScriptLabel = "redis-topologies.script";
 
     private const string Remark = "# Publishing writes this file anew. Your own changes belong in docker-compose.override.yaml.\n";
 
-    /// <summary>Variables that shells and systems set. Compose prefers them to those of its file.</summary>
+    /// <summary>
+    /// Environment variables that shells and operating systems commonly set. Compose gives these precedence over the values in the .env
+    /// file.
+    /// </summary>
     private static readonly string[] ShellVariables =
     [
         "HOME", "HOST", "HOSTNAME", "LANG", "LANGUAGE", "MAIL", "NAME", "OS", "PATH", "PWD", "SHELL",
@@ -47,7 +55,9 @@ internal static class ComposeWriter
         return files;
     }
 
-    /// <summary>The first node has all that the others have too.</summary>
+    /// <summary>
+    /// Returns the Compose services for a group of nodes. The first service has the full definition, and the others extend it.
+    /// </summary>
     private static IEnumerable<(string Name, object? Service)> NodesOf(TopologyDeployment topology, NodeGroup group) =>
         group.Nodes.Select((node, index) => (node, (object?)(index == 0
             ? Yaml.Map(
@@ -72,7 +82,10 @@ internal static class ComposeWriter
     private static IReadOnlyDictionary<string, object> EnvironmentOf(string node, TopologyDeployment topology) =>
         Yaml.Map([(NodeGroup.NameVariable, node), .. topology.Secrets.Select(secret => (secret.Key, (object?)PlaceOf(secret.Value)))]);
 
-    /// <summary>Compose refuses to start while a parameter is empty, unless that is its default.</summary>
+    /// <summary>
+    /// Returns the Compose variable reference for a parameter. The reference makes Compose fail if the value is empty, unless the
+    /// parameter's default is empty.
+    /// </summary>
     public static string PlaceOf(ParameterResource parameter) => ParameterFile.DefaultOf(parameter) is ""
         ? $"${{{VariableOf(parameter.Name)}-}}"
         : $"${{{VariableOf(parameter.Name)}:?set it in {SettingsFile}}}";
@@ -90,7 +103,7 @@ internal static class ComposeWriter
     private static string SettingsOf(PublishedApplication application, PublicationLog log) => string.Concat(
     [
         ParameterFile.Write("Docker Compose reads this file.", application.Parameters, log),
-        // Compose 1 takes no name in its own file.
+        // Set the project name here because Compose V1 doesn't support it in docker-compose.yaml.
         $"{ProjectVariable}={application.Name}\n",
     ]);
 }

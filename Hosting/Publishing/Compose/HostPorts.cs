@@ -2,17 +2,18 @@ using RedisTopologies.Hosting.Publishing.Application;
 
 namespace RedisTopologies.Hosting.Publishing.Compose;
 
-/// <summary>Shares out the ports of the one machine among the public endpoints of all programs and their replicas.</summary>
+/// <summary>Assigns host ports to the external endpoints of all services and their replicas.</summary>
 internal static class HostPorts
 {
-    /// <summary>The entries of <c>ports</c>, such as <c>8080-8082:8080</c>, by the names of the programs.</summary>
-    /// <exception cref="DistributedApplicationException">No ports are left above the one that an endpoint asks for.</exception>
+    /// <summary>Returns the Compose <c>ports</c> entries, such as <c>8080-8082:8080</c>, keyed by service name.</summary>
+    /// <exception cref="DistributedApplicationException">No ports are available at or above an endpoint's requested port.</exception>
     public static ILookup<string, string> Assign(IEnumerable<PublishedService> services, PublicationLog log)
     {
         var taken = new HashSet<(int Port, bool IsUdp)>();
         var entries = new List<(string Service, string Text)>();
 
-        // Ports that the AppHost has chosen come first, and the replicas of one program take no such port from another.
+        // Assign explicitly requested ports first. Among those, start with the services that have the fewest replicas,
+        // so that a port range doesn't take a port that another service requested.
         var wishes = services.SelectMany(service => service.PublicEndpoints.Select(endpoint => (service, endpoint)))
             .OrderBy(wish => wish.endpoint.HasFixedPort ? wish.service.Replicas : int.MaxValue);
         foreach (var (service, endpoint) in wishes)

@@ -3,10 +3,10 @@ using static RedisTopologies.Hosting.Publishing.Application.PublishedValue;
 
 namespace RedisTopologies.Hosting.Publishing.Compose;
 
-/// <summary>Writes the service of a program.</summary>
+/// <summary>Generates the Compose service definition for a project or container.</summary>
 internal sealed class ProgramService(PublishedApplication application, PublishedService service, PublicationLog log)
 {
-    /// <summary>The variable that names another image for a program that is built.</summary>
+    /// <summary>Returns the name of the environment variable that overrides the image of a service built from source.</summary>
     public static string ImageVariableOf(PublishedService program) => $"{PublishedApplication.VariableOf(program.Name)}_IMAGE";
 
     public object Write(IEnumerable<string> ports) => Yaml.Map(
@@ -19,7 +19,7 @@ internal sealed class ProgramService(PublishedApplication application, Published
             _ => null,
         }),
         ("container_name", ContainerName()),
-        // Compose splits a single text into words, as a shell does.
+        // Use the list form, because Compose splits a string entrypoint into words like a shell.
         ("entrypoint", service.Entrypoint is { } entrypoint ? (string[])[Escape(entrypoint)] : null),
         ("command", service.Arguments.Select(argument => argument.Write(ComposeWriter.PlaceOf)).ToArray()),
         ("environment", Yaml.Map(service.Environment, variable => (variable.Key, variable.Value.Write(ComposeWriter.PlaceOf)))),
@@ -45,13 +45,15 @@ internal sealed class ProgramService(PublishedApplication application, Published
         return service.ContainerName;
     }
 
-    /// <summary>The service to wait for and how far it has to be, which is null where nothing can be waited for.</summary>
+    /// <summary>
+    /// Returns the service and condition for a <c>depends_on</c> entry. The condition is null if Compose can't wait for the resource.
+    /// </summary>
     private (string Service, string? Condition) DependencyOf(WaitAnnotation wait)
     {
         var name = wait.Resource.Name;
         if (application.Topologies.FirstOrDefault(one => one.Topology == wait.Resource) is { } topology)
         {
-            // One server is ready when the topology is.
+            // Waiting for one node is enough, because a node reports healthy only after the topology has formed.
             return (topology.Seeds.Nodes[0], wait.WaitType == WaitType.WaitUntilStarted ? "service_started" : "service_healthy");
         }
 

@@ -3,14 +3,14 @@ using System.Diagnostics;
 
 namespace RedisTopologies.Hosting.Publishing.Deployment;
 
-/// <summary>Runs command-line tools such as docker and kubectl. Tests register a subclass as a service.</summary>
+/// <summary>Runs command-line tools such as docker and kubectl. Tests replace this class by registering a subclass as a service.</summary>
 internal class CommandRunner
 {
     /// <summary>Runs a command until it exits or times out.</summary>
     /// <param name="command">The executable, followed by its arguments.</param>
-    /// <param name="directory">The working directory, or null for the current one.</param>
-    /// <param name="timeout">The time after which the command is killed.</param>
-    /// <param name="cancellationToken">Kills the command.</param>
+    /// <param name="directory">The working directory, or null to use the current directory.</param>
+    /// <param name="timeout">The time after which the process is killed.</param>
+    /// <param name="cancellationToken">A token that kills the process when canceled.</param>
     public virtual async Task<CommandResult> RunAsync(
         IReadOnlyList<string> command, string? directory, TimeSpan timeout, CancellationToken cancellationToken)
     {
@@ -29,7 +29,7 @@ internal class CommandRunner
         {
             process.Start();
 
-            // A tool that asks a question fails instead of waiting for the answer.
+            // Close standard input so that a tool that prompts for input fails instead of hanging.
             process.StandardInput.Close();
             var streams = await Task.WhenAll(
                 process.StandardOutput.ReadToEndAsync(deadline.Token), process.StandardError.ReadToEndAsync(deadline.Token))
@@ -50,7 +50,7 @@ internal class CommandRunner
     }
 }
 
-/// <summary>The outcome of a command.</summary>
+/// <summary>Represents the result of running a command-line tool.</summary>
 /// <param name="Succeeded">Whether the command exited with code 0.</param>
 /// <param name="Output">The standard output.</param>
 /// <param name="Error">The standard error, or the reason why the command didn't run to completion.</param>

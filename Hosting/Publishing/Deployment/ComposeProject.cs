@@ -3,15 +3,19 @@ using System.Globalization;
 namespace RedisTopologies.Hosting.Publishing.Deployment;
 
 /// <summary>
-/// Runs Docker Compose for one project. State comes from the docker CLI, because versions of Compose report it in different formats.
+/// Runs Docker Compose commands for one project. Container state is queried with the docker CLI, because the output format of Compose
+/// varies between versions.
 /// </summary>
-/// <param name="tools">Runs the commands.</param>
+/// <param name="tools">The helper that runs the commands.</param>
 /// <param name="compose">The command that starts Compose.</param>
-/// <param name="name">The name of the project.</param>
-/// <param name="folder">The folder with the project's files.</param>
+/// <param name="name">The project name.</param>
+/// <param name="folder">The directory that contains the project's files.</param>
 internal sealed class ComposeProject(DeploymentTools tools, string[] compose, string name, string folder)
 {
-    /// <summary>A container without a health check has no <c>Health</c> key, which only <c>index</c> tolerates.</summary>
+    /// <summary>
+    /// The Go template for <c>docker inspect</c>. The template reads <c>Health</c> with <c>index</c> because that key is missing for
+    /// containers without a health check.
+    /// </summary>
     private const string InspectFormat = "{{.Id}} {{index .Config.Labels \"com.docker.compose.service\"}} {{.State.Status}} "
         + "{{with index .State \"Health\"}}{{.Status}}{{else}}none{{end}} {{.State.ExitCode}} {{.RestartCount}}";
 
@@ -20,7 +24,7 @@ internal sealed class ComposeProject(DeploymentTools tools, string[] compose, st
     public Task RunAsync(TimeSpan timeout, params string[] arguments) =>
         tools.RunAsync([.. compose, "--project-name", name, .. arguments], timeout, folder);
 
-    /// <summary>Returns the containers of the project's services, including stopped ones.</summary>
+    /// <summary>Returns the project's service containers, including stopped ones.</summary>
     public async Task<IReadOnlyList<ComposeContainer>> ListAsync()
     {
         var ids = await tools.RunAsync(
@@ -38,21 +42,24 @@ internal sealed class ComposeProject(DeploymentTools tools, string[] compose, st
             fields[0], fields[1], fields[2], fields[3], fields[4] != "0", int.Parse(fields[5], CultureInfo.InvariantCulture)))];
     }
 
-    /// <summary>Returns the end of a container's log, with secrets masked.</summary>
+    /// <summary>Returns the last lines of a container's log, with secrets masked.</summary>
     public async Task<string> ReadLogAsync(ComposeContainer container) => tools.Quote(
         await tools.TryAsync(["docker", "logs", "--tail", $"{DeploymentTools.QuotedLines}", container.Id]).ConfigureAwait(false));
 }
 
-/// <summary>The state of a container in a Compose project.</summary>
-/// <param name="Id">The ID of the container.</param>
-/// <param name="Service">The name of its service.</param>
-/// <param name="Status">The engine's status, such as <c>running</c> or <c>restarting</c>.</param>
-/// <param name="Health">The result of its health check, or <c>none</c> if it has no health check.</param>
-/// <param name="HasFailed">Whether its last exit code wasn't 0.</param>
-/// <param name="Restarts">The number of times that the engine has restarted it.</param>
+/// <summary>Represents the state of a container in a Compose project.</summary>
+/// <param name="Id">The container ID.</param>
+/// <param name="Service">The name of the Compose service.</param>
+/// <param name="Status">The container status, such as <c>running</c> or <c>restarting</c>.</param>
+/// <param name="Health">The health status, or <c>none</c> if the container has no health check.</param>
+/// <param name="HasFailed">Whether the last exit code was nonzero.</param>
+/// <param name="Restarts">The number of times that Docker has restarted the container.</param>
 internal sealed record ComposeContainer(string Id, string Service, string Status, string Health, bool HasFailed, int Restarts)
 {
-    /// <summary>The restarts after which a container counts as broken. With the engine's backoff, they take about 15 seconds.</summary>
+    /// <summary>
+    /// The number of restarts after which a container is considered to be in a crash loop. With Docker's backoff, this takes about 15
+    /// seconds.
+    /// </summary>
     private const int MaxRestarts = 8;
 
     public bool IsHealthy => this is { Status: "running", Health: "healthy" or "none" };

@@ -14,14 +14,17 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>The time that apps must run without a restart. An app that crashes at startup also runs for a moment.</summary>
+    /// <summary>
+    /// The time that apps must run without restarting before the deployment succeeds. An app that crashes at startup briefly appears to be
+    /// running.
+    /// </summary>
     private static readonly TimeSpan AppStableTime = TimeSpan.FromSeconds(5);
 
     public override PublishingTargets Kind => PublishingTargets.Compose;
 
     public override string Description => $"Docker Compose project '{project.Name}'";
 
-    /// <summary>Finds the installed Docker Compose and the name of the project.</summary>
+    /// <summary>Creates the target by locating Docker Compose and determining the project name.</summary>
     /// <exception cref="DistributedApplicationException">Docker Compose isn't installed.</exception>
     public static async Task<DeploymentTarget> CreateAsync(DeploymentContext context)
     {
@@ -54,7 +57,7 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
         var apps = application.Services.Select(service => service.HostName).ToArray();
         var healthy = containers.Where(container => container.IsHealthy).Select(container => container.Service).ToHashSet();
 
-        // Missing and unhealthy nodes start together, because a topology can't form until all its nodes are up.
+        // Start all missing and unhealthy nodes together, because a topology can't form until all its nodes are up.
         await UpdateNodesAsync("Starting", [.. nodes.Where(node => !healthy.Contains(node))], nodes).ConfigureAwait(false);
         foreach (var batch in application.Topologies.SelectMany(topology => NodesOf(topology).Where(healthy.Contains).Index())
             .GroupBy(node => node.Index, node => node.Item))
@@ -85,7 +88,7 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
         WarnOfLeftovers(await FindRemovableAsync().ConfigureAwait(false));
     }
 
-    /// <summary>Returns the project name that Compose would use: the shell's variable takes precedence over the file.</summary>
+    /// <summary>Returns the project name that Compose would use. The environment variable takes precedence over the .env file.</summary>
     private static string? FindProjectName(string path) =>
         Environment.GetEnvironmentVariable(ComposeWriter.ProjectVariable) is { Length: > 0 } name ? name
         : File.Exists(path) ? new VariableFile(File.ReadAllText(path), hasQuotes: true).ValueOf(ComposeWriter.ProjectVariable)
@@ -93,7 +96,10 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
 
     private static IEnumerable<string> NodesOf(TopologyDeployment topology) => topology.Groups.SelectMany(group => group.Nodes);
 
-    /// <summary>Compose recreates a node only if it has changed. The old container hands over its role before it exits.</summary>
+    /// <summary>
+    /// Starts or updates a batch of nodes and waits until all nodes are healthy. Compose recreates only the nodes that have changed, and a
+    /// master fails over before its old container exits.
+    /// </summary>
     private Task UpdateNodesAsync(string verb, string[] batch, string[] allNodes) => batch.Length == 0
         ? Task.CompletedTask
         : Context.ReportAsync($"{verb} {string.Join(", ", batch)}", async () =>
@@ -102,7 +108,9 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
             await WaitAsync(allNodes, jobs: [], stableTime: TimeSpan.Zero).ConfigureAwait(false);
         });
 
-    /// <summary>Waits until jobs have completed, and the other services have been healthy without a restart for some time.</summary>
+    /// <summary>
+    /// Waits until all jobs have completed and the other services have been healthy, without restarting, for <paramref name="stableTime"/>.
+    /// </summary>
     private async Task WaitAsync(string[] services, string[] jobs, TimeSpan stableTime)
     {
         var time = Context.Time;
@@ -130,7 +138,7 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
                     .ConfigureAwait(false);
             }
 
-            // Containers that are healthy, but were different in the last poll, have just restarted.
+            // If all containers are healthy, the ones that changed since the last poll have just restarted.
             var unsettled = pending.Length > 0 ? pending : [.. containers.Except(previous)];
             if (unsettled.Length > 0 && time.GetElapsedTime(start) >= Context.Settings.Timeout)
             {
@@ -148,7 +156,10 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
     private async Task<DistributedApplicationException> FailureAsync(string message, ComposeContainer container) =>
         new($"{message} The log of {container.Service} ends with:\n{await project.ReadLogAsync(container).ConfigureAwait(false)}");
 
-    /// <summary>Leftover containers aren't removed, because they can hold data or belong to another application with this name.</summary>
+    /// <summary>
+    /// Logs a warning about orphaned containers. They aren't removed because they may hold data or belong to another application with the
+    /// same name.
+    /// </summary>
     private void WarnOfLeftovers(IEnumerable<string> services)
     {
         if (string.Join(", ", services) is { Length: > 0 } names)

@@ -3,21 +3,23 @@ using RedisTopologies.Hosting.Publishing.Omissions;
 
 namespace RedisTopologies.Hosting.Publishing.Deployment;
 
-/// <summary>The actions of <c>aspire deploy</c> and <c>aspire destroy</c> for an application without a compute environment.</summary>
+/// <summary>Implements <c>aspire deploy</c> and <c>aspire destroy</c> for applications that have no compute environment.</summary>
 internal static class Deployer
 {
-    /// <summary>Keeps secrets out of source control, because the default output folder is inside the AppHost's project.</summary>
+    /// <summary>
+    /// The file that keeps secrets out of source control. It's needed because the default output directory is inside the AppHost project.
+    /// </summary>
     private const string IgnoreFile = ".gitignore";
     private const string IgnoredFiles = "*.env\n.filled\n";
 
-    /// <summary>Chooses the target and checks everything that can be checked before parameters are resolved and images are built.</summary>
+    /// <summary>Selects the deployment target and runs the checks that don't require resolved parameters or built images.</summary>
     public static async Task PrepareAsync(DeploymentContext context)
     {
-        // Reading the timeout validates it.
+        // Read the timeout now so that an invalid value fails early.
         _ = context.Settings.Timeout;
         var target = await DeploymentTarget.ChooseAsync(context).ConfigureAwait(false);
 
-        // Later steps of Aspire add annotations of their own, which the report would attribute to the user.
+        // Report unsupported settings now. Later Aspire steps add their own annotations, which would be reported as the user's.
         ResourceOmissions.Report(context.Model, new PublicationLog(context.Logger, target.Kind));
         await context.ReportAsync($"Checking {target.Description}", async () =>
         {
@@ -35,7 +37,7 @@ internal static class Deployer
         }).ConfigureAwait(false);
     }
 
-    /// <summary>Writes the files, fills in their values, and brings the application up.</summary>
+    /// <summary>Writes the deployment files, fills in the parameter values and starts the application.</summary>
     public static async Task DeployAsync(DeploymentContext context)
     {
         var target = await DeploymentTarget.ChooseAsync(context).ConfigureAwait(false);
@@ -46,7 +48,7 @@ internal static class Deployer
         var files = target.Write(application, log);
         await context.ReportAsync($"Writing {target.Folder}", async () =>
         {
-            // The first pass creates the empty variables. The second one reports what is still wrong with the files.
+            // Write the files twice. The first pass creates the empty variables, and the second reports any problems that remain.
             PublishedFolder.Write(target.Folder, files, SilentLog(target));
             if (Path.Combine(target.Folder, IgnoreFile) is var ignoreFile && !File.Exists(ignoreFile))
             {
@@ -66,7 +68,7 @@ internal static class Deployer
         }
     }
 
-    /// <summary>Removes the deployed application after confirmation. Volumes and .env files remain.</summary>
+    /// <summary>Removes the deployed application after the user confirms. Volumes and .env files are preserved.</summary>
     public static async Task DestroyAsync(DeploymentContext context)
     {
         var target = await DeploymentTarget.ChooseAsync(context).ConfigureAwait(false);

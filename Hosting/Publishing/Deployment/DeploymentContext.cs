@@ -5,12 +5,12 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
-// The pipeline API is experimental, but it's the only way to take part in 'aspire deploy'.
+// The pipeline API is experimental, but it's the only way to extend 'aspire deploy'.
 #pragma warning disable ASPIREPIPELINES001, ASPIREPIPELINES004
 
 namespace RedisTopologies.Hosting.Publishing.Deployment;
 
-/// <summary>The services of a running pipeline step: settings, tools, progress reporting and prompts.</summary>
+/// <summary>Provides a running pipeline step with access to settings, command-line tools, progress reporting and prompts.</summary>
 internal sealed class DeploymentContext(PipelineStepContext step)
 {
     public DistributedApplicationModel Model => step.Model;
@@ -29,30 +29,38 @@ internal sealed class DeploymentContext(PipelineStepContext step)
 
     public DeploymentTools Tools { get; } = new(step.Services.GetService<CommandRunner>() ?? new CommandRunner(), step.CancellationToken);
 
-    /// <summary>The clock for waits. Tests register their own under this type as the key.</summary>
+    /// <summary>
+    /// Gets the time provider used for polling. Tests can override it by registering a keyed service with this type as the key.
+    /// </summary>
     public TimeProvider Time => Services.GetKeyedService<TimeProvider>(typeof(DeploymentContext)) ?? TimeProvider.System;
 
-    /// <summary>Whether a prompt can be answered. Without a connection to the Aspire CLI, it would wait forever.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the user can respond to prompts. Without a connection to the Aspire CLI, a prompt would wait
+    /// forever.
+    /// </summary>
     public bool IsInteractive => Interaction.IsAvailable && Configuration["ASPIRE_BACKCHANNEL_PATH"] is not null;
 
-    /// <summary>The name of the deployed application, which is the default name of its Compose project.</summary>
+    /// <summary>Gets the name of the deployed application, which is also the default Compose project name.</summary>
     public string ApplicationName => PublishedName.Of(Host.ApplicationName + EnvironmentSuffix);
 
     private IInteractionService Interaction => Services.GetRequiredService<IInteractionService>();
 
     private IHostEnvironment Host => Services.GetRequiredService<IHostEnvironment>();
 
-    /// <summary>Keeps the files and the Compose project of <c>--environment Staging</c> apart from those of production.</summary>
+    /// <summary>
+    /// Gets the suffix that separates the files and Compose project of a non-production environment, such as Staging, from those of
+    /// production.
+    /// </summary>
     private string EnvironmentSuffix => Host.IsProduction() ? string.Empty : $"-{PublishedName.Of(Host.EnvironmentName)}";
 
-    /// <summary>Returns the folder for the files of a target.</summary>
+    /// <summary>Returns the output directory for a deployment target.</summary>
     public string FolderOf(string target) =>
         Path.Combine(Services.GetRequiredService<IPipelineOutputService>().GetOutputDirectory(), target + EnvironmentSuffix);
 
     /// <summary>Adds a line to the summary that the Aspire CLI prints at the end.</summary>
     public void Summarize(string subject, string text) => step.Summary.Add(subject, text);
 
-    /// <summary>Runs an action and shows it as a task of the step.</summary>
+    /// <summary>Runs an action and reports its progress as a task of the current pipeline step.</summary>
     public async Task ReportAsync(string title, Func<Task> action)
     {
         var task = await step.ReportingStep.CreateTaskAsync(title, CancellationToken).ConfigureAwait(false);
@@ -71,7 +79,7 @@ internal sealed class DeploymentContext(PipelineStepContext step)
         }
     }
 
-    /// <summary>Prompts for one of several options and returns its key, or null if the user cancels.</summary>
+    /// <summary>Prompts the user to choose an option. Returns the option's key, or null if the user cancels.</summary>
     public async Task<string?> ChooseAsync(string question, IReadOnlyList<KeyValuePair<string, string>> options)
     {
         var input = new InteractionInput
@@ -82,7 +90,7 @@ internal sealed class DeploymentContext(PipelineStepContext step)
         return answer.Data?.Value;
     }
 
-    /// <summary>Returns whether the user confirms a destructive action, with <c>--yes</c> or at a prompt.</summary>
+    /// <summary>Returns whether the user confirms a destructive action, either with <c>--yes</c> or at a prompt.</summary>
     public async Task<bool> ConfirmAsync(string question)
     {
         if (Services.GetRequiredService<IOptions<PipelineOptions>>().Value.SkipConfirmation)
@@ -90,7 +98,7 @@ internal sealed class DeploymentContext(PipelineStepContext step)
             return true;
         }
 
-        // The Aspire CLI supports notifications and inputs, but no message boxes.
+        // Use a notification because the Aspire CLI doesn't support message boxes.
         var options = new NotificationInteractionOptions { Intent = MessageIntent.Confirmation, ShowSecondaryButton = true };
         return IsInteractive
             && (await Interaction.PromptNotificationAsync("Confirm", question, options, CancellationToken).ConfigureAwait(false)).Data;

@@ -3,10 +3,12 @@ using RedisTopologies.Hosting.Publishing.Application;
 
 namespace RedisTopologies.Hosting.Publishing.Deployment;
 
-/// <summary>Makes the images that Aspire builds available to the target, and checks for the one that it can't build.</summary>
+/// <summary>
+/// Makes the images that Aspire builds available to the deployment target, and verifies that the RaftNode image exists if it's needed.
+/// </summary>
 internal sealed class DeploymentImages(DeploymentContext context, DeploymentTarget target)
 {
-    /// <summary>The number of digits of an image's ID that form its tag, as many as docker prints.</summary>
+    /// <summary>The number of image ID digits to use as the tag. This matches the short ID that docker prints.</summary>
     private const int TagLength = 12;
 
     private const string BuildRaftNode = "RaftNode has no public image. Build one in a clone of its repository with "
@@ -14,14 +16,18 @@ internal sealed class DeploymentImages(DeploymentContext context, DeploymentTarg
 
     private bool NeedsRegistry => target.Kind == PublishingTargets.Kubernetes;
 
-    /// <summary>Returns the projects and Dockerfile resources for which the configuration doesn't name an existing image.</summary>
+    /// <summary>
+    /// Returns the projects and Dockerfile resources that must be built because the configuration doesn't specify an existing image.
+    /// </summary>
     public static IResource[] ToBuild(DistributedApplicationModel model, IConfiguration configuration) =>
     [
         .. model.Resources.Where(resource => ProgramReader.IsProgram(resource) && ProgramReader.IsBuilt(resource)
             && configuration[ProgramReader.ImageSettingOf(resource)] is null),
     ];
 
-    /// <summary>Fails before anything is built if the target would be missing an image.</summary>
+    /// <summary>
+    /// Throws if a required image won't be available to the deployment target. This check runs before any images are built.
+    /// </summary>
     public async Task CheckAsync(PublishedApplication application)
     {
         if (NeedsRegistry && context.Settings.Registry is null && ToBuild(context.Model, context.Configuration) is [var app, ..])
@@ -31,7 +37,7 @@ internal sealed class DeploymentImages(DeploymentContext context, DeploymentTarg
                 + $"registry that the cluster can pull from, or set {ProgramReader.ImageSettingOf(app)} to an image in one.");
         }
 
-        // The default name must never be pulled: a public image with that name would belong to a third party.
+        // Never pull the default RaftNode image name. A public image with that name would belong to a third party.
         foreach (var topology in application.Topologies.Where(one => one.Topology.Settings.Image is null))
         {
             if (NeedsRegistry
@@ -44,7 +50,9 @@ internal sealed class DeploymentImages(DeploymentContext context, DeploymentTarg
         }
     }
 
-    /// <summary>Sets <c>Images:NAME</c> for each built image, after pushing it if the target needs a registry.</summary>
+    /// <summary>
+    /// Pushes each built image if the target requires a registry, and stores the image name in the <c>Images:NAME</c> setting.
+    /// </summary>
     public async Task DeliverAsync()
     {
         foreach (var app in ToBuild(context.Model, context.Configuration))
@@ -59,7 +67,7 @@ internal sealed class DeploymentImages(DeploymentContext context, DeploymentTarg
         }
     }
 
-    /// <summary>Returns the name under which Aspire has built an image, which <c>WithContainerBuildOptions</c> can change.</summary>
+    /// <summary>Returns the local name of an image that Aspire built, taking <c>WithContainerBuildOptions</c> into account.</summary>
     private async Task<string> LocalNameOfAsync(IResource app)
     {
         if (app.HasAnnotationOfType<DockerfileBuildAnnotation>() && app.TryGetContainerImageName(out var image))
@@ -79,7 +87,7 @@ internal sealed class DeploymentImages(DeploymentContext context, DeploymentTarg
 #pragma warning restore ASPIREPIPELINES003
     }
 
-    /// <summary>Pushes an image with its ID as the tag, so that pods restart exactly when the image has changed.</summary>
+    /// <summary>Pushes an image, using its ID as the tag so that pods restart only when the image has changed.</summary>
     private async Task<string> PushAsync(string local, string repository)
     {
         var id = await context.Tools.RunAsync(["docker", "image", "inspect", "--format", "{{.Id}}", local]).ConfigureAwait(false);

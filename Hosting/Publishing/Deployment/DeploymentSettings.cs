@@ -3,7 +3,7 @@ using Microsoft.Extensions.Configuration;
 
 namespace RedisTopologies.Hosting.Publishing.Deployment;
 
-/// <summary>The settings of <c>aspire deploy</c> and <c>aspire destroy</c>, read from the AppHost's configuration.</summary>
+/// <summary>Reads the settings for <c>aspire deploy</c> and <c>aspire destroy</c> from the AppHost's configuration.</summary>
 internal sealed class DeploymentSettings(IConfiguration configuration)
 {
     public const string TargetKey = "Deployment:Target";
@@ -11,22 +11,28 @@ internal sealed class DeploymentSettings(IConfiguration configuration)
     public const string RegistryKey = "Deployment:Registry";
     public const string TimeoutKey = "Deployment:Timeout";
 
-    /// <summary>The time that the published health checks give a server to load its data.</summary>
+    /// <summary>
+    /// The default deployment timeout. This matches the time that the published health checks allow for a server to load its data.
+    /// </summary>
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromMinutes(10);
 
-    /// <summary>Catches a plain number such as <c>60</c>, which <see cref="TimeSpan"/> parses as days.</summary>
+    /// <summary>
+    /// The maximum deployment timeout. The limit rejects plain numbers such as <c>60</c>, which <see cref="TimeSpan"/> parses as days.
+    /// </summary>
     private static readonly TimeSpan MaxTimeout = TimeSpan.FromHours(12);
 
-    /// <summary>The name of the target, or null if the user hasn't chosen one.</summary>
+    /// <summary>Gets the name of the deployment target, or null if the user hasn't chosen one.</summary>
     public string? Target => Find(TargetKey);
 
-    /// <summary>The Kubernetes context, or null for kubectl's current context.</summary>
+    /// <summary>Gets the Kubernetes context, or null to use kubectl's current context.</summary>
     public string? KubernetesContext => Find(ContextKey);
 
-    /// <summary>The registry to which built images are pushed for Kubernetes, or null.</summary>
+    /// <summary>Gets the registry that built images are pushed to for Kubernetes, or null if none is configured.</summary>
     public string? Registry => Find(RegistryKey)?.TrimEnd('/');
 
-    /// <summary>The limit for each command that changes the deployment, and for each wait until nodes or apps are healthy.</summary>
+    /// <summary>
+    /// Gets the timeout for each command that changes the deployment and for each wait for nodes or apps to become healthy.
+    /// </summary>
     /// <exception cref="DistributedApplicationException">The setting isn't a valid duration.</exception>
     public TimeSpan Timeout => Find(TimeoutKey) is not { } text ? DefaultTimeout
         : TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out var timeout) && timeout > TimeSpan.Zero && timeout <= MaxTimeout

@@ -3,19 +3,21 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using RedisTopologies.Hosting.Publishing.Environments;
 
-// The pipeline API is experimental, but it's the only way to take part in 'aspire deploy'.
+// The pipeline API is experimental, but it's the only way to extend 'aspire deploy'.
 #pragma warning disable ASPIREPIPELINES001
 
 namespace RedisTopologies.Hosting.Publishing.Deployment;
 
-/// <summary>Adds the steps of <c>aspire deploy</c> and <c>aspire destroy</c> to an application without a compute environment.</summary>
+/// <summary>
+/// Adds the pipeline steps for <c>aspire deploy</c> and <c>aspire destroy</c> to an application that has no compute environment.
+/// </summary>
 internal static partial class DeploymentSteps
 {
     private const string Prepare = "prepare-redis-topologies";
     private const string Deploy = "deploy-redis-topologies";
     private const string Destroy = "destroy-redis-topologies";
 
-    /// <summary>Registers the steps. Call this for each topology, before it's added to the model.</summary>
+    /// <summary>Registers the deployment steps. Call this method for each topology before adding the topology to the model.</summary>
     public static void Add(IDistributedApplicationBuilder builder, RedisTopologyResource topology)
     {
         PublishingSteps.AddApplicationSteps(topology, () => StepsOf(builder));
@@ -26,7 +28,10 @@ internal static partial class DeploymentSteps
         }
     }
 
-    /// <summary>The steps exist only when they're requested, because Aspire runs all steps if the command names none.</summary>
+    /// <summary>
+    /// Returns whether one of the specified steps was requested and the application has no compute environment. Deployment steps are
+    /// created only on request, because Aspire runs all steps if the command doesn't specify one.
+    /// </summary>
     private static bool IsRequested(IDistributedApplicationBuilder builder, params string[] steps) =>
         steps.Contains(builder.Configuration[PublishingSteps.StepSetting]) && ComputeEnvironments.Of(builder).Count == 0;
 
@@ -75,7 +80,7 @@ internal static partial class DeploymentSteps
         {
             deploy.RequiredBy(WellKnownPipelineSteps.Deploy);
 
-            // Aspire resolves parameters before it builds, so this also puts the checks before the builds.
+            // Run the checks before parameters are resolved. Aspire builds images after that, so the checks also precede the builds.
             Find(Prepare)!.RequiredBy(WellKnownPipelineSteps.ProcessParameters);
             foreach (var app in DeploymentImages.ToBuild(context.Model, builder.Configuration))
             {
@@ -86,7 +91,10 @@ internal static partial class DeploymentSteps
         return Task.CompletedTask;
     }
 
-    /// <summary>An AppHost with its own steps for a command uses only those, unless the user has chosen a target.</summary>
+    /// <summary>
+    /// Returns whether to skip this package's step because the AppHost defines its own step for the command. The step isn't skipped if the
+    /// user has configured a deployment target.
+    /// </summary>
     private static bool IsLeftToOtherSteps(IDistributedApplicationBuilder builder, PipelineConfigurationContext context, string command)
     {
         var other = context.Steps.FirstOrDefault(step => step.RequiredBySteps.Contains(command));
@@ -99,7 +107,10 @@ internal static partial class DeploymentSteps
         return true;
     }
 
-    /// <summary>Aspire prompts for and saves only parameters that are in the model or referenced by an app.</summary>
+    /// <summary>
+    /// Adds the nodes' secret parameters to the model. Aspire prompts for and saves a parameter only if it's in the model or referenced by
+    /// an app.
+    /// </summary>
     private static Task AddSecretsToModel(IDistributedApplicationBuilder builder)
     {
         var topologies = builder.Resources.OfType<RedisTopologyResource>()

@@ -1,20 +1,22 @@
 namespace RedisTopologies.Hosting.Publishing.Deployment;
 
-/// <summary>A place where <c>aspire deploy</c> runs the published files of an application.</summary>
+/// <summary>Represents a platform that <c>aspire deploy</c> can deploy an application to.</summary>
 internal abstract class DeploymentTarget(DeploymentContext context, string name)
 {
     public abstract PublishingTargets Kind { get; }
 
-    /// <summary>The target as messages name it, including the Compose project or the Kubernetes context.</summary>
+    /// <summary>Gets the display name of the target, including the Compose project or Kubernetes context.</summary>
     public abstract string Description { get; }
 
-    /// <summary>The folder that holds the published files.</summary>
+    /// <summary>Gets the directory that contains the published files.</summary>
     public string Folder { get; } = context.FolderOf(name);
 
     protected DeploymentContext Context => context;
 
-    /// <summary>Returns the target that the user has configured, or prompts for one and remembers it for the following steps.</summary>
-    /// <exception cref="DistributedApplicationException">There is no valid choice, or the target's tools are missing.</exception>
+    /// <summary>
+    /// Returns the configured deployment target. If none is configured, prompts the user and saves the choice for later steps.
+    /// </summary>
+    /// <exception cref="DistributedApplicationException">No valid target was chosen, or the target's tools aren't installed.</exception>
     public static async Task<DeploymentTarget> ChooseAsync(DeploymentContext context)
     {
         if (context is { Settings.Target: null, IsInteractive: true })
@@ -40,16 +42,19 @@ internal abstract class DeploymentTarget(DeploymentContext context, string name)
         };
     }
 
-    /// <summary>Returns the files of the application by name.</summary>
+    /// <summary>Generates the application's deployment files, keyed by file name.</summary>
     public abstract IReadOnlyDictionary<string, string> Write(PublishedApplication application, PublicationLog log);
 
-    /// <summary>Returns the topologies that already have nodes at the target. Fails if the target is unreachable.</summary>
+    /// <summary>Returns the topologies that are already deployed to the target. Throws if the target is unreachable.</summary>
     public abstract Task<IEnumerable<TopologyDeployment>> FindDeployedAsync(PublishedApplication application);
 
-    /// <summary>Starts or updates the application from <see cref="Folder"/>, and fails unless all of it becomes healthy.</summary>
+    /// <summary>
+    /// Starts or updates the application from the files in <see cref="Folder"/>. Throws if any part of the application doesn't become
+    /// healthy.
+    /// </summary>
     public abstract Task DeployAsync(PublishedApplication application);
 
-    /// <summary>Returns the names of what <see cref="RemoveAsync"/> would remove.</summary>
+    /// <summary>Returns the names of the services or objects that <see cref="RemoveAsync"/> would remove.</summary>
     public abstract Task<IReadOnlyList<string>> FindRemovableAsync();
 
     /// <summary>Removes the application, but not its volumes.</summary>

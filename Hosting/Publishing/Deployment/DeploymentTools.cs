@@ -2,21 +2,21 @@ using System.Text;
 
 namespace RedisTopologies.Hosting.Publishing.Deployment;
 
-/// <summary>Runs the commands of a deployment, and turns their failures into errors that contain no secrets.</summary>
+/// <summary>Runs command-line tools during a deployment and converts their failures to exceptions, with secrets masked.</summary>
 internal sealed class DeploymentTools(CommandRunner runner, CancellationToken cancellationToken)
 {
-    /// <summary>The limit for a command that only reads state.</summary>
+    /// <summary>The timeout for commands that only query state.</summary>
     public static readonly TimeSpan QueryTimeout = TimeSpan.FromMinutes(1);
 
-    /// <summary>The number of output lines that an error message quotes.</summary>
+    /// <summary>The maximum number of output lines to include in an error message.</summary>
     public const int QuotedLines = 15;
 
     private readonly HashSet<string> _secrets = new(StringComparer.Ordinal);
 
-    /// <summary>Masks a value in all quoted output, also in the Base64 form that Kubernetes uses for Secrets.</summary>
+    /// <summary>Registers a secret to mask in command output. The Base64 form, which Kubernetes uses for Secrets, is masked too.</summary>
     public void AddSecret(string value) => _secrets.UnionWith([value, Convert.ToBase64String(Encoding.UTF8.GetBytes(value))]);
 
-    /// <summary>Runs a command that is allowed to fail.</summary>
+    /// <summary>Runs a command and returns its result without throwing if the command fails.</summary>
     public Task<CommandResult> TryAsync(IReadOnlyList<string> command, TimeSpan? timeout = null, string? directory = null) =>
         runner.RunAsync(command, directory, timeout ?? QueryTimeout, cancellationToken);
 

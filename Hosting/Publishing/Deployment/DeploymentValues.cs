@@ -6,22 +6,27 @@ using RedisTopologies.Hosting.Publishing.Variables;
 
 namespace RedisTopologies.Hosting.Publishing.Deployment;
 
-/// <summary>
-/// Fills in the parameter values in a target's .env files. A value that the user entered there never changes, and neither does a generated
-/// password. Any other value follows the AppHost's configuration.
-/// </summary>
-/// <param name="context">The running step.</param>
-/// <param name="target">The target, whose folder holds the files.</param>
-/// <param name="application">The application.</param>
-/// <param name="files">The published files by name, which show which .env file holds which parameter.</param>
+/// <summary>Fills in parameter values in a deployment target's .env files.</summary>
+/// <remarks>
+/// Values that the user entered and generated passwords are never overwritten. All other values are updated from the AppHost's
+/// configuration.
+/// </remarks>
+/// <param name="context">The deployment context.</param>
+/// <param name="target">The deployment target whose directory contains the files.</param>
+/// <param name="application">The application to deploy.</param>
+/// <param name="files">The published files, keyed by name. These determine which .env file holds each parameter.</param>
 internal sealed class DeploymentValues(
     DeploymentContext context, DeploymentTarget target, PublishedApplication application, IReadOnlyDictionary<string, string> files)
 {
-    /// <summary>The file with a hash of each line that a deployment filled in, which distinguishes those from the user's lines.</summary>
+    /// <summary>
+    /// The file that stores a hash of each line that a deployment filled in. The hashes distinguish those lines from lines that the user
+    /// entered.
+    /// </summary>
     private const string FilledFile = ".filled";
 
     /// <summary>
-    /// Copies values from the files into the configuration, where it has none. Aspire then neither prompts for them nor generates new ones.
+    /// Loads values from the .env files into the configuration for parameters that aren't configured. This prevents Aspire from prompting
+    /// for them or generating new values.
     /// </summary>
     public void LoadIntoConfiguration()
     {
@@ -34,7 +39,10 @@ internal sealed class DeploymentValues(
         }
     }
 
-    /// <summary>Fails if a deployed topology would get a newly generated password, because its current one is unknown here.</summary>
+    /// <summary>
+    /// Throws if a topology is already deployed but its password isn't available locally. Continuing would replace the password with a
+    /// newly generated one.
+    /// </summary>
     public void RequireKnownSecrets(IEnumerable<TopologyDeployment> deployed)
     {
         foreach (var topology in deployed.Select(one => one.Topology))
@@ -49,8 +57,10 @@ internal sealed class DeploymentValues(
         }
     }
 
-    /// <summary>Writes the AppHost's values into the files, which must exist.</summary>
-    /// <exception cref="DistributedApplicationException">A parameter has no value, or one that the file can't hold.</exception>
+    /// <summary>Writes the AppHost's parameter values to the .env files, which must already exist.</summary>
+    /// <exception cref="DistributedApplicationException">
+    /// A parameter has no value, or its value can't be represented in the file.
+    /// </exception>
     public async Task FillAsync(PublicationLog log)
     {
         var record = Path.Combine(target.Folder, FilledFile);
@@ -111,7 +121,7 @@ internal sealed class DeploymentValues(
             return;
         }
 
-        // Rewriting a file in another encoding would corrupt the secrets in it.
+        // Don't rewrite a file that isn't valid UTF-8, because that would corrupt the secrets in it.
         if (!Utf8.IsValid(File.ReadAllBytes(path)))
         {
             throw new DistributedApplicationException($"{path} isn't encoded in UTF-8. Save it in that encoding and deploy again.");

@@ -2,9 +2,9 @@ using RedisTopologies.Hosting.Publishing.Kubernetes;
 
 namespace RedisTopologies.Hosting.Publishing.Deployment;
 
-/// <summary>Deploys to one Kubernetes context with kubectl. StatefulSets replace their nodes one at a time.</summary>
-/// <param name="context">The running step.</param>
-/// <param name="cluster">The name of the Kubernetes context, which every command names explicitly.</param>
+/// <summary>Deploys an application to a Kubernetes context by using kubectl. StatefulSets replace their nodes one at a time.</summary>
+/// <param name="context">The deployment context.</param>
+/// <param name="cluster">The name of the Kubernetes context, which is passed explicitly to every command.</param>
 internal sealed class KubernetesTarget(DeploymentContext context, string cluster) : DeploymentTarget(context, Name)
 {
     public const string Name = "kubernetes";
@@ -14,8 +14,8 @@ internal sealed class KubernetesTarget(DeploymentContext context, string cluster
     public override string Description => $"Kubernetes context '{cluster}'";
 
     /// <summary>
-    /// Returns the configured context, or else the current one, or null. The result is remembered, so that switching the current context
-    /// during a deployment doesn't redirect it.
+    /// Returns the configured Kubernetes context, falling back to kubectl's current context, or null if there is neither. The result is
+    /// cached so that switching contexts during a deployment has no effect on it.
     /// </summary>
     public static async Task<string?> FindContextAsync(DeploymentContext context)
     {
@@ -28,8 +28,8 @@ internal sealed class KubernetesTarget(DeploymentContext context, string cluster
         return context.Settings.KubernetesContext;
     }
 
-    /// <summary>Creates the target for the configured or current context.</summary>
-    /// <exception cref="DistributedApplicationException">There is no context.</exception>
+    /// <summary>Creates the target for the configured or current Kubernetes context.</summary>
+    /// <exception cref="DistributedApplicationException">No context is available.</exception>
     public static async Task<DeploymentTarget> CreateAsync(DeploymentContext context) => new KubernetesTarget(
         context,
         await FindContextAsync(context).ConfigureAwait(false) ?? throw new DistributedApplicationException(
@@ -51,7 +51,7 @@ internal sealed class KubernetesTarget(DeploymentContext context, string cluster
             $"Applying {Folder} to {Description}",
             () => Context.Tools.RunAsync(Kubectl("apply", "--kustomize", Folder), Context.Settings.Timeout)).ConfigureAwait(false);
 
-        // The waits run concurrently, because Kubernetes deletes a job soon after it completes.
+        // Wait for all workloads concurrently, because Kubernetes deletes a job soon after it completes.
         await Task.WhenAll(
         [
             .. application.Topologies.SelectMany(topology => topology.Groups)
@@ -69,7 +69,7 @@ internal sealed class KubernetesTarget(DeploymentContext context, string cluster
         return [.. objects.Where(name => !name.StartsWith("persistentvolumeclaim/", StringComparison.Ordinal))];
     }
 
-    /// <summary>Foreground deletion makes kubectl wait for the pods too.</summary>
+    /// <summary>Deletes the specified objects. Foreground deletion makes kubectl wait until their pods are gone too.</summary>
     public override Task RemoveAsync(IReadOnlyList<string> names) =>
         Context.Tools.RunAsync(Kubectl(["delete", "--ignore-not-found", "--cascade=foreground", .. names]), Context.Settings.Timeout);
 
@@ -77,7 +77,7 @@ internal sealed class KubernetesTarget(DeploymentContext context, string cluster
 
     private Task WaitAsync(string workload, params string[] wait) => Context.ReportAsync($"Waiting for {workload}", async () =>
     {
-        // kubectl gets extra time to report its own timeout.
+        // Allow extra time so that kubectl can report its own timeout before it's killed.
         var timeout = Context.Settings.Timeout;
         var result = await Context.Tools.TryAsync(
             Kubectl([.. wait, $"--timeout={(long)Math.Ceiling(timeout.TotalSeconds)}s"]), timeout + DeploymentTools.QueryTimeout)

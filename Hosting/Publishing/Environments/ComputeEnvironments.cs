@@ -1,6 +1,6 @@
 namespace RedisTopologies.Hosting.Publishing.Environments;
 
-/// <summary>Selects the compute environment for the nodes of a topology, and rejects environments that can't run them safely.</summary>
+/// <summary>Selects the compute environment for a topology's nodes and rejects environments that can't run them safely.</summary>
 internal static class ComputeEnvironments
 {
     private const string UseExistingServers = "call PublishAsConnectionString() to use existing servers";
@@ -13,7 +13,10 @@ internal static class ComputeEnvironments
     private const string AzureAlternatives =
         $"Remove the environment and deploy with azd, use Aspire's AddAzureManagedRedis instead of the topology, or {UseExistingServers}.";
 
-    /// <summary>The known unsafe environments by type name, because this package doesn't reference their packages.</summary>
+    /// <summary>
+    /// The error messages for environments that are known to be unsafe. They are keyed by type name because this package doesn't reference
+    /// the packages that define those types.
+    /// </summary>
     private static readonly Dictionary<string, string> Problems = new(StringComparer.Ordinal)
     {
         ["KubernetesEnvironmentResource"] = KubernetesProblem,
@@ -27,8 +30,8 @@ internal static class ComputeEnvironments
     public static IReadOnlyList<IComputeEnvironmentResource> Of(IDistributedApplicationBuilder builder) =>
         [.. builder.Resources.OfType<IComputeEnvironmentResource>()];
 
-    /// <summary>Returns the environment that runs the nodes of a topology.</summary>
-    /// <exception cref="DistributedApplicationException">The choice is ambiguous, or the nodes can't work there.</exception>
+    /// <summary>Returns the compute environment that runs a topology's nodes.</summary>
+    /// <exception cref="DistributedApplicationException">The environment is ambiguous or can't run the nodes.</exception>
     public static IComputeEnvironmentResource Choose(
         IDistributedApplicationBuilder builder, RedisTopologyResource topology, PublicationLog log)
     {
@@ -71,7 +74,10 @@ internal static class ComputeEnvironments
     private static bool IsInAnother(IResource app, IComputeEnvironmentResource environment) =>
         !app.IsExcludedFromPublish() && app.GetComputeEnvironment() is { } own && own != environment;
 
-    /// <summary>Compares names, because an app can reference the topology through one of its users or its AddRedis resource.</summary>
+    /// <summary>
+    /// Returns whether an app references the topology. Names are compared because the reference can also point to one of the topology's ACL
+    /// users or to its <c>AddRedis</c> resource.
+    /// </summary>
     private static bool References(IResource app, RedisTopologyResource topology) =>
         app.Annotations.OfType<ResourceRelationshipAnnotation>().Any(one => one.Type == "Reference" && one.Resource.Name == topology.Name);
 }

@@ -3,20 +3,21 @@ using RedisTopologies.Hosting.Configuration;
 
 namespace RedisTopologies.Hosting.Publishing.Environments;
 
-/// <summary>Adds the nodes of a topology to the model as ordinary containers, which a compute environment then publishes.</summary>
+/// <summary>Adds a topology's nodes to the model as ordinary containers so that a compute environment can publish them.</summary>
 internal static class EnvironmentNodes
 {
     /// <summary>
-    /// The variable that holds a node's script. It's Base64 because environments treat <c>$</c> and braces in values differently.
+    /// The environment variable that holds the node script. The script is Base64-encoded because compute environments differ in how they
+    /// handle <c>$</c> and braces.
     /// </summary>
     private const string ScriptVariable = "NODE_SCRIPT";
 
     private const string ScriptPath = "/tmp/node.sh";
 
-    /// <summary>The shell command that starts a node. It contains no <c>$</c> for an environment to expand.</summary>
+    /// <summary>The shell command that starts a node. The command avoids <c>$</c>, which a compute environment might expand.</summary>
     private const string StartCommand = $"printenv {ScriptVariable} | base64 -d >{ScriptPath} && exec /bin/sh {ScriptPath}";
 
-    /// <summary>Adds the nodes and returns them by name.</summary>
+    /// <summary>Adds the topology's nodes to the model and returns them, keyed by name.</summary>
     public static IReadOnlyDictionary<string, ContainerResource> Add(
         IDistributedApplicationBuilder builder, RedisTopologyResource topology, IComputeEnvironmentResource environment)
     {
@@ -46,14 +47,15 @@ internal static class EnvironmentNodes
     }
 
     /// <summary>
-    /// Replaces each wait for the topology with waits for its nodes, if it has any. Environments can wait only for what they publish.
+    /// Replaces each wait on the topology with waits on its nodes, if it has any. A compute environment can wait only for resources that it
+    /// publishes.
     /// </summary>
     public static void RedirectWaits(
         IDistributedApplicationBuilder builder, RedisTopologyResource topology, IReadOnlyList<ContainerResource> nodes)
     {
         foreach (var app in builder.Resources)
         {
-            // An app can also wait for one of the topology's users or for its AddRedis resource. Both have the topology's name.
+            // Match by name, because an app can also wait for one of the topology's ACL users or for its AddRedis resource.
             foreach (var wait in app.Annotations.OfType<WaitAnnotation>().Where(wait => wait.Resource.Name == topology.Name).ToArray())
             {
                 app.Annotations.Remove(wait);
@@ -79,7 +81,10 @@ internal static class EnvironmentNodes
         return group.Ports.BusPort is { } bus ? node.WithEndpoint(port: bus, targetPort: bus, "tcp", topology.BusEndpointName) : node;
     }
 
-    /// <summary>The host names of nodes, separated by spaces. Each environment has its own naming scheme.</summary>
+    /// <summary>
+    /// Returns an expression for the nodes' space-separated host names. The compute environment resolves the names, because each
+    /// environment has its own naming scheme.
+    /// </summary>
     private static ReferenceExpression HostsOf(IEnumerable<IResourceBuilder<RedisNodeContainerResource>> nodes)
     {
         var hosts = new ReferenceExpressionBuilder();

@@ -3,7 +3,7 @@ using RedisTopologies.Hosting.Publishing.Variables;
 namespace RedisTopologies.Hosting.Publishing.Kubernetes;
 
 /// <summary>
-/// Writes an application for Kubernetes: a folder that <c>kubectl apply -k</c> takes, with its scripts and secrets as files.
+/// Generates the Kubernetes manifests, node scripts and .env files for an application, as a directory for <c>kubectl apply -k</c>.
 /// </summary>
 internal static class KubernetesWriter
 {

@@ -3,20 +3,26 @@ using RedisTopologies.Hosting.Configuration;
 namespace RedisTopologies.Hosting.Publishing.Kubernetes;
 
 /// <summary>
-/// The objects of a group of nodes: a StatefulSet, its names, and what keeps a drained cluster from taking two nodes at a time.
+/// Creates the Kubernetes objects for a group of nodes: a StatefulSet, headless Services and a PodDisruptionBudget that allows only one
+/// node to be evicted at a time.
 /// </summary>
 internal static class NodeObjects
 {
-    /// <summary>Large enough to begin with; most storage classes let a claim grow.</summary>
+    /// <summary>The initial size of each node's volume. Most storage classes allow a claim to be expanded later.</summary>
     private const string VolumeSize = "8Gi";
 
-    /// <summary>Kubernetes puts the names of a StatefulSet's pods and of its versions into labels, which have 63 characters.</summary>
+    /// <summary>
+    /// The maximum length of a StatefulSet name. Kubernetes appends pod and revision suffixes to the name and stores the result in labels,
+    /// which are limited to 63 characters.
+    /// </summary>
     private const int LongestName = 52;
 
-    /// <summary>The seconds that a node has to hand over, to send its replicas the rest, and to end.</summary>
+    /// <summary>The grace period, in seconds, for a node to fail over, send remaining writes to its replicas and exit.</summary>
     private const int StopSeconds = 60;
 
-    /// <summary>The time that a server may take to load its data: ten minutes.</summary>
+    /// <summary>
+    /// The startup probe interval, in seconds. Together with the failure threshold, this gives a server 10 minutes to start.
+    /// </summary>
     private const int StartupPeriodSeconds = 2;
     private const int StartupFailures = 300;
 
@@ -27,7 +33,7 @@ internal static class NodeObjects
         yield return Headless(group.Name, labels, group);
         foreach (var node in group.Nodes)
         {
-            // The same name as everywhere else, for programs as for the nodes themselves.
+            // Create a Service for each node, so that apps and other nodes can use the same host names as on the other targets.
             yield return Headless(node, Yaml.Map(("statefulset.kubernetes.io/pod-name", node)), group);
         }
 
@@ -48,7 +54,8 @@ internal static class NodeObjects
                 ("serviceName", group.Name),
                 ("replicas", group.Nodes.Count),
                 ("ordinals", Yaml.Map(("start", 1))),
-                // One after the other would have the first wait for a topology that needs the others. Updates go one by one all the same.
+                // Start all pods in parallel, because the first pod can't become ready without the others. Updates still replace one pod at
+                // a time.
                 ("podManagementPolicy", "Parallel"),
                 ("minReadySeconds", 5),
                 ("selector", Yaml.Map(("matchLabels", labels))),
@@ -56,11 +63,14 @@ internal static class NodeObjects
                 ("volumeClaimTemplates", (object[])[Yaml.Map(("metadata", Yaml.Map(("name", "data"))), ("spec", ClaimOf(VolumeSize)))]))));
     }
 
-    /// <summary>A disk that one pod has at a time.</summary>
+    /// <summary>Creates the spec for a persistent volume claim with the ReadWriteOnce access mode.</summary>
     public static object ClaimOf(string size) =>
         Yaml.Map(("accessModes", (string[])["ReadWriteOnce"]), ("resources", Yaml.Map(("requests", Yaml.Map(("storage", size))))));
 
-    /// <summary>A name for the addresses of pods, also while they are not ready: that is when they look for each other.</summary>
+    /// <summary>
+    /// Creates a headless Service. The Service also publishes the addresses of pods that aren't ready, because nodes must find each other
+    /// before they can become ready.
+    /// </summary>
     private static object Headless(string name, object selector, NodeGroup group) => Yaml.Map(
         ("apiVersion", "v1"),
         ("kind", "Service"),
@@ -94,7 +104,8 @@ internal static class NodeObjects
                 .. topology.Secrets.Select(secret => secrets.Variable(secret.Key, secret.Value)),
             ]),
             ("ports", group.Ports.All.Select(port => Yaml.Map(("containerPort", port))).ToArray()),
-            // Loading much data is no failure, and neither is a topology that is not whole: the server alone counts for what restarts it.
+            // The startup and liveness probes check only that the server responds. Loading data or waiting for other nodes must not cause a
+            // restart.
             ("startupProbe", Probe(group, NodeScript.Alive, StartupPeriodSeconds, StartupFailures)),
             ("livenessProbe", Probe(group, NodeScript.Alive, periodSeconds: 10, failures: 6)),
             ("readinessProbe", Probe(group, NodeScript.Ready, periodSeconds: 5, failures: 3)),

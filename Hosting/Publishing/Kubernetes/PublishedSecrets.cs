@@ -2,17 +2,18 @@ using RedisTopologies.Hosting.Publishing.Application;
 
 namespace RedisTopologies.Hosting.Publishing.Kubernetes;
 
-/// <summary>
-/// The Secrets of an application, and the variables of containers that hold something of them. Pods start anew when a value of a Secret
-/// that they name has changed. Each topology therefore has one of its own, and the programs have another one.
-/// </summary>
+/// <summary>Assigns an application's parameters to Kubernetes Secrets and creates the environment variables that reference them.</summary>
+/// <remarks>
+/// Pods restart when a Secret that they reference changes. To limit restarts, each topology has its own Secret, and the apps share a
+/// separate one.
+/// </remarks>
 internal sealed class PublishedSecrets
 {
     private readonly Dictionary<string, PublishedSecret> _byParameter;
 
     public PublishedSecrets(PublishedApplication application)
     {
-        // Topologies that share a password share the Secret of the first one, so that it is filled in once.
+        // If several topologies share a password, store it in the first topology's Secret so that the user enters it only once.
         var owners = application.Topologies.SelectMany(topology =>
             topology.Secrets.Values.Select(parameter => (topology.Groups[0].Name, Parameter: parameter)))
             .Concat(application.Parameters.Select(parameter => (application.Name, Parameter: parameter)))
@@ -27,7 +28,7 @@ internal sealed class PublishedSecrets
 
     public IReadOnlyList<PublishedSecret> All { get; }
 
-    /// <summary>A variable that holds a parameter as it is.</summary>
+    /// <summary>Creates an environment variable that reads a parameter's value from its Secret.</summary>
     public object Variable(string name, ParameterResource parameter) => Yaml.Map(
         ("name", name),
         ("valueFrom", Yaml.Map(
@@ -35,8 +36,8 @@ internal sealed class PublishedSecrets
                 ("name", _byParameter[parameter.Name].Name), ("key", PublishedApplication.VariableOf(parameter.Name)))))));
 
     /// <summary>
-    /// The variables of a program. Those that hold a parameter within a text name another variable that holds it alone, and that comes
-    /// before them.
+    /// Returns the environment variables for a service. A parameter that is embedded in a longer value gets its own variable, which is
+    /// listed first so that Kubernetes can expand references to it.
     /// </summary>
     public IReadOnlyList<object> VariablesOf(PublishedService service)
     {
@@ -51,7 +52,7 @@ internal sealed class PublishedSecrets
         ];
     }
 
-    /// <summary>The arguments of a program, which may name its variables.</summary>
+    /// <summary>Returns the command-line arguments for a service, with parameters written as environment variable references.</summary>
     public static IReadOnlyList<string> ArgumentsOf(PublishedService service) => [.. service.Arguments.Select(Write)];
 
     private static string NameOf(ParameterResource parameter) => $"PARAMETER_{PublishedApplication.VariableOf(parameter.Name)}";
@@ -59,9 +60,9 @@ internal sealed class PublishedSecrets
     private static string Write(PublishedValue value) => value.Write(parameter => $"$({NameOf(parameter)})");
 }
 
-/// <summary>A Secret, which <c>kubectl</c> makes of a file that people fill in.</summary>
-/// <param name="Owner">The topology or the application that it belongs to.</param>
-/// <param name="Parameters">The parameters whose values it holds.</param>
+/// <summary>Represents a Kubernetes Secret that <c>kubectl</c> generates from a .env file.</summary>
+/// <param name="Owner">The name of the topology or application that the Secret belongs to.</param>
+/// <param name="Parameters">The parameters whose values the Secret holds.</param>
 internal sealed record PublishedSecret(string Owner, IReadOnlyList<ParameterResource> Parameters)
 {
     public string Name => $"{Owner}-secrets";

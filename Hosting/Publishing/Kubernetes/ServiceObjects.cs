@@ -2,17 +2,21 @@ using RedisTopologies.Hosting.Publishing.Application;
 
 namespace RedisTopologies.Hosting.Publishing.Kubernetes;
 
-/// <summary>The objects of a program of the application: a Deployment, its name in the network, and its disks.</summary>
+/// <summary>
+/// Creates the Kubernetes objects for a project or container: a Deployment or Job, its Services and its persistent volume claims.
+/// </summary>
 internal static class ServiceObjects
 {
     private const string VolumeSize = "8Gi";
 
     /// <summary>
-    /// The seconds for which a job that has ended is there with its log. Only one that is gone can be published anew, and then runs again.
+    /// The time, in seconds, that a finished Job and its log are retained. A Job can't be deployed and run again until it has been deleted.
     /// </summary>
     private const int SecondsOfEndedJob = 100;
 
-    /// <summary>The objects of a program, with the claims of the volumes that no program before it has.</summary>
+    /// <summary>
+    /// Returns the Kubernetes objects for a service, including a persistent volume claim for each volume in <paramref name="claims"/>.
+    /// </summary>
     public static IEnumerable<object> Of(PublishedService service, IEnumerable<string> claims, PublishedSecrets secrets)
     {
         var labels = Yaml.Map(("app.kubernetes.io/name", service.HostName));
@@ -25,7 +29,7 @@ internal static class ServiceObjects
         var published = service.PublicEndpoints.DistinctBy(endpoint => (endpoint.PublicPort, endpoint.IsUdp)).ToArray();
         if (published.Length > 0)
         {
-            // A separate Service, since a public one exposes all of its ports.
+            // Use a separate Service for external endpoints, because a LoadBalancer Service exposes all of its ports.
             yield return NameOf(
                 $"{service.HostName}-public", "LoadBalancer", labels, published.Select(endpoint => (endpoint.PublicPort!.Value, endpoint)));
         }
@@ -52,13 +56,13 @@ internal static class ServiceObjects
                     ("template", template))
                 : Yaml.Map(
                     ("replicas", service.Replicas),
-                    // A disk can not be in two pods.
+                    // Stop the old pod before starting the new one, so that they don't use the volume at the same time.
                     ("strategy", service.KeptVolumes.Any() ? Yaml.Map(("type", "Recreate")) : null),
                     ("selector", Yaml.Map(("matchLabels", labels))),
                     ("template", template))));
     }
 
-    /// <summary>A Service, internal or public.</summary>
+    /// <summary>Creates a Kubernetes Service of the specified type.</summary>
     private static object NameOf(
         string name, string type, object selector, IEnumerable<(int Port, PublishedEndpoint Target)> ports) => Yaml.Map(
         ("apiVersion", "v1"),

@@ -3,9 +3,12 @@ using Targets = RedisTopologies.Hosting.Publishing.PublishingTargets;
 namespace RedisTopologies.Hosting.Publishing.Omissions;
 
 /// <summary>
-/// The annotations that Aspire's methods leave on resources, and the targets that get each. An annotation without a row counts as left
-/// out. Rows have the names of the types, since many types are internal, experimental or absent in another version of Aspire.
+/// Lists the Aspire resource annotations and the publishing targets that support each one. Annotations that aren't listed are reported as
+/// unsupported.
 /// </summary>
+/// <remarks>
+/// Annotations are identified by type name because many of the types are internal, experimental or missing in some Aspire versions.
+/// </remarks>
 internal static class AnnotationTable
 {
     private const string Ending = "Annotation";
@@ -41,7 +44,7 @@ internal static class AnnotationTable
         new("HttpsCertificate", "WithHttpsCertificate", Targets.None, Certificates),
         new("CertificateAuthorityCollection", "WithCertificateAuthorityCollection (or another trust setting)", Targets.None, Certificates),
 
-        // These serve the AppHost and its dashboard, which a deployment does not have. Aspire adds several of them to every project.
+        // The remaining annotations apply only to the AppHost and its dashboard. Aspire adds several of them to every project.
         new("HealthCheck", "health checks"),
         new("OtlpExporter", "WithOtlpExporter"),
         new("ContainerBuildOptionsCallback", "WithContainerBuildOptions"),
@@ -60,7 +63,8 @@ internal static class AnnotationTable
     ]);
 
     /// <summary>
-    /// Aspire's own bookkeeping, and annotations that Aspire has turned into variables or endpoints before they are read.
+    /// The annotations that aren't reported, because they are internal to Aspire or have already been converted to environment variables or
+    /// endpoints.
     /// </summary>
     private static readonly HashSet<string> Applied = new(StringComparer.Ordinal)
     {
@@ -71,7 +75,7 @@ internal static class AnnotationTable
         "ComputeEnvironment",
     };
 
-    /// <summary>The row of an annotation, or null for one that leaves nothing to publish.</summary>
+    /// <summary>Returns the table entry for an annotation, or null if the annotation doesn't need to be published.</summary>
     public static AnnotationRow? Find(IResourceAnnotation annotation)
     {
         var names = AspireNamesOf(annotation.GetType()).ToArray();
@@ -82,7 +86,8 @@ internal static class AnnotationTable
     }
 
     /// <summary>
-    /// The names of a type and of its bases, as far as they are Aspire's: a type of another package may have the same name.
+    /// Returns the names of an annotation type and its base types, without the "Annotation" suffix. Types from outside Aspire.Hosting are
+    /// skipped because their names could collide with Aspire's.
     /// </summary>
     private static IEnumerable<string> AspireNamesOf(Type annotation)
     {
@@ -99,9 +104,9 @@ internal static class AnnotationTable
         rows.SelectMany(row => row.Types.Split(' ').Select(type => (type, row))).ToDictionary(StringComparer.Ordinal);
 }
 
-/// <summary>The fate of an annotation.</summary>
-/// <param name="Types">The names of its types without their common ending, parted by blanks.</param>
-/// <param name="Method">The name that users know it by.</param>
-/// <param name="Targets">The targets that get it on a program.</param>
-/// <param name="Advice">A sentence for the other targets, or null when only the AppHost has a use for it.</param>
+/// <summary>Describes which publishing targets support an annotation.</summary>
+/// <param name="Types">The space-separated annotation type names, without the "Annotation" suffix.</param>
+/// <param name="Method">The name to show to the user, typically the method that adds the annotation.</param>
+/// <param name="Targets">The targets that support the annotation on a project or container.</param>
+/// <param name="Advice">The advice to log for other targets, or null if the annotation applies only to local runs.</param>
 internal sealed record AnnotationRow(string Types, string Method, Targets Targets = Targets.None, string? Advice = null);

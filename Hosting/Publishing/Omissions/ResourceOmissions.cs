@@ -2,7 +2,7 @@ using RedisTopologies.Hosting.Publishing.Application;
 
 namespace RedisTopologies.Hosting.Publishing.Omissions;
 
-/// <summary>Names the resources and the annotations that a target does not get.</summary>
+/// <summary>Reports the resources and annotations that aren't published to a target.</summary>
 internal static class ResourceOmissions
 {
     public static void Report(DistributedApplicationModel model, PublicationLog log) => Report(model.Resources, log);
@@ -42,14 +42,16 @@ internal static class ResourceOmissions
             }
             else if (!PublishingTargets.Azure.HasFlag(log.Target))
             {
-                // Other resources write their own entries of azd's manifest.
+                // For Azure, other resource types write their own manifest entries, so only the remaining targets omit them.
                 log.LeftOut(
                     resource.Name, $"The {resource.GetType().Name}", "It runs no container: create it yourself where it is needed.");
             }
         }
     }
 
-    /// <summary>Aspire writes these two into the manifest, although the schema of the manifest has no form for them.</summary>
+    /// <summary>
+    /// Warns about UDP endpoints and anonymous volumes. Aspire writes both to the manifest, but the manifest schema doesn't support them.
+    /// </summary>
     private static void ReportAzureLimits(IResource program, PublicationLog log)
     {
         if (!PublishingTargets.Azure.HasFlag(log.Target))
@@ -69,7 +71,7 @@ internal static class ResourceOmissions
     {
         var local = new SortedSet<string>(StringComparer.Ordinal);
 
-        // Aspire has a connection string wait for its parts, but nothing starts there.
+        // Ignore the waits that Aspire adds to connection string resources, because those resources have nothing to start.
         var annotations = resource.Annotations.Where(one => (resource, one) is not (ConnectionStringResource, WaitAnnotation));
         foreach (var row in annotations.Select(AnnotationTable.Find).OfType<AnnotationRow>())
         {

@@ -4,16 +4,19 @@ using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Publishing.Omissions;
 
-/// <summary>
-/// Names the settings of a topology that its published form does not get. It compares all settings with those that the topology was added
-/// with, so a new setting counts as left out until it has a row.
-/// </summary>
+/// <summary>Reports the topology settings that aren't published.</summary>
+/// <remarks>
+/// Every setting is compared with its initial value, so a newly added setting is reported as unsupported until it's listed in this class.
+/// </remarks>
 internal sealed class TopologyOmissions(RedisTopologyResource topology)
 {
     private const string Network = "Published nodes are reached by their names, and only from within the application.";
     private const string Disks = "Each published node has a volume of its own name, which is empty at first.";
 
-    /// <summary>The method of each setting, and the advice where published nodes do not get it either.</summary>
+    /// <summary>
+    /// Maps each setting to the method that sets it and to the advice to log if published nodes don't support it. The advice is null for
+    /// supported settings.
+    /// </summary>
     private static readonly Dictionary<string, (string Method, string? Advice)> Rows = new(StringComparer.Ordinal)
     {
         [nameof(TopologySettings.Image)] = ("WithImage", null),
@@ -39,10 +42,12 @@ internal sealed class TopologyOmissions(RedisTopologyResource topology)
 
     private Dictionary<string, object?> _atFirst = SettingsOf(topology);
 
-    /// <summary>The names of the tools that browse the topology while the AppHost runs.</summary>
+    /// <summary>
+    /// Gets the names of the data browser tools that were added to the topology. These tools are available only in run mode.
+    /// </summary>
     public List<string> Tools { get; } = [];
 
-    /// <summary>Keeps the settings so far out of the report, since they are not the user's.</summary>
+    /// <summary>Treats the current settings as defaults, so that settings applied by this package aren't reported as the user's.</summary>
     public void TakeSettingsAsDefaults() => _atFirst = SettingsOf(topology);
 
     public void Report(PublicationLog log)
@@ -91,7 +96,7 @@ internal sealed class TopologyOmissions(RedisTopologyResource topology)
                 setting => setting.Name, setting => (setting.Value as ICollection)?.Count ?? setting.Value, StringComparer.Ordinal);
         settings[nameof(topology.PasswordParameter)] = topology.PasswordParameter;
 
-        // WithRaftNode changes the image and the executable, and has a row of its own.
+        // WithRaftNode also changes the image and the executable. Ignore those changes, because WithRaftNode is reported separately.
         if (topology.Settings.Image is null)
         {
             settings[nameof(TopologySettings.Image)] = TopologySettings.RedisImage;
@@ -104,7 +109,7 @@ internal sealed class TopologyOmissions(RedisTopologyResource topology)
 
         if (topology.Settings.UseDataVolumes)
         {
-            // WithDataVolume sets a directory for the AppHost's own notes.
+            // Ignore the data directory, which WithDataVolume sets to store the AppHost's own state.
             settings.Remove(nameof(TopologySettings.DataDirectory));
         }
 

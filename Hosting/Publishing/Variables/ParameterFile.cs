@@ -1,6 +1,8 @@
 namespace RedisTopologies.Hosting.Publishing.Variables;
 
-/// <summary>Writes the files in which people fill in parameters: a line each, with its description and its published default.</summary>
+/// <summary>
+/// Generates the .env files in which the user enters parameter values. Each parameter is written with its description and default value.
+/// </summary>
 internal static class ParameterFile
 {
     public static string Write(string remark, IEnumerable<ParameterResource> parameters, PublicationLog log) => string.Concat(
@@ -10,12 +12,12 @@ internal static class ParameterFile
     ]);
 
     /// <summary>
-    /// The value that the AppHost publishes as the default of a parameter, or null. Secrets and generated values have none.
+    /// Returns a parameter's published default value, or null if it has none. Secrets and generated values have no published default.
     /// </summary>
     public static string? DefaultOf(ParameterResource parameter) =>
         parameter is { Secret: false, Default: { } value and not GenerateParameterDefault } ? value.GetDefaultValue() : null;
 
-    /// <summary>Returns a value as the target's file must spell it, or null if the file can't represent it reliably.</summary>
+    /// <summary>Formats a value for the target's .env file. Returns null if the value can't be represented reliably.</summary>
     public static string? Format(string value, PublishingTargets target) =>
         value.Any(char.IsControl) ? null : target == PublishingTargets.Kubernetes ? value : Quote(value);
 
@@ -34,7 +36,9 @@ internal static class ParameterFile
         return written;
     }
 
-    /// <summary>The form that all versions of Docker Compose and shells read alike, or null where there is none.</summary>
+    /// <summary>
+    /// Quotes a value so that shells and all versions of Docker Compose parse it the same way. Returns null if that isn't possible.
+    /// </summary>
     private static string? Quote(string value)
     {
         if (value.All(character => char.IsAsciiLetterOrDigit(character) || "/._-:+@,".Contains(character)))
@@ -42,7 +46,8 @@ internal static class ParameterFile
             return value;
         }
 
-        // Compose 1 reads backslashes and fills in ${NAME} between single quotes too, and takes a last backslash for that of the quote.
+        // Compose V1 processes backslashes and ${NAME} even inside single quotes, and treats a trailing backslash as escaping the closing
+        // quote.
         if (!value.AsSpan().ContainsAny('\'', '\\') && !value.Contains("${", StringComparison.Ordinal))
         {
             return $"'{value}'";

@@ -2,31 +2,37 @@ using System.Text.RegularExpressions;
 
 namespace RedisTopologies.Hosting.Publishing.Variables;
 
-/// <summary>The text of a file of <c>NAME=value</c> lines, in the forms that people write for Docker Compose, kubectl and shells.</summary>
-/// <param name="text">The text.</param>
-/// <param name="hasQuotes">Whether its reader knows quotes, in which a value may have several lines. kubectl does not.</param>
+/// <summary>Parses and edits a .env file of <c>NAME=value</c> lines, as used by Docker Compose, kubectl and shells.</summary>
+/// <param name="text">The contents of the file.</param>
+/// <param name="hasQuotes">Whether the tool that reads the file supports quoted values, which can span lines. kubectl doesn't.</param>
 internal sealed partial class VariableFile(string text, bool hasQuotes)
 {
     private const string Head = @"^(?:#.*\n)*[ \t]*(?<export>export[ \t]+)?(?<name>[A-Za-z0-9_.-]+)(?<gap>[ \t]*)";
     private const RegexOptions Lines = RegexOptions.Multiline | RegexOptions.ExplicitCapture;
 
-    /// <summary>The files have some dozen lines, so only a stalled machine gets near this.</summary>
+    /// <summary>The regex timeout, in milliseconds. The files are small, so this limit is reached only if the machine stalls.</summary>
     private const int MatchMilliseconds = 10_000;
 
-    /// <summary>Each variable with the comment above it. A name alone takes its value from the environment.</summary>
+    /// <summary>
+    /// The variable entries in the file, each including the comment lines above it. An entry without a value inherits its value from the
+    /// environment.
+    /// </summary>
     private readonly MatchCollection _entries = (hasQuotes ? QuotedEntry() : PlainEntry()).Matches(text);
 
-    /// <summary>The names of the variables whose last line has a value.</summary>
+    /// <summary>Gets the names of the variables whose last assignment isn't empty.</summary>
     public IEnumerable<string> Filled => ByName.Where(lines => !IsEmpty(lines.Last())).Select(lines => lines.Key);
 
     public IEnumerable<string> Names => ByName.Select(lines => lines.Key);
 
-    /// <summary>A sentence for each variable that the target would not read as its author meant it.</summary>
+    /// <summary>Gets a warning message for each variable that the target is likely to parse differently than the user intended.</summary>
     public IEnumerable<string> Problems => ByName.Select(ProblemOf).OfType<string>();
 
     private IEnumerable<IGrouping<string, Match>> ByName => _entries.GroupBy(NameOf, StringComparer.Ordinal);
 
-    /// <summary>The text to append for the variables that only the other file has, with the line ends of this one.</summary>
+    /// <summary>
+    /// Returns the text to append for variables that are in <paramref name="published"/> but not in this file. The text uses this file's
+    /// line endings.
+    /// </summary>
     public string MissingOf(VariableFile published)
     {
         var missing = string.Concat(published._entries.ExceptBy(Names, NameOf, StringComparer.Ordinal).Select(entry => $"{entry.Value}\n"));
@@ -34,11 +40,14 @@ internal sealed partial class VariableFile(string text, bool hasQuotes)
         return text.Contains("\r\n", StringComparison.Ordinal) ? lines.Replace("\n", "\r\n", StringComparison.Ordinal) : lines;
     }
 
-    /// <summary>Returns the value of a variable as it's written, including any quotes, or null if it's missing or empty.</summary>
+    /// <summary>Returns the raw value of a variable, including any quotes, or null if the variable is missing or empty.</summary>
     public string? WrittenValueOf(string name) =>
         LastEntryOf(name) is { } entry && !IsEmpty(entry) ? entry.Groups["value"].Value.TrimEnd('\r') : null;
 
-    /// <summary>Returns the value of a variable without its quotes or comment, or null. Variables in the value aren't expanded.</summary>
+    /// <summary>
+    /// Returns the value of a variable without quotes or a trailing comment, or null if the variable is missing or empty. Variable
+    /// references aren't expanded.
+    /// </summary>
     public string? ValueOf(string name) => WrittenValueOf(name) switch
     {
         null => null,
@@ -48,7 +57,7 @@ internal sealed partial class VariableFile(string text, bool hasQuotes)
         var value => value.Split(" #")[0].Trim(),
     };
 
-    /// <summary>Returns the file's text with a new value for a variable that it already assigns.</summary>
+    /// <summary>Returns the file's contents with the value of an existing variable replaced.</summary>
     public string WithValue(string name, string written)
     {
         var old = LastEntryOf(name)!.Groups["value"];

@@ -3,18 +3,22 @@ using RedisTopologies.Hosting.Publishing.Azure;
 
 namespace Aspire.Hosting;
 
-/// <content>Adds the emulator of Azure Managed Redis.</content>
+/// <summary><content>Contains the methods that add the Azure Managed Redis emulator.</content></summary>
 public static partial class RedisTopologyBuilderExtensions
 {
     /// <summary>
-    /// Adds local servers with the rules of an Azure Managed Redis: TLS alone, one address with port 10000 where it is free, one database,
-    /// and <c>MOVED</c> and <c>CROSSSLOT</c> by the policy. Published to Azure it is the service itself, with the same policy.
+    /// Adds local Redis servers that emulate Azure Managed Redis. When published to Azure, the resource becomes an Azure Managed Redis
+    /// instance with the same clustering policy.
     /// </summary>
-    /// <param name="builder">The application's builder.</param>
-    /// <param name="name">The name of the topology; its nodes are named <c>{name}-1</c> and so on.</param>
+    /// <remarks>
+    /// Like the Azure service, the emulator requires TLS, has a single database, and exposes one endpoint, on port 10000 if that port is
+    /// available. The clustering policy determines whether it returns <c>MOVED</c> and <c>CROSSSLOT</c> errors.
+    /// </remarks>
+    /// <param name="builder">The distributed application builder.</param>
+    /// <param name="name">The name of the topology. Its nodes are named <c>{name}-1</c>, <c>{name}-2</c> and so on.</param>
     /// <param name="policy">
-    /// The clustering policy. <c>EnterpriseCluster</c> is stricter here: the service takes DEL, EXISTS, MGET, MSET, TOUCH and UNLINK across
-    /// slots.
+    /// The clustering policy. With <c>EnterpriseCluster</c>, the emulator is stricter than Azure, which allows DEL, EXISTS, MGET, MSET,
+    /// TOUCH and UNLINK across slots.
     /// </param>
     [AspireExport]
     public static IResourceBuilder<RedisTopologyResource> AddAzureManagedRedisEmulator(
@@ -38,15 +42,20 @@ public static partial class RedisTopologyBuilderExtensions
     }
 }
 
-/// <summary>The ways in which an Azure Managed Redis shows its shards to clients, by Azure's names.</summary>
+/// <summary>Specifies how Azure Managed Redis exposes its shards to clients. The names match Azure's clustering policies.</summary>
 public enum AzureManagedRedisClusteringPolicy
 {
-    /// <summary>Azure's default: clients follow <c>MOVED</c> to the shards, and the keys of a command share a slot.</summary>
+    /// <summary>
+    /// Clients follow <c>MOVED</c> redirections to the shards, and all keys in a command must be in the same hash slot. This is the Azure
+    /// default.
+    /// </summary>
     OSSCluster,
 
-    /// <summary>One address and no <c>MOVED</c>, but <c>CROSSSLOT</c> for keys of several slots.</summary>
+    /// <summary>
+    /// Clients use a single endpoint and aren't redirected. Commands with keys in different hash slots fail with <c>CROSSSLOT</c>.
+    /// </summary>
     EnterpriseCluster,
 
-    /// <summary>One server without slots.</summary>
+    /// <summary>Clients connect to a single server that doesn't use hash slots.</summary>
     NoCluster,
 }

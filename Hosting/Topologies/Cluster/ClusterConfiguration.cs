@@ -2,7 +2,7 @@ using RedisTopologies.Hosting.Configuration;
 
 namespace RedisTopologies.Hosting.Topologies.Cluster;
 
-/// <summary>The lines of redis.conf that make a server a cluster node.</summary>
+/// <summary>Generates the redis.conf settings for a Redis Cluster node.</summary>
 internal static class ClusterConfiguration
 {
     public static void AddTo(ConfigurationText text, NodeConfiguration node, TimeSpan nodeTimeout)
@@ -14,7 +14,7 @@ internal static class ClusterConfiguration
             .Add("cluster-announce-ip", node.Address.Host)
             .Add("cluster-announce-port", node.TlsDirectory is null ? node.Address.Port : node.Address.ClearPort)
             .Add("cluster-announce-bus-port", node.Address.BusPort)
-            // While one shard fails over the others go on serving, and its replicas go on answering reads.
+            // Keep the other shards available while one shard fails over, and let that shard's replicas continue to serve reads.
             .Add("cluster-require-full-coverage", "no")
             .Add("cluster-allow-reads-when-down", "yes");
         if (node.TlsDirectory is not null)
@@ -24,8 +24,8 @@ internal static class ClusterConfiguration
 
         if (node.Name is { } name)
         {
-            // Nodes tell each other apart by their names. A master that lost its replica must not take that of another one, which comes
-            // back.
+            // Published nodes identify each other by host name. Disable replica migration so that a master whose replica is restarting
+            // doesn't take a replica from another master.
             text.Add("cluster-announce-hostname", name).Add("cluster-allow-replica-migration", "no");
         }
     }

@@ -4,40 +4,44 @@ using RedisTopologies.Hosting.Files;
 
 namespace RedisTopologies.Hosting.Topologies.Cluster;
 
-/// <summary>The files in which cluster nodes keep their identity and their peers.</summary>
+/// <summary>Reads the nodes.conf files in which cluster nodes store their IDs and their peers.</summary>
 internal sealed class ClusterFiles(TopologyDirectory directory)
 {
     public const string Name = "nodes.conf";
 
     /// <summary>
-    /// The longest wait for locked files. A server locks its own while it lives, and one of the last run ends some seconds after its
-    /// AppHost.
+    /// The maximum time to wait for locked nodes.conf files. A server locks its file while it runs, and servers from the previous run can
+    /// outlive their AppHost by a few seconds.
     /// </summary>
     private static readonly TimeSpan LockPatience = TimeSpan.FromSeconds(10);
 
-    /// <summary>
-    /// The missing files of nodes that others know. Such a node has a new identity, but its replicas copy any server at its address, even
-    /// an empty one. An unknown node has lost nothing: a first start was cut short before the nodes met.
-    /// </summary>
+    /// <summary>Returns the paths of missing nodes.conf files, keyed by node name, for nodes that are still known to their peers.</summary>
+    /// <remarks>
+    /// Such a node restarts with a new ID, but its replicas would synchronize with any server at its address, even an empty one. A node
+    /// that no peer knows has lost nothing, because its first start was interrupted before the cluster formed.
+    /// </remarks>
     public IReadOnlyDictionary<string, string> Lost(IReadOnlyList<string> nodes, IReadOnlyDictionary<string, NodePorts> ports)
     {
         var missing = nodes.Where(node => ports.ContainsKey(node) && !File.Exists(PathOf(node))).ToArray();
         var others = missing.Length == 0 ? [] : Read([.. nodes.Select(PathOf).Where(File.Exists)]);
 
-        // A line per node, with "ip:port@busport" as its second field. A file that can not be read may name every node.
+        // Each line describes one node, with "ip:port@busport" as the second field. Assume that an unreadable file lists every node.
         return missing
             .Where(node => others.Any(text => text is null || Names(text, ports[node])))
             .ToDictionary(node => node, PathOf, StringComparer.Ordinal);
     }
 
-    /// <summary>With TLS the port before the @ depends on the server's version: that of TLS, the clear one, or 0.</summary>
+    /// <summary>
+    /// Returns whether the contents of a nodes.conf file list a node with the specified ports. With TLS, the port before the <c>@</c> can
+    /// be the TLS port, the non-TLS port or 0, depending on the server version.
+    /// </summary>
     private static bool Names(string text, NodePorts ports) => ports.All.Any(port =>
         text.Contains(FormattableString.Invariant($":{port}@"), StringComparison.Ordinal)
         || text.Contains(FormattableString.Invariant($"@{port},"), StringComparison.Ordinal));
 
     private string PathOf(string node) => Path.Combine(directory.OfNode(node), Name);
 
-    /// <summary>The texts of files, with null for those that stay locked or can not be read.</summary>
+    /// <summary>Reads the specified files. The result contains null for each file that stays locked or can't be read.</summary>
     private static string?[] Read(string[] paths)
     {
         var texts = new string?[paths.Length];

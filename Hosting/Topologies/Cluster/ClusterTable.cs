@@ -5,7 +5,10 @@ using RedisTopologies.Hosting.Lifecycle;
 
 namespace RedisTopologies.Hosting.Topologies.Cluster;
 
-/// <summary>The nodes by the CLUSTER NODES of the first that answers, since the nodes of a healthy cluster agree.</summary>
+/// <summary>
+/// Builds the dashboard table of cluster nodes from <c>CLUSTER NODES</c>. Only the first successful reply is used, because the nodes of a
+/// healthy cluster report the same state.
+/// </summary>
 internal sealed class ClusterTable() : NodeTable("show-cluster-nodes", "Show cluster nodes")
 {
     private static readonly string[] Columns = ["node", "role", "master", "slots", "flags", "link"];
@@ -25,7 +28,7 @@ internal sealed class ClusterTable() : NodeTable("show-cluster-nodes", "Show clu
         return text + string.Concat(silent);
     }
 
-    /// <summary>The rows in the order of the names of the nodes.</summary>
+    /// <summary>Returns one table row for each cluster node, sorted by node name.</summary>
     internal static IEnumerable<string[]> Rows(IReadOnlyList<ClusterNode> nodes, Func<RedisEndpoint, string> nameOf)
     {
         var names = nodes.ToDictionary(

@@ -2,17 +2,22 @@ using RedisTopologies.Hosting.Handles;
 
 namespace Aspire.Hosting;
 
-/// <content>Adds Cluster.</content>
+/// <summary><content>Contains the methods that add a Redis Cluster.</content></summary>
 public static partial class RedisTopologyBuilderExtensions
 {
-    /// <summary>With fewer masters no majority is left to vote for a replica of a lost one.</summary>
+    /// <summary>
+    /// The minimum number of masters in a cluster. With fewer, losing one master leaves no majority to elect its replacement.
+    /// </summary>
     private const int LowestClusterMasters = 3;
 
-    /// <summary>Adds a Redis Cluster: masters that share the hash slots, each with replicas that take over for it.</summary>
-    /// <param name="builder">The application's builder.</param>
-    /// <param name="name">The name of the topology; its nodes are named <c>{name}-1</c> and so on.</param>
-    /// <param name="masters">The number of masters. Three are the fewest that survive the loss of one.</param>
-    /// <param name="replicasPerMaster">The number of replicas of each master, at least 0.</param>
+    /// <summary>
+    /// Adds a Redis Cluster to the application. The hash slots are divided among the masters, and each master can have replicas for
+    /// automatic failover.
+    /// </summary>
+    /// <param name="builder">The distributed application builder.</param>
+    /// <param name="name">The name of the topology. Its nodes are named <c>{name}-1</c>, <c>{name}-2</c> and so on.</param>
+    /// <param name="masters">The number of masters. Must be at least 3, the minimum that tolerates the loss of one master.</param>
+    /// <param name="replicasPerMaster">The number of replicas for each master. Can be 0.</param>
     [AspireExport]
     public static IResourceBuilder<RedisClusterResource> AddRedisCluster(
         this IDistributedApplicationBuilder builder, [ResourceName] string name, int masters = 3, int replicasPerMaster = 1)
@@ -24,11 +29,11 @@ public static partial class RedisTopologyBuilderExtensions
     }
 
     /// <summary>Runs an <c>AddRedis</c> resource as a Redis Cluster. Clients must support cluster mode.</summary>
-    /// <param name="builder">The resource that <c>AddRedis</c> returned.</param>
+    /// <param name="builder">The resource builder that <c>AddRedis</c> returned.</param>
     /// <param name="configure">An optional callback that configures the topology.</param>
-    /// <param name="masters">The number of shards, at least three.</param>
-    /// <param name="replicasPerMaster">The number of replicas of each shard.</param>
-    /// <returns>The same builder. References to it and calls on it apply to the topology, whether they come before or after.</returns>
+    /// <param name="masters">The number of shards. Must be at least 3.</param>
+    /// <param name="replicasPerMaster">The number of replicas in each shard.</param>
+    /// <returns>The same builder. All references to it and calls on it, including earlier ones, apply to the topology.</returns>
     /// <exception cref="DistributedApplicationException">The resource is already a topology.</exception>
     [AspireExport(RunSyncOnBackgroundThread = true)]
     public static IResourceBuilder<RedisResource> WithCluster(

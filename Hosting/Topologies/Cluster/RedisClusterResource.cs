@@ -10,10 +10,13 @@ using RedisTopologies.Hosting.Topologies.Cluster;
 
 namespace Aspire.Hosting.ApplicationModel;
 
-/// <summary>Several masters that share 16,384 hash slots, each with replicas that take over for it.</summary>
+/// <summary>
+/// Represents a Redis Cluster, in which 16,384 hash slots are divided among several masters. Each master can have replicas for automatic
+/// failover.
+/// </summary>
 /// <param name="name">The name of the resource.</param>
 /// <param name="masters">The number of masters.</param>
-/// <param name="replicasPerMaster">The number of replicas of each master.</param>
+/// <param name="replicasPerMaster">The number of replicas for each master.</param>
 public sealed class RedisClusterResource(string name, int masters, int replicasPerMaster) : RedisTopologyResource(name, RedisMode.Cluster)
 {
     internal override TopologyShape Shape { get; } =
@@ -26,9 +29,10 @@ public sealed class RedisClusterResource(string name, int masters, int replicasP
     internal override bool RemembersItsRoles => true;
 
     /// <summary>
-    /// A slot migration must not be disturbed, and forming the cluster anew would not close its slots. A node that has come back empty
-    /// needs the repair all the same.
+    /// Returns whether the cluster needs to be repaired. Repair is skipped during a slot migration unless a node has a problem, such as
+    /// having restarted without its data.
     /// </summary>
+    /// <remarks>A repair could disrupt the migration and wouldn't close the open slots.</remarks>
     internal override bool NeedsRepair(TopologyDescription description) =>
         base.NeedsRepair(description) && (description.OpenSlots.Count == 0 || description.Nodes.Any(node => node.Problem is not null));
 

@@ -7,15 +7,18 @@ using RedisTopologies.Hosting.Lifecycle;
 namespace RedisTopologies.Hosting.Topologies.Raft;
 
 /// <summary>
-/// Adds nodes to a Raft group and removes them. Aspire's resources are those of its start, so what is added is a node that was declared and
-/// did not start with the others, or one that was removed before.
+/// Implements the dashboard commands that add nodes to a Raft group and remove them. Aspire can't add resources after startup, so only a
+/// declared spare node or a previously removed node can be added.
 /// </summary>
 internal static class MemberCommands
 {
     public const string AddNode = "add-node";
     public const string RemoveNode = "remove-node";
 
-    /// <summary>A new member votes within two seconds; one that has to copy some gigabytes first takes as long as that.</summary>
+    /// <summary>
+    /// The maximum time to wait for a new node to become a voter. This normally takes under two seconds, but takes longer if the node must
+    /// first copy gigabytes of data.
+    /// </summary>
     private static readonly TimeSpan JoinPatience = TimeSpan.FromMinutes(1);
 
     public static void AddToGroup(IResourceBuilder<RedisTopologyResource> group) =>
@@ -68,7 +71,7 @@ internal static class MemberCommands
                 + $"{controller.DescriptionOf(name)?.Problem ?? "its console log may say why"}");
     }
 
-    /// <summary>Starts a node and returns null when it runs.</summary>
+    /// <summary>Starts a node. Returns null if the node is running, or an error message if it failed to start.</summary>
     private static async Task<string?> WhyNotRunningAsync(ExecuteCommandContext context, IRedisNodeResource node)
     {
         if (await LifecycleCommands.OnEachAsync(context, [node], LifecycleCommands.Start).ConfigureAwait(false) is { } failure)

@@ -8,7 +8,7 @@ using RedisTopologies.Hosting.Lifecycle;
 
 namespace RedisTopologies.Hosting.Topologies.Raft;
 
-/// <summary>Commands that only a Raft group has.</summary>
+/// <summary>Implements the dashboard commands that are specific to Raft groups.</summary>
 internal static class RaftCommands
 {
     public const string TakeSnapshot = "take-snapshot";
@@ -17,7 +17,7 @@ internal static class RaftCommands
 
     private static readonly RedisCommand HearAll = RedisCommand.Create("RAFT.DEBUG", "CUTOFF");
 
-    /// <summary>Data of some gigabytes take as long as that to be written.</summary>
+    /// <summary>The maximum time to wait for a snapshot. Writing several gigabytes of data can take this long.</summary>
     private static readonly TimeSpan SnapshotPatience = TimeSpan.FromMinutes(1);
 
     private static readonly TimeSpan NodePatience = TimeSpan.FromSeconds(2);
@@ -65,7 +65,9 @@ internal static class RaftCommands
                 $"{nodes.Length} nodes took a snapshot", MarkdownTable.Write(["node", "snapshot"], rows), CommandResultFormat.Markdown);
     }
 
-    /// <summary>Cuts a node off from the peers that it knows now, by their ids. A member that joins later reaches it.</summary>
+    /// <summary>
+    /// Simulates a network partition between a node and its current peers. Nodes that join the group later can still reach the node.
+    /// </summary>
     private static async Task<ExecuteCommandResult> PartitionAsync(ExecuteCommandContext context, IRedisNodeResource node)
     {
         var controller = NodeCommands.Controller(context, node);

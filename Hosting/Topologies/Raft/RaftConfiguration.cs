@@ -2,24 +2,23 @@ using RedisTopologies.Hosting.Configuration;
 
 namespace RedisTopologies.Hosting.Topologies.Raft;
 
-/// <summary>
-/// The lines of a configuration file that make a RaftNode server a member of a group, which keeps its data in the log of the group.
-/// </summary>
+/// <summary>Generates the configuration settings for a RaftNode server that belongs to a Raft group.</summary>
 internal static class RaftConfiguration
 {
-    /// <summary>The permissions that RedisLib and Sentinel clients need to find the leader.</summary>
+    /// <summary>The ACL permissions that RedisLib and Sentinel clients need to discover the leader.</summary>
     public const string ClientRules = $"{NodeUser.ClientRules} +raft.info +raft.cache {NodeUser.SentinelQueries} {SentinelEvents}";
 
-    /// <summary>
-    /// A selector for the failover events that Sentinel clients subscribe to. It doesn't extend the user's access to other channels.
-    /// node-redis subscribes by pattern, and a pattern has to match a rule literally.
-    /// </summary>
+    /// <summary>An ACL selector that allows subscribing to Sentinel failover events, without granting access to other channels.</summary>
+    /// <remarks>
+    /// The patterns are included for node-redis, which subscribes by pattern. A subscription pattern must match an ACL rule literally.
+    /// </remarks>
     private const string SentinelEvents = "(+subscribe +unsubscribe +psubscribe +punsubscribe resetchannels &+switch-master &+slave "
         + "&+sentinel &+slave-reconf-done &+replica-reconf-done &switch-master &[-+]sdown &[-+]odown)";
 
     public static void AddTo(ConfigurationText text, NodeConfiguration node, string serviceName)
     {
-        // The group keeps this address, so it stays when TLS comes on beside it. Each client is told the port of its own kind.
+        // Prefer the non-TLS port. The group stores this address, so it must not change when a TLS port is added.
+        // Clients are still redirected to the port that matches their connection type.
         var clientPort = node.Address.ClearPort == 0 ? node.Address.Port : node.Address.ClearPort;
         text.Add("raft.enabled", "yes")
             .Add("raft.port", node.Address.BusPort)
@@ -34,8 +33,8 @@ internal static class RaftConfiguration
         text.AddText("raft.secret", node.PeerSecret);
         if (node.Name is null)
         {
-            // To cut a node off from its peers is a command of the dashboard. Where the AppHost does not come over the loopback, the
-            // password guards it.
+            // Enable debug commands for the dashboard's partition command. Allow them from remote clients only if the AppHost doesn't
+            // connect over loopback and a password is set.
             text.Add("enable-debug-command", node.IsOnLoopback || node.Password is null ? "local" : "yes");
         }
     }

@@ -3,7 +3,7 @@ using RedisLib;
 namespace RedisTopologies.Hosting.Topologies.Raft;
 
 /// <summary>
-/// The other members of a Raft group in what one says of itself: <c>raft_node1:id=2,state=connected,...,client=127.0.0.1:6380,...</c>.
+/// Parses the peer entries in a <c>RAFT.INFO</c> reply, such as <c>raft_node1:id=2,state=connected,...,client=127.0.0.1:6380,...</c>.
 /// </summary>
 internal static class RaftMembers
 {
@@ -13,7 +13,7 @@ internal static class RaftMembers
 
     public static IReadOnlyList<string> PeerIds(IReadOnlyDictionary<string, string> info) => [.. Peers(info).Select(peer => peer["id"])];
 
-    /// <summary>The addresses for clients of those that it has a connection to.</summary>
+    /// <summary>Returns the client addresses of the peers that the node is connected to.</summary>
     public static IReadOnlyList<string> ConnectedPeers(IReadOnlyDictionary<string, string> info) =>
         [.. Peers(info).Where(peer => peer["state"] == "connected").Select(peer => peer["client"])];
 

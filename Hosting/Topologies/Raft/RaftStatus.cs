@@ -4,16 +4,16 @@ using RedisTopologies.Hosting.Dashboard;
 
 namespace RedisTopologies.Hosting.Topologies.Raft;
 
-/// <summary>Texts of the dashboard for a member of a Raft group.</summary>
+/// <summary>Formats the status of a Raft node for the dashboard.</summary>
 internal static class RaftStatus
 {
     public const string TermProperty = NodeStatus.PropertyPrefix + "term";
     public const string CommitIndexProperty = NodeStatus.PropertyPrefix + "commit-index";
     public const string LagProperty = NodeStatus.PropertyPrefix + "lag";
 
-    /// <summary>The role of a member that answers.</summary>
-    /// <param name="member">The state of the member, as it describes itself.</param>
-    /// <param name="isLeader">Whether it is the one that the others follow.</param>
+    /// <summary>Returns the role to display for a responsive node.</summary>
+    /// <param name="member">The state that the node reports.</param>
+    /// <param name="isLeader">Whether the node is the group's current leader.</param>
     public static string RoleText(RaftMemberState member, bool isLeader) => member switch
     {
         { State: "uninitialized" } => NodeStatus.NoMemberRole,
@@ -21,13 +21,13 @@ internal static class RaftStatus
         { State: "up", Role: "leader" } => "leader, not serving",
         { State: "up", IsVoting: false } => "learner",
 
-        // A member without a majority alternates between pre-vote and election.
+        // Show both states as "candidate", because a node without a quorum alternates between pre-vote and election.
         { State: "up", Role: "candidate" or "pre-candidate" } => "candidate",
         { State: "up" } => member.Role,
         _ => member.State,
     };
 
-    /// <summary>The figures that move with every write.</summary>
+    /// <summary>Returns the node's term, commit index and replication lag as dashboard properties.</summary>
     public static IReadOnlyDictionary<string, string> Figures(NodeDescription node)
     {
         var figures = new SortedDictionary<string, string>(StringComparer.Ordinal);

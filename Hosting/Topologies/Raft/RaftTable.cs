@@ -5,7 +5,7 @@ using RedisTopologies.Hosting.Lifecycle;
 
 namespace RedisTopologies.Hosting.Topologies.Raft;
 
-/// <summary>The members of a Raft group by their RAFT.INFO.</summary>
+/// <summary>Builds the dashboard table of Raft nodes from their <c>RAFT.INFO</c> replies.</summary>
 internal sealed class RaftTable() : NodeTable("show-raft", "Show Raft group")
 {
     private static readonly string[] Columns =

@@ -3,20 +3,24 @@ using RedisTopologies.Hosting.Runtime;
 
 namespace Aspire.Hosting;
 
-/// <content>Adds Raft groups.</content>
+/// <summary><content>Contains the methods that add a Raft group.</content></summary>
 public static partial class RedisTopologyBuilderExtensions
 {
     /// <summary>
-    /// Adds a Raft group: RaftNode servers that agree on every write by majority and elect a leader by themselves. The nodes are processes
-    /// of the RaftNode that comes with this package, or of what <see cref="RedisTopologySettingsExtensions.WithExecutable"/> says;
-    /// containers where there is an image of it (<see cref="RedisTopologySettingsExtensions.WithImage"/>).
+    /// Adds a Raft group of RaftNode servers to the application. The group commits each write on a majority of its nodes and elects a
+    /// leader automatically.
     /// </summary>
-    /// <param name="builder">The application's builder.</param>
-    /// <param name="name">The name of the topology; its nodes are named <c>{name}-1</c> and so on.</param>
-    /// <param name="nodes">The number of nodes, at least 1. Three are the fewest that survive the loss of one.</param>
+    /// <remarks>
+    /// By default, the nodes run as processes, using the RaftNode executable that ships with this package. Call
+    /// <see cref="RedisTopologySettingsExtensions.WithExecutable"/> to use a different executable, or
+    /// <see cref="RedisTopologySettingsExtensions.WithImage"/> to run the nodes as containers.
+    /// </remarks>
+    /// <param name="builder">The distributed application builder.</param>
+    /// <param name="name">The name of the topology. Its nodes are named <c>{name}-1</c>, <c>{name}-2</c> and so on.</param>
+    /// <param name="nodes">The number of nodes. Must be at least 1. At least three are needed to tolerate the loss of one.</param>
     /// <param name="spareNodes">
-    /// The number of further nodes, which do not start with the application. The command <c>add-node</c> starts the next one and has it
-    /// join.
+    /// The number of additional nodes that don't start with the application. The <c>add-node</c> command starts the next spare node and
+    /// adds it to the group.
     /// </param>
     [AspireExport]
     public static IResourceBuilder<RedisRaftResource> AddRedisRaft(
@@ -33,13 +37,14 @@ public static partial class RedisTopologyBuilderExtensions
     }
 
     /// <summary>
-    /// Runs an <c>AddRedis</c> resource as a Raft group of RaftNode servers, which loses no acknowledged write in a failover.
+    /// Runs an <c>AddRedis</c> resource as a Raft group of RaftNode servers. A Raft group doesn't lose acknowledged writes during a
+    /// failover.
     /// </summary>
-    /// <param name="builder">The resource that <c>AddRedis</c> returned.</param>
+    /// <param name="builder">The resource builder that <c>AddRedis</c> returned.</param>
     /// <param name="configure">An optional callback that configures the topology.</param>
     /// <param name="nodes">The number of nodes. At least three are needed to tolerate the loss of one.</param>
     /// <param name="spareNodes">The number of additional nodes that the <c>add-node</c> command can start.</param>
-    /// <returns>The same builder. References to it and calls on it apply to the topology, whether they come before or after.</returns>
+    /// <returns>The same builder. All references to it and calls on it, including earlier ones, apply to the topology.</returns>
     /// <exception cref="DistributedApplicationException">The resource is already a topology.</exception>
     [AspireExport(RunSyncOnBackgroundThread = true)]
     public static IResourceBuilder<RedisResource> WithRaft(

@@ -9,16 +9,17 @@ using RedisTopologies.Hosting.Topologies.Raft;
 
 namespace Aspire.Hosting.ApplicationModel;
 
-/// <summary>
-/// RaftNode servers that agree on every write by majority: one leads, and when it is gone the others elect another within a second. No
-/// acknowledged write is lost while a majority of the nodes keep their data.
-/// </summary>
+/// <summary>Represents a Raft group of RaftNode servers that commit each write on a majority of nodes.</summary>
+/// <remarks>
+/// If the leader fails, the remaining nodes elect a new leader within a second. No acknowledged write is lost as long as a majority of the
+/// nodes retain their data.
+/// </remarks>
 /// <param name="name">The name of the resource.</param>
-/// <param name="nodes">The number of nodes that found the group. Three are the fewest that survive the loss of one.</param>
-/// <param name="spareNodes">The number of further nodes that can be added to it.</param>
+/// <param name="nodes">The initial number of nodes. At least three are needed to tolerate the loss of one.</param>
+/// <param name="spareNodes">The number of additional nodes that can be added to the group later.</param>
 public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0) : RedisTopologyResource(name, RedisMode.Raft)
 {
-    /// <summary>The secret that the nodes prove to know when they connect to each other; generated.</summary>
+    /// <summary>Gets the parameter that holds the generated secret that the nodes use to authenticate to each other.</summary>
     public ParameterResource? SecretParameter { get; internal set; }
 
     internal override TopologyShape Shape { get; } = new(DataNodes: nodes + spareNodes, Sentinels: 0, Masters: 1, HasBus: true)
@@ -32,13 +33,19 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
 
     internal override RoleNames RoleNames { get; } = new("leader", "follower");
 
-    /// <summary>The command that transfers leadership. The CLI also accepts <c>fail-over</c>, as for the other topologies.</summary>
+    /// <summary>
+    /// Gets the dashboard command that transfers leadership. The CLI also accepts the name <c>fail-over</c>, as it does for the other
+    /// topologies.
+    /// </summary>
     internal override FailoverCommand Failover { get; } =
         new("transfer-leader", "Transfer leader", "follows it", "No write is lost: the new leader has all of them.");
 
     internal override string BusEndpointName => "raft";
 
-    /// <summary>The connection string omits it: with <c>serviceName</c>, StackExchange.Redis would switch to Sentinel mode.</summary>
+    /// <summary>
+    /// Gets the service name for Sentinel-style leader discovery. The connection string omits this name because <c>serviceName</c> would
+    /// switch StackExchange.Redis to Sentinel mode.
+    /// </summary>
     internal override string DiscoveryName => Name;
 
     internal override string LagUnit => "{entry}";
@@ -53,7 +60,10 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
 
     internal override bool PersistsEveryWrite => true;
 
-    /// <summary>A <c>MOVING</c> push would send clients straight to the next leader, where they would miss later failovers.</summary>
+    /// <summary>
+    /// Gets the command that disables <c>MOVING</c> push messages when clients connect through the relay. Otherwise, clients would connect
+    /// directly to the next leader and miss later failovers.
+    /// </summary>
     internal override RedisCommand? RelayPreparation { get; } = RedisCommand.Create("CONFIG", "SET", "raft.moving-timeout", "0");
 
     internal override string ImportAdvice =>
@@ -72,8 +82,8 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
     internal override NodeScript ScriptOf(IRedisNodeResource node) => new("raft.sh");
 
     /// <summary>
-    /// A group comes together by itself, also after a partition. Only a server without a group needs a command to join, even while other
-    /// nodes are down.
+    /// Returns whether any node is uninitialized and must be told to join the group, even if other nodes are down. Initialized nodes rejoin
+    /// automatically, including after a partition.
     /// </summary>
     internal override bool NeedsRepair(TopologyDescription description) =>
         description.Nodes.Any(node => node.Raft is { State: "uninitialized" });

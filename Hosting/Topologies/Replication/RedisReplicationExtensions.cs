@@ -2,13 +2,16 @@ using RedisTopologies.Hosting.Handles;
 
 namespace Aspire.Hosting;
 
-/// <content>Adds replication.</content>
+/// <summary><content>Contains the methods that add a master-replica topology.</content></summary>
 public static partial class RedisTopologyBuilderExtensions
 {
-    /// <summary>Adds a master with replicas. Only an operator, or the command <c>fail-over</c>, promotes a replica.</summary>
-    /// <param name="builder">The application's builder.</param>
-    /// <param name="name">The name of the topology; its nodes are named <c>{name}-1</c> and so on.</param>
-    /// <param name="replicas">The number of replicas, at least 0.</param>
+    /// <summary>
+    /// Adds a Redis master with replicas to the application. Failover is manual: a replica is promoted only by an operator or by the
+    /// <c>fail-over</c> command.
+    /// </summary>
+    /// <param name="builder">The distributed application builder.</param>
+    /// <param name="name">The name of the topology. Its nodes are named <c>{name}-1</c>, <c>{name}-2</c> and so on.</param>
+    /// <param name="replicas">The number of replicas. Can be 0.</param>
     [AspireExport]
     public static IResourceBuilder<RedisReplicationResource> AddRedisReplication(
         this IDistributedApplicationBuilder builder, [ResourceName] string name, int replicas = 2)
@@ -19,12 +22,13 @@ public static partial class RedisTopologyBuilderExtensions
     }
 
     /// <summary>
-    /// Runs an <c>AddRedis</c> resource as a primary with replicas. Only the <c>fail-over</c> command promotes a replica.
+    /// Runs an <c>AddRedis</c> resource as a master with replicas. Failover is manual: use the <c>fail-over</c> command to promote a
+    /// replica.
     /// </summary>
-    /// <param name="builder">The resource that <c>AddRedis</c> returned.</param>
+    /// <param name="builder">The resource builder that <c>AddRedis</c> returned.</param>
     /// <param name="configure">An optional callback that configures the topology.</param>
     /// <param name="replicas">The number of replicas.</param>
-    /// <returns>The same builder. References to it and calls on it apply to the topology, whether they come before or after.</returns>
+    /// <returns>The same builder. All references to it and calls on it, including earlier ones, apply to the topology.</returns>
     /// <exception cref="DistributedApplicationException">The resource is already a topology.</exception>
     [AspireExport(RunSyncOnBackgroundThread = true)]
     public static IResourceBuilder<RedisResource> WithReplication(

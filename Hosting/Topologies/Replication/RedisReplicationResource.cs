@@ -7,7 +7,7 @@ using RedisTopologies.Hosting.Publishing.Azure;
 
 namespace Aspire.Hosting.ApplicationModel;
 
-/// <summary>One master that takes the writes, and replicas that copy it. Only an operator promotes a replica.</summary>
+/// <summary>Represents a Redis master that accepts writes and its replicas. Failover is manual.</summary>
 /// <param name="name">The name of the resource.</param>
 /// <param name="replicas">The number of replicas.</param>
 public sealed class RedisReplicationResource(string name, int replicas) : RedisTopologyResource(name, RedisMode.MasterReplica)
@@ -18,7 +18,10 @@ public sealed class RedisReplicationResource(string name, int replicas) : RedisT
 
     internal override bool RunsOnEitherServer => true;
 
-    /// <summary>Without sentinels it is this command that brings a topology without a master back.</summary>
+    /// <summary>
+    /// Gets the failover command. The command stays available when the master is down because, without Sentinel, it's how a replica gets
+    /// promoted.
+    /// </summary>
     internal override FailoverCommand Failover { get; } = FailoverCommand.OfRedis with { NeedsMaster = false };
 
     internal override string ConfigurationOf(IRedisNodeResource node, NodeConfiguration configuration) =>

@@ -2,14 +2,17 @@ using RedisTopologies.Hosting.Handles;
 
 namespace Aspire.Hosting;
 
-/// <content>Adds Sentinel.</content>
+/// <summary><content>Contains the methods that add a Redis Sentinel topology.</content></summary>
 public static partial class RedisTopologyBuilderExtensions
 {
-    /// <summary>Adds a master with replicas and sentinels, which promote a replica when the master is gone.</summary>
-    /// <param name="builder">The application's builder.</param>
-    /// <param name="name">The name of the topology; its nodes are named <c>{name}-1</c> and <c>{name}-sentinel-1</c> and so on.</param>
-    /// <param name="replicas">The number of replicas, at least 1.</param>
-    /// <param name="sentinels">The number of sentinels, at least 1. Three are the fewest that survive the loss of one.</param>
+    /// <summary>
+    /// Adds a Redis Sentinel topology to the application: a master, its replicas, and sentinels that promote a replica when the master
+    /// fails.
+    /// </summary>
+    /// <param name="builder">The distributed application builder.</param>
+    /// <param name="name">The name of the topology. Its nodes are named <c>{name}-1</c>, <c>{name}-sentinel-1</c> and so on.</param>
+    /// <param name="replicas">The number of replicas. Must be at least 1.</param>
+    /// <param name="sentinels">The number of sentinels. Must be at least 1. At least three are needed to tolerate the loss of one.</param>
     [AspireExport]
     public static IResourceBuilder<RedisSentinelResource> AddRedisSentinel(
         this IDistributedApplicationBuilder builder, [ResourceName] string name, int replicas = 2, int sentinels = 3)
@@ -21,13 +24,13 @@ public static partial class RedisTopologyBuilderExtensions
     }
 
     /// <summary>
-    /// Runs an <c>AddRedis</c> resource as a primary with replicas, and sentinels that promote a replica when the primary fails.
+    /// Runs an <c>AddRedis</c> resource as a master with replicas, and adds sentinels that promote a replica when the master fails.
     /// </summary>
-    /// <param name="builder">The resource that <c>AddRedis</c> returned.</param>
+    /// <param name="builder">The resource builder that <c>AddRedis</c> returned.</param>
     /// <param name="configure">An optional callback that configures the topology.</param>
     /// <param name="replicas">The number of replicas.</param>
     /// <param name="sentinels">The number of sentinels. At least three are needed to tolerate the loss of one.</param>
-    /// <returns>The same builder. References to it and calls on it apply to the topology, whether they come before or after.</returns>
+    /// <returns>The same builder. All references to it and calls on it, including earlier ones, apply to the topology.</returns>
     /// <exception cref="DistributedApplicationException">The resource is already a topology.</exception>
     [AspireExport(RunSyncOnBackgroundThread = true)]
     public static IResourceBuilder<RedisResource> WithSentinel(

@@ -9,19 +9,19 @@ using RedisTopologies.Hosting.Topologies.Sentinel;
 
 namespace Aspire.Hosting.ApplicationModel;
 
-/// <summary>A master with replicas, watched by sentinels that promote a replica when the master is gone.</summary>
+/// <summary>Represents a Redis master and its replicas, monitored by sentinels that promote a replica when the master fails.</summary>
 /// <param name="name">The name of the resource.</param>
 /// <param name="replicas">The number of replicas.</param>
-/// <param name="sentinels">The number of sentinels; a majority of them must agree before a replica is promoted.</param>
+/// <param name="sentinels">The number of sentinels. A majority must agree before a replica is promoted.</param>
 public sealed class RedisSentinelResource(string name, int replicas, int sentinels) : RedisTopologyResource(name, RedisMode.Sentinel)
 {
-    /// <summary>The name under which the sentinels watch the master; Redis's own documentation uses it too.</summary>
+    /// <summary>The name that the sentinels use for the monitored master. This matches the name in the Redis documentation.</summary>
     public const string DefaultServiceName = "mymaster";
 
     /// <inheritdoc />
     public override string ServiceName => DefaultServiceName;
 
-    /// <summary>The number of sentinels that must agree that the master is gone: a majority.</summary>
+    /// <summary>Gets the number of sentinels that must agree that the master is down. This is a majority of the sentinels.</summary>
     public int Quorum { get; } = (sentinels / 2) + 1;
 
     internal override TopologyShape Shape { get; } = new(DataNodes: 1 + replicas, sentinels, Masters: 1, HasBus: false);
@@ -30,7 +30,7 @@ public sealed class RedisSentinelResource(string name, int replicas, int sentine
 
     internal override NodeTable NodeTable { get; } = new SentinelTable();
 
-    /// <summary>Sentinels know one port of each server, and would send clients of clear text to that of TLS.</summary>
+    /// <summary>Always false, because sentinels track only one port per server and would direct non-TLS clients to the TLS port.</summary>
     internal override bool ServesClearAndTlsClients => false;
 
     internal override bool DemotesSecondMaster => true;

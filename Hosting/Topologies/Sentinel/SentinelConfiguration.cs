@@ -2,14 +2,17 @@ using RedisTopologies.Hosting.Configuration;
 
 namespace RedisTopologies.Hosting.Topologies.Sentinel;
 
-/// <summary>The sentinel.conf of a sentinel.</summary>
+/// <summary>Generates the sentinel.conf file for a sentinel.</summary>
 /// <remarks>
-/// It names no master. The sentinels get the master once its replicas are connected, because they learn replicas from the master every ten
-/// seconds only, and a master that dies before that is not failed over.
+/// The file doesn't specify a master. The master is registered later, after its replicas have connected. Sentinels discover replicas only
+/// every 10 seconds and can't fail over a master until they have done so.
 /// </remarks>
 internal static class SentinelConfiguration
 {
-    /// <summary>Clients sign in to sentinels as they do to servers. They may ask and listen there, and change nothing.</summary>
+    /// <summary>
+    /// The ACL rules for users on a sentinel. Clients authenticate with the same credentials as on the data nodes, and can query and
+    /// subscribe but can't change anything.
+    /// </summary>
     private const string UserRules = "&* +ping +role +info +subscribe +psubscribe +unsubscribe +punsubscribe +client|setname +client|id "
         + $"{NodeUser.SentinelQueries} +sentinel|myid +sentinel|ckquorum";
 

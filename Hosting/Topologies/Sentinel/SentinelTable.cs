@@ -5,7 +5,7 @@ using RedisTopologies.Hosting.Lifecycle;
 
 namespace RedisTopologies.Hosting.Topologies.Sentinel;
 
-/// <summary>The sentinels by their SENTINEL MASTER.</summary>
+/// <summary>Builds the dashboard table of sentinels from their <c>SENTINEL MASTER</c> replies.</summary>
 internal sealed class SentinelTable() : NodeTable("show-sentinels", "Show sentinels")
 {
     private static readonly string[] Columns = ["master", "flags", "replicas", "other sentinels", "quorum", "epoch"];

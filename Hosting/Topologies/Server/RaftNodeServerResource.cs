@@ -1,6 +1,8 @@
 namespace Aspire.Hosting.ApplicationModel;
 
-/// <summary>One RaftNode server by itself: a Redis-compatible server that sends its metrics, logs and traces to the dashboard.</summary>
+/// <summary>
+/// Represents a standalone RaftNode server, a Redis-compatible server that sends its metrics, logs and traces to the dashboard.
+/// </summary>
 /// <param name="name">The name of the resource.</param>
 public sealed class RaftNodeServerResource(string name) : RedisServerResource(name)
 {

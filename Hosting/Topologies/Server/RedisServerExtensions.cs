@@ -2,15 +2,15 @@ using RedisTopologies.Hosting.Runtime;
 
 namespace Aspire.Hosting;
 
-/// <content>Adds single servers.</content>
+/// <summary><content>Contains the methods that add standalone servers.</content></summary>
 public static partial class RedisTopologyBuilderExtensions
 {
     /// <summary>
-    /// Adds a single Redis server, as a container or a process like the nodes of the other topologies;
-    /// <see cref="RedisTopologySettingsExtensions.WithValkeyImage"/> makes it one of Valkey.
+    /// Adds a standalone Redis server that runs as a container or a process, like the nodes of the other topologies. Call
+    /// <see cref="RedisTopologySettingsExtensions.WithValkeyImage"/> to use Valkey instead.
     /// </summary>
-    /// <param name="builder">The application's builder.</param>
-    /// <param name="name">The name of the resource; its one node is named <c>{name}-1</c>.</param>
+    /// <param name="builder">The distributed application builder.</param>
+    /// <param name="name">The name of the resource. Its only node is named <c>{name}-1</c>.</param>
     [AspireExport]
     public static IResourceBuilder<RedisServerResource> AddRedisServer(
         this IDistributedApplicationBuilder builder, [ResourceName] string name)
@@ -20,11 +20,11 @@ public static partial class RedisTopologyBuilderExtensions
     }
 
     /// <summary>
-    /// Adds a single RaftNode server, as a process of the RaftNode that comes with this package, or of what
-    /// <see cref="RedisTopologySettingsExtensions.WithExecutable"/> says.
+    /// Adds a standalone RaftNode server that runs as a process. The server uses the RaftNode executable that ships with this package,
+    /// unless you call <see cref="RedisTopologySettingsExtensions.WithExecutable"/>.
     /// </summary>
-    /// <param name="builder">The application's builder.</param>
-    /// <param name="name">The name of the resource; its one node is named <c>{name}-1</c>.</param>
+    /// <param name="builder">The distributed application builder.</param>
+    /// <param name="name">The name of the resource. Its only node is named <c>{name}-1</c>.</param>
     [AspireExport]
     public static IResourceBuilder<RaftNodeServerResource> AddRaftNodeServer(
         this IDistributedApplicationBuilder builder, [ResourceName] string name)

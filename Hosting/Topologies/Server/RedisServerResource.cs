@@ -5,7 +5,7 @@ using RedisTopologies.Hosting.Publishing.Azure;
 
 namespace Aspire.Hosting.ApplicationModel;
 
-/// <summary>One server by itself. To clients it is a master without replicas.</summary>
+/// <summary>Represents a standalone Redis server. Clients see it as a master with no replicas.</summary>
 /// <param name="name">The name of the resource.</param>
 public class RedisServerResource(string name) : RedisTopologyResource(name, RedisMode.MasterReplica)
 {
@@ -15,7 +15,9 @@ public class RedisServerResource(string name) : RedisTopologyResource(name, Redi
 
     internal override bool RunsOnEitherServer => true;
 
-    /// <summary>No setting of replication means anything to a server by itself.</summary>
+    /// <summary>
+    /// Returns the server's configuration file. Replication settings are omitted because they don't apply to a standalone server.
+    /// </summary>
     internal override string ConfigurationOf(IRedisNodeResource node, NodeConfiguration configuration) =>
         configuration.Server(text => configuration.AddPersistence(text));
 
