@@ -24,18 +24,18 @@ internal static class ExistingServers
             [.. SecretParameter.KeysOf(parameter), .. isForAzure ? [AzdParameters.VariableOf(parameter)] : Array.Empty<string>()];
         if (settings.FirstOrDefault(setting => !string.IsNullOrEmpty(builder.Configuration[setting])) is { } setting)
         {
-            return $"{setting} has a value";
+            return $"{setting} is set";
         }
 
         if (isForAzure && AzdParameters.FindFile(builder.AppHostDirectory, parameter) is { } file)
         {
-            return $"{file} has a value of {parameter}";
+            return $"{parameter} is set in {file}";
         }
 
         // A compute environment may store the connection string where the AppHost can't see it, so assume that one exists.
         // This doesn't apply to an upgraded AddRedis resource, which never had a connection string parameter.
         return topology.UpgradedFrom is null && !topology.IsExcludedFromPublish() && ComputeEnvironments.Of(builder) is [var first, ..]
-            ? $"that is the default with a compute environment ({first.Name})"
+            ? $"that is the default when the application has a compute environment ({first.Name})"
             : null;
     }
 }

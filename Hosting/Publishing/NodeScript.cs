@@ -32,9 +32,9 @@ internal sealed record NodeScript(params string[] Parts)
     /// line endings, so it must come before all other code, including blank lines.
     /// </summary>
     private const string LineEndRepair = """
-        # Editors and Git on Windows end lines with CR LF. The variable then holds a CR, and the script runs itself without them.
+        # If this file was saved with CRLF line endings, line_end contains a CR, and the script reruns itself with the CRs removed.
         line_end=
-        [ -z "$line_end" ] || exec sh -c "$(tr -d '\r' <"$0")" "$0" "$@" # This comment takes the CR of its own line.
+        [ -z "$line_end" ] || exec sh -c "$(tr -d '\r' <"$0")" "$0" "$@" # This comment absorbs the CR on this line.
         """;
 
     /// <summary>Gets the script for a standalone server.</summary>
@@ -80,7 +80,7 @@ internal sealed record NodeScript(params string[] Parts)
     private static string Read(string file)
     {
         using var stream = typeof(NodeScript).Assembly.GetManifestResourceStream(file)
-            ?? throw new InvalidOperationException($"{file} is not in the assembly.");
+            ?? throw new InvalidOperationException($"The embedded resource {file} was not found.");
         using var reader = new StreamReader(stream);
         return reader.ReadToEnd();
     }

@@ -18,7 +18,7 @@ internal sealed partial class PublicationLog(ILogger logger, PublishingTargets t
     public bool IsDeployment { get; init; }
 
     /// <summary>Logs a warning that a resource's setting isn't published to the target, followed by advice for the user.</summary>
-    public void LeftOut(string resource, string setting, string advice) => Warn(resource, $"{setting} is left out. {advice}");
+    public void LeftOut(string resource, string setting, string advice) => Warn(resource, $"{setting} is ignored. {advice}");
 
     public void Warn(string subject, string text) => WriteOnce(LogLevel.Warning, subject, text);
 

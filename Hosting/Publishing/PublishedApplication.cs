@@ -35,7 +35,8 @@ internal sealed record PublishedApplication(
         foreach (var volume in mounts.Select(mount => mount.Source).OfType<string>().Distinct(StringComparer.Ordinal)
             .GroupBy(PublishedName.Of, StringComparer.Ordinal).Where(names => names.Skip(1).Any()))
         {
-            log.Warn(volume.Key, $"The volumes {string.Join(" and ", volume)} become this one volume. Rename one to keep them apart.");
+            log.Warn(
+                volume.Key, $"The volumes {string.Join(" and ", volume)} are merged under this name. Rename one to keep them separate.");
         }
 
         return application;

@@ -16,9 +16,10 @@ internal sealed class PublishedCertificates(IDistributedApplicationBuilder build
     /// <summary>Gets the certificate parameters, keyed by the environment variable that passes each one to the nodes.</summary>
     public Dictionary<string, ParameterResource> Secrets { get; } = new(StringComparer.Ordinal)
     {
-        ["TLS_CERTIFICATE"] = Parameter(builder, $"{topology}-tls-certificate", $"The nodes' certificate, for the name {HostOf(topology)}"),
-        ["TLS_KEY"] = Parameter(builder, $"{topology}-tls-key", "The key of the nodes' certificate"),
-        [AuthorityVariable] = Parameter(builder, $"{topology}-tls-authority", "The authorities that nodes and programs trust"),
+        ["TLS_CERTIFICATE"] =
+            Parameter(builder, $"{topology}-tls-certificate", $"The node certificate, issued for the host name {HostOf(topology)}"),
+        ["TLS_KEY"] = Parameter(builder, $"{topology}-tls-key", "The private key of the node certificate"),
+        [AuthorityVariable] = Parameter(builder, $"{topology}-tls-authority", "The CA certificates that nodes and apps trust"),
     };
 
     public ClientTls Client => new(HostOf(topology), ReferenceExpression.Create($"{Secrets[AuthorityVariable]}"));
@@ -28,7 +29,7 @@ internal sealed class PublishedCertificates(IDistributedApplicationBuilder build
     private static ParameterResource Parameter(IDistributedApplicationBuilder builder, string name, string description)
     {
         var parameter = SecretParameter.Create(builder, name);
-        parameter.Description = $"{description}: a PEM file in Base64, on one line.";
+        parameter.Description = $"{description}. Provide a Base64-encoded PEM file on a single line.";
         return parameter;
     }
 }

@@ -70,12 +70,12 @@ internal static class PublishedFolder
 
         if (!System.Text.Unicode.Utf8.IsValid(File.ReadAllBytes(path)))
         {
-            log.Warn(name, "The file is not in UTF-8, which the target reads. Save it in that encoding.");
+            log.Warn(name, "The file isn't valid UTF-8. Save it with UTF-8 encoding.");
         }
 
         if (published.Names.Except(written.Filled, StringComparer.Ordinal).ToArray() is { Length: > 0 } empty)
         {
-            log.Inform(name, $"Fill in {string.Join(", ", empty)}.");
+            log.Inform(name, $"Enter values for {string.Join(", ", empty)}.");
         }
     }
 

@@ -40,7 +40,7 @@ internal static class PublishedName
         if (name.Length > longest)
         {
             throw new DistributedApplicationException(
-                $"{name}: {target} takes names of {longest} characters at most, and this has {name.Length}. "
+                $"{name}: the name is {name.Length} characters long, but {target} allows at most {longest}. "
                 + "Give the resource a shorter name.");
         }
     }

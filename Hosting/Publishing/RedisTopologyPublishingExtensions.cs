@@ -40,8 +40,8 @@ public static class RedisTopologyPublishingExtensions
         ArgumentNullException.ThrowIfNull(builder);
         return builder.Resource.ManagedRedis is null
             ? throw new DistributedApplicationException(
-                $"{builder.Resource.Name}: no managed Redis keeps every acknowledged write as a Raft group does. "
-                + $"Leave out {nameof(PublishAsAzureManagedRedis)} for servers of its own, or take AddRedisReplication.")
+                $"{builder.Resource.Name}: Azure Managed Redis can't replace a Raft group, because it can lose acknowledged writes. "
+                + $"Remove {nameof(PublishAsAzureManagedRedis)} to deploy the Raft nodes, or use AddRedisReplication instead.")
             : ChooseOnAzure(builder, hasOwnServers: false);
     }
 

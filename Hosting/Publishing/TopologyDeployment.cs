@@ -98,7 +98,7 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
         string[] server = topology.Settings.RaftNode == true ? [NodeScript.RaftNode] : [];
         string[] tls = configuration.TlsDirectory is null ? [] : [NodeScript.Tls];
         return (script with { Parts = [.. server, .. script.Parts, .. tls] }).Write(
-            $"Starts a node of {topology.Name}, forms the topology with the others and mends it: "
+            $"Starts a node of {topology.Name}, then forms and repairs the topology. Usage: "
             + $"sh FILE [start|{NodeScript.Ready}|{NodeScript.Alive}|{NodeScript.Leave}].",
             [
                 new("nodes", string.Join(' ', nodes)),

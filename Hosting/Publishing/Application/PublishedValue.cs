@@ -28,8 +28,8 @@ internal sealed record PublishedValue(IReadOnlyList<object> Parts)
         string text => Escape(text),
         ParameterResource resource => parameter(resource),
         _ => throw new DistributedApplicationException(
-            $"{((IManifestExpressionProvider)part).ValueExpression} is known to azd alone. "
-            + "Leave it out of what is published to Docker Compose and Kubernetes."),
+            $"{((IManifestExpressionProvider)part).ValueExpression} can be resolved only by azd. "
+            + "Don't reference it when publishing to Docker Compose or Kubernetes."),
     }));
 }
 

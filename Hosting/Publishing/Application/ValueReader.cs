@@ -52,7 +52,7 @@ internal sealed partial class ValueReader(Func<IResource, string> imageOf, Publi
         // Don't warn about generated passwords. The .env files already tell the user to use only letters and digits for them.
         if (!IsForAzure && part is ParameterResource { Default: not GenerateParameterDefault } parameter)
         {
-            log.LeftOut(parameter.Name, "The encoding for URLs (:uri)", "Give the parameter a value of letters and digits.");
+            log.LeftOut(parameter.Name, "URL encoding (:uri)", "Use only letters and digits in the parameter's value.");
         }
 
         return part is string text ? Uri.EscapeDataString(text) : IsForAzure ? new UriPart(part) : part;
@@ -64,7 +64,8 @@ internal sealed partial class ValueReader(Func<IResource, string> imageOf, Publi
         var condition = Read(choice.Condition);
         foreach (var parameter in condition.Parameters)
         {
-            log.Warn(parameter.Name, "A condition was decided by its present value. Publish again when the value changes.");
+            log.Warn(
+                parameter.Name, "A conditional expression was evaluated with this parameter's current value. Publish again if it changes.");
         }
 
         var value = condition.Text ?? choice.Condition!.GetValueAsync(CancellationToken.None).AsTask().GetAwaiter().GetResult();
@@ -93,7 +94,7 @@ internal sealed partial class ValueReader(Func<IResource, string> imageOf, Publi
             EndpointProperty.TlsEnabled => [$"{isPublic || (endpoint.Declared.TlsEnabled && scheme != "http")}"],
             EndpointProperty.Url => hasIngress ? [$"{scheme}://", .. host] : [$"{scheme}://{name}:{port}"],
             _ => throw new DistributedApplicationException(
-                $"{reference.Resource.Name}: this package does not publish the property {property} of endpoints. Write it as a text."),
+                $"{reference.Resource.Name}: the endpoint property {property} can't be published. Use a literal string instead."),
         };
     }
 

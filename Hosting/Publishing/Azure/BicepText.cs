@@ -35,7 +35,7 @@ internal static class BicepText
     public static string Read(string file)
     {
         using var stream = Assembly.GetExecutingAssembly().GetManifestResourceStream(file)
-            ?? throw new InvalidOperationException($"{file} is not in the assembly.");
+            ?? throw new InvalidOperationException($"The embedded resource {file} was not found.");
         using var reader = new StreamReader(stream);
         return reader.ReadToEnd();
     }

@@ -41,7 +41,7 @@ internal static class KnownParameters
                 {
                     log.Warn(
                         resource.Name,
-                        $"azd creates no key vault for the parameter {name} in an application that has its own Redis nodes. "
+                        $"azd doesn't create a key vault for the parameter {name} when the application has its own Redis nodes. "
                         + "Add a vault with AddAzureKeyVault and pass its name.");
                 }
             }

@@ -23,5 +23,5 @@ internal sealed class ManagedRedisValue(RedisTopologyResource topology, string o
     public string ValueExpression => $"{{{topology.Name}.{output}}}";
 
     public ValueTask<string?> GetValueAsync(CancellationToken cancellationToken = default) =>
-        throw new DistributedApplicationException($"{topology.Name}: an Azure Managed Redis has no address before it is deployed.");
+        throw new DistributedApplicationException($"{topology.Name}: Azure Managed Redis outputs aren't available until after deployment.");
 }

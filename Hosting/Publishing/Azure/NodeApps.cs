@@ -26,7 +26,7 @@ internal static class NodeApps
         return (
             $"  identity: {{ type: 'UserAssigned', userAssignedIdentities: {{ '${{{identity}}}': {{}} }} }}\n",
             $"      registries: [{{ server: {registry}, identity: {identity} }}]\n"
-            + "      // The identity only pulls the image. The node can't use the roles that the apps have.\n"
+            + "      // Use the identity only to pull the image, so that the node doesn't get the apps' role assignments.\n"
             + $"      identitySettings: [{{ identity: {identity}, lifecycle: 'None' }}]\n");
     }
 
@@ -86,7 +86,7 @@ internal static class NodeApps
               ]
             }]
 
-            // Update one node at a time, so that each can hand over to the others.
+            // Update one node at a time, so that a master or leader can fail over to a running node.
             @batchSize(1)
             resource {{name}}_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index) in {{name}}_nodes: {
               name: node
@@ -105,11 +105,11 @@ internal static class NodeApps
                 }
                 template: {
                   terminationGracePeriodSeconds: 60
-                  // A second replica would write to the same share.
+                  // Run exactly one replica, because a second one would write to the same share.
                   scale: { minReplicas: 1, maxReplicas: 1 }
                   initContainers: [
                     {
-                      // A new share belongs to root.
+                      // A new share is owned by root, so change its owner to the server's user.
                       name: 'owner'
                       image: 'mcr.microsoft.com/azurelinux/base/core:3.0'
                       command: ['/bin/chown', '{{group.User}}:{{group.User}}', '{{NodeConfiguration.ContainerDataDirectory}}']
@@ -157,7 +157,7 @@ internal static class NodeApps
         var storage = parameters.Of(AzureEnvironment.StorageName);
         var groups = string.Concat(topology.Groups.Select(group => Write(topology, group, isBuilt, parameters)));
         return $$"""
-            // The nodes of {{topology.Topology.Name}}: a container app with a file share for each.
+            // Deploys each node of {{topology.Topology.Name}} as a container app with its own file share.
             {{parameters}}
             resource environment 'Microsoft.App/managedEnvironments@2025-07-01' existing = {
               name: {{environment}}

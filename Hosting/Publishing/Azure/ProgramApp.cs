@@ -22,8 +22,8 @@ internal static class ProgramApp
         if (service.KeptVolumes.Any())
         {
             throw new DistributedApplicationException(
-                $"{service.Name} keeps data in a volume, which Azure Container Apps do not keep well for it. "
-                + "Take a managed service, or existing servers through AddConnectionString.");
+                $"{service.Name} stores data in a volume, which can't be published to Azure Container Apps reliably. "
+                + "Use a managed service instead, or connect to an existing server with AddConnectionString.");
         }
 
         ReportOmissions(service, log);
@@ -59,7 +59,7 @@ internal static class ProgramApp
         var commandLine = service.Entrypoint is { } entrypoint ? $"          command: [{BicepText.Quote(entrypoint)}]\n" : string.Empty;
         var variableLines = string.Concat(environment.Select(variable => $"            {variable}\n"));
         return $$"""
-            // The container app of {{service.Name}}.
+            // Deploys {{service.Name}} as a container app.
             {{parameters}}{{values.Declarations}}
             var secrets = [
             {{secretLines}}]
@@ -103,12 +103,13 @@ internal static class ProgramApp
     {
         if (service.IsJob)
         {
-            log.LeftOut(service.Name, "Running once (WaitForCompletion)", "Azure starts the program again whenever it ends.");
+            log.LeftOut(service.Name, "WaitForCompletion on this resource", "Azure restarts the app every time it exits.");
         }
 
         if (service.Arguments.Any(BicepValues.IsSecret))
         {
-            log.Warn(service.Name, "Azure shows a secret in WithArgs to all readers, so azd rejects it. Use WithEnvironment instead.");
+            log.Warn(
+                service.Name, "azd rejects secrets in WithArgs because anyone with read access can see them. Use WithEnvironment instead.");
         }
 
         var main = PublishedEndpoint.MainOf(service.Endpoints);
@@ -117,13 +118,16 @@ internal static class ProgramApp
             var name = endpoint.Declared.Name;
             if (endpoint.PublicPort is not null && endpoint.Port != main!.Port)
             {
-                log.LeftOut(service.Name, $"Public access to the endpoint {name}", $"The one ingress serves {main.Declared.Name}.");
+                log.LeftOut(
+                    service.Name, $"External access to the endpoint {name}", $"The app's only ingress serves {main.Declared.Name}.");
             }
             else if (endpoint is { PublicPort: { } port, HasFixedPort: true }
                 && port != (endpoint.IsHttp ? ValueReader.HttpsPort : endpoint.Port))
             {
                 log.LeftOut(
-                    service.Name, $"Port {port} of the endpoint {name}", "The ingress has port 443 for HTTP, else the target port.");
+                    service.Name,
+                    $"Port {port} of the endpoint {name}",
+                    "The ingress uses port 443 for HTTP endpoints and the target port for others.");
             }
         }
     }

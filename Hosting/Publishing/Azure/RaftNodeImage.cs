@@ -54,7 +54,7 @@ internal static class RaftNodeImage
     {
         var (file, advice) = SourceDirectory(services) is { } source
             ? (Path.Combine(source, SourceDockerfile), $"Set {SourceSetting} to the root of a RaftNode checkout, or remove the setting.")
-            : (Path.Combine(PackagedDirectory, "RaftNode.dll"), "Rebuild the AppHost, or name an image with WithImage.");
+            : (Path.Combine(PackagedDirectory, "RaftNode.dll"), "Rebuild the AppHost, or specify an image with WithImage.");
         if (IsBuiltFor(topology, services) && !File.Exists(file))
         {
             throw new DistributedApplicationException(

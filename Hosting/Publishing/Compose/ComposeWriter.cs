@@ -24,7 +24,7 @@ internal static class ComposeWriter
     /// </summary>
     private const string ScriptLabel = "redis-topologies.script";
 
-    private const string Remark = "# Publishing writes this file anew. Your own changes belong in docker-compose.override.yaml.\n";
+    private const string Remark = "# This file is overwritten on every publish. Put your changes in docker-compose.override.yaml.\n";
 
     /// <summary>
     /// Environment variables that shells and operating systems commonly set. Compose gives these precedence over the values in the .env
@@ -96,7 +96,7 @@ internal static class ComposeWriter
         var names = application.Parameters.Select(parameter => parameter.Name);
         foreach (var name in names.IntersectBy(taken, VariableOf, StringComparer.Ordinal))
         {
-            log.Warn(name, $"Shells or images use the variable {VariableOf(name)} too, and may change the value. Rename the parameter.");
+            log.Warn(name, $"The variable {VariableOf(name)} conflicts with a shell or image name variable. Rename the parameter.");
         }
     }
 

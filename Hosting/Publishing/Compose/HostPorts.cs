@@ -31,7 +31,8 @@ internal static class HostPorts
             if (last > ushort.MaxValue)
             {
                 throw new DistributedApplicationException(
-                    $"{service.Name}: no ports are free from {endpoint.PublicPort} on. Give the endpoint {name} a lower port.");
+                    $"{service.Name}: not enough host ports are free at or above {endpoint.PublicPort}. "
+                    + $"Use a lower port for the endpoint {name}.");
             }
 
             var ports = first == last ? $"{first}" : $"{first}-{last}";
@@ -39,7 +40,7 @@ internal static class HostPorts
             {
                 log.Warn(
                     service.Name,
-                    $"The endpoint {name} is at {ports} of the machine: containers can not share port {endpoint.PublicPort}.");
+                    $"The endpoint {name} uses host port {ports}, because containers can't share port {endpoint.PublicPort}.");
             }
 
             taken.UnionWith(From(first));

@@ -38,7 +38,7 @@ internal sealed class ProgramService(PublishedApplication application, Published
     {
         if (service is { ContainerName: not null, Replicas: > 1 })
         {
-            log.LeftOut(service.Name, "WithContainerName", "Replicas can not share a name.");
+            log.LeftOut(service.Name, "WithContainerName", "Replicas can't share a container name.");
             return null;
         }
 
@@ -59,18 +59,18 @@ internal sealed class ProgramService(PublishedApplication application, Published
 
         if (!ProgramReader.IsProgram(wait.Resource))
         {
-            log.LeftOut(service.Name, $"WaitFor({name})", "That resource is no published container.");
+            log.LeftOut(service.Name, $"WaitFor({name})", "That resource isn't published as a container.");
             return (name, null);
         }
 
         if (wait.ExitCode != 0)
         {
-            log.LeftOut(service.Name, $"The exit code in WaitForCompletion({name})", "Only 0 counts as success.");
+            log.LeftOut(service.Name, $"The exit code in WaitForCompletion({name})", "Docker Compose treats only exit code 0 as success.");
         }
 
         if (wait.WaitType == WaitType.WaitUntilHealthy && wait.Resource.HasAnnotationOfType<HealthCheckAnnotation>())
         {
-            log.LeftOut(service.Name, $"The health check in WaitFor({name})", "The program waits until that container has started.");
+            log.LeftOut(service.Name, $"The health check in WaitFor({name})", "The app waits only until that container has started.");
         }
 
         return (PublishedName.Of(name), wait.WaitType == WaitType.WaitForCompletion ? "service_completed_successfully" : "service_started");

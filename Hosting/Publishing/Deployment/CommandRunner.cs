@@ -45,7 +45,7 @@ internal class CommandRunner
         {
             process.Kill(entireProcessTree: true);
             cancellationToken.ThrowIfCancellationRequested();
-            return new(false, string.Empty, $"The command didn't finish within {timeout}.");
+            return new(false, string.Empty, $"The command timed out after {timeout}.");
         }
     }
 }

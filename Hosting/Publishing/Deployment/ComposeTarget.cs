@@ -38,7 +38,7 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
             }
         }
 
-        throw new DistributedApplicationException("Neither 'docker compose' nor 'docker-compose' works. Install Docker Compose.");
+        throw new DistributedApplicationException("Couldn't run 'docker compose' or 'docker-compose'. Install Docker Compose.");
     }
 
     public override IReadOnlyDictionary<string, string> Write(PublishedApplication application, PublicationLog log) =>

@@ -11,7 +11,7 @@ internal sealed class DeploymentImages(DeploymentContext context, DeploymentTarg
     /// <summary>The number of image ID digits to use as the tag. This matches the short ID that docker prints.</summary>
     private const int TagLength = 12;
 
-    private const string BuildRaftNode = "RaftNode has no public image. Build one in a clone of its repository with "
+    private const string BuildRaftNode = "RaftNode has no public image. Build the image from a clone of the repository with "
         + "'docker build -f RaftNode/Dockerfile -t raftnode .'";
 
     private bool NeedsRegistry => target.Kind == PublishingTargets.Kubernetes;
@@ -33,8 +33,8 @@ internal sealed class DeploymentImages(DeploymentContext context, DeploymentTarg
         if (NeedsRegistry && context.Settings.Registry is null && ToBuild(context.Model, context.Configuration) is [var app, ..])
         {
             throw new DistributedApplicationException(
-                $"{app.Name}: Kubernetes can't use an image that is only on this machine. Set {DeploymentSettings.RegistryKey} to a "
-                + $"registry that the cluster can pull from, or set {ProgramReader.ImageSettingOf(app)} to an image in one.");
+                $"{app.Name}: Kubernetes can't pull an image that exists only locally. Set {DeploymentSettings.RegistryKey} to a "
+                + $"registry that the cluster can pull from, or set {ProgramReader.ImageSettingOf(app)} to an existing image.");
         }
 
         // Never pull the default RaftNode image name. A public image with that name would belong to a third party.
@@ -44,8 +44,8 @@ internal sealed class DeploymentImages(DeploymentContext context, DeploymentTarg
                 || !(await context.Tools.TryAsync(["docker", "image", "inspect", topology.Seeds.Image]).ConfigureAwait(false)).Succeeded)
             {
                 throw new DistributedApplicationException($"{topology.Topology.Name}: {BuildRaftNode}" + (NeedsRegistry
-                    ? ", push it to a registry, and name it with WithImage or the topology's Image and Tag settings."
-                    : ", or name another image with WithImage or the topology's Image and Tag settings."));
+                    ? ", push it to a registry, and specify it with WithImage or the topology's Image and Tag settings."
+                    : ", or specify another image with WithImage or the topology's Image and Tag settings."));
             }
         }
     }

@@ -38,7 +38,7 @@ internal sealed class DeploymentSettings(IConfiguration configuration)
         : TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out var timeout) && timeout > TimeSpan.Zero && timeout <= MaxTimeout
             ? timeout
             : throw new DistributedApplicationException(
-                $"{TimeoutKey}: '{text}' isn't a duration of up to {MaxTimeout.TotalHours} hours. Use hh:mm:ss, such as 00:20:00.");
+                $"{TimeoutKey}: '{text}' isn't a valid duration of at most {MaxTimeout.TotalHours} hours. Use hh:mm:ss, such as 00:20:00.");
 
     private string? Find(string key) => configuration[key] is { Length: > 0 } value ? value : null;
 }

@@ -51,7 +51,7 @@ internal sealed class DeploymentValues(
             if (Array.Find(secrets, one => one is { Default: GenerateParameterDefault } && !IsConfigured(one)) is { } secret)
             {
                 throw new DistributedApplicationException(
-                    $"{topology.Name} is already deployed to {target.Description}, but the value of {secret.Name} isn't known here. "
+                    $"{topology.Name} is already deployed to {target.Description}, but the value of {secret.Name} isn't available locally. "
                     + $"Restore {PathOf(secret)}, or set {KeyOf(secret)} to the deployed value.");
             }
         }
@@ -124,7 +124,7 @@ internal sealed class DeploymentValues(
         // Don't rewrite a file that isn't valid UTF-8, because that would corrupt the secrets in it.
         if (!Utf8.IsValid(File.ReadAllBytes(path)))
         {
-            throw new DistributedApplicationException($"{path} isn't encoded in UTF-8. Save it in that encoding and deploy again.");
+            throw new DistributedApplicationException($"{path} isn't encoded in UTF-8. Save it as UTF-8 and deploy again.");
         }
 
         PublishedFolder.ReplaceSettings(path, text);

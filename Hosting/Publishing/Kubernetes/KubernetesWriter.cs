@@ -8,7 +8,7 @@ namespace RedisTopologies.Hosting.Publishing.Kubernetes;
 internal static class KubernetesWriter
 {
     private const string Remark =
-        "# Publishing writes these files anew. Your own changes belong in a kustomization that includes this one.\n";
+        "# These files are overwritten on every publish. Put your changes in an overlay that includes this kustomization.\n";
 
     public static IReadOnlyDictionary<string, string> Write(PublishedApplication application, PublicationLog log)
     {
@@ -28,7 +28,8 @@ internal static class KubernetesWriter
             foreach (var volume in service.KeptVolumes.Where(volume => service.Replicas > 1 || claimed.Contains(volume)))
             {
                 log.Warn(
-                    service.Name, $"Several pods have the volume {volume}. Patch its claim to ReadWriteMany, or keep them on one machine.");
+                    service.Name,
+                    $"Multiple pods mount the volume {volume}. Patch its claim to ReadWriteMany, or schedule the pods on the same node.");
             }
 
             var claims = service.KeptVolumes.Where(claimed.Add).ToArray();
@@ -46,7 +47,8 @@ internal static class KubernetesWriter
         foreach (var secret in secrets.All)
         {
             files.Add(
-                secret.File, ParameterFile.Write("kubectl makes a Secret of this file, and knows no quotes.", secret.Parameters, log));
+                secret.File,
+                ParameterFile.Write("kubectl creates a Secret from this file. Don't quote the values.", secret.Parameters, log));
         }
 
         return files;

@@ -28,7 +28,7 @@ internal static class NodeObjects
 
     public static IEnumerable<object> Of(TopologyDeployment topology, NodeGroup group, PublishedSecrets secrets)
     {
-        PublishedName.Demand(group.Name, LongestName, "a StatefulSet of Kubernetes");
+        PublishedName.Demand(group.Name, LongestName, "a Kubernetes StatefulSet");
         var labels = Yaml.Map(("app.kubernetes.io/name", group.Name));
         yield return Headless(group.Name, labels, group);
         foreach (var node in group.Nodes)

@@ -12,10 +12,10 @@ namespace RedisTopologies.Hosting.Publishing.Omissions;
 internal static class AnnotationTable
 {
     private const string Ending = "Annotation";
-    private const string Unknown = "This package does not publish it.";
+    private const string Unknown = "This package doesn't support publishing it.";
     private const string Build = "Apply it when you build the image.";
-    private const string Image = "The setting Images:NAME has the whole name of a built image.";
-    private const string Certificates = "Put certificates into the image, or end TLS at a proxy.";
+    private const string Image = "Set Images:NAME to the full name of the built image instead.";
+    private const string Certificates = "Add the certificates to the image, or terminate TLS at a proxy.";
 
     private static readonly Dictionary<string, AnnotationRow> Rows = ByType(
     [
@@ -28,16 +28,16 @@ internal static class AnnotationTable
         new("ConnectionStringRedirect", "WithConnectionStringRedirection", Targets.All, "Use PublishAsConnectionString()."),
         new("Replica", "WithReplicas", Targets.All & ~Targets.Azd, "Set minReplicas after 'azd infra gen'."),
         new("Wait", "WaitFor", Targets.Compose, "The resource starts without waiting."),
-        new("EndpointProbe", "WithHttpProbe", Targets.Kubernetes | Targets.ContainerApps, "The target's own checks apply."),
-        new("ContainerName", "WithContainerName", Targets.Compose, "The container has the name of its resource."),
-        new("ContainerNetworkAlias", "WithContainerNetworkAlias", Targets.Compose, "Call the program by the name of its resource."),
-        new("ContainerImagePullPolicy", "WithImagePullPolicy", Targets.Compose | Targets.Kubernetes, "Azure pulls at each start."),
+        new("EndpointProbe", "WithHttpProbe", Targets.Kubernetes | Targets.ContainerApps, "The platform's default checks apply."),
+        new("ContainerName", "WithContainerName", Targets.Compose, "The container is named after its resource."),
+        new("ContainerNetworkAlias", "WithContainerNetworkAlias", Targets.Compose, "Use the resource name as the host name."),
+        new("ContainerImagePullPolicy", "WithImagePullPolicy", Targets.Compose | Targets.Kubernetes, "Azure pulls on every start."),
         new("ContainerFilesSource ContainerFilesDestination", "PublishWithContainerFiles", Targets.Azure, Build),
         new("DockerfileBuilderCallback", "WithDockerfileBuilder", Targets.Azure, Build),
 
-        new("ContainerFileSystemCallback", "WithContainerFiles", Targets.None, "The files may hold secrets: mount them yourself."),
-        new("ContainerRuntimeArgsCallback", "WithContainerRuntimeArgs", Targets.None, "Add the target's own settings for them."),
-        new("ExplicitStartup", "WithExplicitStart", Targets.None, "The resource starts at once; ExcludeFromManifest() leaves it out."),
+        new("ContainerFileSystemCallback", "WithContainerFiles", Targets.None, "The files may contain secrets. Mount them manually."),
+        new("ContainerRuntimeArgsCallback", "WithContainerRuntimeArgs", Targets.None, "Use the platform's equivalent settings instead."),
+        new("ExplicitStartup", "WithExplicitStart", Targets.None, "The resource starts immediately. ExcludeFromManifest() omits it."),
         new("DockerfileBaseImage", "WithDockerfileBaseImage", Targets.None, Build),
         new("ContainerImagePushOptionsCallback", "WithImagePushOptions (or WithRemoteImageName, WithRemoteImageTag)", Targets.None, Image),
         new("ContainerRegistryReference", "WithContainerRegistry", Targets.None, Image),
@@ -49,7 +49,7 @@ internal static class AnnotationTable
         new("OtlpExporter", "WithOtlpExporter"),
         new("ContainerBuildOptionsCallback", "WithContainerBuildOptions"),
         new("CertificateTrustConfigurationCallback HttpsCertificateConfigurationCallback ContainerCertificatePaths", "certificate paths"),
-        new("LaunchProfile DefaultLaunchProfile", "the variables and arguments of the launch profile"),
+        new("LaunchProfile DefaultLaunchProfile", "launch profile variables and arguments"),
         new("ContainerLifetime Persistence", "WithLifetime"),
         new("ProxySupport", "WithEndpointProxySupport"),
         new("RequiredCommand", "WithRequiredCommand"),

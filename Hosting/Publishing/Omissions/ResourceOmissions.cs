@@ -16,11 +16,11 @@ internal static class ResourceOmissions
             {
                 log.Warn(
                     resource.Name,
-                    "The nodes are left out by ExcludeFromManifest. If they are deployed, remove that call to keep using their data.");
+                    "ExcludeFromManifest excludes the nodes. If they are already deployed, remove that call to keep using their data.");
             }
             else if (resource.IsExcludedFromPublish())
             {
-                log.Inform(resource.Name, "The resource is left out by ExcludeFromManifest.");
+                log.Inform(resource.Name, "The resource is excluded by ExcludeFromManifest.");
             }
             else if (resource is RedisTopologyResource topology)
             {
@@ -38,13 +38,13 @@ internal static class ResourceOmissions
             }
             else if (resource is ExecutableResource)
             {
-                log.LeftOut(resource.Name, "The executable", "PublishAsDockerFile() or a container of its own publishes it.");
+                log.LeftOut(resource.Name, "The executable", "To publish it, call PublishAsDockerFile() or replace it with a container.");
             }
             else if (!PublishingTargets.Azure.HasFlag(log.Target))
             {
                 // For Azure, other resource types write their own manifest entries, so only the remaining targets omit them.
                 log.LeftOut(
-                    resource.Name, $"The {resource.GetType().Name}", "It runs no container: create it yourself where it is needed.");
+                    resource.Name, $"The {resource.GetType().Name}", "It isn't a container, so you must provision it separately.");
             }
         }
     }
@@ -61,9 +61,11 @@ internal static class ResourceOmissions
 
         var endpoints = PublishedEndpoint.AllOf(program).Where(one => one.IsUdp).Select(one => $"UDP endpoint ({one.Declared.Name})");
         var mounts = program.Annotations.OfType<ContainerMountAnnotation>().Where(mount => mount.Source is null);
-        foreach (var part in endpoints.Concat(mounts.Select(mount => $"volume without a name ({mount.Target})")))
+        foreach (var part in endpoints.Concat(mounts.Select(mount => $"anonymous volume ({mount.Target})")))
         {
-            log.Warn(program.Name, $"Azure gets no {part}, and azd may refuse it. Add it only when ExecutionContext.IsRunMode.");
+            log.Warn(
+                program.Name,
+                $"The {part} can't be published to Azure, and azd may reject it. Add it only when ExecutionContext.IsRunMode is true.");
         }
     }
 
@@ -87,7 +89,9 @@ internal static class ResourceOmissions
 
         if (local.Count > 0)
         {
-            log.Inform(resource.Name, $"Left out as local only (Aspire adds some by itself): {string.Join(", ", local)}.");
+            log.Inform(
+                resource.Name,
+                $"These settings apply only to local runs and are ignored (Aspire adds some automatically): {string.Join(", ", local)}.");
         }
     }
 }

@@ -10,8 +10,8 @@ namespace RedisTopologies.Hosting.Publishing.Omissions;
 /// </remarks>
 internal sealed class TopologyOmissions(RedisTopologyResource topology)
 {
-    private const string Network = "Published nodes are reached by their names, and only from within the application.";
-    private const string Disks = "Each published node has a volume of its own name, which is empty at first.";
+    private const string Network = "Published nodes are addressed by host name and are reachable only from within the application.";
+    private const string Disks = "Each published node gets its own volume, which is named after the node and starts empty.";
 
     /// <summary>
     /// Maps each setting to the method that sets it and to the advice to log if published nodes don't support it. The advice is null for
@@ -32,12 +32,12 @@ internal sealed class TopologyOmissions(RedisTopologyResource topology)
         [nameof(RedisTopologyResource.PasswordParameter)] = ("WithPassword", null),
         [nameof(TopologySettings.Tls)] = ("WithTls", null),
         [nameof(TopologySettings.Users)] = ("WithUser (and AsUser)", null),
-        [nameof(TopologySettings.Runtime)] = ("WithRuntime", "Published nodes are containers."),
+        [nameof(TopologySettings.Runtime)] = ("WithRuntime", "Published nodes always run as containers."),
         [nameof(TopologySettings.FirstPort)] = ("WithPorts (or WithHostPort)", Network),
         [nameof(TopologySettings.RelayPort)] = ("WithHostPort", Network),
         [nameof(TopologySettings.AnnounceAddress)] = ("WithAnnounceAddress", Network),
         [nameof(TopologySettings.DataDirectory)] = ("WithDataDirectory (or WithDataBindMount)", Disks),
-        [nameof(TopologySettings.VolumeName)] = ("The name in WithDataVolume", Disks),
+        [nameof(TopologySettings.VolumeName)] = ("The volume name in WithDataVolume", Disks),
     };
 
     private Dictionary<string, object?> _atFirst = SettingsOf(topology);
@@ -54,11 +54,11 @@ internal sealed class TopologyOmissions(RedisTopologyResource topology)
     {
         var publication = topology.Publication!;
         var otherServers = publication.HasOwnServers ? null
-            : publication.Managed is null ? "The existing servers have their own settings."
-            : "An Azure Managed Redis has its own settings, in managed-redis.bicep.";
+            : publication.Managed is null ? "The topology uses existing servers, which are configured separately."
+            : "Azure Managed Redis is configured in managed-redis.bicep.";
         foreach (var (name, _) in SettingsOf(topology).Where(setting => !Equals(setting.Value, _atFirst[setting.Key])))
         {
-            var (method, ownServers) = Rows.GetValueOrDefault(name, ($"The setting {name}", "This package does not publish it."));
+            var (method, ownServers) = Rows.GetValueOrDefault(name, ($"The setting {name}", "This package doesn't support publishing it."));
             if ((otherServers ?? ownServers) is { } advice)
             {
                 log.LeftOut(topology.Name, method, advice);
@@ -68,12 +68,12 @@ internal sealed class TopologyOmissions(RedisTopologyResource topology)
         if (otherServers is not null)
         {
             log.Inform(topology.Name, publication.Managed is null
-                ? "The nodes are left out. Programs get the connection string, and no variables for its parts (_HOST, _PASSWORD, _MODE)."
-                : "The nodes are left out. An Azure Managed Redis takes their place.");
+                ? "No nodes are published. Apps receive the connection string, but not the _HOST, _PASSWORD and _MODE variables."
+                : "No nodes are published. An Azure Managed Redis instance is deployed instead.");
         }
         else if (topology.Shape.Spares > 0)
         {
-            log.Inform(topology.Name, "spareNodes is left out. Only the dashboard adds nodes.");
+            log.Inform(topology.Name, "spareNodes is ignored. Spare nodes can be added only from the dashboard.");
         }
 
         if (topology.SettingsProblem is { } problem)
@@ -83,7 +83,7 @@ internal sealed class TopologyOmissions(RedisTopologyResource topology)
 
         foreach (var tool in Tools)
         {
-            log.Inform(topology.Name, $"{tool} is left out. It would show the data without a password.");
+            log.Inform(topology.Name, $"{tool} isn't published, because it would expose the data without authentication.");
         }
     }
 

@@ -1,4 +1,4 @@
-# RaftNode's image has no redis-cli, but bash, which can talk to a server as well.
+# The RaftNode image doesn't include redis-cli, so send commands through bash's /dev/tcp instead.
 answer_seconds=2
 ask() {
   asked=$1
@@ -9,5 +9,5 @@ ask() {
 }
 talk() { timeout $answer_seconds bash -c 'exec 3<>"/dev/tcp/$0/$1" && cat >&3 && cat <&3' "$1" "$port"; }
 
-# A reply as redis-cli prints it, one value a line: without lengths and marks of types, and without the replies to AUTH and QUIT.
+# Formats a RESP reply like redis-cli, with one value per line. Removes lengths, type prefixes and the replies to AUTH and QUIT.
 values() { tr -d '\r' | sed "${password:+1d;}"'$d; /^[*$]/d; s/^[-+:]//'; }

@@ -1,5 +1,5 @@
-# A server that is a master or copies one. Each start begins as a replica that has no master yet: such a server takes no writes and gives
-# its data, or that it has none, to no other node. Its last known master stands in $belief, and in its ROLE for all to see.
+# Functions for a master or replica. Every node starts as a replica without a master, so it can't accept writes or replicate a stale or
+# empty data set to other nodes. The last known master is stored in the file $belief, and other nodes can read it with ROLE.
 belief=/data/master
 believed_master() { cat "$belief" 2>/dev/null || echo 127.0.0.1; }
 believe() { [ "$(believed_master)" = "$1" ] || echo "$1" >"$belief"; }
@@ -7,10 +7,10 @@ believe() { [ "$(believed_master)" = "$1" ] || echo "$1" >"$belief"; }
 is_master() { [ "$(ask "$1" role | head -n 1)" = master ]; }
 find_master() { for other in $(others); do if is_master "$other"; then echo "$other" && return; fi; done; }
 
-# The seconds for which a node that takes itself for the last master waits for those that may know better.
+# The number of seconds that a former master waits for unreachable nodes, which may know of a newer master, before promoting itself.
 patience=10
 settle() {
-  # Such as: slave cache-1 6379 connected 1234
+  # Example ROLE reply: slave cache-1 6379 connected 1234
   # shellcheck disable=SC2046 # Each line is an argument.
   set -- $(me role)
   case ${1-} in
@@ -22,24 +22,26 @@ settle() {
   patience=$((patience - 1))
   master=$(choose_master "$2")
   if [ "$master" = "$node" ]; then
-    say "leads" && me replicaof no one >/dev/null
+    say "becoming the master" && me replicaof no one >/dev/null
   elif [ -n "$master" ] && is_master "$master"; then
-    [ "$master" = "$2" ] || say "follows $master"
-    # A server tries its master's old address for a minute. With another address, it begins anew.
+    [ "$master" = "$2" ] || say "replicating from $master"
+    # A replica keeps trying its master's old IP address for a minute. Switch to another master first to force a new connection.
     [ "$master:$4" != "$2:connecting" ] || me replicaof 127.0.0.1 "$idle_port" >/dev/null
     me replicaof "$master" "$port" >/dev/null
   fi
   return 1
 }
 
-# choose_master BELIEVED: the master, or the next one when there is none; nothing while that can not be known.
+# choose_master LAST_KNOWN_MASTER: prints the current master or, if there is none, the node to promote. Prints nothing if that can't be
+# determined yet.
 choose_master() {
   master=$(find_master)
   echo "${master:-$(heir)}"
 }
 
-# The next master is a node that takes itself for the last one, by the number of nodes that agree. When all nodes have been seen and
-# none does, since the last master has lost its data, it is the replica with the most of them; and of nodes that are all new the first.
+# Prints the node to promote. Prefers a node that recorded itself as the last master, and among those, the one that the most nodes agree on.
+# If all nodes are reachable and there is no such node, the last master has lost its data, so the replica with the most data is chosen. If
+# all nodes are new, the first node is chosen.
 heir() {
   for one in $nodes; do
     ask "$one" info | awk -v name="$one" -F '[:=,]' '
@@ -58,7 +60,7 @@ heir() {
     }'
 }
 
-# A node that became the master must know it when it starts again, however soon that is.
+# Record a promotion promptly, so that the node remembers it even if it restarts soon afterward.
 note() { ! is_master 127.0.0.1 || believe "$node"; }
 
 is_ready() {
@@ -67,21 +69,22 @@ is_ready() {
   [ "${1-}" = master ] || [ "${4-}" = connected ]
 }
 
-# Whether this is a replica by now, or the master for good.
+# Succeeds if the failover has finished: this node is now a replica, or it remains the master and no failover is in progress.
 has_handed_over() {
   me info replication | grep -qE '^(role:slave|master_failover_state:no-failover)$' && [ -n "$(me role)" ]
 }
 
-# FAILOVER holds writes up until a replica has all of them, and then changes places with it.
+# FAILOVER pauses writes until a replica has caught up, and then swaps the roles of the master and that replica.
 hand_over() {
   is_master 127.0.0.1 && me info replication | grep -q state=online || return 0
   me failover timeout 10000 >/dev/null
-  # A busy server may not answer in time, which says nothing.
+  # Keep polling. A busy server may time out, which doesn't mean that the failover has finished.
   until has_handed_over; do sleep 0.2; done
   # shellcheck disable=SC2046 # Each line is an argument.
   set -- $(me role)
   [ "${1-}" = slave ] || return 0
   believe "$2"
-  # The other one looks at its role each second. Until it has, this one would have to lead again should both be started anew.
+  # Give the new master time to record its role, which it checks every second. If both nodes restarted before then, this node would have to
+  # become the master again.
   sleep 2
 }

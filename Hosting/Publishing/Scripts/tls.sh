@@ -1,4 +1,4 @@
-# A node with TLS. Its PEM files come in variables, as they are or in Base64.
+# Functions for a node that uses TLS. The PEM files are passed in environment variables, either as plain text or Base64-encoded.
 tls=/tmp/tls
 pem() {
   case $(printenv "$1") in
@@ -9,19 +9,19 @@ pem() {
 write_files() {
   for variable in TLS_CERTIFICATE TLS_KEY TLS_AUTHORITY; do
     pem $variable | grep -q '^-----END' || {
-      say "does not start: $variable holds no PEM file. Give it the output of 'base64 -w0 FILE'." \
+      say "cannot start: $variable does not contain a PEM file. Set it to the output of 'base64 -w0 FILE'." \
         "Convert a PFX or DER file to PEM with openssl first."
       exit 1
     }
   done
   if pem TLS_KEY | grep -qE 'BEGIN ENCRYPTED|Proc-Type: 4,ENCRYPTED' && ! settings | grep -q '^tls-key-file-pass'; then
-    say "does not start: TLS_KEY is encrypted. Remove its password with 'openssl pkey -in FILE'."
+    say "cannot start: TLS_KEY is encrypted. Remove its password with 'openssl pkey -in FILE'."
     exit 1
   fi
   (umask 077 && mkdir -p $tls && cd $tls &&
     pem TLS_AUTHORITY >authority.pem && { pem TLS_CERTIFICATE && pem TLS_KEY; } >server.pem && cp server.pem peer.pem)
 }
 
-# The image of Redis has the first program, and that of RaftNode the second.
+# Connect with redis-cli in the Redis image and with openssl in the RaftNode image.
 cli() { timeout 2 redis-cli --tls --cacert $tls/authority.pem "$@"; }
 talk() { timeout "$answer_seconds" openssl s_client -quiet -verify_return_error -CAfile $tls/authority.pem -connect "$1:$port"; }

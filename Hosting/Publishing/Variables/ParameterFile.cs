@@ -7,7 +7,7 @@ internal static class ParameterFile
 {
     public static string Write(string remark, IEnumerable<ParameterResource> parameters, PublicationLog log) => string.Concat(
     [
-        $"# {remark} Passwords of letters and digits can stand in every connection string.\n\n",
+        $"# {remark} Use only letters and digits in passwords, so that they work in any connection string.\n\n",
         .. parameters.Select(one => $"{CommentOf(one.Description)}{PublishedApplication.VariableOf(one.Name)}={ValueOf(one, log)}\n"),
     ]);
 
@@ -30,7 +30,7 @@ internal static class ParameterFile
         var written = Format(DefaultOf(parameter) ?? string.Empty, log.Target);
         if (written is null)
         {
-            log.LeftOut(parameter.Name, "The default value", "Readers of .env files do not agree on its characters. Fill it in yourself.");
+            log.LeftOut(parameter.Name, "The default value", "It can't be written to a .env file reliably. Enter the value manually.");
         }
 
         return written;

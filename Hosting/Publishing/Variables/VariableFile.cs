@@ -77,23 +77,23 @@ internal sealed partial class VariableFile(string text, bool hasQuotes)
         var value = last.Groups["value"].Value.TrimEnd('\r');
         if (lines.Skip(1).Any())
         {
-            return $"{lines.Key} stands on several lines. Keep only the one with its value.";
+            return $"{lines.Key} is defined more than once. Remove the duplicate lines.";
         }
 
         if (hasQuotes)
         {
             return value.Contains('$', StringComparison.Ordinal) && !value.StartsWith('\'')
-                ? $"A dollar sign in {lines.Key} begins a variable. Put the value between single quotes if the sign is a part of it."
+                ? $"The dollar sign in {lines.Key} starts a variable reference. To use it literally, enclose the value in single quotes."
                 : null;
         }
 
         if (last.Groups["export"].Success || last.Groups["gap"].Length > 0)
         {
-            return $"kubectl reads only {lines.Key}=value, without 'export' and blanks.";
+            return $"kubectl requires the form {lines.Key}=value, without 'export' or spaces.";
         }
 
         return value is ['"' or '\'' or ' ', ..] or [.., ' ']
-            ? $"kubectl takes the quotes or blanks around the value of {lines.Key} as a part of it."
+            ? $"kubectl treats the quotes or spaces around the value of {lines.Key} as part of the value."
             : null;
     }
 

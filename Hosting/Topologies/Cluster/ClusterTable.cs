@@ -22,9 +22,9 @@ internal sealed class ClusterTable() : NodeTable("show-cluster-nodes", "Show clu
     {
         var silent = answers.Where(answer => answer.Reply is null).Select(answer => $"\n{answer.Node}: {answer.Problem}\n");
         var text = answers.FirstOrDefault(answer => answer.Reply is not null) is { Reply: { } reply } first
-            ? $"As {first.Node} sees it:\n\n"
+            ? $"As reported by {first.Node}:\n\n"
                 + MarkdownTable.Write(Columns, Rows(ClusterNodesReply.Parse(reply.AsString(), endpointOf(first.Node)), nameOf))
-            : "No node answers.\n";
+            : "No node responded.\n";
         return text + string.Concat(silent);
     }
 

@@ -49,9 +49,9 @@ public sealed class RedisClusterResource(string name, int masters, int replicasP
     internal ManagedRedis Service { get; init; } = new("OSSCluster", RedisMode.Cluster);
 
     internal override string ContainerAppsProblem =>
-        "the nodes of a Redis Cluster tell clients their IP addresses, and container apps have none of their own. "
-        + $"Leave out {nameof(RedisTopologyPublishingExtensions.PublishAsContainer)} for an Azure Managed Redis, "
-        + "which serves clients of a cluster.";
+        "Redis Cluster nodes announce their IP addresses to clients, but container apps don't have their own IP addresses. "
+        + $"Remove {nameof(RedisTopologyPublishingExtensions.PublishAsContainer)} to use Azure Managed Redis, "
+        + "which supports cluster clients.";
 
     internal override NodeScript ScriptOf(IRedisNodeResource node) => new("cluster.sh")
     {

@@ -1,19 +1,19 @@
-# A node of a Redis Cluster. Nodes know each other by address and by identity, and both can change: addresses with each start, the
-# identity with the volume. A line of CLUSTER NODES is: id ip:port@bus,name flags master ping pong epoch link slot...
+# Functions for a Redis Cluster node. Nodes track each other by IP address and node ID. The address can change on every restart, and the ID
+# changes if the volume is lost. A CLUSTER NODES line has the format: id ip:port@bus,name flags master ping pong epoch link slot...
 address_of() { getent ahostsv4 "$1" | awk '{ print $1; exit }'; }
 address=$(address_of "$node")
 slots_assigned() { ask "$1" cluster info | field cluster_slots_assigned; }
 
-# Replicas copy any server at the address of their master, also one that has lost its data. A node without data therefore waits until its
-# place is free: a replica has taken it, or there was none, and it has its slots back without their keys. It waits as a server that is asked
-# and gives nothing, so that nodes that are all new see each other.
+# Replicas synchronize with any server at their master's address, even one that has lost its data. A node without data therefore waits until
+# a replica has taken over its slots. If it had no replica, it reclaims the slots without their keys. While waiting, it runs a placeholder
+# server that responds but serves no data, so that the nodes of a new cluster can detect each other.
 lost_slots=/data/lost-slots
 wait_to_start() {
   [ ! -s /data/nodes.conf ] || return 0
   waiting_settings | $server - >/dev/null &
   waiting_id=$!
   trap 'kill $waiting_id; exit' TERM INT
-  say "has no data and waits until its place is free"
+  say "no data found; waiting until it is safe to join the cluster"
   until is_place_free; do sleep 1; done
   kill $waiting_id
   wait $waiting_id
@@ -50,7 +50,7 @@ settle() {
   [ -n "$(slots_assigned 127.0.0.1)" ] && meet && share_slots && take_back && take_place && forget
 }
 
-# Meets those that are not known at the address where they are now.
+# Sends CLUSTER MEET to each peer that isn't connected at its current IP address.
 meet() {
   known=$(me cluster nodes)
   is_meeting=0
@@ -65,7 +65,7 @@ meet() {
   return $is_meeting
 }
 
-# The first node gives the first ones their slots, when it knows all others and none has any.
+# In a new cluster, the first node assigns the slots to the initial masters once all nodes are reachable and none has any slots.
 share_slots() {
   [ "$(slots_assigned 127.0.0.1)" = 0 ] || return 0
   [ "$node" = "${nodes%% *}" ] || return 1
@@ -78,19 +78,19 @@ share_slots() {
     first=$next
     [ $number -lt "$masters" ] || break
   done
-  say 'has shared out the slots'
+  say 'assigned the hash slots'
 }
 
-# The others believe the node with the latest epoch.
+# Reclaims the slots that this node owned before it lost its data. Bump the epoch first, because the claim with the highest epoch wins.
 take_back() {
   [ -s $lost_slots ] || return 0
   # shellcheck disable=SC2046 # Each number is an argument.
   me cluster bumpepoch >/dev/null && [ "$(me cluster addslotsrange $(cat $lost_slots))" = OK ] && rm $lost_slots &&
-    say 'has its slots again, and has lost their keys'
+    say 'reclaimed its hash slots, but their keys were lost'
 }
 
-# A node without slots replicates the master with the fewest replicas; those that come before it by name have the choice before it. A
-# replica moves when its master has another address now, and the last of several does when another master has none.
+# Makes a node without slots a replica of the master with the fewest replicas. Nodes choose in name order. A replica reattaches if its
+# master's IP address has changed. If a master has no replicas, the last replica of a master that has several moves to it.
 take_place() {
   master=$(me cluster nodes | awk -v name="$node" -v asked="$(me info replication | field master_host)" '
     { split($2, part, ","); split($2, at, ":"); address[$1] = at[1] }
@@ -113,10 +113,10 @@ take_place() {
       for (; before > 0; before--) replicas[fewest()]++
       print fewest()
     }')
-  [ -z "$master" ] || { say "replicates $master" && me cluster replicate "$master" >/dev/null && return 1; }
+  [ -z "$master" ] || { say "replicating from $master" && me cluster replicate "$master" >/dev/null && return 1; }
 }
 
-# A node that lost its data has a new identity; the former one is unused.
+# Forgets the old IDs of nodes that lost their data and rejoined with a new ID.
 forget() {
   for id in $(me cluster nodes | awk '$3 ~ /fail/ && NF == 8 { split($2, at, ","); gone[$1] = at[2] }
     $3 !~ /fail/ { split($2, at, ","); is_here[at[2]] }
@@ -125,8 +125,8 @@ forget() {
   done
 }
 
-# Nodes hear of a new cluster's slots one after the other. Later a master that is gone with its slots does not take the others out of
-# service.
+# In a new cluster, a node isn't ready until it has learned about all slots. The check is skipped after it first succeeds, so that losing a
+# master and its slots doesn't make the other nodes unready.
 knows_all_slots() { [ -e /data/whole ] || { [ "$(slots_assigned 127.0.0.1)" = 16384 ] && touch /data/whole; }; }
 is_ready() {
   me cluster info | grep -q '^cluster_state:ok' && knows_all_slots &&
@@ -134,7 +134,7 @@ is_ready() {
 }
 serves_slots() { me cluster nodes | awk '$3 ~ /myself,master/ && NF > 8 { found = 1 } END { exit !found }'; }
 
-# A replica takes over in agreement with its master, which holds writes up until it has all of them.
+# Runs a manual failover. The master pauses writes until the replica has caught up.
 hand_over() {
   while serves_slots; do
     replica=$(me cluster nodes | awk '$3 ~ /myself/ { me = $1 }

@@ -24,7 +24,7 @@ internal static class MemberCommands
     public static void AddToGroup(IResourceBuilder<RedisTopologyResource> group) =>
         group.AddCommand(AddNode, "Add node", context => AddAsync(context, group.Resource), new CommandOptions
         {
-            Description = "Starts the next spare node and has it join the group; done when it votes.",
+            Description = "Starts the next spare node, adds it to the Raft group and waits until it becomes a voter.",
             IconName = "AddCircle",
             UpdateState = context =>
                 group.Resource.Plan!.Membership.HasSpare ? TopologyCommands.WhenServing(context) : ResourceCommandState.Disabled,
@@ -34,9 +34,9 @@ internal static class MemberCommands
         node.AddCommand(RemoveNode, "Remove node", context => RemoveAsync(context, node.Resource), new CommandOptions
         {
             Description =
-                "Removes the node from the group and stops it; a leader hands over first. It can be added again, as a new member.",
+                "Removes the node from the Raft group and stops it. A leader transfers leadership first. You can add the node again later.",
             ConfirmationMessage =
-                $"Remove {node.Resource.Name} from {node.Resource.Topology.Name}? The others go on without it, and have all of its data.",
+                $"Remove {node.Resource.Name} from {node.Resource.Topology.Name}? The remaining nodes keep running, and no data is lost.",
             IconName = "SubtractCircle",
             UpdateState = _ => IsMember(node.Resource) ? ResourceCommandState.Enabled : ResourceCommandState.Hidden,
         });
@@ -46,14 +46,14 @@ internal static class MemberCommands
         var controller = context.Services.GetRequiredKeyedService<TopologyController>(group.Name);
         if (controller.Description is not { Masters.Count: > 0 })
         {
-            return CommandResults.Failure($"{group.Name} has no leader now, so no node can be added: start or heal its members first.");
+            return CommandResults.Failure($"Can't add a node because {group.Name} has no leader. Start or heal its nodes first.");
         }
 
         var membership = group.Plan!.Membership;
         if (membership.TakeSpare() is not { } name)
         {
             return CommandResults.Failure(
-                $"All nodes of {group.Name} are members: declare spare ones (AddRedisRaft(name, nodes, spareNodes)), or remove one first.");
+                $"{group.Name} has no spare nodes. Declare some with AddRedisRaft(name, nodes, spareNodes), or remove a node first.");
         }
 
         var node = group.DataNodes.First(one => one.Name == name);
@@ -65,10 +65,10 @@ internal static class MemberCommands
 
         return await controller.IsReachedAsync(_ => IsVoting(controller.DescriptionOf(name)), JoinPatience, context.CancellationToken)
             .ConfigureAwait(false)
-            ? CommandResults.Success($"{name} is a member of {group.Name} now, one of {membership.Members.Count}")
+            ? CommandResults.Success($"{name} joined {group.Name}, which now has {membership.Members.Count} nodes")
             : CommandResults.Failure(
-                $"{name} was started, but does not vote after {JoinPatience.TotalSeconds} s: "
-                + $"{controller.DescriptionOf(name)?.Problem ?? "its console log may say why"}");
+                $"{name} started, but didn't become a voter within {JoinPatience.TotalSeconds} seconds: "
+                + $"{controller.DescriptionOf(name)?.Problem ?? "see its console log for details"}");
     }
 
     /// <summary>Starts a node. Returns null if the node is running, or an error message if it failed to start.</summary>
@@ -81,14 +81,14 @@ internal static class MemberCommands
 
         var notifications = context.Services.GetRequiredService<ResourceNotificationService>();
         var now = await notifications.WaitForResourceAsync(node.Name, _ => true, context.CancellationToken).ConfigureAwait(false);
-        return NodeStates.IsRunning(now.Snapshot.State?.Text) ? null : $"{node.Name} did not start: its console log says why.";
+        return NodeStates.IsRunning(now.Snapshot.State?.Text) ? null : $"{node.Name} failed to start. See its console log for details.";
     }
 
     private static async Task<ExecuteCommandResult> RemoveAsync(ExecuteCommandContext context, IRedisNodeResource node)
     {
         if (!IsMember(node))
         {
-            return CommandResults.Failure($"{node.Name} is no member of {node.Topology.Name}.");
+            return CommandResults.Failure($"{node.Name} isn't part of the Raft group {node.Topology.Name}.");
         }
 
         var controller = NodeCommands.Controller(context, node);
@@ -103,7 +103,7 @@ internal static class MemberCommands
 
         await controller.ShowUnhinderedAsync(node).ConfigureAwait(false);
         return await LifecycleCommands.OnEachAsync(context, [node], LifecycleCommands.Stop).ConfigureAwait(false)
-            ?? CommandResults.Success($"{node.Name} is no member of {node.Topology.Name} any more and is stopped. No write is lost.");
+            ?? CommandResults.Success($"{node.Name} was removed from {node.Topology.Name} and stopped. No writes were lost.");
     }
 
     private static bool IsMember(IRedisNodeResource node) => node.Topology.Plan!.Membership.Includes(node.Name);

@@ -25,7 +25,7 @@ internal static class RaftCommands
     public static void AddToGroup(IResourceBuilder<RedisTopologyResource> group) =>
         group.AddCommand(TakeSnapshot, "Take snapshot", context => TakeSnapshotAsync(context, group.Resource), new CommandOptions
         {
-            Description = "Has every node that answers write a snapshot of its data and shorten its log.",
+            Description = "Takes a snapshot on every reachable node and compacts its Raft log.",
             IconName = "Camera",
             UpdateState = TopologyCommands.WhenRunning,
         });
@@ -34,16 +34,16 @@ internal static class RaftCommands
     {
         node.AddCommand(Partition, "Partition from peers", context => PartitionAsync(context, node.Resource), new CommandOptions
         {
-            Description = "Cuts the node off from the other nodes, as a broken network would; clients still reach it.",
+            Description = "Simulates a network partition between this node and its peers. Clients can still connect to the node.",
             ConfirmationMessage =
-                $"Cut {node.Resource.Name} off from the other nodes? Without a majority it serves neither reads nor writes.",
+                $"Partition {node.Resource.Name} from its peers? Without a quorum, the node can't serve reads or writes.",
             IconName = "PlugDisconnected",
             UpdateState = context =>
                 IsPartitioned(context.ResourceSnapshot) ? ResourceCommandState.Hidden : NodeCommands.WhenRunning(context),
         });
         node.AddCommand(Heal, "Heal", context => HealAsync(context, node.Resource), new CommandOptions
         {
-            Description = "Lets the node hear the other nodes again, and them hear it.",
+            Description = "Ends the simulated network partition and reconnects the node to its peers.",
             IconName = "PlugConnected",
             UpdateState = context => IsPartitioned(context.ResourceSnapshot) ? ResourceCommandState.Enabled : ResourceCommandState.Hidden,
         });
@@ -60,7 +60,7 @@ internal static class RaftCommands
         var rows = answers.Select(answer => new[] { answer.Node, answer.Reply is null ? answer.Problem : "taken" });
         var problems = answers.Where(answer => answer.Reply is null).Select(answer => $"{answer.Node}: {answer.Problem}");
         return nodes.Length == 0 || answers.Any(answer => answer.Reply is null)
-            ? CommandResults.Failure($"Not every node took a snapshot: {string.Join("; ", problems.DefaultIfEmpty("none answers"))}")
+            ? CommandResults.Failure($"Not every node took a snapshot: {string.Join("; ", problems.DefaultIfEmpty("no node responded"))}")
             : CommandResults.Success(
                 $"{nodes.Length} nodes took a snapshot", MarkdownTable.Write(["node", "snapshot"], rows), CommandResultFormat.Markdown);
     }
@@ -81,7 +81,7 @@ internal static class RaftCommands
         RedisArgument[] peers = [.. RaftMembers.PeerIds(ReplyFields.OfInfo(reply)).Select(id => (RedisArgument)id)];
         if (peers.Length == 0)
         {
-            return CommandResults.Failure($"{node.Name} has no peers to be cut off from.");
+            return CommandResults.Failure($"{node.Name} can't be partitioned because it has no peers.");
         }
 
         var cut = await controller.AskAsync(
@@ -95,7 +95,7 @@ internal static class RaftCommands
         }
 
         await controller.ShowPartitionedAsync(node, isPartitioned: true).ConfigureAwait(false);
-        return CommandResults.Success($"{node.Name} is cut off from its peers");
+        return CommandResults.Success($"{node.Name} is partitioned from its peers");
     }
 
     private static async Task<ExecuteCommandResult> HealAsync(ExecuteCommandContext context, IRedisNodeResource node)
@@ -108,7 +108,7 @@ internal static class RaftCommands
         }
 
         await controller.ShowPartitionedAsync(node, isPartitioned: false).ConfigureAwait(false);
-        return CommandResults.Success($"{node.Name} hears its peers again");
+        return CommandResults.Success($"{node.Name} is no longer partitioned from its peers");
     }
 
     private static bool IsPartitioned(CustomResourceSnapshot snapshot) =>

@@ -9,7 +9,10 @@ namespace RedisTopologies.Hosting.Topologies.Raft;
 internal sealed class RaftTable() : NodeTable("show-raft", "Show Raft group")
 {
     private static readonly string[] Columns =
-        ["id", "role", "term", "committed", "executed", "in the log", "snapshot at", "elections won since its start", "connected to"];
+    [
+        "id", "role", "term", "commit index", "applied index", "log entries", "snapshot index", "elections won since startup",
+        "connected to",
+    ];
 
     private static readonly string[] Fields =
         ["raft_node_id", "raft_role", "raft_current_term", "raft_commit_index", "raft_last_applied_index", "raft_log_entries",

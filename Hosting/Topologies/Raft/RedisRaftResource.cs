@@ -38,7 +38,7 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
     /// topologies.
     /// </summary>
     internal override FailoverCommand Failover { get; } =
-        new("transfer-leader", "Transfer leader", "follows it", "No write is lost: the new leader has all of them.");
+        new("transfer-leader", "Transfer leader", "follows the new leader", "No writes are lost.");
 
     internal override string BusEndpointName => "raft";
 
@@ -56,7 +56,7 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
 
     internal override bool SettlesByItself => false;
 
-    internal override string LossInCrash => "Nothing that was acknowledged is lost.";
+    internal override string LossInCrash => "No acknowledged writes will be lost.";
 
     internal override bool PersistsEveryWrite => true;
 
@@ -72,8 +72,8 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
 
     internal override string? SettingsProblem => Settings.Snapshots is null
         ? null
-        : $"{nameof(RedisTopologySettingsExtensions.WithPersistence)} means nothing to a Raft group, whose nodes keep every write in their "
-            + "log and save snapshots by themselves. Leave it out.";
+        : $"{nameof(RedisTopologySettingsExtensions.WithPersistence)} doesn't apply to a Raft group, because its nodes persist every write "
+            + "to the Raft log and take snapshots automatically. Remove the call.";
 
     internal override string ConfigurationOf(IRedisNodeResource node, NodeConfiguration configuration) =>
         (configuration with { ClientRules = RaftConfiguration.ClientRules })

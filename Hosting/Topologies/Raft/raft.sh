@@ -1,7 +1,7 @@
-# A member of a Raft group, which is one again by itself when it comes back. Only a server without data needs a command to join.
+# Functions for a Raft node. A restarted node rejoins its group automatically. Only a node without data must be told to join.
 info() { ask "$1" raft.info; }
 
-# A member takes one password. Members need none for each other unless one has lost its data.
+# Disable password rotation. A Raft node accepts only one password, and needs its peers' password only to rejoin after losing its data.
 keep_password() { :; }
 
 settle() {
@@ -25,20 +25,20 @@ settle() {
   if [ -n "$leader" ]; then
     join "$leader" "$members"
   elif [ -z "$members$silent" ] && [ "$node" = "${nodes%% *}" ]; then
-    # A group is founded once, when no node is a member of one: a silent node may be, and have its data.
-    say 'founds the group' && me raft.cluster init >/dev/null
+    # Create the group only if all other nodes are uninitialized. An unreachable node might belong to an existing group with data.
+    say 'creating the Raft group' && me raft.cluster init >/dev/null
   fi
   return 1
 }
 
-# join LEADER MEMBERS: becomes another member in place of the one that this node was before it lost its data.
+# join LEADER MEMBERS: joins the group. If this node lost its data, first removes its old ID from the group.
 join() {
   former=$(info "$1" | sed -n "s/^raft_node[0-9]*:id=\([0-9]*\),.*client=$node:$port,.*/\1/p")
   if [ -n "$former" ]; then
     ask "$1" raft.node remove "$former" >/dev/null
   else
-    # The server copies all data before it answers.
-    say "joins the group of $1" && (answer_seconds=120 && me raft.cluster join "$2") >/dev/null
+    # Use a long timeout, because the server copies all data before it replies.
+    say "joining the Raft group led by $1" && (answer_seconds=120 && me raft.cluster join "$2") >/dev/null
   fi
 }
 

@@ -1,14 +1,14 @@
-# A sentinel. Its file is what it knows of the others, and stays; settings are written anew at each start.
+# Functions for a sentinel. The state in sentinel.conf is preserved across restarts, and the settings are regenerated on every start.
 configuration=/data/sentinel.conf
 write_settings() {
   known=$(grep -sE '^sentinel (myid|current-epoch|monitor|config-epoch|leader-epoch|known-sentinel)' "$configuration")
-  # An identity that comes of the name: one that lost its file must not be one more for the others, which would count both for a majority.
+  # Derive the ID from the node name. Otherwise, a sentinel that lost its file would be counted twice when the others compute a majority.
   : "${known:=sentinel myid $(printf %s "$node" | sha1sum | cut -c 1-40)}"
   (umask 077 && { settings && echo "$known" && known_replicas; } >"$configuration")
 }
 
-# All servers but the master. A sentinel's own record of them is not taken over: one that was started before their names led anywhere has
-# noted the master among its own replicas, and no sentinel starts with that.
+# Lists every server except the master as a known replica. The sentinel's saved list isn't reused, because a sentinel that started before
+# the host names resolved may have recorded the master as a replica, and would then fail to start.
 known_replicas() {
   watched=$(echo "$known" | awk '$2 == "monitor" { print $4 }')
   [ -z "$watched" ] || for one in $servers; do [ "$one" = "$watched" ] || echo "sentinel known-replica $service $one $server_port"; done
@@ -18,7 +18,7 @@ is_told=
 settle() {
   if [ -z "$(me sentinel get-master-addr-by-name "$service")" ]; then
     master=$(find_master)
-    [ -n "$master" ] && say "watches $master" && me sentinel monitor "$service" "$master" "$server_port" "$quorum" >/dev/null || return 1
+    [ -n "$master" ] && say "monitoring $master" && me sentinel monitor "$service" "$master" "$server_port" "$quorum" >/dev/null || return 1
   fi
   [ -n "$is_told" ] || [ "$(tell_settings)" = OK ] && is_told=yes
 }
@@ -32,8 +32,8 @@ tell_settings() {
   fi
 }
 
-# The master that the other sentinels name; else the server that leads and has all replicas: a sentinel learns of replicas from their
-# master, and only now and then.
+# Prints the master that the other sentinels report or, failing that, the server that has all replicas connected. Waiting for all replicas
+# matters because a sentinel discovers replicas from the master only periodically.
 find_master() {
   for other in $(others); do ask "$other" sentinel get-master-addr-by-name "$service" | head -n 1; done |
     grep . | head -n 1 | grep . && return

@@ -1,7 +1,7 @@
-# A server that sentinels watch: they name the master.
+# Functions for a server that is monitored by sentinels. The sentinels determine which node is the master.
 ask_sentinel() { (port=$sentinel_port && ask "$@"); }
 
-# The master that the sentinels name, and "changing" while one of them fails over. Not all hear of a change at once: the latest one counts.
+# Prints the master that the sentinels report, or "changing" during a failover. If they disagree, the highest config epoch wins.
 named_master() {
   for one in $sentinels; do
     ask_sentinel "$one" sentinel master "$service" | awk '
@@ -10,8 +10,8 @@ named_master() {
   done | sort -rn | awk 'NR == 1 { name = $2 } $2 == "changing" { name = $2 } END { print name }'
 }
 
-# Has the sentinels promote a replica. Asked again while some of them have not heard of it, they would promote another one, without the
-# latest writes: ten seconds have to pass, and one of them that is at it already is enough.
+# Asks one sentinel to promote a replica, at most once every 10 seconds. Repeating the request before all sentinels know about the failover
+# could promote a second replica that lacks the latest writes. A failover that is already in progress counts as success.
 fail_over() {
   [ $(($(date +%s) - $(cat "$asked_at" 2>/dev/null || echo 0))) -ge 10 ] || return 0
   for one in $sentinels; do
@@ -23,15 +23,15 @@ fail_over() {
 }
 asked_at=/tmp/failover
 
-# Whether more than half of the sentinels answer. The others can have promoted no replica since: a master that is back before them must not
-# lead again.
+# Succeeds if a majority of the sentinels respond. The rest can't have promoted a replica on their own. A master that restarts before the
+# sentinels must wait for them before resuming its role.
 are_sentinels_heard() {
   for one in $sentinels; do ask_sentinel "$one" ping; done |
     awk -v all="$(echo "$sentinels" | wc -w)" '/PONG/ { heard++ } END { exit heard * 2 <= all }'
 }
 
-# The sentinels name the master. A master whose data is gone has them promote a replica; when they know no master, or no replica is left,
-# all nodes are as new.
+# Prints the master that the sentinels report. If that is this node and it has lost its data, asks the sentinels to promote a replica. If
+# the sentinels know no master or no replica is left, the master is chosen as it is without Sentinel.
 choose_master() {
   are_sentinels_heard || return 0
   master=$(named_master)
@@ -43,8 +43,8 @@ choose_master() {
   echo "${master:-$(heir)}"
 }
 
-# FAILOVER would surprise the sentinels. They promote a replica once the master takes no more writes and all replicas have what it took. It
-# takes none until it ends: it is a master for some seconds more.
+# Fails over through the sentinels, because FAILOVER would bypass them. First blocks writes and waits for all replicas to catch up. Writes
+# stay blocked until the server exits, because it remains a master for a few more seconds.
 hand_over() {
   is_master 127.0.0.1 && me info replication | grep -q state=online || return 0
   until [ "$(me config set min-replicas-to-write 1000)" = OK ] && replicas_have_all; do sleep 0.1; done
