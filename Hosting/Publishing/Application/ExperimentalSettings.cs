@@ -10,15 +10,13 @@ internal static class ExperimentalSettings
     public static bool RunsInShell(IResource resource) => resource is ContainerResource { ShellExecution: true };
 
     public static IEnumerable<PublishedProbe> ProbesOf(IResource resource) =>
-        resource.Annotations.OfType<EndpointProbeAnnotation>().Select(probe => new PublishedProbe(
-            probe.Type.ToString(),
-            PublishedEndpoint.Of(probe.EndpointReference),
-            probe.Path,
-            [
-                ("initialDelaySeconds", probe.InitialDelaySeconds),
-                ("periodSeconds", probe.PeriodSeconds),
-                ("timeoutSeconds", probe.TimeoutSeconds),
-                ("failureThreshold", probe.FailureThreshold),
-                ("successThreshold", probe.SuccessThreshold),
-            ]));
+        resource.Annotations.OfType<EndpointProbeAnnotation>().Select(probe =>
+            new PublishedProbe(probe.Type.ToString(), PublishedEndpoint.Of(probe.EndpointReference), probe.Path)
+            {
+                InitialDelaySeconds = probe.InitialDelaySeconds,
+                PeriodSeconds = probe.PeriodSeconds,
+                TimeoutSeconds = probe.TimeoutSeconds,
+                FailureThreshold = probe.FailureThreshold,
+                SuccessThreshold = probe.SuccessThreshold,
+            });
 }

@@ -63,5 +63,15 @@ internal sealed record PublishedVolume(string? Name, string Path, bool IsReadOnl
 /// <param name="Kind"><c>Startup</c>, <c>Readiness</c> or <c>Liveness</c>.</param>
 /// <param name="Endpoint">The endpoint to probe.</param>
 /// <param name="Path">The request path.</param>
-/// <param name="Limits">The probe's timings and thresholds, under the property names that Kubernetes and Azure both use.</param>
-internal sealed record PublishedProbe(string Kind, PublishedEndpoint Endpoint, string Path, IReadOnlyList<(string Name, int Value)> Limits);
+internal sealed record PublishedProbe(string Kind, PublishedEndpoint Endpoint, string Path)
+{
+    public required int InitialDelaySeconds { get; init; }
+
+    public required int PeriodSeconds { get; init; }
+
+    public required int TimeoutSeconds { get; init; }
+
+    public required int FailureThreshold { get; init; }
+
+    public required int SuccessThreshold { get; init; }
+}

@@ -139,7 +139,9 @@ internal static class ProgramApp
     {
         var request =
             $"path: {BicepText.Quote(probe.Path)}, port: {probe.Endpoint.Port}, scheme: '{probe.Endpoint.Scheme.ToUpperInvariant()}'";
-        var limits = string.Join(", ", probe.Limits.Select(limit => $"{limit.Name}: {limit.Value}"));
+        var limits = $"initialDelaySeconds: {probe.InitialDelaySeconds}, periodSeconds: {probe.PeriodSeconds}, "
+            + $"timeoutSeconds: {probe.TimeoutSeconds}, failureThreshold: {probe.FailureThreshold}, "
+            + $"successThreshold: {probe.SuccessThreshold}";
         return $"            {{ type: '{probe.Kind}', httpGet: {{ {request} }}, {limits} }}\n";
     }
 

@@ -19,7 +19,7 @@ internal static class KubernetesWriter
         {
             files.Add(
                 $"{topology.Groups[0].Name}.yaml",
-                Yaml.Write(topology.Groups.SelectMany(group => NodeObjects.Of(topology, group, secrets))));
+                KubernetesManifest.Write(topology.Groups.SelectMany(group => NodeObjects.Create(topology, group, secrets))));
         }
 
         var claimed = new HashSet<string>(StringComparer.Ordinal);
@@ -33,7 +33,7 @@ internal static class KubernetesWriter
             }
 
             var claims = service.KeptVolumes.Where(claimed.Add).ToArray();
-            files.Add($"{service.HostName}.yaml", Yaml.Write(ServiceObjects.Of(service, claims, secrets)));
+            files.Add($"{service.HostName}.yaml", KubernetesManifest.Write(ServiceObjects.Create(service, claims, secrets)));
         }
 
         files.Add("kustomization.yaml", Remark + Yaml.Write(Yaml.Map(

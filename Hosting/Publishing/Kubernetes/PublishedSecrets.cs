@@ -1,3 +1,4 @@
+using k8s.Models;
 using RedisTopologies.Hosting.Publishing.Application;
 
 namespace RedisTopologies.Hosting.Publishing.Kubernetes;
@@ -29,35 +30,38 @@ internal sealed class PublishedSecrets
     public IReadOnlyList<PublishedSecret> All { get; }
 
     /// <summary>Creates an environment variable that reads a parameter's value from its Secret.</summary>
-    public object Variable(string name, ParameterResource parameter) => Yaml.Map(
-        ("name", name),
-        ("valueFrom", Yaml.Map(
-            ("secretKeyRef", Yaml.Map(
-                ("name", _byParameter[parameter.Name].Name), ("key", PublishedApplication.VariableOf(parameter.Name)))))));
+    public V1EnvVar CreateVariable(string name, ParameterResource parameter) => new()
+    {
+        Name = name,
+        ValueFrom = new()
+        {
+            SecretKeyRef = new() { Name = _byParameter[parameter.Name].Name, Key = PublishedApplication.VariableOf(parameter.Name) },
+        },
+    };
 
     /// <summary>
     /// Returns the environment variables for a service. A parameter that is embedded in a longer value gets its own variable, which is
     /// listed first so that Kubernetes can expand references to it.
     /// </summary>
-    public IReadOnlyList<object> VariablesOf(PublishedService service)
+    public IReadOnlyList<V1EnvVar> CreateVariables(PublishedService service)
     {
-        var within = service.Environment.Values.Where(value => value.Parts.Count > 1).Concat(service.Arguments)
+        var embedded = service.Environment.Values.Where(value => value.Parts.Count > 1).Concat(service.Arguments)
             .SelectMany(value => value.Parameters).DistinctBy(parameter => parameter.Name);
         return
         [
-            .. within.Select(parameter => Variable(NameOf(parameter), parameter)),
+            .. embedded.Select(parameter => CreateVariable(GetVariableName(parameter), parameter)),
             .. service.Environment.Select(variable => variable.Value.Parts is [ParameterResource parameter]
-                ? Variable(variable.Key, parameter)
-                : Yaml.Map(("name", variable.Key), ("value", Write(variable.Value)))),
+                ? CreateVariable(variable.Key, parameter)
+                : new V1EnvVar { Name = variable.Key, Value = Write(variable.Value) }),
         ];
     }
 
     /// <summary>Returns the command-line arguments for a service, with parameters written as environment variable references.</summary>
-    public static IReadOnlyList<string> ArgumentsOf(PublishedService service) => [.. service.Arguments.Select(Write)];
+    public static IReadOnlyList<string> GetArguments(PublishedService service) => [.. service.Arguments.Select(Write)];
 
-    private static string NameOf(ParameterResource parameter) => $"PARAMETER_{PublishedApplication.VariableOf(parameter.Name)}";
+    private static string GetVariableName(ParameterResource parameter) => $"PARAMETER_{PublishedApplication.VariableOf(parameter.Name)}";
 
-    private static string Write(PublishedValue value) => value.Write(parameter => $"$({NameOf(parameter)})");
+    private static string Write(PublishedValue value) => value.Write(parameter => $"$({GetVariableName(parameter)})");
 }
 
 /// <summary>Represents a Kubernetes Secret that <c>kubectl</c> generates from a .env file.</summary>

@@ -1,4 +1,7 @@
+using k8s;
+using k8s.Models;
 using RedisTopologies.Hosting.Publishing.Application;
+using static RedisTopologies.Hosting.Publishing.Kubernetes.CommonObjects;
 
 namespace RedisTopologies.Hosting.Publishing.Kubernetes;
 
@@ -7,112 +10,132 @@ namespace RedisTopologies.Hosting.Publishing.Kubernetes;
 /// </summary>
 internal static class ServiceObjects
 {
-    private const string VolumeSize = "8Gi";
-
     /// <summary>
     /// The time, in seconds, that a finished Job and its log are retained. A Job can't be deployed and run again until it has been deleted.
     /// </summary>
-    private const int SecondsOfEndedJob = 100;
+    private const int JobTtlSeconds = 100;
 
     /// <summary>
     /// Returns the Kubernetes objects for a service, including a persistent volume claim for each volume in <paramref name="claims"/>.
     /// </summary>
-    public static IEnumerable<object> Of(PublishedService service, IEnumerable<string> claims, PublishedSecrets secrets)
+    public static IEnumerable<IKubernetesObject> Create(PublishedService service, IEnumerable<string> claims, PublishedSecrets secrets)
     {
-        var labels = Yaml.Map(("app.kubernetes.io/name", service.HostName));
-        var ports = service.Endpoints.DistinctBy(endpoint => (endpoint.Port, endpoint.IsUdp)).ToArray();
-        if (ports.Length > 0)
+        var name = service.HostName;
+        var endpoints = service.Endpoints.DistinctBy(endpoint => (endpoint.Port, endpoint.IsUdp)).ToArray();
+        if (endpoints.Length > 0)
         {
-            yield return NameOf(service.HostName, "ClusterIP", labels, ports.Select(endpoint => (endpoint.Port, endpoint)));
+            yield return CreateService(name, "ClusterIP", name, endpoints.Select(endpoint => CreatePort(endpoint.Port, endpoint)));
         }
 
-        var published = service.PublicEndpoints.DistinctBy(endpoint => (endpoint.PublicPort, endpoint.IsUdp)).ToArray();
-        if (published.Length > 0)
+        var external = service.PublicEndpoints.DistinctBy(endpoint => (endpoint.PublicPort, endpoint.IsUdp)).ToArray();
+        if (external.Length > 0)
         {
             // Use a separate Service for external endpoints, because a LoadBalancer Service exposes all of its ports.
-            yield return NameOf(
-                $"{service.HostName}-public", "LoadBalancer", labels, published.Select(endpoint => (endpoint.PublicPort!.Value, endpoint)));
+            yield return CreateService(
+                $"{name}-public", "LoadBalancer", name, external.Select(endpoint => CreatePort(endpoint.PublicPort!.Value, endpoint)));
         }
 
         foreach (var volume in claims)
         {
-            yield return Yaml.Map(
-                ("apiVersion", "v1"),
-                ("kind", "PersistentVolumeClaim"),
-                ("metadata", Yaml.Map(("name", volume))),
-                ("spec", NodeObjects.ClaimOf(VolumeSize)));
+            yield return CreateClaim(volume).Initialize();
         }
 
-        var template = Yaml.Map(("metadata", Yaml.Map(("labels", labels))), ("spec", PodOf(service, ports, secrets)));
-        yield return Yaml.Map(
-            ("apiVersion", service.IsJob ? "batch/v1" : "apps/v1"),
-            ("kind", service.IsJob ? "Job" : "Deployment"),
-            ("metadata", Yaml.Map(("name", service.HostName), ("labels", labels))),
-            ("spec", service.IsJob
-                ? Yaml.Map(
-                    ("ttlSecondsAfterFinished", SecondsOfEndedJob),
-                    ("completions", service.Replicas),
-                    ("parallelism", service.Replicas),
-                    ("template", template))
-                : Yaml.Map(
-                    ("replicas", service.Replicas),
-                    // Stop the old pod before starting the new one, so that they don't use the volume at the same time.
-                    ("strategy", service.KeptVolumes.Any() ? Yaml.Map(("type", "Recreate")) : null),
-                    ("selector", Yaml.Map(("matchLabels", labels))),
-                    ("template", template))));
+        var template = CreatePodTemplate(name, CreatePod(service, CreateContainer(service, endpoints, secrets)));
+        yield return service.IsJob ? CreateJob(service, template) : CreateDeployment(service, template);
     }
 
-    /// <summary>Creates a Kubernetes Service of the specified type.</summary>
-    private static object NameOf(
-        string name, string type, object selector, IEnumerable<(int Port, PublishedEndpoint Target)> ports) => Yaml.Map(
-        ("apiVersion", "v1"),
-        ("kind", "Service"),
-        ("metadata", Yaml.Map(("name", name))),
-        ("spec", Yaml.Map(
-            ("type", type),
-            ("selector", selector),
-            ("ports", ports.Select(port => Yaml.Map(
-                ("name", $"{(port.Target.IsUdp ? "udp" : "port")}-{port.Port}"),
-                ("port", port.Port),
-                ("targetPort", port.Target.Port),
-                ProtocolOf(port.Target))).ToArray()))));
+    private static V1Job CreateJob(PublishedService service, V1PodTemplateSpec template) => new V1Job
+    {
+        Metadata = new() { Name = service.HostName, Labels = CreateLabels(service.HostName) },
+        Spec = new()
+        {
+            TtlSecondsAfterFinished = JobTtlSeconds,
+            Completions = service.Replicas,
+            Parallelism = service.Replicas,
+            Template = template,
+        },
+    }.Initialize();
 
-    private static object PodOf(PublishedService service, PublishedEndpoint[] ports, PublishedSecrets secrets) => Yaml.Map(
-        ("enableServiceLinks", false),
-        ("restartPolicy", service.IsJob ? "OnFailure" : null),
-        ("containers", (object[])[Yaml.Map(
-            ("name", service.HostName),
-            ("image", service.Image),
-            ("imagePullPolicy", service.PullPolicy switch
-            {
-                ImagePullPolicy.Always => "Always",
-                ImagePullPolicy.Missing => "IfNotPresent",
-                ImagePullPolicy.Never => "Never",
-                _ => null,
-            }),
-            ("command", service.Entrypoint is { } entrypoint ? (string[])[PublishedValue.Escape(entrypoint)] : null),
-            ("args", PublishedSecrets.ArgumentsOf(service)),
-            ("env", secrets.VariablesOf(service)),
-            ("ports", ports.Select(endpoint => Yaml.Map(("containerPort", endpoint.Port), ProtocolOf(endpoint))).ToArray()),
-            ("startupProbe", ProbeOf(service, "Startup")),
-            ("livenessProbe", ProbeOf(service, "Liveness")),
-            ("readinessProbe", ProbeOf(service, "Readiness")
-                ?? Yaml.Map(("tcpSocket", Yaml.Map(("port", Array.Find(ports, endpoint => !endpoint.IsUdp)?.Port))))),
-            ("volumeMounts", service.Volumes.Select(volume => Yaml.Map(
-                ("name", NameOf(volume)), ("mountPath", volume.Path), ("readOnly", volume.IsReadOnly ? true : null))).ToArray()))]),
-        ("volumes", service.Volumes.DistinctBy(NameOf, StringComparer.Ordinal).Select(volume => Yaml.Map(
-            ("name", NameOf(volume)),
-            volume.Name is null ? ("emptyDir", Yaml.Empty) : ("persistentVolumeClaim", Yaml.Map(("claimName", volume.Name))))).ToArray()));
+    private static V1Deployment CreateDeployment(PublishedService service, V1PodTemplateSpec template) => new V1Deployment
+    {
+        Metadata = new() { Name = service.HostName, Labels = CreateLabels(service.HostName) },
+        Spec = new()
+        {
+            Replicas = service.Replicas,
+            // Stop the old pod before starting the new one, so that they don't use the volume at the same time.
+            Strategy = service.KeptVolumes.Any() ? new() { Type = "Recreate" } : null,
+            Selector = CreateSelector(service.HostName),
+            Template = template,
+        },
+    }.Initialize();
 
-    private static string NameOf(PublishedVolume volume) => volume.Name ?? $"scratch-{PublishedName.DigestOf(volume.Path)}";
+    private static V1Service CreateService(string name, string type, string workload, IEnumerable<V1ServicePort> ports) => new V1Service
+    {
+        Metadata = new() { Name = name },
+        Spec = new() { Type = type, Selector = CreateLabels(workload), Ports = [.. ports] },
+    }.Initialize();
 
-    private static (string Key, object? Value) ProtocolOf(PublishedEndpoint endpoint) => ("protocol", endpoint.IsUdp ? "UDP" : null);
+    private static V1ServicePort CreatePort(int port, PublishedEndpoint target) => new()
+    {
+        Name = $"{(target.IsUdp ? "udp" : "port")}-{port}",
+        Port = port,
+        TargetPort = target.Port,
+        Protocol = GetProtocol(target),
+    };
 
-    private static IReadOnlyDictionary<string, object>? ProbeOf(PublishedService service, string kind) =>
-        service.Probes.LastOrDefault(one => one.Kind == kind) is not { } probe ? null : Yaml.Map(
-        [
-            ("httpGet", Yaml.Map(
-                ("path", probe.Path), ("port", probe.Endpoint.Port), ("scheme", probe.Endpoint.Scheme.ToUpperInvariant()))),
-            .. probe.Limits.Select(limit => (limit.Name, (object?)limit.Value)),
-        ]);
+    private static V1PodSpec CreatePod(PublishedService service, V1Container container) => new()
+    {
+        EnableServiceLinks = false,
+        RestartPolicy = service.IsJob ? "OnFailure" : null,
+        Containers = [container],
+        Volumes = [.. service.Volumes.DistinctBy(GetVolumeName, StringComparer.Ordinal).Select(CreateVolume)],
+    };
+
+    private static V1Container CreateContainer(PublishedService service, PublishedEndpoint[] endpoints, PublishedSecrets secrets) => new()
+    {
+        Name = service.HostName,
+        Image = service.Image,
+        ImagePullPolicy = service.PullPolicy switch
+        {
+            ImagePullPolicy.Always => "Always",
+            ImagePullPolicy.Missing => "IfNotPresent",
+            ImagePullPolicy.Never => "Never",
+            _ => null,
+        },
+        Command = service.Entrypoint is { } entrypoint ? [PublishedValue.Escape(entrypoint)] : null,
+        Args = [.. PublishedSecrets.GetArguments(service)],
+        Env = [.. secrets.CreateVariables(service)],
+        Ports = [.. endpoints.Select(endpoint => new V1ContainerPort { ContainerPort = endpoint.Port, Protocol = GetProtocol(endpoint) })],
+        StartupProbe = CreateHttpProbe(service, "Startup"),
+        LivenessProbe = CreateHttpProbe(service, "Liveness"),
+        ReadinessProbe = CreateHttpProbe(service, "Readiness") ?? CreateTcpProbe(endpoints),
+        VolumeMounts = [.. service.Volumes.Select(CreateMount)],
+    };
+
+    private static V1Volume CreateVolume(PublishedVolume volume) => volume.Name is null
+        ? new() { Name = GetVolumeName(volume), EmptyDir = new() }
+        : new() { Name = volume.Name, PersistentVolumeClaim = new() { ClaimName = volume.Name } };
+
+    private static V1VolumeMount CreateMount(PublishedVolume volume) =>
+        new() { Name = GetVolumeName(volume), MountPath = volume.Path, ReadOnlyProperty = volume.IsReadOnly ? true : null };
+
+    /// <summary>Creates the HTTP probe of the specified kind, or returns null if the AppHost doesn't define one.</summary>
+    private static V1Probe? CreateHttpProbe(PublishedService service, string kind) =>
+        service.Probes.LastOrDefault(one => one.Kind == kind) is not { } probe ? null : new()
+        {
+            HttpGet = new() { Path = probe.Path, Port = probe.Endpoint.Port, Scheme = probe.Endpoint.Scheme.ToUpperInvariant() },
+            InitialDelaySeconds = probe.InitialDelaySeconds,
+            PeriodSeconds = probe.PeriodSeconds,
+            TimeoutSeconds = probe.TimeoutSeconds,
+            FailureThreshold = probe.FailureThreshold,
+            SuccessThreshold = probe.SuccessThreshold,
+        };
+
+    /// <summary>Creates a probe that connects to the first TCP endpoint, or returns null if there is no TCP endpoint.</summary>
+    private static V1Probe? CreateTcpProbe(PublishedEndpoint[] endpoints) =>
+        Array.Find(endpoints, endpoint => !endpoint.IsUdp) is { } first ? new() { TcpSocket = new() { Port = first.Port } } : null;
+
+    private static string GetVolumeName(PublishedVolume volume) => volume.Name ?? $"scratch-{PublishedName.DigestOf(volume.Path)}";
+
+    private static string? GetProtocol(PublishedEndpoint endpoint) => endpoint.IsUdp ? "UDP" : null;
 }
