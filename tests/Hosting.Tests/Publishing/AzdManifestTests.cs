@@ -82,7 +82,7 @@ public sealed class AzdManifestTests : IDisposable
         var error = await Assert.ThrowsAsync<DistributedApplicationException>(() => _project.PublishAsync(
             builder => builder.AddContainer("shop", "shop").WithVolume("data", "/data").WithReference(builder.AddRedisRaft("cache"))));
 
-        Assert.StartsWith("shop keeps data in a volume", error.Message, StringComparison.Ordinal);
+        Assert.StartsWith("shop stores data in a volume", error.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -130,7 +130,7 @@ public sealed class AzdManifestTests : IDisposable
 
         Assert.Equal(
             "{redisenvironment.outputs.MANAGED_IDENTITY_PRINCIPAL_ID}", (string?)_project.Entries["database"]!["params"]!["principalId"]);
-        Assert.Contains("database (ContainerApps): azd creates no key vault", _project.Log, StringComparison.Ordinal);
+        Assert.Contains("database (ContainerApps): azd doesn't create a key vault", _project.Log, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -54,7 +54,7 @@ public sealed class EditedFileTests : IDisposable
         Publish();
 
         Assert.Equal(Encoding.GetEncoding(expected).GetBytes("A=é\nB=\n"), File.ReadAllBytes(linked));
-        Assert.Equal(expected != "utf-8", _logs.Entries.Any(line => line.Text.Contains("not in UTF-8", StringComparison.Ordinal)));
+        Assert.Equal(expected != "utf-8", _logs.Entries.Any(line => line.Text.Contains("valid UTF-8", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -66,15 +66,15 @@ public sealed class EditedFileTests : IDisposable
         Publish();
 
         Assert.Equal(mixed, File.ReadAllBytes(Settings));
-        Assert.Contains(_logs.Entries, line => line.Text.Contains("not in UTF-8", StringComparison.Ordinal));
+        Assert.Contains(_logs.Entries, line => line.Text.Contains("valid UTF-8", StringComparison.Ordinal));
     }
 
     [Theory]
-    [InlineData("Compose", "export A=hidden\nA=\n", "A stands on several lines")]
-    [InlineData("Compose", "A=hidden$1\n", "A dollar sign in A")]
-    [InlineData("Compose", "A=hidden\r\nB=''\r\n", "Fill in B.")]
-    [InlineData("Kubernetes", "export A=hidden\n", "only A=value")]
-    [InlineData("Kubernetes", "A=\"hidden\"\n", "quotes or blanks around the value of A")]
+    [InlineData("Compose", "export A=hidden\nA=\n", "A is defined more than once")]
+    [InlineData("Compose", "A=hidden$1\n", "The dollar sign in A")]
+    [InlineData("Compose", "A=hidden\r\nB=''\r\n", "Enter values for B.")]
+    [InlineData("Kubernetes", "export A=hidden\n", "the form A=value")]
+    [InlineData("Kubernetes", "A=\"hidden\"\n", "quotes or spaces around the value of A")]
     public void The_log_names_a_variable_that_the_target_would_misread_but_not_its_value(string target, string kept, string expected)
     {
         File.WriteAllText(Settings, kept);

@@ -113,7 +113,7 @@ public sealed class ProgramTests
         Assert.Contains(
             "external: true, transport: 'http', allowInsecure: false, targetPort: 8000", files["shop.bicep"], StringComparison.Ordinal);
         Assert.All(
-            ["UDP endpoint (names)", "without a name (/scratch)", "Port 81", "Public access to the endpoint mail"],
+            ["UDP endpoint (names)", "anonymous volume (/scratch)", "Port 81", "External access to the endpoint mail"],
             expected => Assert.Contains(expected, application.Log, StringComparison.Ordinal));
     }
 
@@ -153,7 +153,7 @@ public sealed class ProgramTests
         await application.PublishAsync("manifest", builder => builder.AddContainer("shop", "shop")
             .WithReference(builder.AddRedisRaft("cache")).WithArgs(builder.AddParameter("key", "hidden", secret: true).Resource));
 
-        Assert.Contains("Azure shows a secret in WithArgs", application.Log, StringComparison.Ordinal);
+        Assert.Contains("azd rejects secrets in WithArgs", application.Log, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -174,7 +174,7 @@ public sealed class ProgramTests
         var refusal = Assert.Throws<DistributedApplicationException>(
             () => HostPorts.Assign([shop], new(NullLogger.Instance, PublishingTargets.Compose)));
 
-        Assert.StartsWith("shop: no ports are free from 65535 on", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith("shop: not enough host ports are free at or above 65535", refusal.Message, StringComparison.Ordinal);
     }
 
     private static async Task<IReadOnlyDictionary<string, string>> PublishAsync(

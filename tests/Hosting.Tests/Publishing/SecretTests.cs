@@ -38,7 +38,7 @@ public sealed class SecretTests
     [Theory]
     [InlineData("", "is empty")]
     [InlineData("\r\n", "is empty")]
-    [InlineData("first\nsecond\n", "has several lines")]
+    [InlineData("first\nsecond\n", "contains a line break")]
     public async Task A_node_without_a_usable_password_does_not_start(string password, string reason)
     {
         using var application = new PublishedApp();
@@ -47,7 +47,7 @@ public sealed class SecretTests
         var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => Tool.RunAsync("env", node));
 
         Assert.StartsWith(
-            $"env ended with 1:\ncache-1: does not start: REDIS_PASSWORD or PEER_SECRET {reason}",
+            $"env ended with 1:\ncache-1: cannot start: REDIS_PASSWORD or PEER_SECRET {reason}",
             refusal.Message,
             StringComparison.Ordinal);
     }

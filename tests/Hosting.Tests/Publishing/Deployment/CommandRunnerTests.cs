@@ -14,7 +14,7 @@ public sealed class CommandRunnerTests
 
     [Fact]
     public async Task A_command_that_hangs_times_out() => Assert.Equal(
-        new(false, "", "The command didn't finish within 00:00:00.0500000."),
+        new(false, "", "The command timed out after 00:00:00.0500000."),
         await RunAsync(TimeSpan.FromMilliseconds(50), "tail", "-f", "/dev/null"));
 
     private static Task<CommandResult> RunAsync(TimeSpan timeout, params string[] command) =>

@@ -14,7 +14,7 @@ public sealed class TargetChoiceTests : DeploymentTest
     [InlineData("deploy", "--Deployment:Target=", "No deployment target was chosen. Set Deployment:Target to compose or kubernetes")]
     [InlineData("destroy", "--Deployment:Target=", "No deployment target was chosen")]
     [InlineData("deploy", "--Deployment:Target=swarm", "'swarm' isn't a deployment target")]
-    [InlineData("deploy", "--Deployment:Timeout=60", "Deployment:Timeout: '60' isn't a duration")]
+    [InlineData("deploy", "--Deployment:Timeout=60", "Deployment:Timeout: '60' isn't a valid duration")]
     public async Task Without_valid_settings_nothing_is_built_or_run(string step, string setting, string expected)
     {
         Application += builder => AddProject(builder, "api");

@@ -173,7 +173,7 @@ public sealed class EnvironmentTests : IDisposable
         });
 
         Assert.Equal(["cache-1", "cache-2", "cache-3"], _environment.Workloads.Keys);
-        Assert.DoesNotContain("is left out", _run.Log, StringComparison.Ordinal);
+        Assert.DoesNotMatch("is ignored|is excluded|isn't published|without TLS", _run.Log);
     }
 
     [Theory]
