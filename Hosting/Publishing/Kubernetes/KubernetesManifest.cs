@@ -18,7 +18,8 @@ internal static class KubernetesManifest
     private static object ToYaml(JsonNode node) => node switch
     {
         JsonObject { Count: 0 } => Yaml.Empty,
-        JsonObject fields => Yaml.Map(fields, field => (field.Key, ToYaml(field.Value!))),
+        // The models order their fields alphabetically. Put the name first so that list items are easier to read.
+        JsonObject fields => Yaml.Map(fields.OrderBy(field => field.Key != "name"), field => (field.Key, ToYaml(field.Value!))),
         JsonArray items => items.Select(item => ToYaml(item!)).ToArray(),
         _ => node.GetValueKind() switch
         {

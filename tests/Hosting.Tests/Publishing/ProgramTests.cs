@@ -94,7 +94,7 @@ public sealed class ProgramTests
         var refusal = await Assert.ThrowsAsync<DistributedApplicationException>(
             () => PublishAsync("manifest", builder => builder.AddRedisSentinel("a-cache-with-a-long-name").PublishAsContainer()));
         Assert.StartsWith(
-            "a-cache-with-a-long-name-sentinel-1: Azure Container Apps takes names of 32 characters at most",
+            "a-cache-with-a-long-name-sentinel-1: the name is 35 characters long, but Azure Container Apps allows at most 32",
             refusal.Message,
             StringComparison.Ordinal);
     }
